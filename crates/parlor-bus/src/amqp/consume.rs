@@ -9,7 +9,7 @@ use super::shared::ChannelSlot;
 use super::wire::{self, AmqpMessage, short};
 use async_trait::async_trait;
 use futures::stream::{BoxStream, SelectAll};
-use futures::{FutureExt, StreamExt, TryStreamExt, stream};
+use futures::{FutureExt, StreamExt, stream};
 use lapin::options::{BasicConsumeOptions, BasicQosOptions};
 use lapin::types::FieldTable;
 use lapin::{Channel, Consumer};
@@ -318,14 +318,31 @@ impl ChannelConsumer {
 }
 
 /// Begins to consume all inboxes, on a channel that is opened for it or on one with others.
+///
+/// It runs on a task of its own. If the client library's call is dropped halfway, the broker keeps a consumer that
+/// nobody reads, and whatever is delivered to it stays there until the connection ends.
 async fn consume(
     core: &AmqpState,
     session: &Arc<AmqpConnection>,
     options: &SubscribeOptions,
 ) -> lapin::Result<(ChannelConsumer, Channel)> {
-    if session.shared.suits(options) {
-        return consume_among_others(core, session, options).await;
-    }
+    let (epoch, session, options) = (core.next_epoch(), Arc::clone(session), options.clone());
+    let starting = tokio::spawn(async move {
+        if session.shared.suits(&options) {
+            consume_among_others(epoch, session, &options).await
+        } else {
+            consume_alone(epoch, &session, &options).await
+        }
+    });
+    let stopped = |error| lapin::Error::from(io::Error::other(error));
+    starting.await.map_err(stopped)?
+}
+
+async fn consume_alone(
+    epoch: u64,
+    session: &Arc<AmqpConnection>,
+    options: &SubscribeOptions,
+) -> lapin::Result<(ChannelConsumer, Channel)> {
     let channel = session.connection.create_channel().await?;
     // Each consumer has its share. A limit of the whole channel (`global`) is refused by quorum queues, so it is
     // kept by who hands out: where shares are rounded up, a few messages wait here.
@@ -334,16 +351,17 @@ async fn consume(
     channel
         .basic_qos(share, BasicQosOptions { global: false })
         .await?;
-    let epoch = core.next_epoch();
     let starting = options.inboxes.iter().enumerate().map(|(n, inbox)| {
         let tag = format!("{}.{epoch}.{n}", options.group);
         consume_inbox(channel.clone(), inbox.as_str().into(), tag)
     });
     let starting: Vec<_> = starting.collect();
-    let consumers: Vec<BoxStream<'static, ConsumerEvent>> = stream::iter(starting)
+    // All are waited for, also after one has failed.
+    let begun: Vec<_> = stream::iter(starting)
         .buffered(STARTING_MAX)
-        .try_collect()
-        .await?;
+        .collect()
+        .await;
+    let consumers = begun.into_iter().collect::<lapin::Result<Vec<_>>>()?;
     let items = stream::select_all(consumers);
     Ok((
         ChannelConsumer {
@@ -357,29 +375,23 @@ async fn consume(
 }
 
 async fn consume_among_others(
-    core: &AmqpState,
-    session: &Arc<AmqpConnection>,
+    epoch: u64,
+    session: Arc<AmqpConnection>,
     options: &SubscribeOptions,
 ) -> lapin::Result<(ChannelConsumer, Channel)> {
-    let epoch = core.next_epoch();
-    let (session, prefetch) = (Arc::clone(session), options.prefetch.max(1));
     let consumer = format!("{}.{epoch}", options.group);
     let inbox: Arc<str> = options.inboxes.first().map_or("", String::as_str).into();
-    // On a task of its own: a consumer whose subscriber has given up meanwhile must leave, or what it got stays with it.
-    let starting = tokio::spawn(async move {
-        let seat = session.shared.seat(&session.connection, prefetch).await?;
-        let channel = seat.channel.clone();
-        let items = consume_inbox(channel.clone(), inbox, consumer.clone()).await?;
-        let consuming = ChannelConsumer {
-            session,
-            epoch,
-            items: stream::select_all([items]),
-            seat: Some((seat, consumer)),
-        };
-        Ok((consuming, channel))
-    });
-    let stopped = |error| lapin::Error::from(io::Error::other(error));
-    starting.await.map_err(stopped)?
+    let prefetch = options.prefetch.max(1);
+    let seat = session.shared.seat(&session.connection, prefetch).await?;
+    let channel = seat.channel.clone();
+    let items = consume_inbox(channel.clone(), inbox, consumer.clone()).await?;
+    let consuming = ChannelConsumer {
+        session,
+        epoch,
+        items: stream::select_all([items]),
+        seat: Some((seat, consumer)),
+    };
+    Ok((consuming, channel))
 }
 
 async fn consume_inbox(

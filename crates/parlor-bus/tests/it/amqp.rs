@@ -430,6 +430,29 @@ async fn an_inbox_that_is_refused_keeps_nothing_from_its_neighbours() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn whoever_gives_up_while_they_begin_to_consume_keeps_nothing_from_others() {
+    let (bus, topology) = (connect(&url()).await, topology(&fresh_world()));
+    bus.declare(&topology).await.unwrap();
+    for polls in 1..=6 {
+        let mut beginning = Box::pin(subscribe(&bus, &topology, 500));
+        for _ in 0..polls {
+            tokio::time::sleep(Duration::from_millis(30)).await;
+            if futures::poll!(&mut beginning).is_ready() {
+                break;
+            }
+        }
+    }
+    let mut subscription = subscribe(&bus, &topology, 500).await;
+    let all: Vec<_> = (0..20).map(|n| outgoing(&topology, n)).collect();
+    assert!(bus.publish(&all).await.iter().all(Result::is_ok));
+    let mut received = 0;
+    while received < all.len() {
+        received += within(20, subscription.next(100)).await.unwrap().len();
+    }
+    clean_up(topology).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_queue_deleted_by_hand_is_made_again() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
