@@ -20,7 +20,8 @@ const HIDDEN: [(&str, &str); 2] = [
 ];
 
 /// Codes of what is somebody else's, or not there at all.
-const MISSING: [&str; 3] = [
+const MISSING: [&str; 4] = [
+    "unknown_room",
     "unknown_character",
     "unknown_session",
     "unknown_conversation",
@@ -105,6 +106,8 @@ struct Anns {
     unlisted: String,
     session: String,
     line: String,
+    /// With her private character.
+    room: String,
     /// Between two others, where everybody listens who may enter the world.
     conversation: String,
 }
@@ -186,6 +189,16 @@ impl<'a> House<'a> {
             .unwrap()
             .to_owned();
         let session = hello["session_id"].as_str().unwrap().to_owned();
+        let wish = json!({ "characters": [character], "title": PROMPT });
+        let room = self.post(Caller::Ann, "/me/rooms", &wish).await.expect(201);
+        let room = room["id"].as_str().unwrap().to_owned();
+        let mut table =
+            Socket::connect(&self.api.base, &format!("rooms/{room}?token={token}")).await;
+        table
+            .say(&format!("My {DIARY} diary, again."))
+            .await
+            .unwrap();
+        table.until("ai_response").await;
         let path = format!("/api/worlds/{world}/conversations");
         let started = self
             .post(Caller::Admin, &path, &json!({}))
@@ -197,6 +210,7 @@ impl<'a> House<'a> {
             unlisted,
             session,
             line,
+            room,
         }
     }
 }
@@ -213,6 +227,7 @@ impl<'a> Operation<'a> {
     fn of(document: &Value, method: &str, path: &'a str, world: &str, anns: &Anns) -> Self {
         let says = &document["paths"][path][method];
         let id = match path {
+            _ if path.contains("/rooms/") => &anns.room,
             _ if path.contains("/sessions/") => &anns.session,
             _ if path.contains("/conversations/") => &anns.conversation,
             _ => &anns.character,
@@ -222,6 +237,7 @@ impl<'a> Operation<'a> {
             .replace("{world}", world)
             .replace("{id}", id)
             .replace("{line}", &anns.line)
+            .replace("{seat}", "1")
             .replace("{username}", "ann")
             .replace("{creatureId}", &nobody);
         for hole in ["{slug}", "{character}", "{name}"] {
@@ -278,7 +294,8 @@ fn example(document: &Value, body: &Value, world: &str) -> Option<String> {
     Some(
         shown
             .to_string()
-            .replace("\"friends\"", &json!(world).to_string()),
+            .replace("\"friends\"", &json!(world).to_string())
+            .replace("wren-delacroix", "ines"),
     )
 }
 
@@ -336,6 +353,7 @@ async fn walk(house: &House<'_>, world: &str, is_open: bool) {
             one.method == Method::DELETE,
             one.path.contains("/characters/"),
             !one.path.contains("{line}"),
+            one.path == "/me/rooms/{id}",
             one.name(),
         )
     });
@@ -365,7 +383,8 @@ async fn walk(house: &House<'_>, world: &str, is_open: bool) {
                     "{name} tells {caller:?} {told:?}, not {expected:?}: {text:.200}"
                 ));
             }
-            let may_read = caller == Caller::Ann || *rule == Rule::Administrator;
+            let is_logged = caller == Caller::Admin && name.ends_with("/knows");
+            let may_read = caller == Caller::Ann || is_logged || *rule == Rule::Administrator;
             // Who is told that there is no such character has named them.
             let names = HIDDEN.into_iter().filter(|_| !text.contains("\"detail\""));
             let names = names.flat_map(|(name, slug)| [name, slug]);

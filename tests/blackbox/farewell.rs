@@ -14,7 +14,10 @@ use std::path::PathBuf;
 use uuid::Uuid;
 
 /// Tables with something of a person, and the field of the export that has it.
-const EXPORTED: [(&str, &str); 14] = [
+const EXPORTED: [(&str, &str); 17] = [
+    ("rooms", "rooms"),
+    ("room_members", "rooms"),
+    ("room_lines", "rooms"),
     ("check_ins", "checkIns"),
     ("memories", "memories"),
     ("person_usage", "usage"),
@@ -81,13 +84,31 @@ impl<'a> Person<'a> {
 
     /// Says a line to a character, and hears the answer; gives the session.
     async fn say(&self, character: &str, what: &str) -> String {
-        let path = format!("{character}?token={}", self.token);
+        let separator = if character.contains('?') { '&' } else { '?' };
+        let path = format!("{character}{separator}token={}", self.token);
         let mut socket = Socket::connect(&self.api.base, &path).await;
         let session = socket.until("connection").await["session_id"].clone();
         let line = format!("What do you make of {}{what}?", self.mark);
         socket.say(&line).await.unwrap();
         socket.until("ai_response").await;
         session.as_str().unwrap().to_owned()
+    }
+
+    /// Makes a room with Tony Stark in it.
+    async fn make_room(&self) -> Value {
+        let wish = json!({ "characters": ["tony-stark"], "title": format!("{}room", self.mark) });
+        self.ask(Method::POST, "/me/rooms", Some(wish))
+            .await
+            .expect(201)
+    }
+
+    /// The same as [`Self::say`], in a room of anybody's.
+    async fn say_in(&self, room: &Value, what: &str) {
+        let (id, invite) = (
+            room["id"].as_str().unwrap(),
+            room["invite"].as_str().unwrap(),
+        );
+        self.say(&format!("rooms/{id}?invite={invite}"), what).await;
     }
 
     /// Makes a character with a picture; gives its id.
@@ -317,6 +338,13 @@ async fn nothing_is_left(town: Town) {
     })
     .await;
     zorb.say(&own, "whisper").await;
+    zorb.say_in(&zorb.make_room().await, "table").await;
+    let wish = json!({ "characters": ["tony-stark"] });
+    let bens = ben
+        .ask(Method::POST, "/me/rooms", Some(wish))
+        .await
+        .expect(201);
+    zorb.say_in(&bens, "visit").await;
     let key = ended(town.parlor(&["key", "create", "--json"]))
         .await
         .well();
@@ -356,14 +384,15 @@ async fn nothing_is_left(town: Town) {
     let all = export.to_string();
     for word in [
         "user", "name", "secret", "title", "friend", "prompt", "greeting", "like", "whisper",
-        "key", "note", "reason",
+        "key", "note", "reason", "room", "table", "visit",
     ] {
         assert!(
             all.contains(&format!("zorbl{word}")),
             "'{word}' is not in the export"
         );
     }
-    assert!(!all.contains("benno") && !all.contains("argon2"));
+    // The others of a room are known by name.
+    assert!(!all.replace("bennoname", "").contains("benno") && !all.contains("argon2"));
     assert!(export["friendships"][0]["affinity"].is_number());
     assert!(export["conversations"][0]["messages"][0]["text"].is_string());
     let picture = export["characters"][0]["pictureData"].as_str().unwrap();

@@ -6,6 +6,7 @@ use crate::mechanics::feed::Feed;
 use crate::mechanics::travel::Travel;
 use crate::mechanics::{self, Mechanic};
 use crate::plan::{Decision, Plan, PlannedLine, SettledLine, WordSource};
+use crate::rooms::RoomRules;
 use crate::scene::Scene;
 use crate::sentiment;
 use chrono::{DateTime, Utc};
@@ -27,6 +28,7 @@ pub struct Engine {
     travel: Option<Travel>,
     bots: Option<Bots>,
     feed: Option<Feed>,
+    rooms: Option<RoomRules>,
 }
 
 /// Why a world can't run.
@@ -70,6 +72,7 @@ impl Engine {
             travel,
             bots,
             feed,
+            rooms: RoomRules::of(&world, seed)?,
             world,
             seed,
             pace,
@@ -111,6 +114,12 @@ impl Engine {
     #[must_use]
     pub fn feed(&self) -> Option<&Feed> {
         self.feed.as_ref()
+    }
+
+    /// The rules of rooms, in a world that has them.
+    #[must_use]
+    pub fn rooms(&self) -> Option<&RoomRules> {
+        self.rooms.as_ref()
     }
 
     /// What an event leads to.

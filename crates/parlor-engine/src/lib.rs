@@ -16,14 +16,17 @@
 //! What to notice: a mechanic sees the scene and a plan, and adds to the plan; it never writes to a
 //! store, never speaks, and never knows which world it is in.
 
+pub mod bond_graph;
 mod cards;
 pub mod companions;
 pub mod engine;
 pub mod feeds;
+pub mod knowledge;
 pub mod mechanics;
 pub mod mood;
 pub mod opening;
 pub mod plan;
+pub mod rooms;
 pub mod scene;
 pub mod sentiment;
 pub mod travel;

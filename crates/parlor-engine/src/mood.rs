@@ -117,6 +117,16 @@ pub fn bond_treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Optio
     after(lines.into_iter().map(|line| (LEFT_OF_BOND, line)), warmed)
 }
 
+/// How somebody stands to another after one more line that treats them so, `gap` after the one before.
+#[must_use]
+pub fn bond_after(bond: f64, gap: TimeDelta, line: Option<Treatment>) -> f64 {
+    next(
+        bond * LEFT_OF_BOND * nearness(gap, BOND_HALF_LIFE),
+        line,
+        warmed,
+    )
+}
+
 /// What lines among characters come to, in whichever order they are given; `None` without any.
 fn course(mut lines: Vec<&Message>, left: f64, half_life: TimeDelta) -> Option<f64> {
     lines.sort_by_key(|line| (line.created_at, line.id));
@@ -140,15 +150,20 @@ fn after(
     let lines = lines.into_iter();
     lines.fold(None, |before: Option<f64>, (left, line)| {
         let before = before.map(|feeling| feeling * left);
-        let feeling = before.unwrap_or(0.0);
         match line {
             None => before,
-            Some(Treatment::Hostile) => Some(feeling - HURT * (1.0 + feeling)),
-            Some(Treatment::Polite) if feeling < 0.0 => Some(feeling * LEFT_OF_RESENTMENT),
-            Some(Treatment::Polite) => Some(feeling),
-            Some(Treatment::Kind) => Some(warmed(feeling)),
+            Some(_) => Some(next(before.unwrap_or(0.0), line, &warmed)),
         }
     })
+}
+
+fn next(feeling: f64, line: Option<Treatment>, warmed: impl Fn(f64) -> f64) -> f64 {
+    match line {
+        Some(Treatment::Hostile) => feeling - HURT * (1.0 + feeling),
+        Some(Treatment::Polite) if feeling < 0.0 => feeling * LEFT_OF_RESENTMENT,
+        Some(Treatment::Polite) | None => feeling,
+        Some(Treatment::Kind) => warmed(feeling),
+    }
 }
 
 /// One of them said it to the other.

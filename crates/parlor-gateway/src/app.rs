@@ -8,8 +8,8 @@ use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
 use crate::api::operations::{dead_letters, health, inboxes, inspect, roles, stats, usage};
 use crate::api::{
-    catalogue, characters, compat, conversations, events, feeds, lists, messages, search, travel,
-    v1, worlds,
+    bonds, catalogue, characters, compat, conversations, events, feeds, knows, lists, messages,
+    rooms, search, travel, v1, worlds,
 };
 use crate::docs;
 use crate::live::LiveView;
@@ -21,7 +21,10 @@ use crate::openapi;
 use crate::options::{AuthMode, GatewayOptions, RequestLimits};
 use crate::state::AppState;
 use crate::web::page_beneath;
-use crate::ws::endpoint::{self, ChatEndpoint};
+use crate::ws::{
+    self,
+    endpoint::{self, ChatEndpoint},
+};
 use axum::Router;
 use axum::http::StatusCode;
 use axum::middleware::{from_fn, from_fn_with_state};
@@ -60,6 +63,7 @@ impl Gateway {
         };
         let chat_endpoint = chat_endpoint(&app);
         let characters = characters(&app);
+        let room_endpoint = ws::room::router(app.clone());
         let watch = me::watch_router(app.clone());
         let router = Router::from(api().with_state(app).merge(health::router(vitals)));
         // One for all worlds.
@@ -72,6 +76,7 @@ impl Gateway {
             .merge(characters)
             .merge(docs::router(&document, &prefix))
             .merge(chat_endpoint)
+            .merge(room_endpoint)
             .fallback_service(beneath(triggers, options.web));
         let origins = Origins::new(&options.allowed_origins);
         let chats = layered(
@@ -201,6 +206,9 @@ fn api() -> OpenApiRouter<AppState> {
         .merge(me::router())
         .merge(sessions::router())
         .merge(memories::router())
+        .merge(rooms::router())
+        .merge(knows::router())
+        .merge(bonds::router())
         .merge(check_ins::router())
         .merge(inspect::router())
         .merge(events::router())

@@ -3,6 +3,7 @@
 
 use crate::access::Viewer;
 use chrono::{DateTime, Utc};
+use parlor_engine::mechanics::rooms::Rooms;
 use parlor_model as model;
 use parlor_model::Name;
 use parlor_model::world::{Access, ExchangeKind, InboxKind, Pace};
@@ -194,6 +195,8 @@ pub struct World {
     pub characters: Vec<String>,
     /// Names of the mechanics that are switched on.
     pub mechanics: Vec<String>,
+    /// Signed-in people may make rooms in it, and join in.
+    pub rooms: bool,
     /// Its names on the bus.
     pub routing: Routing,
     /// `GET` paths that start a conversation.
@@ -485,6 +488,7 @@ impl World {
                 .map(|c| c.address().to_string())
                 .collect(),
             mechanics: world.mechanics.keys().cloned().collect(),
+            rooms: matches!(Rooms::of(world), Ok(Some(_))),
             routing: Routing {
                 inbox: routing.inbox,
                 exchange: Exchange {

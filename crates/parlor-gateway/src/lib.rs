@@ -44,6 +44,8 @@ mod web;
 pub mod webhooks;
 mod ws;
 
+pub use api::bonds::{BondsEvery, BondsRequest, WorldBonds};
+pub use api::knows::{Knowledge, KnowledgeRequest, WitnessedLineShape};
 pub use app::{Gateway, characters_router, document};
 pub use auth::{Admin, Auth, AuthService, Person};
 pub use axum::Router;

@@ -34,6 +34,8 @@ use utoipa::openapi::{
         (name = "people", description = "Accounts, and signing in"),
         (name = "chat", description = "People talk with characters, here or over the WebSocket \
             `/ws/{character_id}`"),
+        (name = "rooms", description = "Several people and characters in one talk, over the WebSocket \
+            `/ws/rooms/{id}`"),
         (name = "events", description = "What happens, live"),
         (name = "chatroom", description = "What your companions say among themselves, and how they are"),
         (name = "feeds", description = "What bots post for anybody to read"),

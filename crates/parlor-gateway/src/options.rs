@@ -12,6 +12,7 @@ use parlor_ports::chat::Chat;
 use parlor_ports::completion::CharacterCompletion;
 use parlor_ports::director::Director;
 use parlor_ports::person_usage::PersonLimits;
+use parlor_ports::rooms::RoomApi;
 use parlor_ports::store::Store;
 use parlor_ports::worlds::Worlds;
 use prometheus_client::registry::Registry;
@@ -119,6 +120,8 @@ pub struct GatewayOptions {
     pub chat: Option<Arc<dyn Chat>>,
     /// Whether they come in here to talk.
     pub chat_endpoint: bool,
+    /// Rooms of several people and characters; `None` in a role that serves none.
+    pub rooms: Option<Arc<dyn RoomApi>>,
     /// What other roles do.
     pub upstreams: Upstreams,
     /// The API for bots that run elsewhere.

@@ -9,6 +9,7 @@ use axum::response::{IntoResponse, Response};
 use parlor_ports::PortError;
 use parlor_ports::chat::ChatError;
 use parlor_ports::director::DirectorError;
+use parlor_ports::rooms::RoomError;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use utoipa::openapi::{RefOr, Schema};
@@ -210,6 +211,23 @@ impl From<ChatError> for Problem {
             ChatError::TooFast(wait) => later("too_fast", wait.as_secs()),
             ChatError::Port(error) => error.into(),
         }
+    }
+}
+
+impl From<RoomError> for Problem {
+    fn from(error: RoomError) -> Self {
+        let detail = error.to_string();
+        let (status, code) = match error {
+            RoomError::UnknownRoom => (StatusCode::NOT_FOUND, "unknown_room"),
+            RoomError::UnknownInvitation => (StatusCode::NOT_FOUND, "unknown_invitation"),
+            RoomError::UnknownMember(_) => (StatusCode::NOT_FOUND, "unknown_member"),
+            RoomError::NoRooms(_) => (StatusCode::NOT_FOUND, "no_rooms_here"),
+            RoomError::NotOwner => (StatusCode::FORBIDDEN, "not_owner"),
+            RoomError::Full(_) => (StatusCode::CONFLICT, "room_full"),
+            RoomError::TooManyRooms => (StatusCode::CONFLICT, "too_many_rooms"),
+            RoomError::Chat(error) => return error.into(),
+        };
+        Self::new(status, code, detail)
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::access::Viewer;
 use crate::api::operations::inboxes::{self, InboxAddress};
 use crate::api::operations::stats::StatsCache;
-use crate::auth::Auth;
+use crate::auth::{Auth, Person};
 use crate::json;
 use crate::live::LiveView;
 use crate::options::{AuthMode, GatewayOptions, RequestLimits};
@@ -11,9 +11,12 @@ use crate::problem::Problem;
 use axum::extract::FromRef;
 use parking_lot::Mutex;
 use parlor_engine::companions::CompanionRules;
+use parlor_model::room::Room;
 use parlor_model::{AccountId, Conversation, ConversationId, ConversationKind, Slug, World};
+use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::director::StartRequest;
 use parlor_ports::presence::{RoleReport, RoleStatus};
+use parlor_ports::rooms::{RoomApi, RoomError};
 use parlor_ports::worlds::WorldList;
 use std::sync::Arc;
 
@@ -199,6 +202,31 @@ impl AppState {
             _ => viewer.may_enter(&world),
         };
         may_look.then_some(conversation).ok_or_else(unknown)
+    }
+
+    /// Where rooms are changed.
+    pub(crate) fn rooms(&self) -> Result<&Arc<dyn RoomApi>, Problem> {
+        let none =
+            || Problem::not_found("no_rooms_here", "this role serves no rooms: ask a gateway");
+        self.options.rooms.as_ref().ok_or_else(none)
+    }
+
+    /// The room with this id, if the person has a seat in it.
+    pub(crate) async fn room(&self, person: &Person, id: ConversationId) -> Result<Room, Problem> {
+        let room = self.options.store.room(id).await?;
+        Ok(room
+            .filter(|room| room.seat_of(person.account.0).is_some())
+            .ok_or(RoomError::UnknownRoom)?)
+    }
+
+    /// A person, with what characters and others in a room may call them.
+    pub(crate) async fn visitor(&self, person: &Person) -> Result<Visitor, RoomError> {
+        let account = self.options.store.account(person.account).await?;
+        Ok(Visitor {
+            account: person.account.0,
+            username: person.username.to_string(),
+            name: account.ok_or(ChatError::NoAccount)?.called(),
+        })
     }
 
     /// Starts a conversation in a world.

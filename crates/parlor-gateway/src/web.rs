@@ -38,13 +38,18 @@ const NEVER: [&str; 6] = [
 ];
 /// The addresses at which the page shows something, as `web/src/lib/route.ts` reads them. `{id}` is a UUID, any
 /// other name in braces stands for whatever is there.
-const VIEWS: [&str; 13] = [
+const VIEWS: [&str; 18] = [
     "/",
     "/worlds/{world}",
     "/worlds/{world}/map",
     "/worlds/{world}/bots",
     "/worlds/{world}/feed",
     "/worlds/{world}/feed/{name}",
+    "/worlds/{world}/knows",
+    "/worlds/{world}/bonds",
+    "/rooms",
+    "/rooms/{id}",
+    "/invite/{code}",
     "/conversations",
     "/conversations/{id}",
     "/chat",

@@ -29,6 +29,7 @@ pub mod past_talks;
 pub mod prompt;
 pub mod recall;
 pub mod redelivery;
+pub mod room;
 pub mod session;
 pub mod talk;
 pub mod text;

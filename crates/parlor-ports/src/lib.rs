@@ -43,6 +43,8 @@ pub mod presence;
 pub mod private;
 pub mod recall;
 pub mod recent_messages;
+pub mod room_store;
+pub mod rooms;
 pub mod server;
 pub mod session_edits;
 pub mod sessions;
@@ -51,6 +53,7 @@ pub mod trace;
 pub mod travel;
 pub mod usage;
 pub mod webhooks;
+pub mod witnesses;
 pub mod worlds;
 
 pub use error::{PortError, PortResult};

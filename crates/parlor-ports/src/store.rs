@@ -27,12 +27,14 @@ use crate::pacing::Pacing;
 use crate::page::{Cursor, Page};
 use crate::presence::Presence;
 use crate::recall::Recall;
+use crate::room_store::RoomStore;
 use crate::server::ServerReport;
 use crate::session_edits::SessionEdits;
 use crate::sessions::Sessions;
 use crate::travel::Journeys;
 use crate::usage::UsageStore;
 use crate::webhooks::Webhooks;
+use crate::witnesses::Witnesses;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::Name;
@@ -457,6 +459,8 @@ pub trait Store:
     + Feeds
     + Archive
     + Belongings
+    + RoomStore
+    + Witnesses
 {
 }
 
@@ -487,5 +491,7 @@ impl<T> Store for T where
         + Feeds
         + Archive
         + Belongings
+        + RoomStore
+        + Witnesses
 {
 }

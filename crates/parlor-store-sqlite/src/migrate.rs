@@ -68,6 +68,7 @@ const ALL: &[(&str, &str)] = &[
         "0035_lasting_talks",
         include_str!("../migrations/0035_lasting_talks.sql"),
     ),
+    ("0036_rooms", include_str!("../migrations/0036_rooms.sql")),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -19,6 +19,7 @@ pub mod prompt_preview;
 pub mod relay;
 pub mod replay;
 pub mod retry;
+pub mod rooms;
 pub mod step;
 pub mod traffic;
 pub mod travel;

@@ -106,6 +106,16 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor top\n  parlor top http://staging:8000 --world chatter\n\nPress ? for the keys."
     )]
     Top(crate::commands::top::TopArgs),
+    /// Tell who knows something, since when and from whom
+    #[command(
+        after_help = "Examples:\n  parlor knows meatball --world friends\n  parlor knows 'the blue door' --world teahouse.toml --format json"
+    )]
+    Knows(crate::commands::knows::KnowsArgs),
+    /// Tell who speaks to whom, how often and how warmly
+    #[command(
+        after_help = "Examples:\n  parlor bonds --world friends\n  parlor bonds --world friends --every week --format graphml > friends.graphml"
+    )]
+    Bonds(crate::commands::bonds::BondsArgs),
     /// Print the settings in force and where each comes from
     Config {
         /// Print as JSON
@@ -270,6 +280,9 @@ pub(crate) enum Command {
         /// Form of the export
         #[arg(long, value_enum, default_value = "jsonl")]
         format: ExportFormat,
+        /// Give each line its `audience`: everybody who said, heard or overheard it
+        #[arg(long)]
+        audience: bool,
     },
     /// Make, list and change the accounts of people who sign in
     #[command(subcommand)]

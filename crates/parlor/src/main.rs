@@ -174,11 +174,14 @@ async fn with_settings(
             };
             commands::prompt::run(config, args).await
         }
+        Command::Knows(args) => commands::knows::run(config, args).await,
+        Command::Bonds(args) => commands::bonds::run(config, args).await,
         Command::Export {
             conversation,
             world,
             format,
-        } => commands::export::run(config, conversation, world, format).await,
+            audience,
+        } => commands::export::run(config, conversation, world, format, audience).await,
         Command::Completions { .. }
         | Command::Schema { .. }
         | Command::Openapi { .. }

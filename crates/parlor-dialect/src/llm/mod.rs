@@ -52,7 +52,7 @@ pub use keys::{KeyError, ProviderKey, ProviderKeys};
 pub use meter::UsageMeter;
 pub use models::{ModelRefusal, Models, Wrap};
 pub use options::ClientOptions;
-pub use people::{Price, SpendingRules};
+pub use people::{SpendingRules, TokenPrice};
 pub use pool::{Clients, MODELS_MAX};
 pub use spec::{ModelSpec, NamedModel, Provider, SpecError};
 pub use successor::DEFAULT_MODEL;

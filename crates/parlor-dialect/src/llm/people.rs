@@ -16,7 +16,7 @@ use uuid::Uuid;
 /// What a million tokens of a model cost.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Price {
+pub struct TokenPrice {
     /// That it reads.
     #[serde(rename = "in")]
     pub read: f64,
@@ -29,7 +29,7 @@ pub struct Price {
 #[derive(Debug, Clone, Default)]
 pub struct SpendingRules {
     /// By provider and model. One that is not here costs nothing.
-    pub prices: BTreeMap<String, Price>,
+    pub prices: BTreeMap<String, TokenPrice>,
     /// What one person may spend in a day.
     pub limits: PersonLimits,
 }
@@ -49,7 +49,7 @@ impl SpendingRules {
             clippy::cast_sign_loss,
             reason = "tokens are far below 2^52, and prices are checked not to be negative"
         )]
-        let cost = |price: &Price| {
+        let cost = |price: &TokenPrice| {
             (tokens_in as f64 * price.read + tokens_out as f64 * price.written).round() as u64
         };
         Spending {

@@ -15,6 +15,7 @@ pub mod nuance;
 pub mod opinion;
 pub mod pool;
 pub mod rare_events;
+pub mod rooms;
 pub mod runaway;
 pub mod seasons;
 pub mod synergy;
@@ -92,6 +93,7 @@ pub const ALL: &[MechanicRegistration] = &[
     entry::<travel::Travel>(),
     entry::<bots::Bots>(),
     entry::<feed::Feed>(),
+    entry::<rooms::Rooms>(),
 ];
 
 const fn entry<S: MechanicSettings>() -> MechanicRegistration {

@@ -6,6 +6,7 @@ mod cards;
 mod generation;
 mod mechanics;
 mod posting;
+mod rooms;
 mod stage;
 mod step;
 mod travel;

@@ -1,6 +1,7 @@
 //! The handlers, one module per subject.
 
 pub(crate) mod accounts;
+pub(crate) mod bonds;
 pub(crate) mod bots;
 pub(crate) mod catalogue;
 pub(crate) mod characters;
@@ -10,9 +11,11 @@ pub(crate) mod compat;
 pub(crate) mod conversations;
 pub(crate) mod events;
 pub(crate) mod feeds;
+pub(crate) mod knows;
 pub(crate) mod lists;
 pub(crate) mod messages;
 pub(crate) mod operations;
+pub(crate) mod rooms;
 pub(crate) mod search;
 pub(crate) mod travel;
 pub(crate) mod v1;

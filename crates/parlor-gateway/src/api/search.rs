@@ -133,7 +133,7 @@ async fn search(
     }))
 }
 
-fn words_of(question: &str) -> Result<Vec<String>, Problem> {
+pub(super) fn words_of(question: &str) -> Result<Vec<String>, Problem> {
     let malformed = |detail: String| Problem::malformed("invalid_query", detail).with("field", "q");
     if question.len() > QUESTION_BYTES_MAX {
         return Err(malformed(format!(

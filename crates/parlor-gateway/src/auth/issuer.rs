@@ -59,7 +59,7 @@ pub(super) struct IssuedClaims {
 }
 
 #[derive(Deserialize)]
-struct Header {
+struct IssuedHeader {
     alg: String,
     kid: Option<String>,
     crit: Option<Value>,
@@ -242,7 +242,7 @@ impl Issuer {
 }
 
 /// The header, the claims, what is signed and the signature; nothing of it is checked.
-fn parts(token: &str) -> Option<(Header, Value, &str, Vec<u8>)> {
+fn parts(token: &str) -> Option<(IssuedHeader, Value, &str, Vec<u8>)> {
     let (signed, signature) = token
         .rsplit_once('.')
         .filter(|_| token.len() <= TOKEN_BYTES_MAX)?;

@@ -19,10 +19,10 @@ pub(crate) enum ClientFrame {
 
 /// What is wrong with what somebody sent: a code, and a sentence.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Mistake(pub(crate) &'static str, pub(crate) String);
+pub(crate) struct FrameMistake(pub(crate) &'static str, pub(crate) String);
 
-impl From<Mistake> for ServerFrame<'_> {
-    fn from(Mistake(code, message): Mistake) -> Self {
+impl From<FrameMistake> for ServerFrame<'_> {
+    fn from(FrameMistake(code, message): FrameMistake) -> Self {
         let retry_after = None;
         Self::Error {
             code,
@@ -32,8 +32,8 @@ impl From<Mistake> for ServerFrame<'_> {
     }
 }
 
-fn mistake(code: &'static str, message: &str) -> Mistake {
-    Mistake(code, message.to_owned())
+pub(super) fn mistake(code: &'static str, message: &str) -> FrameMistake {
+    FrameMistake(code, message.to_owned())
 }
 
 /// Reads a frame. Fields that nobody knows are passed over; `type` is one of those without `has_commands`.
@@ -41,23 +41,16 @@ pub(crate) fn read(
     text: &str,
     bytes_max: usize,
     has_commands: bool,
-) -> Result<ClientFrame, Mistake> {
-    let mut sent: Map<String, Value> = serde_json::from_str(text)
-        .map_err(|_| mistake("invalid_json", "send a JSON object: {\"content\": \"..\"}"))?;
+) -> Result<ClientFrame, FrameMistake> {
+    let mut sent = object(text)?;
     let kind = sent.remove("type").filter(|_| has_commands);
-    let content = match sent.remove("content") {
-        Some(Value::String(content)) => checked(content, bytes_max),
-        _ => Err(mistake("invalid_content", "'content' must be a text")),
-    };
+    let content = content(&mut sent, bytes_max);
     let id_in = |name: &str| sent.get(name)?.as_str()?.parse::<MessageId>().ok();
     let line =
         || id_in("line").ok_or_else(|| mistake("invalid_id", "'line' must be the id of a line"));
     let command = match kind.as_ref().and_then(Value::as_str) {
         None | Some("message") => {
-            let (content, id) = (content?, id_in("id"));
-            if id.is_none() && sent.get("id").is_some_and(|id| !id.is_null()) {
-                return Err(mistake("invalid_id", "'id' must be a UUID of your own"));
-            }
+            let (content, id) = (content?, own_id(&sent)?);
             return Ok(ClientFrame::Line { content, id });
         }
         Some("regenerate") => SessionCommand::Regenerate(line()?),
@@ -81,14 +74,41 @@ pub(crate) fn read(
     Ok(ClientFrame::Command(command))
 }
 
+pub(super) fn object(text: &str) -> Result<Map<String, Value>, FrameMistake> {
+    serde_json::from_str(text)
+        .map_err(|_| mistake("invalid_json", "send a JSON object: {\"content\": \"..\"}"))
+}
+
+pub(super) fn content(
+    sent: &mut Map<String, Value>,
+    bytes_max: usize,
+) -> Result<String, FrameMistake> {
+    match sent.remove("content") {
+        Some(Value::String(content)) => checked(content, bytes_max),
+        _ => Err(mistake("invalid_content", "'content' must be a text")),
+    }
+}
+
+/// The id that the sender has given their line, if any.
+pub(super) fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> {
+    let read = |id: &Value| {
+        let id = id.as_str().and_then(|id| id.parse().ok());
+        id.ok_or_else(|| mistake("invalid_id", "'id' must be a UUID of your own"))
+    };
+    sent.get("id")
+        .filter(|id| !id.is_null())
+        .map(read)
+        .transpose()
+}
+
 /// Words that can be a line.
-pub(crate) fn checked(content: String, bytes_max: usize) -> Result<String, Mistake> {
+pub(crate) fn checked(content: String, bytes_max: usize) -> Result<String, FrameMistake> {
     if content.trim().is_empty() || content.contains('\0') {
         let form = "'content' must say something, in characters that can be written";
         return Err(mistake("invalid_content", form));
     }
     if content.len() > bytes_max {
-        return Err(Mistake(
+        return Err(FrameMistake(
             "too_long",
             format!("'content' is longer than {bytes_max} bytes"),
         ));

@@ -4,71 +4,16 @@ use super::ChatLimits;
 use super::client_frame::{ClientFrame, read};
 use super::frame::ServerFrame;
 use super::narrator::Narrator;
-use crate::access_log;
+use super::socket::{CloseReason, Ending, Incoming, TimedSocket};
 use crate::auth::SignInWatch;
-use crate::problem::Problem;
-use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket};
-use axum::http::StatusCode;
+use axum::extract::ws::{Utf8Bytes, WebSocket};
 use parlor_model::{ConversationId, CrisisHelp, MessageId, SessionLine};
-use parlor_ports::PortError;
 use parlor_ports::chat::{
     Chat, ChatError, CommandResult, JoinResult, SessionCommand, SessionSlot, SessionUpdate, Visitor,
 };
 use std::sync::Arc;
-use std::time::{Duration, Instant};
-use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
-
-/// This many frames in a row that can't be read end a connection.
-const WRONG_MAX: u32 = 20;
-
-/// Why the server ends a connection: the code and a word for people.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct CloseReason(pub(crate) u16, pub(crate) &'static str);
-
-impl CloseReason {
-    /// For somebody who is refused like this.
-    pub(crate) fn refusing(problem: &Problem) -> Self {
-        match problem.status() {
-            StatusCode::UNAUTHORIZED => Self::NOBODY,
-            StatusCode::FORBIDDEN => Self::FORBIDDEN,
-            StatusCode::SERVICE_UNAVAILABLE => Self::LATER,
-            _ => Self::INTERNAL,
-        }
-    }
-
-    pub(crate) const LEAVING: Self = Self(1001, "the server shuts down: connect again");
-    const BINARY: Self = Self(1003, "frames are JSON texts");
-    const WRONG: Self = Self(1008, "too many frames that can't be read");
-    const TOO_BIG: Self = Self(1009, "the frame is too large");
-    pub(crate) const INTERNAL: Self = Self(1011, "the server made a mistake");
-    pub(crate) const LATER: Self = Self(1013, "try again in a moment");
-    pub(crate) const NOBODY: Self = Self(4401, "sign in: the token is missing, wrong or expired");
-    pub(crate) const SIGNED_OUT: Self = Self(4401, "you are signed out: sign in again");
-    pub(crate) const FORBIDDEN: Self = Self(4403, "this page may not connect");
-    pub(crate) const UNKNOWN: Self = Self(4404, "there is no such character or session");
-    pub(crate) const LEFT: Self = Self(
-        4404,
-        "the character is gone: what was said can be read, but not gone on with",
-    );
-    const IDLE: Self = Self(4408, "nothing was said for a long time");
-    const SLOW: Self = Self(4409, "frames were not read: resume with after");
-    const GONE: Self = Self(4410, "the session was deleted");
-    pub(crate) const FULL: Self = Self(4429, "too many connections");
-}
-
-impl CloseReason {
-    /// For somebody who can't come in because of this.
-    pub(crate) fn of(error: &PortError) -> Self {
-        tracing::warn!(%error, "somebody could not come in");
-        if error.is_retryable() {
-            Self::LATER
-        } else {
-            Self::INTERNAL
-        }
-    }
-}
 
 /// What a connection needs.
 pub(crate) struct Connection {
@@ -87,156 +32,99 @@ pub(crate) struct Connection {
     pub(crate) shutdown: CancellationToken,
 }
 
-/// A socket with a bound on how long sending takes.
-struct TimedSocket {
-    socket: WebSocket,
-    send_time_max: Duration,
+/// A socket, and what its reader has been told.
+struct SessionWire {
+    socket: TimedSocket,
     narrator: Narrator,
+    /// The order of the latest line that was sent.
+    last: u32,
 }
 
-impl TimedSocket {
-    /// Sends; an error is a connection that is gone, or that nobody reads.
-    async fn send(&mut self, message: Message) -> Result<(), Option<CloseReason>> {
-        match timeout(self.send_time_max, self.socket.send(message)).await {
-            Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err(None),
-            Err(_) => Err(Some(CloseReason::SLOW)),
-        }
-    }
-
-    async fn text(&mut self, frame: &ServerFrame<'_>) -> Result<(), Option<CloseReason>> {
-        self.send(Message::Text(frame.text())).await
-    }
-
-    /// Sends what is new; `last` is the order of the latest line that was sent.
-    async fn tell(
-        &mut self,
-        update: &SessionUpdate,
-        last: &mut u32,
-    ) -> Result<(), Option<CloseReason>> {
+impl SessionWire {
+    async fn tell(&mut self, update: &SessionUpdate) -> Result<(), Ending> {
         match update {
-            SessionUpdate::Line(line) => *last = (*last).max(line.order),
+            SessionUpdate::Line(line) => self.last = self.last.max(line.order),
             SessionUpdate::Gone => return Err(Some(CloseReason::GONE)),
             _ => {}
         }
         for frame in self.narrator.frames(update) {
-            self.send(Message::Text(frame)).await?;
+            self.socket.send(frame).await?;
         }
         Ok(())
     }
-}
-
-/// Ends a connection with a code.
-pub(crate) async fn close(mut socket: WebSocket, end: CloseReason, send_time_max: Duration) {
-    access_log::closed(&end);
-    let frame = CloseFrame {
-        code: end.0,
-        reason: Utf8Bytes::from_static(end.1),
-    };
-    let closing = async {
-        socket.send(Message::Close(Some(frame))).await.ok()?;
-        // Until the other side has closed, too; what it says meanwhile is not heard.
-        while let Some(Ok(_)) = socket.recv().await {}
-        Some(())
-    };
-    let _ = timeout(send_time_max, closing).await;
 }
 
 impl Connection {
     /// Serves a connection until either side ends it.
     pub(crate) async fn serve(self, socket: WebSocket, joined: JoinResult, greeting: Utf8Bytes) {
         let seat = joined.seat;
-        let mut wire = TimedSocket {
-            socket,
-            send_time_max: self.limits.send_time_max,
+        let mut wire = SessionWire {
+            socket: TimedSocket::new(socket, self.limits),
             narrator: Narrator::new(seat.session, self.crisis.clone(), self.has_commands),
+            last: joined.session.lines,
         };
         let ended = self.talk(&mut wire, joined, greeting).await;
         self.chat.leave(seat).await;
-        if let Err(Some(end)) = ended {
-            close(wire.socket, end, self.limits.send_time_max).await;
-        }
+        wire.socket.end(ended).await;
     }
 
-    /// Goes on until there is a reason to end: `None` where the other side is gone.
+    /// Goes on until there is a reason to end.
     async fn talk(
         &self,
-        wire: &mut TimedSocket,
+        wire: &mut SessionWire,
         joined: JoinResult,
         greeting: Utf8Bytes,
-    ) -> Result<(), Option<CloseReason>> {
-        let session = joined.session.id;
-        wire.send(Message::Text(greeting)).await?;
-        let mut last = joined.session.lines;
+    ) -> Result<(), Ending> {
+        wire.socket.send(greeting).await?;
         for line in joined.missed {
-            wire.tell(&SessionUpdate::Line(line), &mut last).await?;
+            wire.tell(&SessionUpdate::Line(line)).await?;
         }
         let mut told = joined.told;
-        let mut ping = tokio::time::interval_at(
-            tokio::time::Instant::now() + self.limits.ping_every,
-            self.limits.ping_every,
-        );
-        ping.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let (mut heard_at, mut said_at, mut wrong) = (Instant::now(), Instant::now(), 0);
         let signed_out = self.signed_in.ended();
         tokio::pin!(signed_out);
         loop {
             tokio::select! {
                 () = self.shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
                 () = &mut signed_out => return Err(Some(CloseReason::SIGNED_OUT)),
-                news = told.recv() => match news {
-                    Some(news) => {
-                        wire.tell(&news, &mut last).await?;
-                        while let Ok(news) = told.try_recv() {
-                            wire.tell(&news, &mut last).await?;
-                        }
+                news = told.recv() => {
+                    wire.tell(&news.ok_or(CloseReason::SLOW)?).await?;
+                    while let Ok(news) = told.try_recv() {
+                        wire.tell(&news).await?;
                     }
-                    None => return Err(Some(CloseReason::SLOW)),
+                }
+                incoming = wire.socket.next() => match incoming? {
+                    Incoming::Text(text) => self.take(wire, joined.seat, &text).await?,
+                    Incoming::PingDue => wire.socket.ping().await?,
                 },
-                message = wire.socket.recv() => {
-                    heard_at = Instant::now();
-                    let text = match message {
-                        None => return Err(None),
-                        Some(Err(error)) => return Err(broken(&error)),
-                        Some(Ok(Message::Close(_))) => return Err(None),
-                        Some(Ok(Message::Binary(_))) => return Err(Some(CloseReason::BINARY)),
-                        Some(Ok(Message::Ping(_) | Message::Pong(_))) => continue,
-                        Some(Ok(Message::Text(text))) => text,
-                    };
-                    said_at = heard_at;
-                    match read(&text, self.text_bytes_max, self.has_commands) {
-                        Ok(_) if !(self.may_meet)() => return Err(Some(CloseReason::UNKNOWN)),
-                        Ok(ClientFrame::Line { content, id }) => {
-                            wrong = 0;
-                            let id = id.unwrap_or_else(|| MessageId((self.ids)()));
-                            let said = self.say(joined.seat, id, content).await;
-                            answer(wire, session, said, last).await?;
-                        }
-                        Ok(ClientFrame::Command(command)) => {
-                            wrong = 0;
-                            if let Some(frame) = self.command(session, command).await {
-                                wire.text(&frame).await?;
-                            }
-                        }
-                        Err(mistake) => {
-                            wrong += 1;
-                            wire.text(&mistake.into()).await?;
-                            if wrong >= WRONG_MAX {
-                                return Err(Some(CloseReason::WRONG));
-                            }
-                        }
-                    }
-                }
-                _ = ping.tick() => {
-                    if heard_at.elapsed() > self.limits.silence_max {
-                        return Err(None);
-                    }
-                    if said_at.elapsed() > self.limits.idle_max {
-                        return Err(Some(CloseReason::IDLE));
-                    }
-                    wire.send(Message::Ping(bytes::Bytes::new())).await?;
-                }
             }
+        }
+    }
+
+    async fn take(
+        &self,
+        wire: &mut SessionWire,
+        seat: SessionSlot,
+        text: &str,
+    ) -> Result<(), Ending> {
+        let frame = match read(text, self.text_bytes_max, self.has_commands) {
+            Ok(_) if !(self.may_meet)() => return Err(Some(CloseReason::UNKNOWN)),
+            Ok(frame) => frame,
+            Err(mistake) => return wire.socket.refuse(ServerFrame::from(mistake).text()).await,
+        };
+        wire.socket.understood();
+        let answer = match frame {
+            ClientFrame::Line { content, id } => {
+                let id = id.unwrap_or_else(|| MessageId((self.ids)()));
+                answer(seat.session, self.say(seat, id, content).await, wire.last)
+            }
+            ClientFrame::Command(command) => self
+                .command(seat.session, command)
+                .await
+                .map(|frame| frame.text()),
+        };
+        match answer {
+            Some(frame) => wire.socket.send(frame).await,
+            None => Ok(()),
         }
     }
 
@@ -281,24 +169,14 @@ impl Connection {
 
 /// Tells who said a line what became of it, where nobody else does: the echo comes with what everybody
 /// in the session is told, but not a second time.
-async fn answer(
-    wire: &mut TimedSocket,
+fn answer(
     session: ConversationId,
     said: Result<SessionLine, ChatError>,
     last: u32,
-) -> Result<(), Option<CloseReason>> {
+) -> Option<Utf8Bytes> {
     match said {
-        Ok(line) if line.order <= last => wire.text(&ServerFrame::line(session, &line)).await,
-        Ok(_) => Ok(()),
-        Err(ChatError::UnknownSession(_)) => Ok(()),
-        Err(error) => wire.text(&ServerFrame::failure(&error)).await,
+        Ok(line) if line.order <= last => Some(ServerFrame::line(session, &line).text()),
+        Ok(_) | Err(ChatError::UnknownSession(_)) => None,
+        Err(error) => Some(ServerFrame::failure(&error).text()),
     }
-}
-
-/// What a broken connection is told, if it can be told anything.
-fn broken(error: &axum::Error) -> Option<CloseReason> {
-    let text = error.to_string().to_lowercase();
-    let is_too_big =
-        text.contains("too long") || text.contains("too large") || text.contains("space limit");
-    is_too_big.then_some(CloseReason::TOO_BIG)
 }

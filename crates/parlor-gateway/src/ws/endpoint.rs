@@ -1,8 +1,9 @@
 //! The way in: `GET /ws/{character}`.
 
-use super::ChatLimits;
-use super::connection::{CloseReason, Connection, close};
+use super::connection::Connection;
 use super::frame::ServerFrame;
+use super::socket::{CloseReason, close};
+use super::{ChatLimits, handshake};
 use crate::access::Viewer;
 use crate::access_log;
 use crate::auth::{Auth, Person};
@@ -12,7 +13,7 @@ use crate::problem::Problem;
 use axum::Router;
 use axum::extract::ws::{WebSocket, WebSocketUpgrade};
 use axum::extract::{FromRef, State};
-use axum::http::{HeaderMap, Method, header};
+use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use parlor_model::nameless::NAMELESS;
@@ -24,16 +25,7 @@ use serde::Deserialize;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
-/// Before the token in `Sec-WebSocket-Protocol`.
-const PROTOCOL_TOKEN: &str = "bearer.";
-/// What a client asks for besides its token: a browser wants one of its protocols chosen.
-const PROTOCOL: &str = "parlor.chat";
-/// Largest frame, in bytes, for a text that may be so long: each of its bytes may be escaped.
-const ESCAPED: usize = 6;
-/// What surrounds the text in a frame.
-const AROUND: usize = 1_024;
-/// Bytes that a connection sets aside for reading.
-const READ_BUFFER: usize = 2_048;
+const ROUTE: &str = "/ws/{character}";
 
 /// What the endpoint needs.
 #[derive(Clone)]
@@ -59,7 +51,7 @@ pub struct ChatEndpoint {
 impl FromRef<ChatEndpoint> for RequestLimits {
     fn from_ref(chat_endpoint: &ChatEndpoint) -> Self {
         Self {
-            body_bytes_max: chat_endpoint.text_bytes_max * ESCAPED + AROUND,
+            body_bytes_max: handshake::frame_bytes_max(chat_endpoint.text_bytes_max),
             ..Self::default()
         }
     }
@@ -74,7 +66,7 @@ impl FromRef<ChatEndpoint> for Auth {
 /// `GET /ws/{character}`, without what surrounds a gateway's routes.
 pub(crate) fn router(chat_endpoint: ChatEndpoint) -> Router {
     Router::new()
-        .route("/ws/{character}", get(enter))
+        .route(ROUTE, get(enter))
         .with_state(chat_endpoint)
 }
 
@@ -117,14 +109,14 @@ async fn enter(
     let Ok(upgrade) = upgrade else {
         return Problem::websocket_required().into_response();
     };
-    let token = token_in(&headers).or_else(|| asked.token.clone());
-    let person = chat_endpoint.person(token, &method, &headers).await;
-    let upgrade = upgrade
-        .protocols([PROTOCOL])
-        .read_buffer_size(READ_BUFFER)
-        .write_buffer_size(0)
-        .max_message_size(chat_endpoint.text_bytes_max * ESCAPED + AROUND)
-        .max_frame_size(chat_endpoint.text_bytes_max * ESCAPED + AROUND);
+    let person = handshake::person(
+        &chat_endpoint.auth,
+        ROUTE,
+        (&method, &headers),
+        asked.token.as_deref(),
+    )
+    .await;
+    let upgrade = handshake::bounded(upgrade, chat_endpoint.text_bytes_max);
     upgrade.on_upgrade(move |socket| async move {
         match person {
             Ok(person) => {
@@ -137,39 +129,7 @@ async fn enter(
     })
 }
 
-/// The token that a script in a browser can send: it names no header but this one.
-fn token_in(headers: &HeaderMap) -> Option<String> {
-    let values = headers.get_all(header::SEC_WEBSOCKET_PROTOCOL).iter();
-    let names = values.filter_map(|value| value.to_str().ok());
-    names
-        .flat_map(|names| names.split(','))
-        .find_map(|name| name.trim().strip_prefix(PROTOCOL_TOKEN))
-        .map(str::to_owned)
-}
-
 impl ChatEndpoint {
-    async fn person(
-        &self,
-        token: Option<String>,
-        method: &Method,
-        headers: &HeaderMap,
-    ) -> Result<Person, CloseReason> {
-        let found = match token {
-            Some(token) if !headers.contains_key(header::AUTHORIZATION) => {
-                self.auth.person(&token).await.map(Some)
-            }
-            _ => self.auth.person_of(method, headers).await,
-        };
-        match found {
-            Ok(Some(person)) => Ok(person),
-            Ok(None) => Err(CloseReason::NOBODY),
-            Err(problem) => {
-                access_log::refused("/ws/{character}", &problem);
-                Err(CloseReason::refusing(&problem))
-            }
-        }
-    }
-
     async fn welcome(self, socket: WebSocket, person: Person, character: &str, asked: ChatQuery) {
         let send_time_max = self.limits.send_time_max;
         let signed_in = self.auth.ended.watch(person.sign_in);

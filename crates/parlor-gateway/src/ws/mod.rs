@@ -1,14 +1,18 @@
 //! Talking with characters over a WebSocket: who comes in ([`endpoint`]), what is sent and taken
-//! ([`frame`], [`client_frame`]), and how long a connection lives ([`connection`]).
+//! ([`frame`], [`client_frame`]), and how long a connection lives ([`connection`], [`socket`]). [`room`] has the same
+//! for rooms.
 
 pub(crate) mod client_frame;
 mod connection;
 pub(crate) mod endpoint;
 pub(crate) mod frame;
+mod handshake;
 pub(crate) mod narrator;
 pub(crate) mod proxy;
+pub(crate) mod room;
+mod socket;
 
-pub(crate) use connection::{CloseReason, close};
+pub(crate) use socket::{CloseReason, close};
 
 use std::time::Duration;
 

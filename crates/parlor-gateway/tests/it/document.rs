@@ -84,7 +84,8 @@ fn target(operation: &Operation, world: &str, id: &str) -> String {
         .path
         .replace("{world}", world)
         .replace("{id}", id)
-        .replace("{line}", id);
+        .replace("{line}", id)
+        .replace("{seat}", "1");
     let mut separator = '?';
     for parameter in operation.says["parameters"]
         .as_array()
@@ -210,6 +211,9 @@ async fn every_route_of_the_api_is_documented() {
             "DELETE /me",
             "DELETE /me/check-ins/{id}",
             "DELETE /me/memories/{id}",
+            "DELETE /me/rooms/{id}",
+            "DELETE /me/rooms/{id}/invite",
+            "DELETE /me/rooms/{id}/members/{seat}",
             "DELETE /me/sessions/{id}",
             "DELETE /me/sessions/{id}/messages/{line}",
             "DELETE /me/sign-ins",
@@ -252,10 +256,12 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/usage/people",
             "GET /api/worlds",
             "GET /api/worlds/{world}",
+            "GET /api/worlds/{world}/bonds",
             "GET /api/worlds/{world}/characters",
             "GET /api/worlds/{world}/characters/{slug}",
             "GET /api/worlds/{world}/characters/{slug}/picture",
             "GET /api/worlds/{world}/conversations",
+            "GET /api/worlds/{world}/knows",
             "GET /api/worlds/{world}/messages",
             "GET /api/worlds/{world}/moods",
             "GET /api/worlds/{world}/places",
@@ -267,6 +273,10 @@ async fn every_route_of_the_api_is_documented() {
             "GET /me/check-ins",
             "GET /me/export",
             "GET /me/memories/{id}",
+            "GET /me/rooms",
+            "GET /me/rooms/{id}",
+            "GET /me/rooms/{id}/gossip",
+            "GET /me/rooms/{id}/messages",
             "GET /me/sessions",
             "GET /me/sessions/{id}/events",
             "GET /me/sessions/{id}/messages",
@@ -280,6 +290,7 @@ async fn every_route_of_the_api_is_documented() {
             "PATCH /api/characters/id/{id}",
             "PATCH /api/worlds/{world}",
             "PATCH /me",
+            "PATCH /me/rooms/{id}/members/{seat}",
             "PATCH /me/sessions/{id}",
             "PATCH /me/sessions/{id}/messages/{line}",
             "POST /api/bots",
@@ -304,6 +315,10 @@ async fn every_route_of_the_api_is_documented() {
             "POST /login",
             "POST /logout",
             "POST /me/password/check",
+            "POST /me/rooms",
+            "POST /me/rooms/join",
+            "POST /me/rooms/{id}/characters",
+            "POST /me/rooms/{id}/invite",
             "POST /me/sessions",
             "POST /me/sessions/{id}/messages",
             "POST /me/sessions/{id}/messages/{line}/branch",

@@ -710,6 +710,7 @@ pub(crate) fn house() -> (Arc<House>, GatewayOptions) {
         allowed_origins: vec!["https://chat.example".to_owned()],
         chat: None,
         chat_endpoint: true,
+        rooms: None,
         upstreams: Upstreams::default(),
         bots: house.clone(),
         shutdown: CancellationToken::new(),

@@ -25,6 +25,7 @@ mod ops;
 mod people;
 mod recall;
 mod roles;
+mod rooms;
 mod sign_in;
 mod talks;
 mod usage;

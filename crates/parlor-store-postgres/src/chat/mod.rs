@@ -8,6 +8,7 @@ mod invitations;
 pub(crate) mod keys;
 mod memories;
 mod person_usage;
+mod rooms;
 mod session_edits;
 pub(crate) mod sessions;
 mod webhooks;

@@ -16,4 +16,5 @@ pub(crate) mod recent;
 pub(crate) mod step;
 pub(crate) mod upkeep;
 pub(crate) mod usage;
+mod witnesses;
 pub(crate) mod words;

@@ -12,4 +12,5 @@ pub(crate) mod recall;
 pub(crate) mod scenes;
 pub(crate) mod upkeep;
 pub(crate) mod usage;
+mod witnesses;
 pub(crate) mod words;

@@ -32,6 +32,7 @@ mod pacing;
 mod presence;
 mod recall;
 mod relief;
+mod rooms;
 mod sessions;
 mod shared;
 mod travel;
@@ -59,6 +60,7 @@ pub use pacing::*;
 pub use presence::*;
 pub use recall::*;
 pub use relief::*;
+pub use rooms::*;
 pub use sessions::*;
 pub use shared::*;
 pub use travel::*;
@@ -191,6 +193,9 @@ macro_rules! store_conformance {
             a_line_changes_once_for_each_revision
             past_lines_are_those_of_one_person_with_one_character
             an_invitation_is_taken_once
+            a_room_changes_once_for_each_revision
+            a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone
+            a_host_of_rooms_lives_until_its_time
             a_webhook_has_a_delivery_for_each_line_of_its_world
             batches_are_claimed_once_until_the_claim_ends
             a_batch_is_written_once

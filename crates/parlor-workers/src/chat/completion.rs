@@ -91,8 +91,19 @@ impl CompletionService {
         let unknown =
             || CompletionError::UnknownCharacter(asked.world.clone(), asked.character.clone());
         let runtime = self.runner.runtime(&asked.world).ok_or_else(unknown)?;
-        let world = runtime.engine.world();
-        let me = world.character(&asked.character).ok_or_else(unknown)?;
+        let me = runtime.engine.world().character(&asked.character).cloned();
+        Ok(self
+            .prepare_for(runtime, &me.ok_or_else(unknown)?, asked)
+            .await?)
+    }
+
+    /// The same for a character who may go by another name than in the world.
+    pub(crate) async fn prepare_for(
+        &self,
+        runtime: Arc<WorldRuntime>,
+        me: &Arc<Character>,
+        asked: &CompletionRequest,
+    ) -> Result<PreparedAnswer, PortError> {
         let talk = CompletionContext::new(asked, me, &mut self.treatments.lock());
         let scene = self.scene(&runtime, &talk).await?;
         let prompt = talk.prompt(&runtime, &scene);
@@ -172,19 +183,19 @@ impl CharacterCompletion for CompletionService {
 }
 
 /// What a character knows, and who finds words for it.
-pub(super) struct PreparedAnswer {
-    runtime: Arc<WorldRuntime>,
-    pub(super) prompt: Prompt,
+pub(crate) struct PreparedAnswer {
+    pub(crate) runtime: Arc<WorldRuntime>,
+    pub(crate) prompt: Prompt,
 }
 
 impl PreparedAnswer {
     /// The language model that speaks for the character, if one does.
-    pub(super) fn model(&self) -> Option<&dyn ChatModel> {
+    pub(crate) fn model(&self) -> Option<&dyn ChatModel> {
         chat_model(&self.runtime, &self.prompt.speaker)
     }
 
     /// Finds the words, and shows them to `pieces` as they come.
-    pub(super) async fn speak(
+    pub(crate) async fn speak(
         &self,
         pieces: Option<mpsc::Sender<String>>,
     ) -> Result<Utterance, CompletionError> {
@@ -197,7 +208,7 @@ impl PreparedAnswer {
 }
 
 /// The language model that speaks for a character, if one does.
-pub(super) fn chat_model<'a>(
+pub(crate) fn chat_model<'a>(
     runtime: &'a WorldRuntime,
     me: &Character,
 ) -> Option<&'a dyn ChatModel> {

@@ -27,6 +27,7 @@ pub mod dispatcher;
 mod events;
 pub mod hub;
 mod pace;
+pub(crate) mod quota;
 pub mod responder;
 pub mod service;
 mod writer;

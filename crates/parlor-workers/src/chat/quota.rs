@@ -1,16 +1,63 @@
-//! Lines that are counted against the rate limit in advance, so that not every line asks the cache.
+//! How many lines somebody may say in a minute. They are counted over all processes, some in advance, so that not
+//! every line waits for the cache.
 
-use super::WINDOW;
+use parking_lot::Mutex;
+use parlor_ports::cache::Cache;
+use parlor_ports::chat::ChatError;
 use std::collections::HashMap;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 /// Accounts with lines that were counted in advance; then those are forgotten whose time is over.
 const ALLOWANCES_MAX: usize = 10_000;
+/// This many times, or more often, the cache is asked how much somebody who says all that they may has said.
+const ADVANCES: u64 = 16;
+/// The window in which lines are counted.
+const WINDOW: Duration = Duration::from_secs(60);
+
+/// Counts people's lines.
+pub(crate) struct LineQuota {
+    cache: Arc<dyn Cache>,
+    per_minute_max: u64,
+    allowances: Mutex<Allowances>,
+}
+
+impl LineQuota {
+    pub(crate) fn new(cache: Arc<dyn Cache>, per_minute_max: u64) -> Self {
+        Self {
+            cache,
+            per_minute_max,
+            allowances: Mutex::default(),
+        }
+    }
+
+    /// Counts one more line of this account's, if they may say it.
+    pub(crate) async fn take(&self, account: Uuid) -> Result<(), ChatError> {
+        if self.allowances.lock().take(account) {
+            return Ok(());
+        }
+        let most = self.per_minute_max;
+        let some = (most / ADVANCES).max(1);
+        let key = format!("lines:{account}");
+        let Ok(count) = self.cache.count(&key, some, WINDOW).await else {
+            // Without a cache each process counts for itself.
+            let given = self.allowances.lock().give_all(account, most - 1);
+            return given.map_err(ChatError::TooFast);
+        };
+        let left = most.saturating_sub(count.count - some).min(some);
+        if left == 0 {
+            return Err(ChatError::TooFast(count.ends_in));
+        }
+        let mut allowances = self.allowances.lock();
+        allowances.give(account, left - 1, count.ends_in);
+        Ok(())
+    }
+}
 
 /// Lines that were counted in advance, by account.
 #[derive(Default)]
-pub(super) struct Allowances(HashMap<Uuid, Allowance>);
+struct Allowances(HashMap<Uuid, Allowance>);
 
 /// What somebody may say until its time is over.
 struct Allowance {
@@ -22,7 +69,7 @@ struct Allowance {
 
 impl Allowances {
     /// Takes one of this account's, if there is one.
-    pub(super) fn take(&mut self, account: Uuid) -> bool {
+    fn take(&mut self, account: Uuid) -> bool {
         match self.0.get_mut(&account) {
             Some(theirs) if theirs.left > 0 && theirs.until > Instant::now() => {
                 theirs.left -= 1;
@@ -32,7 +79,7 @@ impl Allowances {
         }
     }
 
-    pub(super) fn give(&mut self, account: Uuid, lines: u64, ends_in: Duration) {
+    fn give(&mut self, account: Uuid, lines: u64, ends_in: Duration) {
         let now = self.tidy();
         if lines > 0 {
             let theirs = self.0.entry(account).or_insert(Allowance {
@@ -48,7 +95,7 @@ impl Allowances {
     }
 
     /// Gives all lines of a window, where nobody else counts; or tells when the next window begins.
-    pub(super) fn give_all(&mut self, account: Uuid, lines: u64) -> Result<(), Duration> {
+    fn give_all(&mut self, account: Uuid, lines: u64) -> Result<(), Duration> {
         let now = self.tidy();
         if let Some(theirs) = self.0.get(&account)
             && theirs.is_all

@@ -1,19 +1,17 @@
 //! Where people come in (`chat-ws`): takes what they say, and sees to it that they hear what is said
 //! to them.
 
-mod allowances;
 mod commands;
 
-use self::allowances::Allowances;
 use super::events::Asking;
 use super::hub::Hub;
+use super::quota::LineQuota;
 use super::writer::{MessageWriter, WriterHandle};
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;
 use crate::step::root_span::RootSpan;
 use async_trait::async_trait;
 use chrono::TimeDelta;
-use parking_lot::Mutex;
 use parlor_model::session::title_of;
 use parlor_model::{
     Character, ConversationId, ConversationStatus, EventId, MessageId, OutboxRow, Session,
@@ -53,10 +51,6 @@ const SLOW_AFTER: Duration = Duration::from_secs(6);
 const CALL_MAX: usize = 1_000;
 /// Lines that somebody who comes back is told, at most; what came before they find in the list.
 const MISSED_MAX: u32 = 500;
-/// This many times, or more often, the cache is asked how much somebody who says all that they may has said.
-const ADVANCES: u64 = 16;
-/// The window in which lines are counted.
-const WINDOW: Duration = Duration::from_secs(60);
 
 /// Bounds on what people do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -99,7 +93,7 @@ pub struct ChatParts {
 /// The service.
 pub struct ChatService {
     parts: ChatParts,
-    allowances: Mutex<Allowances>,
+    quota: LineQuota,
     options: ChatOptions,
     writer: WriterHandle,
 }
@@ -113,8 +107,8 @@ impl ChatService {
     ) -> (Arc<Self>, impl Future<Output = PortResult<()>>) {
         let (teller, writer) = MessageWriter::new(parts.clone());
         let room = Self {
+            quota: LineQuota::new(parts.cache.clone(), options.lines_per_minute_max),
             parts,
-            allowances: Mutex::default(),
             options,
             writer,
         };
@@ -313,29 +307,6 @@ impl ChatService {
         }
         let _ = self.parts.cache.forget(gone).await;
     }
-
-    /// May they say one more line? Lines are counted over all processes, some in advance, so that not
-    /// every line waits for the cache.
-    async fn check_pace(&self, account: Uuid) -> Result<(), ChatError> {
-        if self.allowances.lock().take(account) {
-            return Ok(());
-        }
-        let most = self.options.lines_per_minute_max;
-        let some = (most / ADVANCES).max(1);
-        let key = format!("lines:{account}");
-        let Ok(count) = self.parts.cache.count(&key, some, WINDOW).await else {
-            // Without a cache each process counts for itself.
-            let given = self.allowances.lock().give_all(account, most - 1);
-            return given.map_err(ChatError::TooFast);
-        };
-        let left = most.saturating_sub(count.count - some).min(some);
-        if left == 0 {
-            return Err(ChatError::TooFast(count.ends_in));
-        }
-        let mut allowances = self.allowances.lock();
-        allowances.give(account, left - 1, count.ends_in);
-        Ok(())
-    }
 }
 
 #[async_trait]
@@ -385,7 +356,7 @@ impl Chat for ChatService {
         if !self.parts.hub.has(seat) {
             return Err(unknown());
         }
-        self.check_pace(visitor.account).await?;
+        self.quota.take(visitor.account).await?;
         let session = self.parts.hub.session(seat).ok_or_else(unknown)?;
         let world = self.parts.runner.worlds().get(&session.world);
         let world = world.ok_or_else(unknown)?;
@@ -452,7 +423,7 @@ impl Chat for ChatService {
     }
 
     async fn count_line(&self, account: Uuid) -> Result<(), ChatError> {
-        self.check_pace(account).await
+        self.quota.take(account).await
     }
 
     async fn look_for_newcomers(&self) {

@@ -6,14 +6,26 @@ use crate::config::Config;
 use crate::server::{resolve, wiring};
 use crate::{ExitStatus, known_world, render};
 use anyhow::{Context, bail};
-use parlor_model::{Conversation, ConversationId, Message, Slug, SystemClock};
+use parlor_model::{Conversation, ConversationId, Message, Name, Slug, SystemClock};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{ConversationFilter, MessageCursor, Store};
+use serde::Serialize;
+use std::collections::HashMap;
 use std::io::{BufWriter, Write};
 use std::sync::Arc;
 
 /// Items read in one go.
 const PAGE: u32 = 200;
+
+/// A line of JSON Lines.
+#[derive(Serialize)]
+struct ExportedMessage<'a> {
+    #[serde(flatten)]
+    message: &'a Message,
+    /// Everybody who said, heard or overheard it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    audience: Option<Vec<Name>>,
+}
 
 /// Writes a conversation, or a world (newest conversation first).
 pub(crate) async fn run(
@@ -21,7 +33,11 @@ pub(crate) async fn run(
     conversation: Option<String>,
     world: Option<String>,
     format: ExportFormat,
+    with_audience: bool,
 ) -> anyhow::Result<ExitStatus> {
+    if with_audience && format != ExportFormat::Jsonl {
+        bail!("--audience adds a field to JSON Lines: leave out --format");
+    }
     let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
     wiring::migrate(&*store, false).await?;
     if !store.keeps_lines() {
@@ -38,11 +54,11 @@ pub(crate) async fn run(
             let Some(found) = store.conversation(id).await? else {
                 bail!("the store has no conversation {id}");
             };
-            one(&*store, &found, format, &mut out).await?;
+            one(&*store, &found, format, with_audience, &mut out).await?;
         }
         (None, Some(world)) => {
             let world = known_world::find(&*store, &world).await?.name;
-            if whole(&*store, &world, format, &mut out).await? == 0 {
+            if whole(&*store, &world, format, with_audience, &mut out).await? == 0 {
                 eprintln!("nothing has been said in {world} yet: the export is empty");
             }
         }
@@ -57,6 +73,7 @@ async fn whole(
     store: &dyn Store,
     world: &Slug,
     format: ExportFormat,
+    with_audience: bool,
     out: &mut impl Write,
 ) -> anyhow::Result<usize> {
     if format == ExportFormat::Markdown {
@@ -72,7 +89,7 @@ async fn whole(
         let page = store.conversations(&filter, after, PAGE).await?;
         count += page.items.len();
         for conversation in &page.items {
-            one(store, conversation, format, out).await?;
+            one(store, conversation, format, with_audience, out).await?;
         }
         after = page.next;
         if after.is_none() {
@@ -85,14 +102,24 @@ async fn one(
     store: &dyn Store,
     conversation: &Conversation,
     format: ExportFormat,
+    with_audience: bool,
     out: &mut impl Write,
 ) -> anyhow::Result<()> {
     let messages = all_messages(store, conversation.id).await?;
     match format {
         ExportFormat::Markdown => write!(out, "{}", render::markdown(conversation, &messages))?,
         ExportFormat::Jsonl => {
+            let mut audiences = match with_audience {
+                true => store.audiences(conversation.id).await?,
+                false => HashMap::new(),
+            };
             for message in &messages {
-                writeln!(out, "{}", serde_json::to_string(message)?)?;
+                let audience = audiences.remove(&message.id);
+                writeln!(
+                    out,
+                    "{}",
+                    serde_json::to_string(&ExportedMessage { message, audience })?
+                )?;
             }
         }
     }

@@ -149,6 +149,8 @@ async fn start(
                 metrics: &metrics,
                 chat: room,
                 chat_endpoint: false,
+                rooms: (args.role == RoleName::Gateway)
+                    .then(|| chat::rooms(lifecycle, &settings, &runner, &cache)),
             };
             if args.role == RoleName::Gateway {
                 gateway(lifecycle, listener, &parts)?;

@@ -112,6 +112,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
             metrics: &metrics,
             chat: room,
             chat_endpoint: true,
+            rooms: Some(chat::rooms(&lifecycle, &settings, &runner, &cache)),
         },
     )?;
     for world in &worlds {

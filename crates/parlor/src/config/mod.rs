@@ -16,7 +16,7 @@ use anyhow::Context;
 use figment::providers::{Format, Serialized};
 use figment::value::{Dict, Map, Value};
 use figment::{Figment, Metadata, Profile, Provider, Source};
-use parlor_dialect::llm::{Price, ProviderKeys, SpendingRules};
+use parlor_dialect::llm::{ProviderKeys, SpendingRules, TokenPrice};
 use parlor_gateway::auth::{Issuer, SignUp};
 use parlor_model::world::Pace;
 use serde::{Deserialize, Serialize};
@@ -127,7 +127,7 @@ pub(crate) struct Settings {
     pub(crate) issuer: Option<IssuerSettings>,
     /// What a million tokens cost, by provider and model.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(crate) prices: BTreeMap<String, Price>,
+    pub(crate) prices: BTreeMap<String, TokenPrice>,
     /// What is logged.
     pub(crate) log: String,
     /// Form of the log.

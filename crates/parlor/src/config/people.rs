@@ -1,7 +1,7 @@
 //! Settings about the people who talk with characters: where they come from, and what they may cost.
 
 use anyhow::bail;
-use parlor_dialect::llm::{Price, SpendingRules};
+use parlor_dialect::llm::{SpendingRules, TokenPrice};
 use parlor_gateway::auth::{Issuer, IssuerOptions};
 use parlor_ports::person_usage::PersonLimits;
 use serde::{Deserialize, Serialize};
@@ -51,7 +51,7 @@ impl IssuerSettings {
 /// # Errors
 /// A sum of money is negative, or no number.
 pub(super) fn spending_rules(
-    prices: &BTreeMap<String, Price>,
+    prices: &BTreeMap<String, TokenPrice>,
     tokens_max: Option<u64>,
     cost_max: Option<f64>,
 ) -> anyhow::Result<SpendingRules> {

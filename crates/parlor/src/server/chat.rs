@@ -9,10 +9,12 @@ use parlor_model::World;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::{Cache, SessionHolder};
 use parlor_ports::chat::{Chat, Courier};
+use parlor_ports::rooms::RoomApi;
 use parlor_workers::chat::{
     ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole, Hub, LocalCourier,
     ResponderOptions, ResponderWorker,
 };
+use parlor_workers::rooms::RoomService;
 use parlor_workers::{RelayHandle, StepRunner};
 use std::sync::Arc;
 
@@ -50,21 +52,43 @@ pub(crate) fn parts(
     }
 }
 
-/// Starts the room that people come into.
+/// Starts the service by which people talk with one character.
 pub(crate) fn service(
     lifecycle: &Lifecycle,
     settings: &Settings,
     parts: ChatParts,
 ) -> Arc<dyn Chat> {
-    let options = ChatOptions {
+    let (service, writing) = ChatService::new(parts, options(settings));
+    lifecycle.vital("chat-ws", writing);
+    lifecycle.helper(service.clone().watch(lifecycle.shutdown.clone()));
+    service
+}
+
+/// Starts what looks after rooms.
+pub(crate) fn rooms(
+    lifecycle: &Lifecycle,
+    settings: &Settings,
+    runner: &Arc<StepRunner>,
+    cache: &Arc<dyn Cache>,
+) -> Arc<dyn RoomApi> {
+    let shutdown = lifecycle.shutdown.clone();
+    let rooms = RoomService::new(
+        runner.clone(),
+        cache.clone(),
+        options(settings),
+        wiring::random_id,
+        shutdown,
+    );
+    lifecycle.helper(rooms.clone().watch());
+    Arc::new(rooms)
+}
+
+fn options(settings: &Settings) -> ChatOptions {
+    ChatOptions {
         lines_per_minute_max: settings.limits.lines_per_minute,
         seats_per_account_max: settings.limits.connections_per_person,
         ..ChatOptions::default()
-    };
-    let (room, writing) = ChatService::new(parts, options);
-    lifecycle.vital("chat-ws", writing);
-    lifecycle.helper(room.clone().watch(lifecycle.shutdown.clone()));
-    room
+    }
 }
 
 /// Starts the mind of a world's characters.

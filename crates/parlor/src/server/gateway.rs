@@ -10,6 +10,7 @@ use parlor_model::{Clock, Slug};
 use parlor_ports::bus::Bus;
 use parlor_ports::chat::Chat;
 use parlor_ports::director::Director;
+use parlor_ports::rooms::RoomApi;
 use parlor_ports::store::Store;
 use parlor_workers::{CompletionService, RelayHandle, StepRunner};
 use prometheus_client::registry::Registry;
@@ -33,6 +34,8 @@ pub(crate) struct GatewayParts<'a> {
     pub(crate) chat: Option<Arc<dyn Chat>>,
     /// Whether they come in by this process.
     pub(crate) chat_endpoint: bool,
+    /// Where rooms are looked after, in a gateway.
+    pub(crate) rooms: Option<Arc<dyn RoomApi>>,
 }
 
 /// Pages that may call from a browser.
@@ -95,6 +98,7 @@ fn gateway_options(
         allowed_origins: origins(&parts.settings.allowed_origins)?,
         chat: parts.chat.clone(),
         chat_endpoint: parts.chat_endpoint,
+        rooms: parts.rooms.clone(),
         upstreams: crate::server::auth::upstreams(parts.settings, &lifecycle.shutdown)?,
         bots: bot_service(parts.runner, parts.bus, parts.relay, parts.director),
         shutdown: lifecycle.shutdown.clone(),

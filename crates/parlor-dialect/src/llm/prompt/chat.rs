@@ -47,6 +47,8 @@ pub(in crate::llm) struct ChatLayout<'a> {
     limits: &'a PromptLimits,
     names: SpeakerNames,
     me: String,
+    /// More than two talk, or have talked, so that lines need names.
+    is_group: bool,
     texts: Texts,
     /// Lore that is not in every prompt, or goes among the lines.
     moving_lore: Vec<Lore>,
@@ -67,7 +69,12 @@ impl<'a> ChatLayout<'a> {
         let stays = |lore: &Lore| lore.constant && !matches!(lore.place, LorePlace::Depth(_));
         let (standing, moving_lore): (Vec<_>, Vec<_>) = lore.into_iter().partition(stays);
         let chat = prompt.chat.as_deref();
+        let is_third = |line: &PromptLine| {
+            line.from != prompt.speaker.name && !prompt.present.contains(&line.from)
+        };
+        let has_third = prompt.present.len() == 2 && prompt.memory.iter().any(is_third);
         let mut layout = Self {
+            is_group: prompt.present.len() > 2 || has_third,
             prompt,
             chat: chat.map(Cow::Borrowed).unwrap_or_default(),
             limits,
@@ -158,17 +165,12 @@ impl<'a> ChatLayout<'a> {
     }
 
     fn cost(&self, line: &PromptLine) -> usize {
-        let label = if self.is_group() {
+        let label = if self.is_group {
             estimate(&line.from) + 1
         } else {
             0
         };
         TURN_TOKENS + label + estimate(&line.text)
-    }
-
-    /// True where more than two talk, so that lines need names.
-    fn is_group(&self) -> bool {
-        self.prompt.present.len() > 2
     }
 
     /// What the person is called in sentences about them.
@@ -366,7 +368,7 @@ impl<'a> ChatLayout<'a> {
             let words = without_notes(&data::in_style(self.prompt, text, &self.names));
             let (role, words) = match line.from == self.prompt.speaker.name {
                 true => (TurnRole::Assistant, words),
-                false if self.is_group() => (TurnRole::User, labelled(line, &words)),
+                false if self.is_group => (TurnRole::User, labelled(line, &words)),
                 false => (TurnRole::User, words),
             };
             append(&mut turns, role, Some(data::name(&line.from)), &words);

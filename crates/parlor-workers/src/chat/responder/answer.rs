@@ -1,6 +1,6 @@
 //! Finds a character's answer to one line, or does another task about it.
 
-use super::history::{History, known, person_of};
+use super::history::{SessionHistory, known, person_of};
 use super::memory::Rememberer;
 use super::writing::{Interruption, Writing};
 use super::{ResponseOutcome, write_it};
@@ -58,7 +58,7 @@ impl Responder {
             Ok(_) => return write_it(runner.park(delivered, delivery.inbox.clone())),
             Err(reason) => return ResponseOutcome::Over(Verdict::DeadLetter(reason)),
         };
-        let history = History::load(&self.parts, &world, said, self.has_model(&event));
+        let history = SessionHistory::load(&self.parts, &world, said, self.has_model(&event));
         let Some(history) = StepSpans::during(&mut track, delivered, "load", history).await else {
             return write_it(runner.done_with(delivered));
         };
@@ -108,7 +108,7 @@ impl Responder {
         world: &World,
         event: &Envelope,
         said: &SessionEvent,
-        history: &History,
+        history: &SessionHistory,
     ) -> Result<Option<Utterance>, CompletionError> {
         let _permit = self.speaking.acquire().await;
         let mut prepared = self.prepare(world, event, said, history).await?;
@@ -141,7 +141,7 @@ impl Responder {
         world: &World,
         event: &Envelope,
         said: &SessionEvent,
-        history: &History,
+        history: &SessionHistory,
     ) -> Result<PreparedAnswer, CompletionError> {
         let me = world.character(&event.recipient).map(|me| &**me);
         let asked = CompletionRequest {

@@ -21,7 +21,7 @@ const SHORT_CHARS_MAX: usize = 80;
 const NEXT_LINE_WITHIN: Duration = Duration::from_millis(400);
 
 /// What an answer is made from.
-pub(super) struct History {
+pub(super) struct SessionHistory {
     /// Oldest first, without those that are deleted. The last is the one to answer, or to go on with.
     pub(super) lines: Vec<SessionLine>,
     /// They begin where the session does.
@@ -36,7 +36,7 @@ pub(super) struct History {
     pub(super) session: Option<Session>,
 }
 
-impl History {
+impl SessionHistory {
     /// What the event is answered from; `None` where it needs no answer, or none any more.
     pub(super) async fn load(
         parts: &ChatParts,
@@ -247,7 +247,7 @@ pub(super) fn person_of(said: &SessionEvent) -> Option<&str> {
 pub(super) fn known(
     me: Option<&Character>,
     person: Option<&str>,
-    history: &History,
+    history: &SessionHistory,
 ) -> Vec<HistoryLine> {
     let greeting = me
         .filter(|_| history.is_whole)
@@ -287,8 +287,8 @@ mod tests {
         }
     }
 
-    fn history(order: u32) -> History {
-        History::new(vec![line(order)], MessageId(Uuid::nil()), order)
+    fn history(order: u32) -> SessionHistory {
+        SessionHistory::new(vec![line(order)], MessageId(Uuid::nil()), order)
     }
 
     #[test]

@@ -3,7 +3,7 @@
 //! All of it comes from the sessions of this one person with this one character ([`Acquaintance`]): nothing is
 //! looked up by a name.
 
-use super::history::History;
+use super::history::SessionHistory;
 use crate::chat::completion::PreparedAnswer;
 use parking_lot::Mutex;
 use parlor_model::past_talks::{LINES_MAX, PastTalks};
@@ -49,7 +49,7 @@ impl Rememberer {
         &self,
         world: &World,
         session: &Session,
-        history: &History,
+        history: &SessionHistory,
         prepared: &mut PreparedAnswer,
     ) -> PortResult<Option<Unsummarized>> {
         let Some(model) = prepared.model() else {

@@ -1,6 +1,6 @@
 //! While a model writes: its words are shown to who is in the session, and what the person does meanwhile is heeded.
 
-use super::history::History;
+use super::history::SessionHistory;
 use crate::chat::completion::PreparedAnswer;
 use crate::chat::service::ChatParts;
 use parking_lot::Mutex;
@@ -29,12 +29,16 @@ pub(super) enum Interruption {
 pub(super) struct Writing<'a> {
     parts: &'a ChatParts,
     said: &'a SessionEvent,
-    history: &'a History,
+    history: &'a SessionHistory,
     shown: Mutex<String>,
 }
 
 impl<'a> Writing<'a> {
-    pub(super) fn new(parts: &'a ChatParts, said: &'a SessionEvent, history: &'a History) -> Self {
+    pub(super) fn new(
+        parts: &'a ChatParts,
+        said: &'a SessionEvent,
+        history: &'a SessionHistory,
+    ) -> Self {
         Self {
             parts,
             said,

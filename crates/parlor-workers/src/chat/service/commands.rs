@@ -31,7 +31,7 @@ impl ChatService {
         let found = found.filter(|found| found.owner == visitor.account);
         let session = found.ok_or(ChatError::UnknownSession(session))?;
         if command != SessionCommand::Stop {
-            self.check_pace(visitor.account).await?;
+            self.quota.take(visitor.account).await?;
         }
         match command {
             SessionCommand::Regenerate(line) => {

@@ -13,7 +13,7 @@ use crate::extract::{Id, JsonBody, KnownFields, Query};
 use crate::problem::Problem;
 use crate::proxy::{HttpProxy, forward};
 use crate::state::AppState;
-use crate::ws::client_frame::{Mistake, checked};
+use crate::ws::client_frame::{FrameMistake, checked};
 use crate::ws::endpoint::{ChatEndpoint, first_words};
 use answer::AnsweredLine;
 use awaited::Awaited;
@@ -75,8 +75,8 @@ fn each_operation<T: 'static, S: Clone + Send + Sync + 'static>(
     all
 }
 
-impl From<Mistake> for Problem {
-    fn from(Mistake(code, detail): Mistake) -> Self {
+impl From<FrameMistake> for Problem {
+    fn from(FrameMistake(code, detail): FrameMistake) -> Self {
         Self::refused(code, detail).with("field", "content")
     }
 }

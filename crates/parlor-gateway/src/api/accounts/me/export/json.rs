@@ -5,6 +5,7 @@ use crate::api::chat::characters;
 use crate::api::chat::check_ins::CheckInShape;
 use crate::api::chat::memories::MemoryShape;
 use crate::api::companions::json::{Mood, Notification, Talk};
+use crate::api::rooms::json::ExportedRoom;
 use crate::person_usage::PersonDayUsage;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -54,6 +55,8 @@ pub(crate) struct PersonExport {
     check_ins: Vec<CheckInShape>,
     /// What language models were asked for on their behalf.
     usage: Vec<PersonDayUsage>,
+    /// The rooms in which they have or had a seat.
+    rooms: Vec<ExportedRoom>,
     /// Their talks with characters, the latest begun first.
     sessions: Vec<ExportedSession>,
 }

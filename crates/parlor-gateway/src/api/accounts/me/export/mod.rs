@@ -6,6 +6,7 @@ use crate::api::accounts::json::{Account, Coins, Grant};
 use crate::api::chat::check_ins::CheckInShape;
 use crate::api::chat::memories::MemoryShape;
 use crate::api::companions::json::{Notification, Talk};
+use crate::api::rooms::json::{ExportedRoom, RoomLineShape, RoomShape};
 use crate::person_usage::PersonDayUsage;
 use axum::body::Body;
 use bytes::Bytes;
@@ -18,6 +19,7 @@ use parlor_model::account::Account as OwnAccount;
 use parlor_model::{AccountId, Session};
 use parlor_ports::belongings::Home;
 use parlor_ports::page::{Cursor, Page};
+use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::sessions::SessionFilter;
 use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
@@ -141,6 +143,8 @@ impl ExportWriter {
         {
             self.item(&PersonDayUsage::of(usage, &username));
         }
+        self.begin("rooms");
+        self.rooms(owner.0).await?;
         self.begin("sessions");
         self.sessions(owner.0).await?;
         self.text.push_str("]}");
@@ -176,19 +180,65 @@ impl ExportWriter {
         self.send().await
     }
 
+    /// Also those in which they have no seat any more.
+    async fn rooms(&mut self, account: Uuid) -> Result<(), ExportError> {
+        for room in self.store.rooms_of(account, u32::MAX).await? {
+            let shape = RoomShape::of(&room, account);
+            let shape = if room.seat_of(account).is_some() {
+                shape
+            } else {
+                shape.without_news()
+            };
+            self.open_last_list(&ExportedRoom {
+                room: shape,
+                lines: Vec::new(),
+            });
+            let all = RoomLineFilter::first(room.id, READ_AT_ONCE);
+            let heard_by = Some(room.person(account).map_or(0, |member| member.seat));
+            let gossip_about = Some(account);
+            for mut filter in [
+                RoomLineFilter { heard_by, ..all },
+                RoomLineFilter {
+                    gossip_about,
+                    ..all
+                },
+            ] {
+                loop {
+                    let lines = self.store.room_lines(filter).await?;
+                    let Some(last) = lines.last() else { break };
+                    filter.after = last.order;
+                    for line in lines {
+                        self.item(&RoomLineShape::from(room.named(line)));
+                    }
+                    self.send().await?;
+                }
+            }
+            self.close_last_list();
+        }
+        Ok(())
+    }
+
+    /// Writes an item whose last field is an empty list, and goes on in that list.
+    fn open_last_list(&mut self, head: &impl Serialize) {
+        self.item(head);
+        self.text.truncate(self.text.len() - "]}".len());
+        self.is_first = true;
+    }
+
+    fn close_last_list(&mut self) {
+        self.text.push_str("]}");
+        self.is_first = false;
+    }
+
     async fn sessions(&mut self, owner: Uuid) -> Result<(), ExportError> {
         let filter = SessionFilter { owner, with: None };
         let mut after = None;
         loop {
             let page = self.store.sessions(&filter, after, READ_AT_ONCE).await?;
             for session in &page.items {
-                self.item(&ExportedSession::head(session));
-                // Its lines are its last field, and empty there.
-                self.text.truncate(self.text.len() - "]}".len());
-                self.is_first = true;
+                self.open_last_list(&ExportedSession::head(session));
                 self.lines(session).await?;
-                self.text.push_str("]}");
-                self.is_first = false;
+                self.close_last_list();
             }
             after = page.next;
             if after.is_none() {

@@ -1,0 +1,234 @@
+//! Who speaks to whom, how often and how warmly, over time.
+
+use crate::mood::bond_after;
+use crate::treatment::Treatment;
+use chrono::{DateTime, Datelike, Days, NaiveTime, TimeDelta, Timelike, Utc};
+use parlor_model::{Message, MessageKind, Name};
+use std::collections::{BTreeMap, HashMap};
+
+/// A stretch of time by UTC; a week begins on Monday.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BondPeriod {
+    /// An hour.
+    Hour,
+    /// A day.
+    Day,
+    /// A week.
+    Week,
+}
+
+impl BondPeriod {
+    fn start(self, at: DateTime<Utc>) -> DateTime<Utc> {
+        let midnight = at.date_naive().and_time(NaiveTime::MIN).and_utc();
+        match self {
+            Self::Hour => midnight + TimeDelta::hours(at.hour().into()),
+            Self::Day => midnight,
+            Self::Week => midnight - Days::new(at.weekday().num_days_from_monday().into()),
+        }
+    }
+}
+
+/// The lines from one to another within some time.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct BondFigures {
+    /// When the first was said, or its period began.
+    pub start: DateTime<Utc>,
+    /// When the last was said.
+    pub last_at: DateTime<Utc>,
+    /// How many.
+    pub lines: u32,
+    /// Their mean sentiment.
+    pub warmth: f64,
+    /// How the two stood after the last.
+    pub affinity: f64,
+}
+
+impl BondFigures {
+    fn new(start: DateTime<Utc>) -> Self {
+        Self {
+            start,
+            last_at: start,
+            lines: 0,
+            warmth: 0.0,
+            affinity: 0.0,
+        }
+    }
+
+    fn add(&mut self, line: &PairLine, affinity: f64) {
+        self.lines += 1;
+        self.warmth += (line.sentiment - self.warmth) / f64::from(self.lines);
+        (self.last_at, self.affinity) = (line.at, affinity);
+    }
+}
+
+/// One direction between two.
+#[derive(Debug, Clone, PartialEq)]
+pub struct BondEdge {
+    /// Who speaks.
+    pub from: Name,
+    /// To whom.
+    pub to: Name,
+    /// Over all the time.
+    pub total: BondFigures,
+    /// For each period with lines, oldest first.
+    pub periods: Vec<BondFigures>,
+}
+
+/// What counts of a line between two.
+struct PairLine {
+    at: DateTime<Utc>,
+    sentiment: f64,
+    treatment: Option<Treatment>,
+    /// Said by the second of the pair.
+    is_back: bool,
+}
+
+/// Gathers lines, the newest first.
+#[derive(Default)]
+pub struct BondGraph {
+    pairs: HashMap<(Name, Name), Vec<PairLine>>,
+    spoken: BTreeMap<Name, u32>,
+}
+
+impl BondGraph {
+    /// Counts a line for everybody whom it is said to. Asides are said to nobody.
+    pub fn add(&mut self, message: &Message) {
+        *self.spoken.entry(message.from.clone()).or_default() += 1;
+        if message.kind != MessageKind::Line {
+            return;
+        }
+        let treatment = Treatment::of_line(message);
+        for to in message.to.iter().filter(|to| **to != message.from) {
+            self.spoken.entry(to.clone()).or_default();
+            let (from, to) = (message.from.clone(), to.clone());
+            let is_back = to < from;
+            let line = PairLine {
+                at: message.created_at,
+                sentiment: message.sentiment,
+                treatment,
+                is_back,
+            };
+            self.pairs
+                .entry(if is_back { (to, from) } else { (from, to) })
+                .or_default()
+                .push(line);
+        }
+    }
+
+    /// Everybody with the number of their lines, by name; and the edges, those with most lines first.
+    #[must_use]
+    pub fn finish(self, every: Option<BondPeriod>) -> (BTreeMap<Name, u32>, Vec<BondEdge>) {
+        let mut edges = Vec::new();
+        for (pair, mut lines) in self.pairs {
+            lines.reverse();
+            lines.sort_by_key(|line| line.at);
+            edges.extend(edges_of(&pair, &lines, every).into_iter().flatten());
+        }
+        edges.sort_by(|a, b| (b.total.lines, &a.from, &a.to).cmp(&(a.total.lines, &b.from, &b.to)));
+        (self.spoken, edges)
+    }
+}
+
+fn edges_of(
+    pair: &(Name, Name),
+    lines: &[PairLine],
+    every: Option<BondPeriod>,
+) -> [Option<BondEdge>; 2] {
+    let (mut edges, mut affinity, mut before) = ([None, None], 0.0, None);
+    for line in lines {
+        let gap = line.at - before.replace(line.at).unwrap_or(line.at);
+        affinity = bond_after(affinity, gap, line.treatment);
+        let (from, to) = if line.is_back {
+            (&pair.1, &pair.0)
+        } else {
+            (&pair.0, &pair.1)
+        };
+        let edge = edges[usize::from(line.is_back)].get_or_insert_with(|| BondEdge {
+            from: from.clone(),
+            to: to.clone(),
+            total: BondFigures::new(line.at),
+            periods: Vec::new(),
+        });
+        edge.total.add(line, affinity);
+        if let Some(start) = every.map(|period| period.start(line.at)) {
+            let last = edge.periods.pop_if(|period| period.start == start);
+            let mut period = last.unwrap_or_else(|| BondFigures::new(start));
+            period.add(line, affinity);
+            edge.periods.push(period);
+        }
+    }
+    edges
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use parlor_model::{ConversationId, ConversationKind, MessageId, SpeakerRole};
+    use uuid::Uuid;
+
+    fn said(from: &str, to: &str, text: &str, sentiment: f64, at: &str) -> Message {
+        Message {
+            id: MessageId(Uuid::nil()),
+            conversation_id: ConversationId(Uuid::nil()),
+            parent_id: None,
+            conversation_kind: ConversationKind::Duet,
+            order: 1,
+            from: from.into(),
+            to: vec![to.into()],
+            text: text.to_owned(),
+            kind: MessageKind::Line,
+            role: SpeakerRole::Ai,
+            sentiment,
+            heard_from: Vec::new(),
+            fallback: false,
+            created_at: at.parse().unwrap(),
+        }
+    }
+
+    #[test]
+    fn a_friendship_that_sours_shows_in_its_weeks() {
+        let lines = [
+            said(
+                "Bo",
+                "Al",
+                "You are an idiot.",
+                -0.6,
+                "2026-03-09T00:00:01Z",
+            ),
+            said(
+                "Bo",
+                "Al",
+                "You are an idiot.",
+                -0.4,
+                "2026-03-09T00:00:00Z",
+            ),
+            said("Al", "Bo", "It rains.", 0.0, "2026-03-08T23:59:59Z"),
+            said(
+                "Bo",
+                "Al",
+                "You are wonderful!",
+                0.7,
+                "2026-03-08T23:00:00Z",
+            ),
+        ];
+        let mut graph = BondGraph::default();
+        lines.iter().for_each(|line| graph.add(line));
+        let (spoken, edges) = graph.finish(Some(BondPeriod::Week));
+        assert_eq!(spoken.into_values().collect::<Vec<_>>(), [1, 3]);
+        let [first, second] = edges[0].periods[..] else {
+            panic!("{edges:?}")
+        };
+        assert_eq!(
+            (
+                edges[0].from.as_str(),
+                edges[0].total.lines,
+                edges[1].total.lines
+            ),
+            ("Bo", 3, 1)
+        );
+        assert_eq!(first.start.to_rfc3339(), "2026-03-02T00:00:00+00:00");
+        assert_eq!((first.lines, second.lines), (1, 2));
+        assert!(first.affinity > 0.2 && second.affinity < -0.3);
+        assert!((second.warmth + 0.5).abs() < 1e-9 && (edges[0].total.warmth + 0.1).abs() < 1e-9);
+    }
+}

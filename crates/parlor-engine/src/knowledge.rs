@@ -1,0 +1,131 @@
+//! Who knows something, since when and from whom: from the audiences of the lines that carry it.
+
+use chrono::{DateTime, Utc};
+use parlor_model::{ConversationId, MessageId, Name};
+use std::collections::{HashMap, HashSet};
+
+/// Where a line was said.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TalkKind {
+    /// Among the characters of a world.
+    World,
+    /// Between a person and a character.
+    Session,
+    /// In a room, or as gossip from it.
+    Room,
+}
+
+/// A line that carries what is asked for: it has its words, or is linked by gossip to one that has.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WitnessedLine {
+    /// Its id.
+    pub id: MessageId,
+    /// Its conversation, session or room.
+    pub conversation: ConversationId,
+    /// Which of these it is.
+    pub talk: TalkKind,
+    /// Its order there.
+    pub order: u32,
+    /// Who said it.
+    pub from: Name,
+    /// Everybody who said, heard or overheard it.
+    pub audience: Vec<Name>,
+    /// The words.
+    pub text: String,
+    /// When.
+    pub at: DateTime<Utc>,
+    /// For gossip: the line that it passes on.
+    pub passes_on: Option<MessageId>,
+}
+
+/// Somebody who knows it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Witness<'a> {
+    /// Who.
+    pub name: &'a Name,
+    /// The line from which they first had it.
+    pub line: &'a WitnessedLine,
+    /// Who told them, then who told that one, back to who said it first; empty for whoever did.
+    pub heard_from: Vec<&'a Name>,
+}
+
+/// Puts lines in the order in which they were said: by time, and never gossip before what it passes on.
+pub fn put_in_order(lines: &mut [WitnessedLine]) {
+    let causes: HashMap<_, _> = lines
+        .iter()
+        .map(|line| (line.id, (line.passes_on, line.at)))
+        .collect();
+    lines.sort_by_cached_key(|line| {
+        let first = line.passes_on.and_then(|id| causes.get(&id));
+        let before =
+            std::iter::successors(first, |(cause, _)| causes.get(&(*cause)?)).take(causes.len());
+        let (at, depth) = before.fold((line.at, 0), |(at, depth), (_, then)| {
+            (at.max(*then), depth + 1)
+        });
+        (at, depth, line.conversation, line.order)
+    });
+}
+
+/// Everybody in the audience of these lines, which are in order; the earliest first.
+#[must_use]
+pub fn witnesses(lines: &[WitnessedLine]) -> Vec<Witness<'_>> {
+    let by_id: HashMap<_, _> = lines.iter().map(|line| (line.id, line)).collect();
+    let (mut seen, mut found) = (HashSet::new(), Vec::new());
+    for line in lines {
+        for name in std::iter::once(&line.from).chain(&line.audience) {
+            if seen.insert(name) {
+                let chain =
+                    std::iter::successors(Some(line), |line| by_id.get(&line.passes_on?).copied());
+                let tellers = chain.take(lines.len()).map(|line| &line.from);
+                let heard_from = tellers.skip(usize::from(*name == line.from)).collect();
+                found.push(Witness {
+                    name,
+                    line,
+                    heard_from,
+                });
+            }
+        }
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use uuid::Uuid;
+
+    fn line(id: u128, second: i64, audience: &[&str], passes_on: Option<u128>) -> WitnessedLine {
+        WitnessedLine {
+            id: MessageId(Uuid::from_u128(id)),
+            conversation: ConversationId(Uuid::from_u128(100 - id)),
+            talk: TalkKind::World,
+            order: 1,
+            from: audience[0].into(),
+            audience: audience.iter().map(|name| (*name).into()).collect(),
+            text: String::new(),
+            at: DateTime::from_timestamp(second, 0).unwrap(),
+            passes_on: passes_on.map(|id| MessageId(Uuid::from_u128(id))),
+        }
+    }
+
+    #[test]
+    fn everybody_has_it_from_the_first_who_told_them_also_where_clocks_disagree() {
+        let mut lines = [
+            line(4, 9, &["Eve", "Cy"], None),
+            line(3, 4, &["Cy", "Di"], Some(2)),
+            line(2, 5, &["Bo", "Cy"], Some(1)),
+            line(1, 5, &["Al", "Bo"], None),
+        ];
+        put_in_order(&mut lines);
+        let told = |witness: &Witness<'_>| {
+            let chain: Vec<_> = witness
+                .heard_from
+                .iter()
+                .map(|name| name.as_str())
+                .collect();
+            format!("{}<{}", witness.name, chain.join("<"))
+        };
+        let found: Vec<_> = witnesses(&lines).iter().map(told).collect();
+        assert_eq!(found, ["Al<", "Bo<Al", "Cy<Bo<Al", "Di<Cy<Bo<Al", "Eve<"]);
+    }
+}

@@ -1,0 +1,67 @@
+//! **Rooms** (`[mechanics.rooms]`): signed-in people sit down with several characters and each other, or join in
+//! where characters talk. Each knows only what they witnessed, and whose turn it is is decided without a model
+//! ([`crate::rooms`]). A world in which people talk with characters has rooms without this table.
+
+use super::{Mechanic, MechanicSettings};
+use crate::EngineError;
+use parlor_model::World;
+use parlor_model::world::Pace;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+
+/// Several people and several characters in one talk.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Rooms {
+    /// False switches rooms off, also in a world in which people talk with characters.
+    pub allowed: bool,
+    /// Lines that characters say at the table for one line of a person, at most.
+    #[schemars(range(min = 1, max = 20))]
+    pub lines_max: u32,
+    /// The pause between two lines of characters; the first answer comes at once.
+    #[schemars(with = "String")]
+    pub pause: Pace,
+    /// People with a seat in one room, at most.
+    #[schemars(range(min = 1, max = 100))]
+    pub people_max: usize,
+    /// Characters with a seat in one room, at most.
+    #[schemars(range(min = 1, max = 100))]
+    pub characters_max: usize,
+    /// Chance that a character passes on what a person says who has joined in, 0 to 1. Left out: that of
+    /// `[mechanics.gossip]`.
+    #[schemars(with = "f64", range(min = 0.0, max = 1.0))]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub gossip: Option<f64>,
+}
+
+impl Default for Rooms {
+    fn default() -> Self {
+        Self {
+            allowed: true,
+            lines_max: 4,
+            pause: Pace::new(Duration::from_secs(2)),
+            people_max: 16,
+            characters_max: 16,
+            gossip: None,
+        }
+    }
+}
+
+impl Rooms {
+    /// The settings of a world that has rooms.
+    ///
+    /// # Errors
+    /// They can't be read; a checked world's can.
+    pub fn of(world: &World) -> Result<Option<Self>, EngineError> {
+        let settings = super::settings::<Self>(world)?;
+        let settings = settings.or_else(|| world.has_chat().then(Self::default));
+        Ok(settings.filter(|rooms| rooms.allowed))
+    }
+}
+
+impl MechanicSettings for Rooms {
+    const NAME: &'static str = "rooms";
+}
+
+impl Mechanic for Rooms {}

@@ -1,0 +1,102 @@
+//! What people say where they have joined in is passed on to characters outside the room.
+
+use super::{RoomRules, is_gentle, queue, turn_after};
+use crate::treatment::Treatment;
+use parlor_model::room::{
+    MemberStanding, Room, RoomCharacter, RoomLine, RoomTurn, RoomTurnKind, SeatNumber,
+};
+use parlor_model::{Character, Roll};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// Characters outside who are told anything of one room, at most.
+const CONFIDANTS_MAX: usize = 32;
+
+impl RoomRules {
+    /// One of those who heard a line may pass it on, where the person's line may still be passed on so often.
+    pub(super) fn plan_gossip(
+        &self,
+        room: &mut Room,
+        line: &RoomLine,
+        (asker, times): (SeatNumber, u32),
+        host: Uuid,
+    ) {
+        if !room.state.joined_in || line.whisper || times == 0 || is_gentle(room) {
+            return;
+        }
+        let mut roll = self.dice(room, line).roll("gossip");
+        let mut listeners = self.listeners(room, line).into_iter();
+        let Some((teller, _)) =
+            listeners.find(|(_, me)| roll.chance(self.gossip_chance(line, &me.name)))
+        else {
+            return;
+        };
+        if let Some(confidant) = self.confidant(room, line, &mut roll) {
+            let turn = RoomTurn {
+                to: confidant,
+                asker,
+                audience: vec![teller, confidant],
+                lines_left: times - 1,
+                due_at: line.at + self.settings.pause.duration(),
+                ..turn_after(line, RoomTurnKind::Gossip, teller, host)
+            };
+            queue(room, turn);
+        }
+    }
+
+    fn gossip_chance(&self, line: &RoomLine, listener: &str) -> f64 {
+        let of_world = || {
+            let is_angry = Treatment::of(&line.text, listener) == Some(Treatment::Hostile);
+            self.gossip
+                .as_ref()
+                .map_or(0.0, |gossip| gossip.chance(f64::from(is_angry)))
+        };
+        self.settings.gossip.unwrap_or_else(of_world)
+    }
+
+    /// Somebody without a seat who has not heard the line. Companions tell only their owner's others, who are
+    /// members from the beginning.
+    fn confidant(&self, room: &mut Room, line: &RoomLine, roll: &mut Roll) -> Option<SeatNumber> {
+        let outside = room
+            .members
+            .iter()
+            .filter(|member| !member.has_seat() && !member.is_person());
+        let known: Vec<_> = outside.map(|member| member.seat).collect();
+        let mut characters = room
+            .members
+            .iter()
+            .filter_map(|member| member.character.as_ref());
+        let is_closed =
+            known.len() >= CONFIDANTS_MAX || characters.any(|one| one.companion.is_some());
+        let known: Vec<_> = known
+            .into_iter()
+            .filter(|seat| !line.audience.contains(seat))
+            .collect();
+        let stranger = |me: &&Arc<Character>| {
+            let mut characters = room
+                .members
+                .iter()
+                .filter_map(|member| member.character.as_ref());
+            !is_closed && characters.all(|one| one.slug != me.slug)
+        };
+        let strangers: Vec<_> = self.world.public_cast().filter(stranger).collect();
+        if known.is_empty() && strangers.is_empty() {
+            return None;
+        }
+        let drawn = roll.below(known.len() + strangers.len());
+        if let Some(seat) = known.get(drawn) {
+            return Some(*seat);
+        }
+        let me = strangers[drawn - known.len()];
+        let character = RoomCharacter {
+            slug: me.slug.clone(),
+            companion: None,
+        };
+        Some(Self::add_character(
+            room,
+            character,
+            &me.name,
+            MemberStanding::Outside,
+        ))
+    }
+}

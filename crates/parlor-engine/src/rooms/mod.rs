@@ -1,0 +1,333 @@
+//! The rules of rooms, pure: who hears a line, and whose turn it is after it.
+//!
+//! A line of a person leads to at most `lines_max` lines at the table and [`GOSSIP_LINES_MAX`] outside. Each turn
+//! carries how many may still follow from it, so no loop can cost more.
+
+mod addressing;
+mod gossip;
+mod seating;
+mod stake;
+
+pub use seating::SeatRefusal;
+
+use crate::EngineError;
+use crate::engine::printable;
+use crate::mechanics::{self, gossip::Gossip, rooms::Rooms};
+use crate::mood::bond_after;
+use crate::treatment::Treatment;
+use addressing::{Addressing, is_question};
+use chrono::{DateTime, TimeDelta, Utc};
+use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::{Character, Dice, MessageId, SpeakerRole, World};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// Times that one line of a person is passed on, at most.
+pub const GOSSIP_LINES_MAX: u32 = 3;
+/// Turns that wait in one room; what is said beyond them gets no answer.
+const TURNS_MAX: usize = 32;
+/// Lines after one that speaks of a crisis in which characters only answer.
+const GENTLE_LINES: u32 = 20;
+
+/// The rules of one world's rooms.
+pub struct RoomRules {
+    world: Arc<World>,
+    seed: u64,
+    settings: Rooms,
+    gossip: Option<Gossip>,
+}
+
+/// What a person says.
+#[derive(Debug, Clone)]
+pub struct PersonLine {
+    /// Its id.
+    pub id: MessageId,
+    /// Who says it.
+    pub seat: SeatNumber,
+    /// The words.
+    pub text: String,
+    /// Whom they have chosen to address; else the words tell.
+    pub to: Vec<SeatNumber>,
+    /// Only those hear it.
+    pub whisper: bool,
+    /// The process that is to find the answers.
+    pub host: Uuid,
+}
+
+impl RoomRules {
+    /// `None` for a world without rooms.
+    pub(crate) fn of(world: &Arc<World>, seed: u64) -> Result<Option<Self>, EngineError> {
+        let gossip = mechanics::settings(world)?;
+        Ok(Rooms::of(world)?.map(|settings| Self {
+            world: world.clone(),
+            seed,
+            settings,
+            gossip,
+        }))
+    }
+
+    /// Who a member is, unless they are a person, have left the world, or have become somebody else's alone.
+    #[must_use]
+    pub fn character(&self, room: &Room, member: &RoomMember) -> Option<&Arc<Character>> {
+        let found = self.world.character(&member.character.as_ref()?.slug);
+        found.filter(|character| character.is_for(Some(room.owner)))
+    }
+
+    /// Adds a person's line, and the turns that it leads to.
+    pub fn say(&self, room: &mut Room, said: PersonLine, now: DateTime<Utc>) -> RoomLine {
+        let hears =
+            |seat: &SeatNumber| !said.whisper || *seat == said.seat || said.to.contains(seat);
+        let audience = room
+            .present()
+            .map(|member| member.seat)
+            .filter(hears)
+            .collect();
+        let to = if said.to.is_empty() {
+            Addressing::of(room, &said.text, said.seat).of_person(room)
+        } else {
+            said.to
+        };
+        let line = RoomLine {
+            id: said.id,
+            order: room.state.lines + 1,
+            seat: said.seat,
+            role: SpeakerRole::User,
+            text: printable(said.text),
+            to,
+            audience,
+            whisper: said.whisper,
+            fallback: false,
+            passes_on: None,
+            account: room.member(said.seat).and_then(|member| member.account),
+            at: now,
+        };
+        note(room, &line);
+        let crisis = self.world.crisis.as_ref();
+        let is_crisis = crisis.is_some_and(|help| help.recognise(&line.text).is_some());
+        if is_crisis {
+            room.state.gentle_until = line.order + GENTLE_LINES;
+        }
+        // Characters leave room for people, but go on through a whisper that they don't hear.
+        let is_interrupted = |turn: &RoomTurn| {
+            turn.kind == RoomTurnKind::GoOn && line.audience.contains(&turn.speaker)
+        };
+        room.state.turns.retain(|turn| !is_interrupted(turn));
+        self.plan_answers(room, &line, is_crisis, said.host);
+        self.plan_gossip(room, &line, (line.seat, GOSSIP_LINES_MAX), said.host);
+        line
+    }
+
+    /// Drops what characters were still to say where this seat would have heard it.
+    pub fn stop(room: &mut Room, seat: SeatNumber) {
+        room.state
+            .turns
+            .retain(|turn| !turn.audience.contains(&seat));
+    }
+
+    /// The turn that is next: an answer waits for a person who may hear it, and gossip until the table is quiet.
+    #[must_use]
+    pub fn next_turn(room: &Room) -> Option<&RoomTurn> {
+        let is_gossip = |turn: &&RoomTurn| turn.kind == RoomTurnKind::Gossip;
+        let mut turns = room.state.turns.iter();
+        let at_table = turns
+            .clone()
+            .find(|turn| !is_gossip(turn) && is_awaited(room, turn));
+        at_table.or_else(|| turns.find(is_gossip))
+    }
+
+    /// Who would hear a turn's line now.
+    #[must_use]
+    pub fn audience(room: &Room, turn: &RoomTurn) -> Vec<SeatNumber> {
+        let is_there = |seat: &SeatNumber| {
+            turn.kind == RoomTurnKind::Gossip
+                || room.member(*seat).is_some_and(RoomMember::is_present)
+        };
+        turn.audience.iter().copied().filter(is_there).collect()
+    }
+
+    /// Adds the line of a turn, and the turn that follows. `None`, and nothing changes, where the turn is not to be
+    /// taken any more, or not now.
+    pub fn settle(
+        &self,
+        room: &mut Room,
+        turn: MessageId,
+        (text, fallback): (String, bool),
+        now: DateTime<Utc>,
+    ) -> Option<RoomLine> {
+        let place = room.state.turns.iter().position(|one| one.id == turn)?;
+        let is_gossip = room.state.turns[place].kind == RoomTurnKind::Gossip;
+        let account = room.member(room.state.turns[place].asker)?.account;
+        if !is_gossip && !is_awaited(room, &room.state.turns[place]) {
+            return None;
+        }
+        let turn = room.state.turns.remove(place);
+        let line = RoomLine {
+            id: turn.id,
+            order: room.state.lines + 1,
+            seat: turn.speaker,
+            role: SpeakerRole::Ai,
+            text: printable(text),
+            to: vec![turn.to],
+            audience: Self::audience(room, &turn),
+            whisper: turn.whisper,
+            fallback,
+            passes_on: is_gossip.then_some(turn.cause),
+            account,
+            at: now,
+        };
+        note(room, &line);
+        if is_gossip {
+            self.plan_gossip(room, &line, (turn.asker, turn.lines_left), turn.host);
+        } else {
+            room.state.spoke.insert(turn.speaker, line.order);
+            if turn.kind == RoomTurnKind::Answer {
+                room.state.partners.insert(turn.asker, turn.speaker);
+            }
+            self.plan_going_on(room, &line, &turn);
+        }
+        Some(line)
+    }
+
+    fn plan_answers(&self, room: &mut Room, line: &RoomLine, is_crisis: bool, host: Uuid) {
+        let listeners = self.listeners(room, line);
+        let listens = |seat: &SeatNumber| listeners.iter().any(|(other, _)| other == seat);
+        let mut speakers: Vec<_> = line.to.iter().copied().filter(listens).collect();
+        if line.to.is_empty() {
+            let people = line.audience.iter().filter_map(|seat| room.member(*seat));
+            let is_alone = people.filter(|member| member.is_person()).count() == 1;
+            let bar = if is_alone || is_crisis {
+                f64::MIN
+            } else {
+                stake::TO_ANSWER
+            };
+            speakers.extend(stake::keenest(
+                room,
+                line,
+                &listeners,
+                bar,
+                self.dice(room, line),
+            ));
+        }
+        let lines_max = self.settings.lines_max;
+        speakers.truncate(if is_crisis { 1 } else { lines_max as usize });
+        let last = speakers.last().copied();
+        let lines_left = lines_max - u32::try_from(speakers.len()).unwrap_or(lines_max);
+        for speaker in speakers {
+            let turn = RoomTurn {
+                lines_left: if Some(speaker) == last { lines_left } else { 0 },
+                ..turn_after(line, RoomTurnKind::Answer, speaker, host)
+            };
+            queue(room, turn);
+        }
+    }
+
+    fn plan_going_on(&self, room: &mut Room, line: &RoomLine, before: &RoomTurn) {
+        let mut turns = room.state.turns.iter();
+        let is_busy = turns.any(|turn| turn.kind != RoomTurnKind::Gossip && is_awaited(room, turn));
+        let has_company = room
+            .present()
+            .any(|member| !line.audience.contains(&member.seat));
+        // Whoever has come since is not left to sit through a talk that they can't hear.
+        if before.lines_left == 0 || is_busy || is_gentle(room) || (has_company && !line.whisper) {
+            return;
+        }
+        let listeners = self.listeners(room, line);
+        let called = Addressing::of(room, &line.text, line.seat).called;
+        let is_person = |seat: &SeatNumber| room.member(*seat).is_some_and(RoomMember::is_person);
+        let listens = |seat: &&SeatNumber| listeners.iter().any(|(other, _)| other == *seat);
+        let speaker = match called.iter().find(listens) {
+            Some(called) => Some(*called),
+            None if is_question(&line.text) && called.iter().chain(&line.to).any(is_person) => None,
+            None => stake::keenest(
+                room,
+                line,
+                &listeners,
+                stake::TO_GO_ON,
+                self.dice(room, line),
+            ),
+        };
+        if let Some(speaker) = speaker {
+            let turn = RoomTurn {
+                asker: before.asker,
+                lines_left: before.lines_left - 1,
+                due_at: line.at + self.settings.pause.duration(),
+                ..turn_after(line, RoomTurnKind::GoOn, speaker, before.host)
+            };
+            queue(room, turn);
+        }
+    }
+
+    /// The characters who heard a line of somebody else's.
+    fn listeners(&self, room: &Room, line: &RoomLine) -> Vec<(SeatNumber, &Character)> {
+        let others = line.audience.iter().filter(|seat| **seat != line.seat);
+        let character =
+            |seat: &SeatNumber| Some((*seat, &**self.character(room, room.member(*seat)?)?));
+        others.filter_map(character).collect()
+    }
+
+    fn dice(&self, room: &Room, line: &RoomLine) -> Dice {
+        Dice::new(self.seed, room.id.0).about(line.id.0)
+    }
+}
+
+/// Counts a line, and what it does to the characters whom it is said to.
+fn note(room: &mut Room, line: &RoomLine) {
+    room.state.lines = line.order;
+    room.updated_at = line.at;
+    for seat in line.to.iter().filter(|seat| line.audience.contains(seat)) {
+        let listener = room.member(*seat).filter(|member| !member.is_person());
+        if let Some(treatment) = listener.and_then(|member| Treatment::of(&line.text, &member.name))
+        {
+            let bond = room
+                .state
+                .bonds
+                .entry(*seat)
+                .or_default()
+                .entry(line.seat)
+                .or_default();
+            *bond = bond_after(*bond, TimeDelta::zero(), Some(treatment));
+        }
+    }
+}
+
+/// A turn that follows from a line at once, and from which nothing follows.
+fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uuid) -> RoomTurn {
+    RoomTurn {
+        id: MessageId::derive(line.id.0, &format!("{kind:?} {speaker} {}", line.order)),
+        kind,
+        speaker,
+        to: line.seat,
+        cause: line.id,
+        asker: line.seat,
+        audience: line.audience.clone(),
+        whisper: line.whisper,
+        lines_left: 0,
+        due_at: line.at,
+        host,
+    }
+}
+
+/// Adds a turn. Where too many wait, the oldest that nobody at the table waits for makes room for it.
+fn queue(room: &mut Room, turn: RoomTurn) {
+    if room.state.turns.len() >= TURNS_MAX {
+        let Some(idle) = room
+            .state
+            .turns
+            .iter()
+            .position(|turn| !is_awaited(room, turn))
+        else {
+            return;
+        };
+        room.state.turns.remove(idle);
+    }
+    room.state.turns.push(turn);
+}
+
+fn is_awaited(room: &Room, turn: &RoomTurn) -> bool {
+    let mut present = room.present();
+    present.any(|member| member.is_person() && turn.audience.contains(&member.seat))
+}
+
+fn is_gentle(room: &Room) -> bool {
+    room.state.lines <= room.state.gentle_until
+}

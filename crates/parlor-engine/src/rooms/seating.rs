@@ -1,0 +1,186 @@
+//! Who has a seat in a room, under which name, and who is at the table.
+
+use super::RoomRules;
+use parlor_model::Name;
+use parlor_model::room::{
+    MemberStanding, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
+};
+use uuid::Uuid;
+
+/// Why somebody gets no seat.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum SeatRefusal {
+    /// All seats for people are taken.
+    #[error("a room of this world has seats for {0} people: its owner can remove somebody")]
+    People(usize),
+    /// All seats for characters are taken.
+    #[error("a room of this world has seats for {0} characters: take fewer")]
+    Characters(usize),
+}
+
+impl RoomRules {
+    /// How many characters have a seat in one room, at most.
+    #[must_use]
+    pub fn characters_max(&self) -> usize {
+        self.settings.characters_max
+    }
+
+    /// Gives a person a seat, or their old one under the name that they have now.
+    ///
+    /// # Errors
+    /// The room is full.
+    pub fn seat_person(
+        &self,
+        room: &mut Room,
+        account: Uuid,
+        name: Option<&str>,
+    ) -> Result<SeatNumber, SeatRefusal> {
+        let people = room.seated().filter(|member| member.is_person()).count();
+        if room.seat_of(account).is_none() && people >= self.settings.people_max {
+            return Err(SeatRefusal::People(self.settings.people_max));
+        }
+        let seat = match room.person(account) {
+            Some(member) => member.seat,
+            None => add(room, Some(account), None, MemberStanding::Seated),
+        };
+        let before = room
+            .members
+            .iter()
+            .filter(|member| member.is_person() && member.seat <= seat);
+        let guest = format!("Guest {}", before.count());
+        // Nobody is taken for a character of the world, who may come in later or be spoken of.
+        let is_cast = |name: &str| self.world.find(name).is_some_and(|me| me.is_public());
+        let name = free_name(room, seat, name.unwrap_or(&guest), is_cast);
+        if let Some(member) = room.member_mut(seat) {
+            member.name = name;
+            if !member.has_seat() {
+                member.standing = MemberStanding::Seated;
+            }
+        }
+        Ok(seat)
+    }
+
+    /// Brings a character to the table.
+    ///
+    /// # Errors
+    /// The room is full.
+    pub fn seat_character(
+        &self,
+        room: &mut Room,
+        character: RoomCharacter,
+        name: &str,
+    ) -> Result<SeatNumber, SeatRefusal> {
+        let others = room.seated().filter_map(|member| member.character.as_ref());
+        if others.filter(|other| **other != character).count() >= self.settings.characters_max {
+            return Err(SeatRefusal::Characters(self.settings.characters_max));
+        }
+        let seat = Self::add_character(room, character, name, MemberStanding::Seated);
+        Self::set_standing(room, seat, MemberStanding::Seated);
+        Ok(seat)
+    }
+
+    /// Makes a character a member, unless they are one.
+    pub fn add_character(
+        room: &mut Room,
+        character: RoomCharacter,
+        name: &str,
+        standing: MemberStanding,
+    ) -> SeatNumber {
+        if let Some(member) = room.character(&character) {
+            return member.seat;
+        }
+        let seat = add(room, None, Some(character), standing);
+        let name = free_name(room, seat, name, |_| false);
+        if let Some(member) = room.member_mut(seat) {
+            member.name = name;
+        }
+        seat
+    }
+
+    /// Changes what part somebody has. A character who goes says nothing more at the table.
+    pub fn set_standing(room: &mut Room, seat: SeatNumber, standing: MemberStanding) {
+        let Some(member) = room.member_mut(seat) else {
+            return;
+        };
+        member.standing = standing;
+        if !member.has_seat() {
+            member.hosts.clear();
+        }
+        if standing != MemberStanding::Seated {
+            let turns = &mut room.state.turns;
+            turns.retain(|turn| turn.speaker != seat || turn.kind == RoomTurnKind::Gossip);
+        }
+    }
+
+    /// Characters stop talking among themselves when somebody has come to the table since `before`.
+    pub fn make_room_for_newcomers(room: &mut Room, before: &Room) {
+        let is_new = |member: &RoomMember| {
+            !before
+                .member(member.seat)
+                .is_some_and(RoomMember::is_present)
+        };
+        if room.present().any(is_new) {
+            room.state
+                .turns
+                .retain(|turn| turn.kind != RoomTurnKind::GoOn || turn.whisper);
+        }
+    }
+
+    /// Who has a seat and goes by this name, slug or number.
+    #[must_use]
+    pub fn find_seat(&self, room: &Room, text: &str) -> Option<SeatNumber> {
+        let text = text.trim().to_lowercase();
+        let by_name = room
+            .seated()
+            .find(|member| member.name.to_lowercase() == text);
+        let by_other = |member: &&RoomMember| {
+            let me = self.character(room, member);
+            member.seat.to_string() == text
+                || me.is_some_and(|me| {
+                    [&me.slug, me.address()]
+                        .iter()
+                        .any(|slug| slug.as_str() == text)
+                })
+        };
+        by_name
+            .or_else(|| room.seated().find(by_other))
+            .map(|member| member.seat)
+    }
+}
+
+fn add(
+    room: &mut Room,
+    account: Option<Uuid>,
+    character: Option<RoomCharacter>,
+    standing: MemberStanding,
+) -> SeatNumber {
+    room.state.seats += 1;
+    room.members.push(RoomMember {
+        seat: room.state.seats,
+        name: "".into(),
+        account,
+        character,
+        standing,
+        hosts: Vec::new(),
+    });
+    room.state.seats
+}
+
+/// The name, with a number where it is taken.
+fn free_name(
+    room: &Room,
+    seat: SeatNumber,
+    wanted: &str,
+    is_reserved: impl Fn(&str) -> bool,
+) -> Name {
+    let is_taken = |name: &str| {
+        let mut others = room.members.iter().filter(|member| member.seat != seat);
+        is_reserved(name) || others.any(|member| member.name.to_lowercase() == name.to_lowercase())
+    };
+    let (mut name, mut number) = (wanted.to_owned(), 1);
+    while is_taken(&name) {
+        number += 1;
+        name = format!("{wanted} {number}");
+    }
+    name.as_str().into()
+}

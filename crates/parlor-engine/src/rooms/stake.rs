@@ -1,0 +1,79 @@
+//! How much a character has at stake in a line that is not addressed to them.
+
+use super::addressing::{Addressing, is_question};
+use parlor_model::room::{Room, RoomLine, SeatNumber};
+use parlor_model::words::{self, is_filler};
+use parlor_model::{Character, Dice};
+
+/// What it takes to answer a person, and to go on after another character.
+pub(super) const TO_ANSWER: f64 = 0.55;
+pub(super) const TO_GO_ON: f64 = 0.6;
+
+/// The line touches what they like or dislike, or speaks of them.
+const TOPIC: f64 = 0.7;
+/// Times how strongly they feel about the speaker, for or against.
+const BOND: f64 = 0.4;
+/// They have been silent for [`LONG_SILENCE`] lines, or have never spoken.
+const SILENCE: f64 = 0.25;
+const LONG_SILENCE: u32 = 12;
+/// The speaker was just talking with them.
+const PARTNER: f64 = 0.35;
+const QUESTION: f64 = 0.4;
+/// Times their extraversion, and times a roll.
+const TEMPER: f64 = 0.15;
+const WHIM: f64 = 0.25;
+/// Words that begin with as many equal letters are taken for forms of one.
+const STEM_CHARS: usize = 5;
+
+/// Who has most at stake, if that reaches the bar.
+pub(super) fn keenest(
+    room: &Room,
+    line: &RoomLine,
+    listeners: &[(SeatNumber, &Character)],
+    bar: f64,
+    dice: Dice,
+) -> Option<SeatNumber> {
+    let said: Vec<_> = stems(&line.text).collect();
+    let named = Addressing::of(room, &line.text, line.seat).named;
+    let (state, mut roll) = (&room.state, dice.roll("stake"));
+    let stakes = listeners.iter().map(|(seat, me)| {
+        let mut interests = me
+            .likes
+            .iter()
+            .chain(&me.dislikes)
+            .flat_map(|text| stems(text));
+        let is_touched = named.contains(seat) || interests.any(|stem| said.contains(&stem));
+        let bond = state
+            .bonds
+            .get(seat)
+            .and_then(|bonds| bonds.get(&line.seat));
+        let silent = state
+            .spoke
+            .get(seat)
+            .map_or(LONG_SILENCE, |last| line.order.saturating_sub(*last));
+        let is_partner = state.partners.get(&line.seat) == Some(seat) || line.to.contains(seat);
+        let stake = TOPIC * f64::from(is_touched)
+            + BOND * bond.map_or(0.0, |bond| bond.abs())
+            + SILENCE * f64::from(silent.min(LONG_SILENCE)) / f64::from(LONG_SILENCE)
+            + PARTNER * f64::from(is_partner)
+            + QUESTION * f64::from(is_question(&line.text))
+            + TEMPER * me.traits.get("extraversion").copied().unwrap_or(0.5)
+            + WHIM * roll.unit();
+        (*seat, stake)
+    });
+    let best = stakes.max_by(|a, b| a.1.total_cmp(&b.1));
+    best.filter(|(_, stake)| *stake >= bar)
+        .map(|(seat, _)| seat)
+}
+
+fn stems(text: &str) -> impl Iterator<Item = String> {
+    let telling = words::query(text)
+        .into_iter()
+        .filter(|word| !is_filler(word));
+    telling.map(|word| {
+        word.trim_end_matches('s')
+            .chars()
+            .take(STEM_CHARS)
+            .collect()
+    })
+}

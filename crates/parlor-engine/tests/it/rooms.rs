@@ -1,0 +1,243 @@
+//! Whose turn it is in a room, and what a line can cost.
+
+use crate::stage::{now, world_of};
+use parlor_engine::Engine;
+use parlor_engine::rooms::{GOSSIP_LINES_MAX, PersonLine, RoomRules};
+use parlor_model::room::{MemberStanding, Room, RoomCharacter, RoomLine, RoomState};
+use parlor_model::{Character, ConversationId, MessageId, Slug};
+use proptest::prelude::*;
+use serde_json::{Value, json};
+use std::time::Duration;
+use uuid::Uuid;
+
+const CAST: [&str; 8] = [
+    "Ross",
+    "Rachel Green",
+    "Professor Oak",
+    "Professor Elm",
+    "小明",
+    "Ольга",
+    "Gunther",
+    "Janice",
+];
+/// The last two stay outside.
+const SEATED: usize = 6;
+
+struct Table {
+    engine: Engine,
+    room: Room,
+    said: u128,
+}
+
+impl Table {
+    fn new(settings: &Value, people: &[&str], seed: u64) -> Self {
+        let character = |(n, name): (usize, &&str)| Character {
+            dialect: "d".into(),
+            likes: if *name == "Ross" {
+                vec!["dinosaurs".to_owned()]
+            } else {
+                Vec::new()
+            },
+            ..Character::new(Slug::new(format!("c{n}")).unwrap(), (*name).to_owned())
+        };
+        let world = world_of(
+            CAST.iter().enumerate().map(character).collect(),
+            json!({ "rooms": settings }),
+        );
+        let engine = Engine::new(world.clone(), seed, Duration::ZERO).unwrap();
+        let mut room = Room {
+            id: ConversationId(Uuid::nil()),
+            world: world.name.clone(),
+            owner: Uuid::nil(),
+            revision: 1,
+            created_at: now(),
+            updated_at: now(),
+            state: RoomState::default(),
+            members: Vec::new(),
+        };
+        let rules = engine.rooms().unwrap();
+        for me in &world.cast[..SEATED] {
+            let character = RoomCharacter {
+                slug: me.slug.clone(),
+                companion: None,
+            };
+            rules
+                .seat_character(&mut room, character, &me.name)
+                .unwrap();
+        }
+        for (account, name) in (0..).zip(people) {
+            let seat = rules
+                .seat_person(&mut room, Uuid::from_u128(account), Some(name))
+                .unwrap();
+            room.member_mut(seat).unwrap().hosts.push(Uuid::nil());
+        }
+        Self {
+            engine,
+            room,
+            said: 0,
+        }
+    }
+
+    fn seat(&self, name: &str) -> u32 {
+        self.engine
+            .rooms()
+            .unwrap()
+            .find_seat(&self.room, name)
+            .unwrap()
+    }
+
+    fn say(&mut self, who: &str, text: &str, whisper: &[&str]) -> RoomLine {
+        self.said += 1;
+        let line = PersonLine {
+            id: MessageId(Uuid::from_u128(self.said)),
+            seat: self.seat(who),
+            text: text.to_owned(),
+            to: whisper.iter().map(|name| self.seat(name)).collect(),
+            whisper: !whisper.is_empty(),
+            host: Uuid::nil(),
+        };
+        self.engine
+            .rooms()
+            .unwrap()
+            .say(&mut self.room, line, now())
+    }
+
+    /// Who is to answer a line; then they don't.
+    fn answering(&mut self, text: &str) -> String {
+        self.say("Ann", text, &[]);
+        let speakers: Vec<_> = self
+            .room
+            .state
+            .turns
+            .drain(..)
+            .map(|turn| turn.speaker)
+            .collect();
+        self.room.names_of(&speakers).join(" + ")
+    }
+
+    /// Takes all turns, each with these words.
+    fn play(&mut self, text: &str) -> Vec<RoomLine> {
+        let mut lines = Vec::new();
+        while let Some(turn) = RoomRules::next_turn(&self.room).map(|turn| turn.id) {
+            let rules = self.engine.rooms().unwrap();
+            lines.push(
+                rules
+                    .settle(&mut self.room, turn, (text.to_owned(), false), now())
+                    .unwrap(),
+            );
+        }
+        lines
+    }
+}
+
+#[test]
+fn who_is_addressed_answers_in_any_script() {
+    let mut table = Table::new(&json!({}), &["Ann", "Bob"], 7);
+    for (text, expected) in [
+        ("Ross, what do you think of Rachel?", "Ross"),
+        ("What do you think of Ross, Rachel?", "Rachel Green"),
+        ("hey rachel what about ross", "Rachel Green"),
+        ("Rachel and Ross: dinner?", "Rachel Green + Ross"),
+        ("ask Ross about it @oak", "Professor Oak"),
+        ("Thanks Professor Elm!", "Professor Elm"),
+        ("Ross很奇怪吧，小明？", "小明"),
+        ("ОЛЬГА, как дела у Ross?", "Ольга"),
+        ("Bob, do you like dinosaurs, or Ross's jokes?", ""),
+    ] {
+        assert_eq!(table.answering(text), expected, "{text}");
+    }
+    let ross = table.seat("Ross");
+    RoomRules::set_standing(&mut table.room, ross, MemberStanding::Away);
+    assert_eq!(table.answering("Ross, are you there?"), "");
+}
+
+#[test]
+fn else_who_has_something_at_stake_or_nobody() {
+    let mut silent = 0;
+    for seed in 0..50 {
+        let mut table = Table::new(&json!({}), &["Ann", "Bob"], seed);
+        assert_eq!(table.answering("I saw a dinosaur today."), "Ross");
+        assert_ne!(table.answering("Is it raining?"), "");
+        silent += usize::from(table.answering("It rains.").is_empty());
+        assert_ne!(
+            Table::new(&json!({}), &["Ann"], seed).answering("It rains."),
+            ""
+        );
+    }
+    assert!((5..45).contains(&silent), "{silent} of 50");
+}
+
+#[test]
+fn who_was_insulted_has_more_at_stake() {
+    let answers = |seed| {
+        let mut table = Table::new(&json!({}), &["Ann", "Bob"], seed);
+        (0..3).for_each(|_| drop(table.answering("Rachel, you are an idiot.")));
+        table.answering("It rains.")
+    };
+    assert!((0..20).all(|seed| answers(seed) == "Rachel Green"));
+}
+
+#[test]
+fn characters_go_on_until_a_person_is_asked_or_speaks() {
+    let mut table = Table::new(&json!({}), &["Ann"], 7);
+    table.say("Ann", "Oak, hello.", &[]);
+    assert_eq!(table.play("Ross, Rachel: say something!").len(), 4);
+    table.say("Ann", "Oak, hello.", &[]);
+    assert_eq!(table.play("Do you like dinosaurs?").len(), 1);
+
+    table.say("Ann", "Oak, hello.", &[]);
+    let turn = table.room.state.turns[0].id;
+    let words = ("Ross, your turn.".to_owned(), false);
+    table
+        .engine
+        .rooms()
+        .unwrap()
+        .settle(&mut table.room, turn, words, now())
+        .unwrap();
+    assert_eq!(table.answering("Elm, wait!"), "Professor Elm");
+}
+
+#[test]
+fn an_answer_waits_for_whoever_asked_and_is_not_for_who_came_since() {
+    let mut table = Table::new(&json!({ "lines_max": 1 }), &["Ann", "Bob"], 7);
+    let (ann, bob) = (table.seat("Ann"), table.seat("Bob"));
+    RoomRules::set_standing(&mut table.room, bob, MemberStanding::Away);
+    table.say("Ann", "Ross, hello.", &[]);
+    RoomRules::set_standing(&mut table.room, ann, MemberStanding::Away);
+    RoomRules::set_standing(&mut table.room, bob, MemberStanding::Seated);
+    assert_eq!(table.play("Hello."), []);
+    RoomRules::set_standing(&mut table.room, ann, MemberStanding::Seated);
+    let heard = &table.play("Hello.")[0].audience;
+    assert!(heard.contains(&ann) && !heard.contains(&bob));
+}
+
+#[test]
+fn nobody_has_the_name_of_another_or_of_the_cast() {
+    let table = Table::new(&json!({}), &["Ann", "ann", "gunther"], 7);
+    let names: Vec<_> = table.room.members[SEATED..]
+        .iter()
+        .map(|member| member.name.as_str())
+        .collect();
+    assert_eq!(names, ["Ann", "ann 2", "gunther 2"]);
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(64))]
+
+    #[test]
+    fn no_line_costs_more_than_its_limit_and_no_whisper_gets_out(
+        seed: u64,
+        lines_max in 1..6_u32,
+        text in "(Ross|Rachel|Oak|Elm|小明|dinosaurs|[,.?@ ]|\\PC){1,12}",
+        whispers: bool,
+    ) {
+        let mut table = Table::new(&json!({ "lines_max": lines_max, "gossip": 1.0 }), &["Ann", "Bob"], seed);
+        table.room.state.joined_in = true;
+        let said = table.say("Ann", &text, if whispers { &["Ross", "Oak"] } else { &[] });
+        let (gossip, at_table): (Vec<_>, Vec<_>) = table.play(&text).into_iter().partition(|line| line.passes_on.is_some());
+        prop_assert!(at_table.len() <= lines_max as usize);
+        prop_assert!(at_table.iter().flat_map(|line| &line.audience).all(|seat| said.audience.contains(seat)));
+        prop_assert!(gossip.len() <= GOSSIP_LINES_MAX as usize && gossip.is_empty() == whispers);
+        prop_assert!(gossip.iter().all(|line| !table.room.member(line.to[0]).unwrap().has_seat()));
+    }
+}

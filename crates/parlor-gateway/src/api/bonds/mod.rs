@@ -1,0 +1,288 @@
+//! Who speaks to whom in a world, as a graph. The route and `parlor bonds` give the same.
+
+mod graphml;
+
+use crate::access::Viewer;
+use crate::extract::{KnownFields, Path, Query};
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use axum::http::header;
+use axum::response::{IntoResponse, Response};
+use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
+use parlor_engine::bond_graph::{BondEdge, BondFigures, BondGraph, BondPeriod};
+use parlor_model::Slug;
+use parlor_ports::PortResult;
+use parlor_ports::store::Store;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+/// The latest lines that the route reads.
+const LINES_MAX: usize = 200_000;
+const READ_AT_ONCE: u32 = 1_000;
+
+pub(crate) fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().routes(routes!(world_bonds))
+}
+
+/// The length of a period, by UTC; a week begins on Monday.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum BondsEvery {
+    /// An hour.
+    Hour,
+    /// A day.
+    Day,
+    /// A week.
+    Week,
+}
+
+/// Which lines a graph is made of.
+#[derive(Debug, Clone, Copy)]
+pub struct BondsRequest {
+    /// With figures for each such period.
+    pub every: Option<BondsEvery>,
+    /// From then on.
+    pub since: Option<DateTime<Utc>>,
+    /// Before then.
+    pub until: Option<DateTime<Utc>>,
+    /// The latest so many are read, at most.
+    pub lines_max: usize,
+}
+
+impl BondsRequest {
+    /// Reads a time, or a day as its first moment in UTC.
+    ///
+    /// # Errors
+    /// A sentence that says how one is written.
+    pub fn time(text: &str) -> Result<DateTime<Utc>, String> {
+        let day = |_| {
+            text.parse()
+                .map(|day: NaiveDate| day.and_time(NaiveTime::MIN).and_utc())
+        };
+        let wrong = |_| {
+            "write a day (2026-03-01) or a time with its zone (2026-03-01T18:00:00Z)".to_owned()
+        };
+        text.parse().or_else(day).map_err(wrong)
+    }
+}
+
+/// Who speaks to whom.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct WorldBonds {
+    /// Slug of the world.
+    pub world: String,
+    /// The length of the periods; null without them.
+    #[schema(required = true)]
+    pub every: Option<BondsEvery>,
+    /// False where only the latest lines were read.
+    pub complete: bool,
+    /// Everybody who spoke or was spoken to, by name.
+    pub characters: Vec<BondNode>,
+    /// One for each direction between two; those with most lines first.
+    pub bonds: Vec<BondEdgeShape>,
+}
+
+/// Somebody in the graph.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct BondNode {
+    /// Who.
+    pub name: String,
+    /// Lines that they said.
+    pub lines: u32,
+}
+
+/// What one said to another.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct BondEdgeShape {
+    /// Who spoke.
+    pub from: String,
+    /// To whom.
+    pub to: String,
+    /// How many lines.
+    pub lines: u32,
+    /// Their mean sentiment, -1 to 1.
+    pub warmth: f64,
+    /// How the two stood after the last, -1 (a grudge) to 1.
+    pub affinity: f64,
+    /// When the first was said.
+    pub first_at: DateTime<Utc>,
+    /// When the last was.
+    pub last_at: DateTime<Utc>,
+    /// The same for each period with lines, oldest first.
+    pub periods: Vec<BondPeriodShape>,
+}
+
+/// What one said to another within a period.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct BondPeriodShape {
+    /// When it began.
+    pub start: DateTime<Utc>,
+    /// How many lines.
+    pub lines: u32,
+    /// Their mean sentiment.
+    pub warmth: f64,
+    /// How the two stood after the last.
+    pub affinity: f64,
+}
+
+impl From<BondFigures> for BondPeriodShape {
+    fn from(figures: BondFigures) -> Self {
+        // Adding 0 makes -0 plain.
+        let rounded = |number: f64| (number * 10_000.0).round() / 10_000.0 + 0.0;
+        Self {
+            start: figures.start,
+            lines: figures.lines,
+            warmth: rounded(figures.warmth),
+            affinity: rounded(figures.affinity),
+        }
+    }
+}
+
+impl From<BondEdge> for BondEdgeShape {
+    fn from(edge: BondEdge) -> Self {
+        let BondPeriodShape {
+            start,
+            lines,
+            warmth,
+            affinity,
+        } = edge.total.into();
+        Self {
+            from: edge.from.into(),
+            to: edge.to.into(),
+            lines,
+            warmth,
+            affinity,
+            first_at: start,
+            last_at: edge.total.last_at,
+            periods: edge.periods.into_iter().map(Into::into).collect(),
+        }
+    }
+}
+
+impl WorldBonds {
+    /// Reads a world's lines.
+    ///
+    /// # Errors
+    /// The store is away.
+    pub async fn read(store: &dyn Store, world: &Slug, request: BondsRequest) -> PortResult<Self> {
+        let (mut graph, mut after, mut read) = (BondGraph::default(), None, 0);
+        let is_early = |at| request.since.is_some_and(|since| at < since);
+        let complete = request.lines_max == 0
+            || loop {
+                let page = store.world_messages(world, after, READ_AT_ONCE).await?;
+                let wanted = page.items.iter().filter(|line| !is_early(line.created_at));
+                wanted
+                    .filter(|line| request.until.is_none_or(|until| line.created_at < until))
+                    .for_each(|line| graph.add(line));
+                (after, read) = (page.next, read + page.items.len());
+                let is_all =
+                    after.is_none() || page.items.iter().all(|line| is_early(line.created_at));
+                if is_all || read >= request.lines_max {
+                    break is_all;
+                }
+            };
+        let (characters, edges) = graph.finish(request.every.map(|every| match every {
+            BondsEvery::Hour => BondPeriod::Hour,
+            BondsEvery::Day => BondPeriod::Day,
+            BondsEvery::Week => BondPeriod::Week,
+        }));
+        Ok(Self {
+            world: world.to_string(),
+            every: request.every,
+            complete,
+            characters: characters
+                .into_iter()
+                .map(|(name, lines)| BondNode {
+                    name: name.into(),
+                    lines,
+                })
+                .collect(),
+            bonds: edges.into_iter().map(Into::into).collect(),
+        })
+    }
+}
+
+/// In which form.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+enum BondsForm {
+    Json,
+    Graphml,
+}
+
+/// Which graph.
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct BondsQuery {
+    /// With figures for each such period.
+    #[param(inline)]
+    every: Option<BondsEvery>,
+    /// Only lines from this day or time on.
+    #[param(example = "2026-03-01")]
+    since: Option<String>,
+    /// Only lines before this day or time.
+    until: Option<String>,
+    /// `json` where it is left out.
+    #[param(inline)]
+    format: Option<BondsForm>,
+}
+
+impl KnownFields for BondsQuery {
+    const NAMES: &'static [&'static str] = &["every", "since", "until", "format"];
+}
+
+/// Who speaks to whom, how often and how warmly
+#[utoipa::path(get, path = "/api/worlds/{world}/bonds", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world."), BondsQuery),
+    responses(
+        (status = 200, description = "From the latest 200,000 lines.",
+            content((WorldBonds = "application/json"), (String = "application/graphml+xml"))),
+        (status = 400, description = "`invalid_query`, `unknown_field`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_admin`"),
+        (status = 404, description = "`unknown_world`"),
+    ))]
+async fn world_bonds(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path(world): Path<String>,
+    Query(query): Query<BondsQuery>,
+) -> Result<Response, Problem> {
+    // What companions say is their owners'.
+    let lines_max = if app.listened(&viewer, Some(&world))?.is_empty() {
+        0
+    } else {
+        LINES_MAX
+    };
+    let world = app.world(&world)?;
+    let time = |field: &'static str, text: Option<String>| {
+        let wrong = |how| {
+            Problem::malformed("invalid_query", format!("{field}: {how}")).with("field", field)
+        };
+        text.as_deref()
+            .map(BondsRequest::time)
+            .transpose()
+            .map_err(wrong)
+    };
+    let request = BondsRequest {
+        every: query.every,
+        since: time("since", query.since)?,
+        until: time("until", query.until)?,
+        lines_max,
+    };
+    let bonds = WorldBonds::read(&*app.options.store, &world.name, request).await?;
+    if query.format != Some(BondsForm::Graphml) {
+        return Ok(Json(bonds).into_response());
+    }
+    let file = format!("attachment; filename=\"{}-bonds.graphml\"", world.name);
+    let headers = [
+        (header::CONTENT_TYPE, "application/graphml+xml"),
+        (header::CONTENT_DISPOSITION, &file),
+    ];
+    Ok((headers, bonds.graphml()).into_response())
+}

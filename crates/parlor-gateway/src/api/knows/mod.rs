@@ -1,0 +1,210 @@
+//! Who knows something, since when and from whom. The route and `parlor knows` give the same.
+
+mod search;
+
+use super::search::words_of;
+use crate::access::Viewer;
+use crate::extract::{KnownFields, Path, Query};
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use chrono::{DateTime, Utc};
+use parlor_engine::companions::CompanionRules;
+use parlor_engine::knowledge::{TalkKind, WitnessedLine, witnesses};
+use parlor_model::{Name, Slug, World};
+use parlor_ports::store::Store;
+use parlor_ports::witnesses::PrivateSearch;
+use search::LineSearch;
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+use uuid::Uuid;
+
+pub(crate) fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().routes(routes!(who_knows))
+}
+
+/// Who knows something.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct Knowledge {
+    /// Slug of the world.
+    pub world: String,
+    /// False where a limit was reached: name more words.
+    pub complete: bool,
+    /// Everybody who knows it, the earliest first.
+    pub witnesses: Vec<WitnessShape>,
+    /// The lines that have its words or are linked to one by gossip, oldest first.
+    pub lines: Vec<WitnessedLineShape>,
+}
+
+/// Somebody who knows it, with the line from which they first had it.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct WitnessShape {
+    /// Who.
+    pub name: String,
+    /// Since when.
+    pub at: DateTime<Utc>,
+    /// The conversation, session or room of that line.
+    pub conversation_id: Uuid,
+    /// Its order there.
+    pub order: u32,
+    /// Its id.
+    pub message_id: Uuid,
+    /// Who told them, then who told that one, back to who said it first; empty for whoever did.
+    pub heard_from: Vec<String>,
+}
+
+/// A line that carries it.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct WitnessedLineShape {
+    /// Its id.
+    pub id: Uuid,
+    /// Its conversation, session or room.
+    pub conversation_id: Uuid,
+    /// Its order there.
+    pub order: u32,
+    /// Which of these it is: `world`, `session` or `room`.
+    pub talk: &'static str,
+    /// Who said it.
+    pub from: String,
+    /// Everybody who said, heard or overheard it.
+    pub audience: Vec<String>,
+    /// The words.
+    pub text: String,
+    /// When.
+    pub at: DateTime<Utc>,
+    /// For gossip: the id of the line that it passes on.
+    #[schema(required = true)]
+    pub passes_on: Option<Uuid>,
+}
+
+impl From<WitnessedLine> for WitnessedLineShape {
+    fn from(line: WitnessedLine) -> Self {
+        Self {
+            id: line.id.0,
+            conversation_id: line.conversation.0,
+            order: line.order,
+            talk: match line.talk {
+                TalkKind::World => "world",
+                TalkKind::Session => "session",
+                TalkKind::Room => "room",
+            },
+            from: line.from.into(),
+            audience: crate::json::strings(line.audience),
+            text: line.text,
+            at: line.at,
+            passes_on: line.passes_on.map(|id| id.0),
+        }
+    }
+}
+
+/// What is asked.
+pub struct KnowledgeRequest<'a> {
+    /// The words.
+    pub text: &'a str,
+    /// The world.
+    pub world: &'a Slug,
+    /// What its file says, where that is known.
+    pub file: Option<&'a World>,
+    /// Who searches what people said as well, for the log; `None` leaves that out.
+    pub administrator: Option<String>,
+    /// What time it is.
+    pub now: DateTime<Utc>,
+}
+
+impl Knowledge {
+    /// Finds out. A search in what people said is noted before it begins.
+    ///
+    /// # Errors
+    /// The text has no words or too many; the store is away.
+    pub async fn find(store: &dyn Store, request: KnowledgeRequest<'_>) -> Result<Self, Problem> {
+        let (words, world) = (words_of(request.text)?, request.world);
+        let has_companions = request
+            .file
+            .is_some_and(|file| !matches!(CompanionRules::of(file), Ok(None)));
+        let mut search = LineSearch::new(store, world, &words);
+        search.in_world().await?;
+        if let Some(searcher) = request.administrator
+            && (has_companions || !store.private_talks(world, 1).await?.is_empty())
+        {
+            tracing::warn!(admin = %searcher, world.name = %world, "an administrator searched what people said");
+            store
+                .note_private_search(&PrivateSearch {
+                    at: request.now,
+                    searcher,
+                    world: world.clone(),
+                })
+                .await?;
+            search.among_people(request.file).await?;
+            if has_companions {
+                search.among_companions().await?;
+            }
+        }
+        let (lines, complete) = search.finish();
+        let witnesses = witnesses(&lines).into_iter().map(|witness| WitnessShape {
+            name: witness.name.to_string(),
+            at: witness.line.at,
+            conversation_id: witness.line.conversation.0,
+            order: witness.line.order,
+            message_id: witness.line.id.0,
+            heard_from: witness
+                .heard_from
+                .into_iter()
+                .map(Name::to_string)
+                .collect(),
+        });
+        Ok(Self {
+            world: world.to_string(),
+            complete,
+            witnesses: witnesses.collect(),
+            lines: lines.into_iter().map(Into::into).collect(),
+        })
+    }
+}
+
+/// What to look for.
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct KnowsQuery {
+    /// Words that all stand in a line, as for `/api/search`.
+    #[param(example = "sandwich")]
+    q: String,
+}
+
+impl KnownFields for KnowsQuery {
+    const NAMES: &'static [&'static str] = &["q"];
+}
+
+/// Who knows it, since when and from whom
+///
+/// Gossip is followed by its cause, in whatever words it was told. What people said in sessions and rooms is searched
+/// for a signed-in administrator alone, and that is logged.
+#[utoipa::path(get, path = "/api/worlds/{world}/knows", tag = "messages",
+    params(("world" = String, Path, description = "Slug of the world."), KnowsQuery),
+    responses(
+        (status = 200, body = Knowledge),
+        (status = 400, description = "`invalid_query`, `unknown_field`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_admin`"),
+        (status = 404, description = "`unknown_world`"),
+    ))]
+async fn who_knows(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path(world): Path<String>,
+    Query(query): Query<KnowsQuery>,
+) -> Result<Json<Knowledge>, Problem> {
+    let world = app.enter(&viewer, &world)?;
+    let request = KnowledgeRequest {
+        text: &query.q,
+        world: &world.name,
+        file: Some(&world),
+        administrator: viewer.is_admin().then(|| viewer.name()),
+        now: app.options.clock.now(),
+    };
+    Ok(Json(Knowledge::find(&*app.options.store, request).await?))
+}

@@ -1,0 +1,365 @@
+//! Finds the lines that carry something: by their words, and from those along gossip in both directions.
+
+use parlor_engine::knowledge::{TalkKind, WitnessedLine, put_in_order};
+use parlor_model::room::RoomLine;
+use parlor_model::{
+    AccountId, Conversation, ConversationId, ConversationKind, Message, MessageId, MessageKind,
+    Name, Session, Slug, SpeakerRole, World, words,
+};
+use parlor_ports::PortResult;
+use parlor_ports::recall::{SearchRequest, Sort};
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::store::{ConversationFilter, MessageCursor, Store};
+use std::collections::{HashMap, HashSet};
+
+/// Lines that are found, at most.
+const FOUND_MAX: usize = 5_000;
+/// Lines of people's own talks that are read, at most: they are in no index.
+const PRIVATE_LINES_MAX: u32 = 200_000;
+const READ_AT_ONCE: u32 = 500;
+/// What the index lacks is added first, in so many parts at most.
+const INDEXED_PARTS_MAX: usize = 200;
+
+/// One question.
+pub(super) struct LineSearch<'a> {
+    store: &'a dyn Store,
+    world: &'a Slug,
+    words: &'a [String],
+    /// By talk as well, for people choose the ids of their lines.
+    found: HashMap<(ConversationId, MessageId), WitnessedLine>,
+    /// Lines of the world whose gossip is still to be followed.
+    unfollowed: Vec<Message>,
+    talks: HashMap<ConversationId, KnownConversation>,
+    private_lines: u32,
+    is_complete: bool,
+}
+
+/// What is read once of each conversation.
+struct KnownConversation {
+    conversation: Conversation,
+    audiences: HashMap<MessageId, Vec<Name>>,
+    side_threads: Vec<Conversation>,
+}
+
+impl<'a> LineSearch<'a> {
+    pub(super) fn new(store: &'a dyn Store, world: &'a Slug, words: &'a [String]) -> Self {
+        Self {
+            store,
+            world,
+            words,
+            found: HashMap::new(),
+            unfollowed: Vec::new(),
+            talks: HashMap::new(),
+            private_lines: 0,
+            is_complete: true,
+        }
+    }
+
+    /// The lines in the order in which they were said, and whether they are all.
+    pub(super) fn finish(self) -> (Vec<WitnessedLine>, bool) {
+        let mut lines: Vec<_> = self.found.into_values().collect();
+        put_in_order(&mut lines);
+        (lines, self.is_complete)
+    }
+
+    /// Among what the world's characters said to each other.
+    pub(super) async fn in_world(&mut self) -> PortResult<()> {
+        let mut parts = 0;
+        while self.is_complete && self.store.index_words(READ_AT_ONCE).await? > 0 {
+            parts += 1;
+            self.is_complete = parts < INDEXED_PARTS_MAX;
+        }
+        let request = SearchRequest {
+            worlds: vec![self.world.clone()],
+            words: self.words.to_vec(),
+            sort: Sort::Newest,
+        };
+        let mut after = None;
+        loop {
+            let page = self.store.search(&request, after, READ_AT_ONCE).await?;
+            let of_world = page
+                .items
+                .into_iter()
+                .filter(|found| found.conversation.kind != ConversationKind::Group);
+            self.unfollowed.extend(of_world.map(|found| found.message));
+            self.follow().await?;
+            after = page.next;
+            if after.is_none() || !self.has_room() {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Among what people's companions said to each other.
+    pub(super) async fn among_companions(&mut self) -> PortResult<()> {
+        let mut after = None;
+        while self.may_read_on() {
+            let page = self
+                .store
+                .world_messages(self.world, after, READ_AT_ONCE)
+                .await?;
+            self.private_lines += READ_AT_ONCE;
+            let found: Vec<_> = page
+                .items
+                .into_iter()
+                .filter(|message| self.has_words(&message.text))
+                .collect();
+            self.unfollowed.extend(found);
+            self.follow().await?;
+            after = page.next;
+            if after.is_none() {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds lines, what they pass on, and what passes them on.
+    async fn follow(&mut self) -> PortResult<()> {
+        while let Some(message) = self.unfollowed.pop() {
+            if self
+                .found
+                .contains_key(&(message.conversation_id, message.id))
+                || !self.has_room()
+            {
+                continue;
+            }
+            self.read_conversation(message.conversation_id).await?;
+            let Some(talk) = self.talks.get(&message.conversation_id) else {
+                continue;
+            };
+            let is_line = message.kind == MessageKind::Line;
+            // A side thread goes on from its parent's count, which is that of the line that it passes on.
+            let exchange = talk.conversation.carried + message.order;
+            let mut linked = Vec::new();
+            for thread in talk
+                .side_threads
+                .iter()
+                .filter(|thread| is_line && thread.carried == exchange)
+            {
+                linked.extend(self.line(thread.id, 1).await?);
+            }
+            let cause = if is_line && message.order == 1 {
+                self.cause_of(&talk.conversation).await?
+            } else {
+                None
+            };
+            let line = WitnessedLine {
+                id: message.id,
+                conversation: message.conversation_id,
+                talk: TalkKind::World,
+                order: message.order,
+                from: message.from,
+                audience: talk
+                    .audiences
+                    .get(&message.id)
+                    .cloned()
+                    .unwrap_or(message.to),
+                text: message.text,
+                at: message.created_at,
+                passes_on: cause.as_ref().map(|cause| cause.id),
+            };
+            self.found.insert((line.conversation, line.id), line);
+            self.unfollowed.extend(linked.into_iter().chain(cause));
+        }
+        Ok(())
+    }
+
+    /// The line that a side thread begins by passing on.
+    async fn cause_of(&self, thread: &Conversation) -> PortResult<Option<Message>> {
+        let Some(parent) = thread.parent_id else {
+            return Ok(None);
+        };
+        match self.store.conversation(parent).await? {
+            Some(parent) => {
+                self.line(parent.id, thread.carried.saturating_sub(parent.carried))
+                    .await
+            }
+            None => Ok(None),
+        }
+    }
+
+    async fn line(&self, conversation: ConversationId, order: u32) -> PortResult<Option<Message>> {
+        // Asides may stand before it.
+        const ASIDES_MAX: u32 = 16;
+        let page = self
+            .store
+            .messages(
+                conversation,
+                MessageCursor::Order(order.saturating_sub(1)),
+                ASIDES_MAX,
+            )
+            .await?;
+        Ok(page
+            .items
+            .into_iter()
+            .find(|message| message.kind == MessageKind::Line && message.order == order))
+    }
+
+    async fn read_conversation(&mut self, id: ConversationId) -> PortResult<()> {
+        if self.talks.contains_key(&id) {
+            return Ok(());
+        }
+        let Some(conversation) = self.store.conversation(id).await? else {
+            return Ok(());
+        };
+        let filter = ConversationFilter {
+            parent: Some(id),
+            ..ConversationFilter::default()
+        };
+        let (mut side_threads, mut after) = (Vec::new(), None);
+        loop {
+            let page = self
+                .store
+                .conversations(&filter, after, READ_AT_ONCE)
+                .await?;
+            side_threads.extend(page.items);
+            after = page.next;
+            if after.is_none() {
+                break;
+            }
+        }
+        let audiences = self.store.audiences(id).await?;
+        self.talks.insert(
+            id,
+            KnownConversation {
+                conversation,
+                audiences,
+                side_threads,
+            },
+        );
+        Ok(())
+    }
+
+    /// In people's sessions and rooms. `file` tells the names of characters.
+    pub(super) async fn among_people(&mut self, file: Option<&World>) -> PortResult<()> {
+        for id in self
+            .store
+            .private_talks(self.world, PRIVATE_LINES_MAX)
+            .await?
+        {
+            if !self.may_read_on() {
+                break;
+            }
+            match self.store.session(id).await? {
+                Some(session) => self.in_session(&session, file).await?,
+                None => self.in_room(id).await?,
+            }
+        }
+        Ok(())
+    }
+
+    async fn in_session(&mut self, session: &Session, file: Option<&World>) -> PortResult<()> {
+        let (mut found, mut after) = (Vec::new(), 0);
+        while after < session.lines {
+            let lines = self
+                .store
+                .session_lines(session.id, after, READ_AT_ONCE)
+                .await?;
+            after = lines.last().map_or(session.lines, |line| line.order);
+            found.extend(lines.into_iter().filter(|line| self.has_words(&line.text)));
+        }
+        self.private_lines = self.private_lines.saturating_add(session.lines);
+        if found.is_empty() {
+            return Ok(());
+        }
+        let account = self.store.account(AccountId(session.owner)).await?;
+        let person: Name = account
+            .map_or_else(|| session.username.clone(), |account| account.name)
+            .as_str()
+            .into();
+        let me = file.and_then(|world| world.character(&session.character));
+        let me = me.map_or_else(|| session.address.as_str().into(), |me| me.name.clone());
+        self.found.extend(found.into_iter().map(|line| {
+            let line = WitnessedLine {
+                id: line.id,
+                conversation: session.id,
+                talk: TalkKind::Session,
+                order: line.order,
+                from: if line.role == SpeakerRole::User {
+                    person.clone()
+                } else {
+                    me.clone()
+                },
+                audience: vec![person.clone(), me.clone()],
+                text: line.text,
+                at: line.at,
+                passes_on: None,
+            };
+            ((session.id, line.id), line)
+        }));
+        Ok(())
+    }
+
+    async fn in_room(&mut self, id: ConversationId) -> PortResult<()> {
+        let Some(room) = self.store.room(id).await? else {
+            return Ok(());
+        };
+        let lines = self
+            .store
+            .room_lines(RoomLineFilter {
+                latest: true,
+                ..RoomLineFilter::first(id, PRIVATE_LINES_MAX)
+            })
+            .await?;
+        self.private_lines = self.private_lines.saturating_add(room.state.lines);
+        let mut carry: HashSet<_> = lines
+            .iter()
+            .filter(|line| self.has_words(&line.text))
+            .map(|line| line.id)
+            .collect();
+        // Gossip comes after its cause: one pass back finds the causes, and one forward all that follows from them.
+        let link = |line: &RoomLine| Some((line.id, line.passes_on?));
+        let links: Vec<_> = lines.iter().filter_map(link).collect();
+        for (from, to) in links
+            .iter()
+            .rev()
+            .copied()
+            .chain(links.iter().map(|(gossip, cause)| (*cause, *gossip)))
+        {
+            if carry.contains(&from) {
+                carry.insert(to);
+            }
+        }
+        for named in lines
+            .into_iter()
+            .filter(|line| carry.contains(&line.id))
+            .map(|line| room.named(line))
+        {
+            let line = WitnessedLine {
+                id: named.line.id,
+                conversation: id,
+                talk: TalkKind::Room,
+                order: named.line.order,
+                from: named.from,
+                audience: named.audience,
+                text: named.line.text,
+                at: named.line.at,
+                passes_on: named.line.passes_on,
+            };
+            self.found.insert((line.conversation, line.id), line);
+        }
+        Ok(())
+    }
+
+    fn has_words(&self, text: &str) -> bool {
+        let said = words::words(text);
+        self.words
+            .iter()
+            .all(|word| said.iter().any(|one| one.text == *word))
+    }
+
+    /// False, and the answer is not complete, where no more lines may be found.
+    fn has_room(&mut self) -> bool {
+        let has_room = self.found.len() < FOUND_MAX;
+        self.is_complete &= has_room;
+        has_room
+    }
+
+    /// The same where no more of people's lines may be read.
+    fn may_read_on(&mut self) -> bool {
+        let may = self.private_lines < PRIVATE_LINES_MAX;
+        self.is_complete &= may;
+        self.has_room() && may
+    }
+}

@@ -1,0 +1,198 @@
+//! Rooms as their members see them.
+
+use chrono::{DateTime, Utc};
+use parlor_model::room::{NamedRoomLine, Room, RoomMember, SeatNumber};
+use parlor_model::{Name, SpeakerRole};
+use serde::Serialize;
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// A room.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct RoomShape {
+    /// Its id.
+    id: Uuid,
+    /// Slug of the world.
+    world: String,
+    /// For lists.
+    title: String,
+    /// Name of the place at which its owner joined in.
+    #[schema(required = true)]
+    place: Option<String>,
+    /// Its owner joined in where characters talked, so what people say there may be passed on.
+    joined_in: bool,
+    /// You made it.
+    is_owner: bool,
+    /// Your seat.
+    you: u32,
+    /// There is an invitation that gives a seat.
+    has_invitation: bool,
+    /// Everybody who has a seat.
+    members: Vec<RoomMemberShape>,
+    /// When it was made.
+    created_at: DateTime<Utc>,
+    /// When something was last said in it.
+    updated_at: DateTime<Utc>,
+    /// The code of a new invitation. It is told this once.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    invite: Option<String>,
+    /// The path at which the page takes that invitation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    link: Option<String>,
+}
+
+impl RoomShape {
+    pub(crate) fn of(room: &Room, account: Uuid) -> Self {
+        Self {
+            id: room.id.0,
+            world: room.world.to_string(),
+            title: room.state.title.clone(),
+            place: room.state.place.clone(),
+            joined_in: room.state.joined_in,
+            is_owner: room.owner == account,
+            you: room.person(account).map_or(0, |member| member.seat),
+            has_invitation: room.state.invitation.is_some(),
+            members: RoomMemberShape::all(room),
+            created_at: room.created_at,
+            updated_at: room.updated_at,
+            invite: None,
+            link: None,
+        }
+    }
+
+    pub(super) fn with_invitation(self, code: String) -> Self {
+        Self {
+            link: Some(format!("/invite/{code}")),
+            invite: Some(code),
+            ..self
+        }
+    }
+
+    /// For somebody who has no seat any more, and is not told what has happened since.
+    pub(crate) fn without_news(self) -> Self {
+        Self {
+            members: Vec::new(),
+            has_invitation: false,
+            updated_at: self.created_at,
+            ..self
+        }
+    }
+}
+
+/// A person or a character with a seat.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct RoomMemberShape {
+    /// Tells members apart.
+    seat: u32,
+    /// Nobody else in the room has it.
+    name: String,
+    /// `user` or `ai`.
+    #[schema(value_type = String)]
+    role: SpeakerRole,
+    /// Slug of the character; null for a person.
+    #[schema(required = true)]
+    character: Option<String>,
+    /// They hear what is said at the table.
+    present: bool,
+}
+
+impl RoomMemberShape {
+    pub(crate) fn all(room: &Room) -> Vec<Self> {
+        let shape = |member: &RoomMember| Self {
+            seat: member.seat,
+            name: member.name.to_string(),
+            role: if member.is_person() {
+                SpeakerRole::User
+            } else {
+                SpeakerRole::Ai
+            },
+            character: member.character.as_ref().map(|me| me.slug.to_string()),
+            present: member.is_present(),
+        };
+        room.seated().map(shape).collect()
+    }
+}
+
+/// A line of a room.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct RoomLineShape {
+    /// Its id.
+    id: Uuid,
+    /// Counts all lines of the room, also those that you did not hear.
+    order: u32,
+    /// `user` or `ai`.
+    #[schema(value_type = String)]
+    role: SpeakerRole,
+    /// Who said it.
+    #[schema(value_type = String)]
+    from: Name,
+    /// Their seat.
+    #[schema(value_type = u32)]
+    seat: SeatNumber,
+    /// The words.
+    content: String,
+    /// Who is addressed.
+    #[schema(value_type = Vec<String>)]
+    to: Vec<Name>,
+    /// Only they heard it.
+    whisper: bool,
+    /// Everybody who said or heard it.
+    #[schema(value_type = Vec<String>)]
+    heard_by: Vec<Name>,
+    /// Another dialect than the character's own has spoken.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    fallback: bool,
+    /// When it was said.
+    timestamp: DateTime<Utc>,
+}
+
+impl From<NamedRoomLine> for RoomLineShape {
+    fn from(
+        NamedRoomLine {
+            line,
+            from,
+            to,
+            audience,
+        }: NamedRoomLine,
+    ) -> Self {
+        Self {
+            id: line.id.0,
+            order: line.order,
+            role: line.role,
+            from,
+            seat: line.seat,
+            content: line.text,
+            to,
+            whisper: line.whisper,
+            heard_by: audience,
+            fallback: line.fallback,
+            timestamp: line.at,
+        }
+    }
+}
+
+/// Somebody's rooms.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct RoomList {
+    /// Where something was said last comes first.
+    pub(super) items: Vec<RoomShape>,
+}
+
+/// Lines of a room.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct RoomLineList {
+    /// Oldest first.
+    pub(super) items: Vec<RoomLineShape>,
+}
+
+/// A room with all that a person heard in it.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ExportedRoom {
+    /// The room.
+    pub(crate) room: RoomShape,
+    /// What they said or heard, and then what was passed on of their lines; each oldest first.
+    pub(crate) lines: Vec<RoomLineShape>,
+}

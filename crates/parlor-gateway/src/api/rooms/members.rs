@@ -1,0 +1,233 @@
+//! Who is in a room: invitations, more characters, coming and going.
+
+use super::json::RoomShape;
+use super::seating::Seating;
+use crate::auth::Person;
+use crate::extract::{Id, JsonBody, KnownFields, Path, parse_id};
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use axum::http::StatusCode;
+use parlor_model::ConversationId;
+use parlor_ports::chat::ChatError;
+use parlor_ports::rooms::{RoomCommand, RoomError};
+use serde::Deserialize;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub(super) fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(accept_room_invitation))
+        .routes(routes!(renew_room_invitation, revoke_room_invitation))
+        .routes(routes!(bring_character))
+        .routes(routes!(set_member_present, remove_member))
+}
+
+/// An invitation to a room.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"invite": "/invite/0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"}))]
+struct RoomInvitation {
+    /// Its code, or the whole link.
+    invite: String,
+}
+
+impl KnownFields for RoomInvitation {
+    const NAMES: &'static [&'static str] = &["invite"];
+}
+
+/// Take the seat that an invitation gives
+///
+/// You know nothing of what was said before. Asking again changes nothing.
+#[utoipa::path(post, path = "/me/rooms/join", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    request_body(content = RoomInvitation),
+    responses(
+        (status = 200, body = RoomShape),
+        (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_invitation`, `no_rooms_here`"),
+        (status = 409, description = "`room_full`, `too_many_rooms`"),
+        (status = 413, description = "`body_too_large`"),
+        (status = 415, description = "`not_json`"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn accept_room_invitation(
+    person: Person,
+    State(app): State<AppState>,
+    JsonBody(invitation): JsonBody<RoomInvitation>,
+) -> Result<Json<RoomShape>, Problem> {
+    let room = app
+        .rooms()?
+        .accept(&app.visitor(&person).await?, &invitation.invite)
+        .await?;
+    Ok(Json(RoomShape::of(&room, person.account.0)))
+}
+
+/// Make a new invitation
+///
+/// The one before is worth nothing any more. Those who were removed may take the new one.
+#[utoipa::path(post, path = "/me/rooms/{id}/invite", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room.")),
+    responses(
+        (status = 200, body = RoomShape, description = "The room, with `invite` and `link`."),
+        (status = 400, description = "`invalid_id`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `no_rooms_here`"),
+    ))]
+async fn renew_room_invitation(
+    person: Person,
+    State(app): State<AppState>,
+    Id(id): Id<ConversationId>,
+) -> Result<Json<RoomShape>, Problem> {
+    let (room, code) = app.rooms()?.invite(person.account.0, id).await?;
+    Ok(Json(
+        RoomShape::of(&room, person.account.0).with_invitation(code),
+    ))
+}
+
+/// Revoke the invitation
+///
+/// Whoever has a seat keeps it.
+#[utoipa::path(delete, path = "/me/rooms/{id}/invite", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room.")),
+    responses(
+        (status = 204, description = "It gives no seat any more."),
+        (status = 400, description = "`invalid_id`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `no_rooms_here`"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn revoke_room_invitation(
+    person: Person,
+    State(app): State<AppState>,
+    Id(id): Id<ConversationId>,
+) -> Result<StatusCode, Problem> {
+    app.rooms()?
+        .command(person.account.0, id, RoomCommand::RevokeInvitation)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// One more for a room.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"character": "wren-delacroix"}))]
+struct RoomNewcomer {
+    /// Slug, id or name of a character of the room's world.
+    character: String,
+}
+
+impl KnownFields for RoomNewcomer {
+    const NAMES: &'static [&'static str] = &["character"];
+}
+
+/// Bring a character
+///
+/// They know nothing of what was said without them.
+#[utoipa::path(post, path = "/me/rooms/{id}/characters", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room.")), request_body(content = RoomNewcomer),
+    responses(
+        (status = 200, body = RoomShape),
+        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `unknown_character`, `unknown_world`, `no_rooms_here`"),
+        (status = 409, description = "`room_full`"),
+        (status = 413, description = "`body_too_large`"),
+        (status = 415, description = "`not_json`"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn bring_character(
+    person: Person,
+    State(app): State<AppState>,
+    Id(id): Id<ConversationId>,
+    JsonBody(RoomNewcomer { character }): JsonBody<RoomNewcomer>,
+) -> Result<Json<RoomShape>, Problem> {
+    let (account, world) = (person.account, app.room(&person, id).await?.world);
+    let seating = Seating {
+        app: &app,
+        account,
+        viewer: person.into(),
+    };
+    let unknown = ChatError::UnknownCharacter(character.chars().take(80).collect());
+    let mut found = seating
+        .characters(&*app.world(world.as_str())?, &[character])
+        .await?;
+    let (character, name) = found.pop().ok_or(unknown)?;
+    let room = app
+        .rooms()?
+        .command(account.0, id, RoomCommand::Bring(character, name))
+        .await?;
+    Ok(Json(RoomShape::of(&room, account.0)))
+}
+
+/// Whether somebody is at the table.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"present": false}))]
+struct RoomPresence {
+    /// False: they hear nothing until they are back.
+    present: bool,
+}
+
+impl KnownFields for RoomPresence {
+    const NAMES: &'static [&'static str] = &["present"];
+}
+
+/// Send a character away or call them back; leave the table or return
+#[utoipa::path(patch, path = "/me/rooms/{id}/members/{seat}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), ("seat" = u32, Path, description = "Seat of the member.")), request_body(content = RoomPresence),
+    responses(
+        (status = 200, body = RoomShape),
+        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `unknown_member`, `no_rooms_here`"),
+        (status = 413, description = "`body_too_large`"),
+        (status = 415, description = "`not_json`"),
+        (status = 422, description = "`impossible`: the seat is another person's"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn set_member_present(
+    person: Person,
+    State(app): State<AppState>,
+    Path((id, seat)): Path<(String, String)>,
+    JsonBody(wanted): JsonBody<RoomPresence>,
+) -> Result<Json<RoomShape>, Problem> {
+    let command = RoomCommand::SetPresent(Some(seat), wanted.present);
+    let room = app
+        .rooms()?
+        .command(person.account.0, parse_id(&id)?, command)
+        .await?;
+    Ok(Json(RoomShape::of(&room, person.account.0)))
+}
+
+/// Remove a member, or give up your seat
+///
+/// A person who is removed is shown out at once, and needs a newer invitation to come back.
+#[utoipa::path(delete, path = "/me/rooms/{id}/members/{seat}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), ("seat" = u32, Path, description = "Seat of the member.")),
+    responses(
+        (status = 204, description = "They have no seat any more."),
+        (status = 400, description = "`invalid_id`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `unknown_member`, `no_rooms_here`"),
+        (status = 422, description = "`impossible`: the seat is the owner's"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn remove_member(
+    person: Person,
+    State(app): State<AppState>,
+    Path((id, seat)): Path<(String, String)>,
+) -> Result<StatusCode, Problem> {
+    let unknown = |_| RoomError::UnknownMember(seat.chars().take(80).collect());
+    let (id, command) = (
+        parse_id(&id)?,
+        RoomCommand::Remove(seat.parse().map_err(unknown)?),
+    );
+    app.rooms()?.command(person.account.0, id, command).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

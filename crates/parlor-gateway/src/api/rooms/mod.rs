@@ -1,0 +1,230 @@
+//! Rooms of several people and characters: making them, and reading what one heard. They are talked in at
+//! `/ws/rooms/{id}`.
+
+pub(crate) mod json;
+mod members;
+mod seating;
+
+use super::limit;
+use crate::auth::Person;
+use crate::extract::{Id, JsonBody, KnownFields, Query};
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use axum::http::StatusCode;
+use json::{RoomLineList, RoomList, RoomShape};
+use parlor_model::ConversationId;
+use parlor_model::room::Room;
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::rooms::ROOMS_LISTED_MAX;
+use seating::{RoomRequest, Seating};
+use serde::Deserialize;
+use utoipa::IntoParams;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub(crate) fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(list_rooms, make_room))
+        .routes(routes!(read_room, delete_room))
+        .routes(routes!(room_lines))
+        .routes(routes!(room_gossip))
+        .merge(members::router())
+}
+
+/// Make a room, or join in
+///
+/// You talk in it over the WebSocket `/ws/rooms/{id}`, which `/asyncapi.json` describes.
+#[utoipa::path(post, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    request_body(content = RoomRequest),
+    responses(
+        (status = 201, body = RoomShape, description = "The room, with `invite` and `link`."),
+        (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`cross_site`, `csrf`, `not_admin`"),
+        (status = 404, description = "`no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`"),
+        (status = 409, description = "`room_full`, `too_many_rooms`, `nobody_there`"),
+        (status = 413, description = "`body_too_large`"),
+        (status = 415, description = "`not_json`"),
+        (status = 422, description = "`invalid_room`, `invalid_title`"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn make_room(
+    person: Person,
+    State(app): State<AppState>,
+    JsonBody(request): JsonBody<RoomRequest>,
+) -> Result<(StatusCode, Json<RoomShape>), Problem> {
+    let visitor = app.visitor(&person).await?;
+    let seating = Seating {
+        app: &app,
+        account: person.account,
+        viewer: person.into(),
+    };
+    let (room, code) = app
+        .rooms()?
+        .create(&visitor, seating.room(request).await?)
+        .await?;
+    Ok((
+        StatusCode::CREATED,
+        Json(RoomShape::of(&room, visitor.account).with_invitation(code)),
+    ))
+}
+
+/// Your rooms
+#[utoipa::path(get, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    responses(
+        (status = 200, body = RoomList, description = "All in which you have a seat."),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+    ))]
+async fn list_rooms(
+    person: Person,
+    State(app): State<AppState>,
+) -> Result<Json<RoomList>, Problem> {
+    let account = person.account.0;
+    let rooms = app
+        .options
+        .store
+        .rooms_of(account, ROOMS_LISTED_MAX)
+        .await?;
+    let seated = rooms.iter().filter(|room| room.seat_of(account).is_some());
+    Ok(Json(RoomList {
+        items: seated.map(|room| RoomShape::of(room, account)).collect(),
+    }))
+}
+
+/// A room of yours
+#[utoipa::path(get, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room.")),
+    responses(
+        (status = 200, body = RoomShape),
+        (status = 400, description = "`invalid_id`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 404, description = "`unknown_room`"),
+    ))]
+async fn read_room(
+    person: Person,
+    State(app): State<AppState>,
+    Id(id): Id<ConversationId>,
+) -> Result<Json<RoomShape>, Problem> {
+    Ok(Json(RoomShape::of(
+        &app.room(&person, id).await?,
+        person.account.0,
+    )))
+}
+
+/// Delete a room that you made
+///
+/// With all that anybody said in it, for good.
+#[utoipa::path(delete, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room.")),
+    responses(
+        (status = 204, description = "It is gone."),
+        (status = 400, description = "`invalid_id`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `no_rooms_here`"),
+    ))]
+async fn delete_room(
+    person: Person,
+    State(app): State<AppState>,
+    Id(id): Id<ConversationId>,
+) -> Result<StatusCode, Problem> {
+    app.rooms()?.delete(person.account.0, id).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Which lines.
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+struct RoomLinesQuery {
+    /// The earliest with a greater order than this.
+    after: Option<u32>,
+    /// The latest with a smaller order than this.
+    before: Option<u32>,
+    /// How many at most.
+    #[param(minimum = 1, maximum = 200, default = 50)]
+    limit: Option<u32>,
+}
+
+impl KnownFields for RoomLinesQuery {
+    const NAMES: &'static [&'static str] = &["after", "before", "limit"];
+}
+
+impl RoomLinesQuery {
+    fn filter(&self, room: ConversationId) -> Result<RoomLineFilter, Problem> {
+        Ok(RoomLineFilter {
+            after: self.after.unwrap_or(0),
+            before: self.before.unwrap_or(u32::MAX),
+            latest: self.before.is_some() && self.after.is_none(),
+            ..RoomLineFilter::first(room, limit(self.limit)?)
+        })
+    }
+}
+
+/// What you said and heard in a room
+#[utoipa::path(get, path = "/me/rooms/{id}/messages", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), RoomLinesQuery),
+    responses(
+        (status = 200, body = RoomLineList, description = "Nothing that was said while you were away, or whispered to others."),
+        (status = 400, description = "`invalid_id`, `invalid_query`, `unknown_field`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 404, description = "`unknown_room`"),
+    ))]
+async fn room_lines(
+    person: Person,
+    State(app): State<AppState>,
+    Id(id): Id<ConversationId>,
+    Query(query): Query<RoomLinesQuery>,
+) -> Result<Json<RoomLineList>, Problem> {
+    let room = app.room(&person, id).await?;
+    let heard_by = room.seat_of(person.account.0);
+    lines(
+        &app,
+        &room,
+        RoomLineFilter {
+            heard_by,
+            ..query.filter(id)?
+        },
+    )
+    .await
+}
+
+/// What became of your lines where you joined in
+#[utoipa::path(get, path = "/me/rooms/{id}/gossip", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), RoomLinesQuery),
+    responses(
+        (status = 200, body = RoomLineList, description = "What characters told others of your lines."),
+        (status = 400, description = "`invalid_id`, `invalid_query`, `unknown_field`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 404, description = "`unknown_room`"),
+    ))]
+async fn room_gossip(
+    person: Person,
+    State(app): State<AppState>,
+    Id(id): Id<ConversationId>,
+    Query(query): Query<RoomLinesQuery>,
+) -> Result<Json<RoomLineList>, Problem> {
+    let room = app.room(&person, id).await?;
+    let gossip_about = Some(person.account.0);
+    lines(
+        &app,
+        &room,
+        RoomLineFilter {
+            gossip_about,
+            ..query.filter(id)?
+        },
+    )
+    .await
+}
+
+async fn lines(
+    app: &AppState,
+    room: &Room,
+    filter: RoomLineFilter,
+) -> Result<Json<RoomLineList>, Problem> {
+    let lines = app.options.store.room_lines(filter).await?.into_iter();
+    Ok(Json(RoomLineList {
+        items: lines.map(|line| room.named(line).into()).collect(),
+    }))
+}

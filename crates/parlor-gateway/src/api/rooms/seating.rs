@@ -1,0 +1,360 @@
+//! Who is to sit in a new room: characters of a person's choice, or those who talk where they join in.
+
+use crate::access::Viewer;
+use crate::extract::KnownFields;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::http::StatusCode;
+use parlor_engine::companions::CompanionRules;
+use parlor_engine::mechanics::rooms::Rooms;
+use parlor_model::room::RoomCharacter;
+use parlor_model::session::TITLE_CHARS_MAX;
+use parlor_model::{
+    AccountId, Character, Companion, Conversation, ConversationId, Message, MessageKind, MoveState,
+    Name, Place, World,
+};
+use parlor_ports::chat::ChatError;
+use parlor_ports::rooms::{JoinedTalk, NewRoom, RoomError};
+use parlor_ports::store::MessageCursor;
+use serde::Deserialize;
+use std::collections::HashSet;
+use std::sync::Arc;
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// The latest lines of a conversation that begin the room of who joins in.
+const JOINED_LINES: u32 = 10;
+/// Of those at a place so many are looked at.
+const CROWD_MAX: u32 = 200;
+
+type NamedCharacter = (RoomCharacter, Name);
+
+/// With whom a room is to be: `characters`, or a `conversation` or a `place` to join in at.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"characters": ["ines-okafor", "bruno-tallow"], "title": "Kitchen table"}))]
+pub(super) struct RoomRequest {
+    /// Slugs, ids or names; in a world of companions, ids or names of your own.
+    characters: Option<Vec<String>>,
+    /// Join those who talk in this conversation.
+    conversation: Option<Uuid>,
+    /// Join those who are at the place of this slug.
+    place: Option<String>,
+    /// Slug of the world, where several could be meant.
+    world: Option<String>,
+    /// For lists; left out: the names of the characters.
+    #[schema(max_length = 80)]
+    title: Option<String>,
+}
+
+impl KnownFields for RoomRequest {
+    const NAMES: &'static [&'static str] =
+        &["characters", "conversation", "place", "world", "title"];
+}
+
+/// Finds whom a person may sit down with.
+pub(super) struct Seating<'a> {
+    pub(super) app: &'a AppState,
+    pub(super) viewer: Viewer,
+    pub(super) account: AccountId,
+}
+
+impl Seating<'_> {
+    pub(super) async fn room(&self, request: RoomRequest) -> Result<NewRoom, Problem> {
+        let title = title(request.title)?;
+        let worlds = self.worlds(request.world.as_deref())?;
+        let mut room = match (request.characters, request.conversation, request.place) {
+            (Some(wanted), None, None) if !wanted.is_empty() => {
+                self.chosen(&worlds, &wanted).await?
+            }
+            (None, Some(id), None) => self.at_conversation(ConversationId(id)).await?,
+            (None, None, Some(place)) => self.at_place(&worlds, &place).await?,
+            _ => {
+                let detail = "say with whom, in one way: 'characters' with at least one, 'conversation' or 'place'";
+                return Err(Problem::refused("invalid_room", detail).with("field", "characters"));
+            }
+        };
+        room.title = title.or(room.title);
+        Ok(room)
+    }
+
+    /// The world of this name, or all that have rooms.
+    fn worlds(&self, name: Option<&str>) -> Result<Vec<Arc<World>>, Problem> {
+        if let Some(name) = name {
+            let world = self.app.world(name)?;
+            rooms_of(&world)?;
+            return Ok(vec![world]);
+        }
+        let all = self.app.options.worlds.all();
+        let worlds: Vec<_> = all
+            .iter()
+            .filter(|world| rooms_of(world).is_ok())
+            .cloned()
+            .collect();
+        match all.first() {
+            Some(first) if worlds.is_empty() => Err(RoomError::NoRooms(first.name.clone()).into()),
+            _ => Ok(worlds),
+        }
+    }
+
+    /// In the first of these worlds that has them all.
+    async fn chosen(&self, worlds: &[Arc<World>], wanted: &[String]) -> Result<NewRoom, Problem> {
+        let mut most = 0;
+        for world in worlds {
+            let mut characters = self.characters(world, wanted).await?;
+            if characters.len() == wanted.len() {
+                let mut seen = HashSet::new();
+                characters.retain(|(me, _)| seen.insert((me.slug.clone(), me.companion)));
+                return Ok(NewRoom {
+                    world: world.name.clone(),
+                    title: None,
+                    characters,
+                    joined: None,
+                });
+            }
+            most = most.max(characters.len());
+        }
+        Err(ChatError::UnknownCharacter(wanted[most].chars().take(80).collect()).into())
+    }
+
+    /// Those who are meant, up to the first that is not there.
+    pub(super) async fn characters(
+        &self,
+        world: &World,
+        wanted: &[String],
+    ) -> Result<Vec<NamedCharacter>, Problem> {
+        if let Some(companions) = self.companions(world).await? {
+            let find = |text: &String| {
+                let by_id = companions.iter().find(|one| text.parse() == Ok(one.id));
+                let by_name = || {
+                    companions
+                        .iter()
+                        .find(|one| one.name.to_lowercase() == text.to_lowercase())
+                };
+                by_id
+                    .or_else(by_name)
+                    .or_else(|| companions.iter().find(|one| one.character.as_str() == text))
+            };
+            return Ok(wanted.iter().map_while(find).map(of_companion).collect());
+        }
+        let find = |world: &World| {
+            let found = wanted
+                .iter()
+                .map_while(|text| self.viewer.find_named(world, text));
+            found.map(|me| of_cast(me)).collect::<Vec<_>>()
+        };
+        let found = find(world);
+        let Some(chat) = self
+            .app
+            .options
+            .chat
+            .as_ref()
+            .filter(|_| found.len() < wanted.len())
+        else {
+            return Ok(found);
+        };
+        // They may have been made in another process a moment ago.
+        chat.look_for_newcomers().await;
+        Ok(self
+            .app
+            .options
+            .worlds
+            .get(&world.name)
+            .map_or(found, |world| find(&world)))
+    }
+
+    /// The person's own, in a world in which people own companions.
+    async fn companions(&self, world: &World) -> Result<Option<Vec<Companion>>, Problem> {
+        if matches!(CompanionRules::of(world), Ok(None)) {
+            return Ok(None);
+        }
+        let household = self
+            .app
+            .options
+            .store
+            .household(&world.name, self.account)
+            .await?;
+        Ok(Some(
+            household
+                .map(|household| household.companions)
+                .unwrap_or_default(),
+        ))
+    }
+
+    async fn at_conversation(&self, id: ConversationId) -> Result<NewRoom, Problem> {
+        let (store, conversation) = (
+            &self.app.options.store,
+            self.app.conversation(&self.viewer, id).await?,
+        );
+        let world = self.app.world(conversation.world.as_str())?;
+        let rooms = rooms_of(&world)?;
+        let (mut characters, companions) = self.participants(&world, &conversation).await?;
+        characters.truncate(rooms.characters_max);
+        let after = MessageCursor::Order(conversation.lines().saturating_sub(JOINED_LINES));
+        let messages = store.messages(id, after, 2 * JOINED_LINES).await?.items;
+        let line = |message: Message| {
+            let speaker = characters
+                .iter()
+                .position(|(_, name)| *name == message.from)?;
+            (message.kind == MessageKind::Line).then_some((
+                speaker,
+                message.text,
+                message.created_at,
+            ))
+        };
+        let lines = messages.into_iter().filter_map(line).collect();
+        joined(
+            &world,
+            characters,
+            JoinedTalk {
+                place: None,
+                topic: conversation.topic,
+                lines,
+                companions,
+            },
+        )
+    }
+
+    /// Those of a conversation who are still there, and the person's other companions.
+    async fn participants(
+        &self,
+        world: &World,
+        conversation: &Conversation,
+    ) -> Result<(Vec<NamedCharacter>, Vec<NamedCharacter>), Problem> {
+        let Some(companions) = self.companions(world).await? else {
+            let cast = conversation
+                .participants
+                .iter()
+                .filter_map(|name| world.named(name));
+            return Ok((
+                cast.filter(|me| self.viewer.may_see(me))
+                    .map(|me| of_cast(me))
+                    .collect(),
+                Vec::new(),
+            ));
+        };
+        let talk = self
+            .app
+            .options
+            .store
+            .talk(self.account, conversation.id)
+            .await?;
+        let took_part = |one: &&Companion| {
+            talk.iter()
+                .flat_map(|talk| &talk.participants)
+                .any(|other| other.companion == one.id)
+        };
+        let (there, others): (Vec<_>, Vec<_>) = companions.iter().partition(took_part);
+        Ok((
+            there.into_iter().map(of_companion).collect(),
+            others.into_iter().map(of_companion).collect(),
+        ))
+    }
+
+    async fn at_place(&self, worlds: &[Arc<World>], slug: &str) -> Result<NewRoom, Problem> {
+        let (world, place) = find_place(worlds, slug)?;
+        self.app.enter(&self.viewer, world.name.as_str())?;
+        let crowds = self
+            .app
+            .options
+            .store
+            .crowds(&world.name, CROWD_MAX)
+            .await?;
+        let people = crowds
+            .iter()
+            .filter(|crowd| crowd.place == place.slug)
+            .flat_map(|crowd| &crowd.people);
+        let here = people.filter(|one| one.state == MoveState::Arrived);
+        let here = here.filter_map(|one| world.character(&one.character));
+        // Before the first run everybody is at home.
+        let at_home = world
+            .public_cast()
+            .filter(|me| crowds.is_empty() && me.place.as_ref() == Some(&place.slug));
+        let characters = here
+            .chain(at_home)
+            .take(rooms_of(world)?.characters_max)
+            .map(|me| of_cast(me))
+            .collect();
+        joined(
+            world,
+            characters,
+            JoinedTalk {
+                place: Some(place.name.to_string()),
+                ..JoinedTalk::default()
+            },
+        )
+    }
+}
+
+fn find_place<'a>(worlds: &'a [Arc<World>], slug: &str) -> Result<(&'a World, &'a Place), Problem> {
+    let mut places = worlds
+        .iter()
+        .flat_map(|world| world.places.iter().map(move |place| (&**world, &**place)));
+    places
+        .find(|(_, place)| place.slug.as_str() == slug)
+        .ok_or_else(|| {
+            let slug: String = slug.chars().take(80).collect();
+            Problem::not_found(
+                "unknown_place",
+                format!("no world with rooms has a place '{slug}'"),
+            )
+        })
+}
+
+fn joined(
+    world: &World,
+    characters: Vec<NamedCharacter>,
+    talk: JoinedTalk,
+) -> Result<NewRoom, Problem> {
+    if characters.is_empty() {
+        let detail =
+            "nobody is there now: join in somewhere else, or make a room with 'characters'";
+        return Err(Problem::new(StatusCode::CONFLICT, "nobody_there", detail));
+    }
+    Ok(NewRoom {
+        world: world.name.clone(),
+        title: talk.place.clone(),
+        characters,
+        joined: Some(talk),
+    })
+}
+
+fn title(title: Option<String>) -> Result<Option<String>, Problem> {
+    let title = title
+        .map(|title| title.trim().to_owned())
+        .filter(|title| !title.is_empty());
+    if title.as_ref().is_some_and(|title| {
+        title.chars().count() > TITLE_CHARS_MAX || title.contains(char::is_control)
+    }) {
+        let detail =
+            format!("'title' is one line of at most {TITLE_CHARS_MAX} characters: shorten it");
+        return Err(Problem::refused("invalid_title", detail).with("field", "title"));
+    }
+    Ok(title)
+}
+
+fn rooms_of(world: &World) -> Result<Rooms, RoomError> {
+    Rooms::of(world)
+        .ok()
+        .flatten()
+        .ok_or_else(|| RoomError::NoRooms(world.name.clone()))
+}
+
+fn of_cast(me: &Character) -> NamedCharacter {
+    (
+        RoomCharacter {
+            slug: me.slug.clone(),
+            companion: None,
+        },
+        me.name.clone(),
+    )
+}
+
+fn of_companion(one: &Companion) -> NamedCharacter {
+    (
+        RoomCharacter {
+            slug: one.character.clone(),
+            companion: Some(one.id),
+        },
+        one.name.as_str().into(),
+    )
+}

@@ -1,0 +1,325 @@
+//! `GET /ws/rooms/{id}`: one connection to a room, from the first frame to the last.
+
+mod frames;
+
+use self::frames::{RoomClientFrame, RoomFrame, failure, read};
+use super::frame::{ServerFrame, state_in_words};
+use super::handshake;
+use super::socket::{CloseReason, Ending, Incoming, TimedSocket, close};
+use crate::api::rooms::json::RoomMemberShape;
+use crate::auth::Person;
+use crate::extract::{KnownFields, Path, Query};
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Router;
+use axum::extract::State;
+use axum::extract::ws::rejection::WebSocketUpgradeRejection;
+use axum::extract::ws::{WebSocket, WebSocketUpgrade};
+use axum::http::{HeaderMap, Method};
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+use parlor_model::crisis::HelpShown;
+use parlor_model::room::NamedRoomLine;
+use parlor_model::{ConversationId, Slug};
+use parlor_ports::chat::ChatError;
+use parlor_ports::rooms::{LastLine, RoomApi, RoomConnection, RoomError, RoomSlot, RoomUpdate};
+use parlor_ports::usage::count_crisis_help;
+use serde::Deserialize;
+use std::sync::Arc;
+
+const ROUTE: &str = "/ws/rooms/{id}";
+
+pub(crate) fn router(app: AppState) -> Router {
+    Router::new().route(ROUTE, get(enter)).with_state(app)
+}
+
+/// What may be asked for in the query.
+#[derive(Debug, Deserialize)]
+struct RoomQuery {
+    token: Option<String>,
+    after: Option<String>,
+    stream: Option<String>,
+    invite: Option<String>,
+}
+
+impl KnownFields for RoomQuery {
+    /// With `frames`, which clients of a chat send; a room has one set of them.
+    const NAMES: &'static [&'static str] = &["token", "after", "stream", "invite", "frames"];
+}
+
+async fn enter(
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+    Query(query): Query<RoomQuery>,
+    method: Method,
+    headers: HeaderMap,
+    upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
+) -> Response {
+    let Ok(upgrade) = upgrade else {
+        return Problem::websocket_required().into_response();
+    };
+    let person = handshake::person(
+        &app.auth,
+        ROUTE,
+        (&method, &headers),
+        query.token.as_deref(),
+    )
+    .await;
+    let limits = app.options.limits;
+    handshake::bounded(upgrade, limits.text_bytes_max).on_upgrade(move |socket| async move {
+        match (person, id.parse(), app.options.rooms.clone()) {
+            (Ok(person), Ok(id), Some(rooms)) => {
+                welcome(app, rooms, socket, person, (id, query)).await
+            }
+            (person, ..) => {
+                close(
+                    socket,
+                    person.err().unwrap_or(CloseReason::NO_ROOM),
+                    limits.chat.send_time_max,
+                )
+                .await
+            }
+        }
+    })
+}
+
+async fn welcome(
+    app: AppState,
+    rooms: Arc<dyn RoomApi>,
+    socket: WebSocket,
+    person: Person,
+    (id, query): (ConversationId, RoomQuery),
+) {
+    let limits = app.options.limits.chat;
+    let signed_in = app.auth.ended.watch(person.sign_in);
+    let connecting = async {
+        let visitor = app.visitor(&person).await?;
+        if let Some(invitation) = &query.invite {
+            rooms.accept(&visitor, invitation).await?;
+        }
+        rooms
+            .connect(&visitor, id, query.after.as_deref().map(last_line))
+            .await
+    };
+    let connection = match Box::pin(connecting).await {
+        Ok(connection) => connection,
+        Err(error) => return close(socket, refusal(error), limits.send_time_max).await,
+    };
+    let mut wire = RoomWire {
+        socket: TimedSocket::new(socket, limits),
+        slot: connection.slot,
+        world: connection.room.world.clone(),
+        has_pieces: matches!(query.stream.as_deref(), Some("1" | "true")),
+        help_shown: HelpShown::default(),
+        last: connection.room.state.lines,
+        app,
+        rooms,
+    };
+    let ended = wire
+        .talk(
+            connection,
+            &person,
+            query.after.is_some(),
+            signed_in.ended(),
+        )
+        .await;
+    wire.rooms.disconnect(wire.slot).await;
+    wire.socket.end(ended).await;
+}
+
+/// What is neither an order nor an id is no line of the room.
+fn last_line(after: &str) -> LastLine {
+    after.parse().map_or_else(
+        |_| LastLine::Order(after.parse().unwrap_or(0)),
+        LastLine::Id,
+    )
+}
+
+fn refusal(error: RoomError) -> CloseReason {
+    match error {
+        RoomError::Full(_)
+        | RoomError::TooManyRooms
+        | RoomError::Chat(ChatError::Full(_) | ChatError::TooFast(_)) => CloseReason::FULL,
+        RoomError::Chat(ChatError::NoAccount) => CloseReason::NOBODY,
+        RoomError::Chat(ChatError::Port(error)) => CloseReason::of(&error),
+        _ => CloseReason::NO_ROOM,
+    }
+}
+
+/// A socket, and what its reader has been told.
+struct RoomWire {
+    app: AppState,
+    rooms: Arc<dyn RoomApi>,
+    socket: TimedSocket,
+    slot: RoomSlot,
+    world: Slug,
+    has_pieces: bool,
+    help_shown: HelpShown,
+    /// The order of the latest line that was sent, or is not going to be.
+    last: u32,
+}
+
+impl RoomWire {
+    /// Goes on until there is a reason to end.
+    async fn talk(
+        &mut self,
+        connection: RoomConnection,
+        person: &Person,
+        resumed: bool,
+        signed_out: impl Future<Output = ()>,
+    ) -> Result<(), Ending> {
+        let RoomConnection {
+            slot,
+            room,
+            missed,
+            mut updates,
+        } = connection;
+        let greeting = RoomFrame::Connection {
+            message: "Connected to room",
+            title: &room.state.title,
+            you: slot.seat,
+            members: RoomMemberShape::all(&room),
+            username: person.username.as_str(),
+            resumed,
+            timestamp: self.app.options.clock.now(),
+        };
+        self.send(&greeting).await?;
+        for line in missed {
+            self.tell_line(line).await?;
+        }
+        drop(room);
+        let shutdown = self.app.options.shutdown.clone();
+        tokio::pin!(signed_out);
+        loop {
+            tokio::select! {
+                () = shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
+                () = &mut signed_out => return Err(Some(CloseReason::SIGNED_OUT)),
+                update = updates.recv() => self.tell(update.ok_or(CloseReason::SLOW)?).await?,
+                incoming = self.socket.next() => match incoming? {
+                    Incoming::Text(text) => {
+                        // What waits goes first, so that somebody who sends much is not taken for a slow reader.
+                        while let Ok(update) = updates.try_recv() {
+                            self.tell(update).await?;
+                        }
+                        Box::pin(self.take(&text)).await?;
+                    }
+                    Incoming::PingDue => self.socket.ping().await?,
+                },
+            }
+        }
+    }
+
+    async fn take(&mut self, text: &str) -> Result<(), Ending> {
+        let (options, slot) = (&self.app.options, self.slot);
+        let frame = match read(text, options.limits.text_bytes_max, &*options.ids) {
+            Ok(frame) => frame,
+            Err(mistake) => return self.socket.refuse(ServerFrame::from(mistake).text()).await,
+        };
+        self.socket.understood();
+        let done = match frame {
+            RoomClientFrame::Line(line) => self.rooms.say(slot, line).await,
+            RoomClientFrame::Command(command) => self
+                .rooms
+                .command(slot.account, slot.room, command)
+                .await
+                .map(|_| None),
+        };
+        match done {
+            // It was said before, and its sender waits for an echo.
+            Ok(Some(known)) if known.line.order <= self.last => {
+                self.send(&RoomFrame::line(known)).await
+            }
+            Ok(_) => Ok(()),
+            Err(error) => {
+                if let RoomError::Chat(ChatError::Port(error)) = &error {
+                    tracing::warn!(%error, room = %slot.room, "a room could not be changed");
+                }
+                self.socket.send(failure(error)).await
+            }
+        }
+    }
+
+    async fn tell(&mut self, update: RoomUpdate) -> Result<(), Ending> {
+        match update {
+            RoomUpdate::Line(line) => self.tell_line(Arc::unwrap_or_clone(line)).await,
+            RoomUpdate::Presence(room) => {
+                self.send(&RoomFrame::Presence {
+                    members: RoomMemberShape::all(&room),
+                })
+                .await
+            }
+            RoomUpdate::Typing(seat, from) => {
+                self.send(&RoomFrame::Typing { from: &from, seat }).await
+            }
+            RoomUpdate::Piece { .. } if !self.has_pieces => Ok(()),
+            RoomUpdate::Piece {
+                speaker: (seat, from),
+                answers,
+                text,
+            } => {
+                self.send(&RoomFrame::Delta {
+                    from: &from,
+                    seat,
+                    answers,
+                    content: &text,
+                })
+                .await
+            }
+            RoomUpdate::Status(state, over) => {
+                let (session_id, message) = (self.slot.room, state_in_words(state));
+                self.socket
+                    .send(
+                        ServerFrame::Status {
+                            session_id,
+                            state,
+                            message,
+                            over,
+                        }
+                        .text(),
+                    )
+                    .await
+            }
+            RoomUpdate::Gone => Err(Some(CloseReason::ROOM_GONE)),
+        }
+    }
+
+    /// Tells a line; and where help is to be had, to whoever has spoken of a crisis.
+    async fn tell_line(&mut self, named: NamedRoomLine) -> Result<(), Ending> {
+        let (options, line) = (self.app.options.clone(), &named.line);
+        // Whoever only listens is in the talk, too.
+        self.socket.keep_open();
+        let is_new = line.order > self.last;
+        self.last = self.last.max(line.order);
+        let world = (line.seat == self.slot.seat)
+            .then(|| options.worlds.get(&self.world))
+            .flatten();
+        let language =
+            world.and_then(|world| world.crisis.as_ref()?.recognise(&line.text).cloned());
+        let (answers, language) = (
+            line.id,
+            language.filter(|_| self.help_shown.is_due(line.order)),
+        );
+        self.send(&RoomFrame::line(named)).await?;
+        let Some(language) = language else {
+            return Ok(());
+        };
+        let help = ServerFrame::Help {
+            session_id: self.slot.room,
+            answers,
+            language: &language.tag,
+            content: &language.help,
+        };
+        self.socket.send(help.text()).await?;
+        let day = options.clock.now().date_naive();
+        if is_new
+            && let Err(error) = Box::pin(count_crisis_help(&*options.store, &self.world, day)).await
+        {
+            tracing::warn!(%error, world.name = %self.world, "shown help was not counted");
+        }
+        Ok(())
+    }
+
+    async fn send(&mut self, frame: &RoomFrame<'_>) -> Result<(), Ending> {
+        self.socket.send(frame.text(self.slot.room)).await
+    }
+}

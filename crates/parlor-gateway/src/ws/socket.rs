@@ -1,0 +1,192 @@
+//! A person's WebSocket, whatever is talked over it: bounds on sending, on silence and on frames that can't be read.
+
+use super::ChatLimits;
+use crate::access_log;
+use crate::problem::Problem;
+use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket};
+use axum::http::StatusCode;
+use parlor_ports::PortError;
+use std::time::Duration;
+use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
+
+/// This many frames in a row that can't be read end a connection.
+const WRONG_MAX: u32 = 20;
+
+/// Why a connection goes on no longer: `None` where the other side is gone.
+pub(super) type Ending = Option<CloseReason>;
+
+/// Why the server ends a connection: the code and a word for people.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct CloseReason(pub(crate) u16, pub(crate) &'static str);
+
+impl CloseReason {
+    /// For somebody who is refused like this.
+    pub(crate) fn refusing(problem: &Problem) -> Self {
+        match problem.status() {
+            StatusCode::UNAUTHORIZED => Self::NOBODY,
+            StatusCode::FORBIDDEN => Self::FORBIDDEN,
+            StatusCode::SERVICE_UNAVAILABLE => Self::LATER,
+            _ => Self::INTERNAL,
+        }
+    }
+
+    pub(crate) const LEAVING: Self = Self(1001, "the server shuts down: connect again");
+    const BINARY: Self = Self(1003, "frames are JSON texts");
+    const WRONG: Self = Self(1008, "too many frames that can't be read");
+    const TOO_BIG: Self = Self(1009, "the frame is too large");
+    pub(crate) const INTERNAL: Self = Self(1011, "the server made a mistake");
+    pub(crate) const LATER: Self = Self(1013, "try again in a moment");
+    pub(crate) const NOBODY: Self = Self(4401, "sign in: the token is missing, wrong or expired");
+    pub(crate) const SIGNED_OUT: Self = Self(4401, "you are signed out: sign in again");
+    pub(crate) const FORBIDDEN: Self = Self(4403, "this page may not connect");
+    pub(crate) const UNKNOWN: Self = Self(4404, "there is no such character or session");
+    pub(crate) const LEFT: Self = Self(
+        4404,
+        "the character is gone: what was said can be read, but not gone on with",
+    );
+    pub(super) const ROOM_GONE: Self =
+        Self(4410, "the room was deleted, or your seat was taken away");
+    pub(super) const NO_ROOM: Self = Self(
+        4404,
+        "you have no seat in such a room, or its world has no rooms",
+    );
+    const IDLE: Self = Self(4408, "nothing was said for a long time");
+    pub(super) const SLOW: Self = Self(4409, "frames were not read: resume with after");
+    pub(super) const GONE: Self = Self(4410, "the session was deleted");
+    pub(crate) const FULL: Self = Self(4429, "too many connections");
+
+    /// For somebody who can't come in because of this.
+    pub(crate) fn of(error: &PortError) -> Self {
+        tracing::warn!(%error, "somebody could not come in");
+        if error.is_retryable() {
+            Self::LATER
+        } else {
+            Self::INTERNAL
+        }
+    }
+}
+
+pub(super) struct TimedSocket {
+    socket: WebSocket,
+    limits: ChatLimits,
+    ping: Interval,
+    heard_at: Instant,
+    said_at: Instant,
+    wrong: u32,
+}
+
+/// What a socket has to be answered for.
+pub(super) enum Incoming {
+    Text(Utf8Bytes),
+    /// It is time to ask whether the other side is still there: [`TimedSocket::ping`].
+    PingDue,
+}
+
+impl TimedSocket {
+    pub(super) fn new(socket: WebSocket, limits: ChatLimits) -> Self {
+        let now = Instant::now();
+        let mut ping = interval_at(now + limits.ping_every, limits.ping_every);
+        ping.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        Self {
+            socket,
+            limits,
+            ping,
+            heard_at: now,
+            said_at: now,
+            wrong: 0,
+        }
+    }
+
+    /// Waits for a frame. Nothing is lost where the wait is given up.
+    pub(super) async fn next(&mut self) -> Result<Incoming, Ending> {
+        loop {
+            let message = tokio::select! {
+                message = self.socket.recv() => message,
+                _ = self.ping.tick() => return Ok(Incoming::PingDue),
+            };
+            self.heard_at = Instant::now();
+            match message {
+                None | Some(Ok(Message::Close(_))) => return Err(None),
+                Some(Err(error)) => return Err(broken(&error)),
+                Some(Ok(Message::Binary(_))) => return Err(Some(CloseReason::BINARY)),
+                Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}
+                Some(Ok(Message::Text(text))) => {
+                    self.keep_open();
+                    return Ok(Incoming::Text(text));
+                }
+            }
+        }
+    }
+
+    /// Counts the connection as in use now.
+    pub(super) fn keep_open(&mut self) {
+        self.said_at = Instant::now();
+    }
+
+    pub(super) async fn ping(&mut self) -> Result<(), Ending> {
+        if self.heard_at.elapsed() > self.limits.silence_max {
+            return Err(None);
+        }
+        if self.said_at.elapsed() > self.limits.idle_max {
+            return Err(Some(CloseReason::IDLE));
+        }
+        self.send_message(Message::Ping(bytes::Bytes::new())).await
+    }
+
+    /// The last frame could be read.
+    pub(super) fn understood(&mut self) {
+        self.wrong = 0;
+    }
+
+    /// Says what is wrong with the last frame.
+    pub(super) async fn refuse(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
+        self.wrong += 1;
+        self.send(frame).await?;
+        if self.wrong >= WRONG_MAX {
+            return Err(Some(CloseReason::WRONG));
+        }
+        Ok(())
+    }
+
+    pub(super) async fn send(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
+        self.send_message(Message::Text(frame)).await
+    }
+
+    async fn send_message(&mut self, message: Message) -> Result<(), Ending> {
+        match timeout(self.limits.send_time_max, self.socket.send(message)).await {
+            Ok(Ok(())) => Ok(()),
+            Ok(Err(_)) => Err(None),
+            Err(_) => Err(Some(CloseReason::SLOW)),
+        }
+    }
+
+    pub(super) async fn end(self, ended: Result<(), Ending>) {
+        if let Err(Some(reason)) = ended {
+            close(self.socket, reason, self.limits.send_time_max).await;
+        }
+    }
+}
+
+/// Ends a connection with a code.
+pub(crate) async fn close(mut socket: WebSocket, end: CloseReason, send_time_max: Duration) {
+    access_log::closed(&end);
+    let frame = CloseFrame {
+        code: end.0,
+        reason: Utf8Bytes::from_static(end.1),
+    };
+    let closing = async {
+        socket.send(Message::Close(Some(frame))).await.ok()?;
+        // Until the other side has closed, too; what it says meanwhile is not heard.
+        while let Some(Ok(_)) = socket.recv().await {}
+        Some(())
+    };
+    let _ = timeout(send_time_max, closing).await;
+}
+
+/// What a broken connection is told, if it can be told anything.
+fn broken(error: &axum::Error) -> Option<CloseReason> {
+    let text = error.to_string().to_lowercase();
+    let is_too_big =
+        text.contains("too long") || text.contains("too large") || text.contains("space limit");
+    is_too_big.then_some(CloseReason::TOO_BIG)
+}

@@ -1,0 +1,72 @@
+//! A house has no rooms. They are tested with the binary, on real stores.
+
+use crate::house::House;
+use crate::usage::not_here;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::room::{Room, RoomLine, RoomMember};
+use parlor_model::{ConversationId, MessageId, Name, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::{RoomLineFilter, RoomStore};
+use parlor_ports::witnesses::{PrivateSearch, Witnesses};
+use std::collections::HashMap;
+use uuid::Uuid;
+
+#[async_trait]
+impl RoomStore for House {
+    async fn commit_room(&self, _: &Room, _: &[&RoomMember], _: &[RoomLine]) -> PortResult<bool> {
+        not_here()
+    }
+
+    async fn room(&self, _: ConversationId) -> PortResult<Option<Room>> {
+        self.ask().map(|()| None)
+    }
+
+    async fn rooms_of(&self, _: Uuid, _: u32) -> PortResult<Vec<Room>> {
+        self.ask().map(|()| Vec::new())
+    }
+
+    async fn room_revisions(&self, _: &[ConversationId]) -> PortResult<Vec<(ConversationId, u32)>> {
+        not_here()
+    }
+
+    async fn room_lines(&self, _: RoomLineFilter) -> PortResult<Vec<RoomLine>> {
+        not_here()
+    }
+
+    async fn room_line(&self, _: ConversationId, _: MessageId) -> PortResult<Option<RoomLine>> {
+        not_here()
+    }
+
+    async fn delete_room(&self, _: ConversationId) -> PortResult<()> {
+        not_here()
+    }
+
+    async fn renew_room_host(
+        &self,
+        _: Uuid,
+        _: DateTime<Utc>,
+        _: DateTime<Utc>,
+    ) -> PortResult<Vec<Uuid>> {
+        not_here()
+    }
+}
+
+#[async_trait]
+impl Witnesses for House {
+    async fn audiences(&self, _: ConversationId) -> PortResult<HashMap<MessageId, Vec<Name>>> {
+        self.ask().map(|()| HashMap::new())
+    }
+
+    async fn private_talks(&self, _: &Slug, _: u32) -> PortResult<Vec<ConversationId>> {
+        self.ask().map(|()| Vec::new())
+    }
+
+    async fn note_private_search(&self, _: &PrivateSearch) -> PortResult<()> {
+        not_here()
+    }
+
+    async fn private_searches(&self, _: u32) -> PortResult<Vec<PrivateSearch>> {
+        not_here()
+    }
+}

@@ -1,0 +1,176 @@
+//! Rooms.
+
+use crate::row::{count, slug};
+use crate::store::PostgresStore;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::room::{Room, RoomLine, RoomMember};
+use parlor_model::{ConversationId, MessageId};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::{RoomLineFilter, RoomStore};
+use sqlx::postgres::PgRow;
+use sqlx::types::Json;
+use sqlx::{Error, Row};
+use uuid::Uuid;
+
+macro_rules! rooms {
+    ($rest:literal) => {
+        concat!(
+            "SELECT r.id, r.world, r.owner, r.revision, r.created_at, r.updated_at, r.state,
+            (SELECT COALESCE(jsonb_agg(member ORDER BY seat), '[]') FROM room_members WHERE room_id = r.id)
+            FROM rooms r ",
+            $rest
+        )
+    };
+}
+macro_rules! lines {
+    ($direction:literal) => {
+        concat!(
+            "SELECT line FROM room_lines WHERE room_id = $1 AND line_order > $2 AND line_order < $3
+            AND ($4::bigint IS NULL OR line -> 'audience' @> to_jsonb($4))
+            AND ($5::uuid IS NULL OR (account = $5 AND line ->> 'passes_on' IS NOT NULL)) ORDER BY line_order ",
+            $direction,
+            " LIMIT $6"
+        )
+    };
+}
+
+const ONE_SQL: &str = rooms!("WHERE r.id = $1");
+const OF_PERSON_SQL: &str = rooms!(
+    "WHERE r.id IN (SELECT room_id FROM room_members WHERE account = $1) ORDER BY r.updated_at DESC, r.id LIMIT $2"
+);
+const COMMIT_SQL: &str = "
+WITH made AS (
+    INSERT INTO rooms (id, revision, updated_at, state, world, owner, created_at)
+    SELECT $1, $2, $3, $4, $5, $6, $7 WHERE $2 = 1 ON CONFLICT DO NOTHING RETURNING id
+), changed AS (
+    UPDATE rooms SET revision = $2, updated_at = $3, state = $4
+    WHERE id = $1 AND revision = $2 - 1 AND NOT EXISTS (SELECT FROM room_lines WHERE room_id = $1 AND id = ANY ($10))
+    RETURNING id
+), room AS (
+    SELECT id FROM made UNION ALL SELECT id FROM changed
+), members AS (
+    INSERT INTO room_members (room_id, seat, account, member)
+    SELECT room.id, (m ->> 'seat')::bigint, (m ->> 'account')::uuid, m FROM room, jsonb_array_elements($8) m
+    ON CONFLICT (room_id, seat) DO UPDATE SET member = excluded.member
+), lines AS (
+    INSERT INTO room_lines (room_id, line_order, id, account, line)
+    SELECT room.id, (l ->> 'order')::bigint, (l ->> 'id')::uuid, (l ->> 'account')::uuid, l
+    FROM room, jsonb_array_elements($9) l
+)
+SELECT id FROM room";
+const RENEW_HOST_SQL: &str = "
+WITH gone AS (
+    DELETE FROM room_hosts
+    WHERE id IN (SELECT id FROM room_hosts WHERE alive_until < $2 AND id <> $1 FOR UPDATE SKIP LOCKED)
+), renewed AS (
+    INSERT INTO room_hosts (id, alive_until) VALUES ($1, $3) ON CONFLICT (id) DO UPDATE SET alive_until = $3
+)
+SELECT id FROM room_hosts WHERE alive_until >= $2 UNION SELECT $1";
+
+#[async_trait]
+impl RoomStore for PostgresStore {
+    async fn commit_room(
+        &self,
+        room: &Room,
+        members: &[&RoomMember],
+        lines: &[RoomLine],
+    ) -> PortResult<bool> {
+        let commit = sqlx::query(COMMIT_SQL)
+            .bind(room.id.0)
+            .bind(i64::from(room.revision))
+            .bind(room.updated_at)
+            .bind(Json(&room.state))
+            .bind(room.world.as_str())
+            .bind(room.owner)
+            .bind(room.created_at)
+            .bind(Json(members))
+            .bind(Json(lines))
+            .bind(lines.iter().map(|line| line.id.0).collect::<Vec<_>>());
+        self.changed("can't keep a room", commit).await
+    }
+
+    async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
+        let one = sqlx::query(ONE_SQL).bind(id.0);
+        Ok(self.rows("can't read a room", one, room).await?.pop())
+    }
+
+    async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>> {
+        let list = sqlx::query(OF_PERSON_SQL)
+            .bind(account)
+            .bind(i64::from(limit));
+        self.rows("can't list somebody's rooms", list, room).await
+    }
+
+    async fn room_revisions(
+        &self,
+        ids: &[ConversationId],
+    ) -> PortResult<Vec<(ConversationId, u32)>> {
+        let ids: Vec<_> = ids.iter().map(|id| id.0).collect();
+        let list = sqlx::query("SELECT id, revision FROM rooms WHERE id = ANY ($1)").bind(ids);
+        let revision = |row: &PgRow| Ok((ConversationId(row.try_get(0)?), count(row.try_get(1)?)?));
+        self.rows("can't look for rooms that have changed", list, revision)
+            .await
+    }
+
+    async fn room_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<RoomLine>> {
+        let list = sqlx::query(if filter.latest {
+            lines!("DESC")
+        } else {
+            lines!("ASC")
+        })
+        .bind(filter.room.0)
+        .bind(i64::from(filter.after))
+        .bind(i64::from(filter.before))
+        .bind(filter.heard_by.map(i64::from))
+        .bind(filter.gossip_about)
+        .bind(i64::from(filter.limit));
+        let mut lines = self
+            .rows("can't read the lines of a room", list, line)
+            .await?;
+        lines.sort_by_key(|line| line.order);
+        Ok(lines)
+    }
+
+    async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>> {
+        let one = sqlx::query("SELECT line FROM room_lines WHERE room_id = $1 AND id = $2");
+        let one = one.bind(room.0).bind(id.0);
+        Ok(self
+            .rows("can't read a line of a room", one, line)
+            .await?
+            .pop())
+    }
+
+    async fn delete_room(&self, id: ConversationId) -> PortResult<()> {
+        let delete = sqlx::query("DELETE FROM rooms WHERE id = $1").bind(id.0);
+        self.changed("can't delete a room", delete).await.map(drop)
+    }
+
+    async fn renew_room_host(
+        &self,
+        host: Uuid,
+        now: DateTime<Utc>,
+        until: DateTime<Utc>,
+    ) -> PortResult<Vec<Uuid>> {
+        let renew = sqlx::query(RENEW_HOST_SQL).bind(host).bind(now).bind(until);
+        self.rows("can't note who holds rooms", renew, |row| row.try_get(0))
+            .await
+    }
+}
+
+fn line(row: &PgRow) -> Result<RoomLine, Error> {
+    Ok(row.try_get::<Json<_>, _>(0)?.0)
+}
+
+fn room(row: &PgRow) -> Result<Room, Error> {
+    Ok(Room {
+        id: ConversationId(row.try_get(0)?),
+        world: slug(row.try_get(1)?)?,
+        owner: row.try_get(2)?,
+        revision: count(row.try_get(3)?)?,
+        created_at: row.try_get(4)?,
+        updated_at: row.try_get(5)?,
+        state: row.try_get::<Json<_>, _>(6)?.0,
+        members: row.try_get::<Json<_>, _>(7)?.0,
+    })
+}

@@ -1,0 +1,263 @@
+//! Rooms.
+
+use crate::codec;
+use crate::core::commit::bytes;
+use crate::fault::{Fault, Result};
+use crate::store::SqliteStore;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::room::{Room, RoomLine, RoomMember};
+use parlor_model::{ConversationId, MessageId};
+use parlor_ports::PortResult;
+use parlor_ports::room_store::{RoomLineFilter, RoomStore};
+use rusqlite::types::Type;
+use rusqlite::{Connection, Error, OptionalExtension, Row, params};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use uuid::Uuid;
+
+macro_rules! rooms {
+    ($rest:literal) => {
+        concat!(
+            "SELECT r.id, r.world, r.owner, r.revision, r.created_at, r.updated_at, r.state,
+             (SELECT '[' || ifnull(group_concat(member, ',' ORDER BY seat), '') || ']' FROM room_members WHERE room = r.seq)
+             FROM rooms AS r ",
+            $rest
+        )
+    };
+}
+macro_rules! lines {
+    ($direction:literal) => {
+        concat!(
+            "SELECT line FROM room_lines WHERE room = (SELECT seq FROM rooms WHERE id = ?1) AND ord > ?2 AND ord < ?3
+             AND instr(audience, ?4) > 0 AND (?5 IS NULL OR (is_gossip AND +account = ?5)) ORDER BY ord ",
+            $direction,
+            " LIMIT ?6"
+        )
+    };
+}
+
+const ONE: &str = rooms!("WHERE r.id = ?1");
+const OF_PERSON: &str = rooms!(
+    "WHERE r.seq IN (SELECT room FROM room_members WHERE account = ?1) ORDER BY r.updated_at DESC, r.seq DESC LIMIT ?2"
+);
+const MAKE: &str = "INSERT INTO rooms (id, revision, updated_at, state, world, owner, created_at)
+     VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7) ON CONFLICT (id) DO NOTHING RETURNING seq";
+const CHANGE: &str = "UPDATE rooms SET revision = ?2, updated_at = ?3, state = ?4 WHERE id = ?1 AND revision = ?2 - 1 RETURNING seq";
+const KEEP_MEMBER: &str = "INSERT INTO room_members VALUES (?1, ?2, ?3, ?4) ON CONFLICT (room, seat) DO UPDATE SET member = ?4";
+const ADD_LINE: &str = "INSERT INTO room_lines VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)";
+const LINE: &str =
+    "SELECT line FROM room_lines WHERE room = (SELECT seq FROM rooms WHERE id = ?1) AND id = ?2";
+const REVISION: &str = "SELECT revision FROM rooms WHERE id = ?1";
+const RENEW_HOST: &str =
+    "INSERT INTO room_hosts VALUES (?1, ?2) ON CONFLICT (id) DO UPDATE SET alive_until = ?2";
+
+#[async_trait]
+impl RoomStore for SqliteStore {
+    async fn commit_room(
+        &self,
+        room: &Room,
+        members: &[&RoomMember],
+        lines: &[RoomLine],
+    ) -> PortResult<bool> {
+        let members = members.iter().copied().cloned().collect();
+        let room = Room {
+            members,
+            world: room.world.clone(),
+            state: room.state.clone(),
+            ..*room
+        };
+        let lines = lines.to_vec();
+        self.write("keep a room", move |tx| commit(tx.conn, &room, &lines))
+            .await
+    }
+
+    async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
+        self.read("read a room", move |conn| {
+            Ok(conn
+                .prepare_cached(ONE)?
+                .query_row([bytes(&id.0)], room)
+                .optional()?)
+        })
+        .await
+    }
+
+    async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>> {
+        self.read("list somebody's rooms", move |conn| {
+            let mut list = conn.prepare_cached(OF_PERSON)?;
+            let rows = list.query_map(params![bytes(&account), limit], room)?;
+            Ok(rows.collect::<rusqlite::Result<_>>()?)
+        })
+        .await
+    }
+
+    async fn room_revisions(
+        &self,
+        ids: &[ConversationId],
+    ) -> PortResult<Vec<(ConversationId, u32)>> {
+        let ids = ids.to_vec();
+        self.read("look for rooms that have changed", move |conn| {
+            let (mut revision, mut found) = (conn.prepare_cached(REVISION)?, Vec::new());
+            for id in &ids {
+                found.extend(
+                    revision
+                        .query_row([bytes(&id.0)], |row| Ok((*id, row.get(0)?)))
+                        .optional()?,
+                );
+            }
+            Ok(found)
+        })
+        .await
+    }
+
+    async fn room_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<RoomLine>> {
+        self.read("read the lines of a room", move |conn| {
+            let seat = filter
+                .heard_by
+                .map_or_else(|| " ".to_owned(), |seat| format!(" {seat} "));
+            let about = filter.gossip_about.map(Uuid::into_bytes);
+            let values = params![
+                bytes(&filter.room.0),
+                filter.after,
+                filter.before,
+                seat,
+                about,
+                filter.limit
+            ];
+            let mut list = conn.prepare_cached(if filter.latest {
+                lines!("DESC")
+            } else {
+                lines!("ASC")
+            })?;
+            let rows = list.query_map(values, |row| from_json(row, 0))?;
+            let mut lines = rows.collect::<rusqlite::Result<Vec<RoomLine>>>()?;
+            lines.sort_by_key(|line| line.order);
+            Ok(lines)
+        })
+        .await
+    }
+
+    async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>> {
+        self.read("read a line of a room", move |conn| line(conn, room, id))
+            .await
+    }
+
+    async fn delete_room(&self, id: ConversationId) -> PortResult<()> {
+        self.write("delete a room", move |tx| {
+            tx.conn
+                .execute("DELETE FROM rooms WHERE id = ?1", [bytes(&id.0)])?;
+            tx.erase();
+            Ok(())
+        })
+        .await
+    }
+
+    async fn renew_room_host(
+        &self,
+        host: Uuid,
+        now: DateTime<Utc>,
+        until: DateTime<Utc>,
+    ) -> PortResult<Vec<Uuid>> {
+        self.write("note who holds rooms", move |tx| {
+            tx.conn.execute(
+                "DELETE FROM room_hosts WHERE alive_until < ?1",
+                [codec::micros(now)],
+            )?;
+            tx.conn
+                .execute(RENEW_HOST, params![bytes(&host), codec::micros(until)])?;
+            let mut living = tx.conn.prepare_cached("SELECT id FROM room_hosts")?;
+            let rows = living.query_map([], |row| codec::uuid(row, 0))?;
+            Ok(rows.collect::<rusqlite::Result<_>>()?)
+        })
+        .await
+    }
+}
+
+/// `room` has only the members that have changed.
+fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
+    for new in lines {
+        if line(conn, room.id, new.id)?.is_some() {
+            return Ok(false);
+        }
+    }
+    let (id, updated_at, state) = (
+        bytes(&room.id.0),
+        codec::micros(room.updated_at),
+        json(&room.state)?,
+    );
+    let seq = |row: &Row<'_>| row.get::<_, i64>(0);
+    let seq = if room.revision == 1 {
+        let (world, owner, created_at) = (
+            room.world.as_str(),
+            bytes(&room.owner),
+            codec::micros(room.created_at),
+        );
+        let values = params![
+            id,
+            room.revision,
+            updated_at,
+            state,
+            world,
+            owner,
+            created_at
+        ];
+        conn.prepare_cached(MAKE)?.query_row(values, seq)
+    } else {
+        conn.prepare_cached(CHANGE)?
+            .query_row(params![id, room.revision, updated_at, state], seq)
+    };
+    let Some(seq) = seq.optional()? else {
+        return Ok(false);
+    };
+    for member in &room.members {
+        let account = member.account.map(Uuid::into_bytes);
+        conn.prepare_cached(KEEP_MEMBER)?.execute(params![
+            seq,
+            member.seat,
+            account,
+            json(member)?
+        ])?;
+    }
+    for line in lines {
+        let seats: Vec<_> = line.audience.iter().map(u32::to_string).collect();
+        conn.prepare_cached(ADD_LINE)?.execute(params![
+            seq,
+            line.order,
+            bytes(&line.id.0),
+            line.account.map(Uuid::into_bytes),
+            format!(" {} ", seats.join(" ")),
+            line.passes_on.is_some(),
+            json(line)?,
+        ])?;
+    }
+    Ok(true)
+}
+
+fn line(conn: &Connection, room: ConversationId, id: MessageId) -> Result<Option<RoomLine>> {
+    let mut one = conn.prepare_cached(LINE)?;
+    Ok(one
+        .query_row([bytes(&room.0), bytes(&id.0)], |row| from_json(row, 0))
+        .optional()?)
+}
+
+fn room(row: &Row<'_>) -> rusqlite::Result<Room> {
+    Ok(Room {
+        id: ConversationId(codec::uuid(row, 0)?),
+        world: codec::slug(row, 1)?,
+        owner: codec::uuid(row, 2)?,
+        revision: row.get(3)?,
+        created_at: codec::time(row, 4)?,
+        updated_at: codec::time(row, 5)?,
+        state: from_json(row, 6)?,
+        members: from_json(row, 7)?,
+    })
+}
+
+fn json(value: &impl Serialize) -> Result<String> {
+    serde_json::to_string(value).map_err(|error| Fault::Refused(error.to_string()))
+}
+
+fn from_json<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
+    let bad = |error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error));
+    serde_json::from_str(codec::text(row, column)?).map_err(bad)
+}

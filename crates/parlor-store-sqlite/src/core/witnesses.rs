@@ -1,0 +1,76 @@
+//! Audiences, and the talks of people.
+
+use crate::codec;
+use crate::core::commit::bytes;
+use crate::store::SqliteStore;
+use async_trait::async_trait;
+use parlor_model::{ConversationId, MessageId, Name, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::witnesses::{PrivateSearch, Witnesses};
+use rusqlite::params;
+use std::collections::HashMap;
+
+const AUDIENCES: &str = "SELECT id, audience FROM messages WHERE conversation = (SELECT seq FROM conversations WHERE id = ?1)";
+const TALKS: &str = "SELECT id, updated_at FROM sessions WHERE world = ?1 AND lines > 0
+     UNION ALL SELECT id, updated_at FROM rooms WHERE world = ?1 ORDER BY 2 DESC LIMIT ?2";
+const SEARCHES: &str =
+    "SELECT at, searcher, world FROM private_searches ORDER BY rowid DESC LIMIT ?1";
+
+#[async_trait]
+impl Witnesses for SqliteStore {
+    async fn audiences(
+        &self,
+        conversation: ConversationId,
+    ) -> PortResult<HashMap<MessageId, Vec<Name>>> {
+        self.read("read who heard what", move |conn| {
+            let mut list = conn.prepare_cached(AUDIENCES)?;
+            let rows = list.query_map([bytes(&conversation.0)], |row| {
+                Ok((MessageId(codec::uuid(row, 0)?), codec::names(row, 1)?))
+            })?;
+            Ok(rows.collect::<rusqlite::Result<_>>()?)
+        })
+        .await
+    }
+
+    async fn private_talks(&self, world: &Slug, limit: u32) -> PortResult<Vec<ConversationId>> {
+        let world = world.clone();
+        self.read("list people's talks", move |conn| {
+            let mut list = conn.prepare_cached(TALKS)?;
+            let rows = list.query_map(params![world.as_str(), limit], |row| {
+                codec::uuid(row, 0).map(ConversationId)
+            })?;
+            Ok(rows.collect::<rusqlite::Result<_>>()?)
+        })
+        .await
+    }
+
+    async fn note_private_search(&self, search: &PrivateSearch) -> PortResult<()> {
+        let search = search.clone();
+        self.write("note a search in people's talks", move |tx| {
+            let values = params![
+                codec::micros(search.at),
+                search.searcher,
+                search.world.as_str()
+            ];
+            tx.conn
+                .execute("INSERT INTO private_searches VALUES (?1, ?2, ?3)", values)?;
+            Ok(())
+        })
+        .await
+    }
+
+    async fn private_searches(&self, limit: u32) -> PortResult<Vec<PrivateSearch>> {
+        self.read("list searches in people's talks", move |conn| {
+            let mut list = conn.prepare_cached(SEARCHES)?;
+            let rows = list.query_map([limit], |row| {
+                Ok(PrivateSearch {
+                    at: codec::time(row, 0)?,
+                    searcher: row.get(1)?,
+                    world: codec::slug(row, 2)?,
+                })
+            })?;
+            Ok(rows.collect::<rusqlite::Result<_>>()?)
+        })
+        .await
+    }
+}

@@ -1,0 +1,196 @@
+//! Rules of rooms.
+
+use super::accounts::made;
+use super::fixture::slug;
+use super::sessions::{ann, at, ben, id};
+use futures::future::join_all;
+use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState};
+use parlor_model::{AccountId, MessageId, SpeakerRole};
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::store::Store;
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// Ann's, with her in seat 1 and Ben in seat 11.
+async fn room(store: &Arc<dyn Store>) -> Room {
+    made(store, ann().as_u128(), "ann").await;
+    made(store, ben().as_u128(), "ben").await;
+    let member = |seat, account| RoomMember {
+        seat,
+        name: format!("O'Neil \u{1F600} {seat}").as_str().into(),
+        account: Some(account),
+        character: None,
+        standing: MemberStanding::Seated,
+        hosts: Vec::new(),
+    };
+    let room = Room {
+        id: id(1),
+        world: slug("friends"),
+        owner: ann(),
+        revision: 1,
+        created_at: at(0),
+        updated_at: at(0),
+        state: RoomState {
+            bonds: [(1, [(11, -0.35)].into())].into(),
+            ..RoomState::default()
+        },
+        members: vec![member(1, ann()), member(11, ben())],
+    };
+    let members: Vec<_> = room.members.iter().collect();
+    assert_eq!(store.commit_room(&room, &members, &[]).await, Ok(true));
+    room
+}
+
+fn line(order: u32, account: Uuid, audience: &[u32]) -> RoomLine {
+    RoomLine {
+        id: MessageId(Uuid::from_u128(order.into())),
+        order,
+        seat: audience[0],
+        role: SpeakerRole::User,
+        text: format!("\"line\" {order}"),
+        to: Vec::new(),
+        audience: audience.to_vec(),
+        whisper: false,
+        fallback: false,
+        passes_on: None,
+        account: Some(account),
+        at: at(order.into()),
+    }
+}
+
+async fn orders(store: &Arc<dyn Store>, filter: RoomLineFilter) -> Vec<u32> {
+    let lines = store.room_lines(filter).await.expect("they can be read");
+    lines.iter().map(|line| line.order).collect()
+}
+
+/// Of several at once one does; a line's id is there once; a room that is gone does not come back.
+pub async fn a_room_changes_once_for_each_revision(store: Arc<dyn Store>) {
+    let room = room(&store).await;
+    assert_eq!(store.room(room.id).await, Ok(Some(room.clone())));
+    assert_eq!(store.commit_room(&room, &[], &[]).await, Ok(false));
+    let second = Room {
+        revision: 2,
+        ..room.clone()
+    };
+    let lines: Vec<_> = (1..=4).map(|order| [line(order, ann(), &[1])]).collect();
+    let done = join_all(
+        lines
+            .iter()
+            .map(|lines| store.commit_room(&second, &[], lines)),
+    )
+    .await;
+    let kept: Vec<_> = lines
+        .into_iter()
+        .zip(done)
+        .filter(|(_, done)| *done == Ok(true))
+        .flat_map(|(lines, _)| lines)
+        .collect();
+    assert_eq!(kept.len(), 1);
+    assert_eq!(
+        store.room_lines(RoomLineFilter::first(room.id, 9)).await,
+        Ok(kept.clone())
+    );
+
+    let third = Room {
+        revision: 3,
+        ..room
+    };
+    let again = [RoomLine {
+        order: 9,
+        ..kept[0].clone()
+    }];
+    assert_eq!(store.commit_room(&third, &[], &again).await, Ok(false));
+    assert_eq!(
+        store.room_revisions(&[third.id, id(2)]).await,
+        Ok(vec![(third.id, 2)])
+    );
+    assert_eq!(store.delete_room(third.id).await, Ok(()));
+    assert_eq!(store.commit_room(&third, &[], &[]).await, Ok(false));
+    assert_eq!(store.room_line(third.id, kept[0].id).await, Ok(None));
+}
+
+/// Seat 1 is not seat 11.
+pub async fn a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone(store: Arc<dyn Store>) {
+    let room = Room {
+        revision: 2,
+        ..room(&store).await
+    };
+    let gossip = RoomLine {
+        passes_on: Some(MessageId(Uuid::from_u128(2))),
+        ..line(5, ben(), &[2, 3])
+    };
+    let lines = [
+        line(1, ann(), &[1, 11]),
+        line(2, ben(), &[11]),
+        line(3, ann(), &[1]),
+        line(4, ben(), &[11, 1]),
+        gossip,
+    ];
+    assert_eq!(store.commit_room(&room, &[], &lines).await, Ok(true));
+    let all = RoomLineFilter::first(room.id, 9);
+    assert_eq!(
+        orders(
+            &store,
+            RoomLineFilter {
+                heard_by: Some(1),
+                ..all
+            }
+        )
+        .await,
+        [1, 3, 4]
+    );
+    assert_eq!(
+        orders(&store, RoomLineFilter::latest_of(room.id, 11, 2)).await,
+        [2, 4]
+    );
+    assert_eq!(
+        orders(
+            &store,
+            RoomLineFilter {
+                after: 1,
+                before: 4,
+                ..all
+            }
+        )
+        .await,
+        [2, 3]
+    );
+    assert_eq!(
+        orders(
+            &store,
+            RoomLineFilter {
+                gossip_about: Some(ben()),
+                ..all
+            }
+        )
+        .await,
+        [5]
+    );
+    assert_eq!(store.rooms_of(ben(), 9).await, Ok(vec![room.clone()]));
+    assert_eq!(store.private_talks(&room.world, 9).await, Ok(vec![room.id]));
+
+    assert_eq!(store.delete_account(AccountId(ben())).await, Ok(true));
+    assert_eq!(orders(&store, all).await, [1, 3]);
+    let left = Room {
+        revision: 3,
+        members: room.members[..1].to_vec(),
+        ..room
+    };
+    assert_eq!(store.room(left.id).await, Ok(Some(left.clone())));
+    assert_eq!(store.delete_account(AccountId(ann())).await, Ok(true));
+    assert_eq!(store.room(left.id).await, Ok(None));
+}
+
+/// Whoever asks lives, however late.
+pub async fn a_host_of_rooms_lives_until_its_time(store: Arc<dyn Store>) {
+    let living = async |host, now| {
+        let living = store.renew_room_host(host, at(now), at(now + 10)).await;
+        let mut living = living.expect("it can be noted");
+        living.sort();
+        living
+    };
+    assert_eq!(living(ann(), 0).await, [ann()]);
+    assert_eq!(living(ben(), 9).await, [ann(), ben()]);
+    assert_eq!(living(ben(), 11).await, [ben()]);
+    assert_eq!(living(ben(), 99).await, [ben()]);
+}

@@ -1,0 +1,157 @@
+//! What comes to a character's mind in a room beyond the lines in sight: older ones, those of the asker's other rooms,
+//! and gossip.
+//!
+//! A line of another room comes to mind only where every person who listens has heard it, or is whom it is about.
+
+use super::prompt::TurnContext;
+use parlor_model::past_talks::PastTalks;
+use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::world::PeopleMemory;
+use parlor_model::{LineChanges, MessageKind, Name, PromptLine, Recollection, SessionLine, World};
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::store::Store;
+use parlor_ports::{PortError, PortResult};
+
+/// The asker's latest rooms that are looked at, and the latest lines of each.
+const OTHER_ROOMS_MAX: u32 = 20;
+const OTHER_LINES_MAX: u32 = 500;
+/// The latest gossip that a character was told and has in mind, whatever is being said.
+const GOSSIP_MAX: usize = 2;
+
+/// A line that may come to mind, with who said it, and whether it is gossip that the character was told.
+struct PastRoomLine {
+    from: Name,
+    line: SessionLine,
+    is_hearsay: bool,
+}
+
+/// What fits the line that is answered, best first. `past` is what the character heard in this room and can't see.
+pub(super) async fn recall(
+    store: &dyn Store,
+    world: &World,
+    context: &TurnContext<'_>,
+    past: Vec<RoomLine>,
+) -> PortResult<Vec<Recollection>> {
+    let (room, seat) = (context.room, context.turn.speaker);
+    let mut lines: Vec<_> = past
+        .into_iter()
+        .map(|line| PastRoomLine::of(room, line, seat))
+        .collect();
+    if world.memory.people == PeopleMemory::Always {
+        lines.extend(of_other_rooms(store, context).await?);
+    }
+    if lines.is_empty() {
+        return Ok(Vec::new());
+    }
+    let names = room.names_of(&context.turn.audience);
+    let said = context.cause.text.clone();
+    let choosing = tokio::task::spawn_blocking(move || fitting(lines, &said, &names));
+    choosing
+        .await
+        .map_err(|error| PortError::terminal("nothing comes to mind", error))
+}
+
+async fn of_other_rooms(
+    store: &dyn Store,
+    context: &TurnContext<'_>,
+) -> PortResult<Vec<PastRoomLine>> {
+    let asker = context
+        .room
+        .member(context.turn.asker)
+        .and_then(|asker| asker.account);
+    let (Some(asker), Some(me)) = (asker, &context.speaker.character) else {
+        return Ok(Vec::new());
+    };
+    let of = Acquaintance {
+        owner: asker,
+        world: context.room.world.clone(),
+        character: me.slug.clone(),
+    };
+    let (mut found, forgotten_until) = (Vec::new(), store.memory(&of).await?.since);
+    for other in store.rooms_of(asker, OTHER_ROOMS_MAX).await? {
+        let is_other = other.id != context.room.id && other.world == context.room.world;
+        let Some(seat) = other
+            .character(me)
+            .map(|member| member.seat)
+            .filter(|_| is_other)
+        else {
+            continue;
+        };
+        let may_hear = |line: &RoomLine, person: &RoomMember| match line.passes_on {
+            Some(_) => line.account == person.account,
+            None => person
+                .account
+                .and_then(|account| other.seat_of(account))
+                .is_some_and(|seat| line.audience.contains(&seat)),
+        };
+        let mut lines = store
+            .room_lines(RoomLineFilter::latest_of(other.id, seat, OTHER_LINES_MAX))
+            .await?;
+        lines.retain(|line| {
+            let is_shared = context.people.iter().all(|person| may_hear(line, person));
+            is_shared && line.at > forgotten_until && context.is_own_memory(line)
+        });
+        found.extend(
+            lines
+                .into_iter()
+                .map(|line| PastRoomLine::of(&other, line, seat)),
+        );
+    }
+    Ok(found)
+}
+
+fn fitting(mut lines: Vec<PastRoomLine>, said: &str, names: &[Name]) -> Vec<Recollection> {
+    lines.sort_by_key(|past| past.line.at);
+    let names: Vec<_> = names.iter().map(Name::as_str).collect();
+    let talks = PastTalks::new(lines.iter().map(|past| &past.line));
+    let with_speaker =
+        |line: &SessionLine| lines.iter().find(|past| std::ptr::eq(&past.line, line));
+    let mut chosen: Vec<_> = talks
+        .recall(said, &names)
+        .into_iter()
+        .filter_map(with_speaker)
+        .collect();
+    for hearsay in lines
+        .iter()
+        .rev()
+        .filter(|past| past.is_hearsay)
+        .take(GOSSIP_MAX)
+    {
+        if chosen.iter().all(|past| past.line.id != hearsay.line.id) {
+            chosen.push(hearsay);
+        }
+    }
+    chosen.into_iter().map(PastRoomLine::recollection).collect()
+}
+
+impl PastRoomLine {
+    fn of(room: &Room, line: RoomLine, listener: SeatNumber) -> Self {
+        Self {
+            from: room.name_of(line.seat),
+            is_hearsay: line.passes_on.is_some() && line.seat != listener,
+            line: SessionLine {
+                id: line.id,
+                order: line.order,
+                role: line.role,
+                text: line.text,
+                fallback: line.fallback,
+                at: line.at,
+                changes: LineChanges::default(),
+            },
+        }
+    }
+
+    fn recollection(&self) -> Recollection {
+        let (from, text) = (self.from.clone(), self.line.text.clone());
+        Recollection {
+            line: PromptLine {
+                from,
+                text,
+                kind: MessageKind::Line,
+                sentiment: 0.0,
+            },
+            at: self.line.at,
+        }
+    }
+}

@@ -1,0 +1,110 @@
+//! Rooms: several people and several characters in one talk.
+//!
+//! ```text
+//! connection ─▶ service ─▶ rules (pure) ─▶ ONE commit, under the room's revision ─▶ those who heard it
+//!                             ▲                        │ the turns that follow
+//!                             └── speaker ◀────────────┘
+//! ```
+//!
+//! It is the step without the bus: the turns that characters are still to take are stored with the line that causes
+//! them, and taken by a process to which somebody is connected ([`speaker`]). Any number of processes may hold a room
+//! ([`table`]); each finds the others' changes in the store ([`watch`]).
+
+mod memory;
+mod prompt;
+mod service;
+mod speaker;
+mod table;
+mod watch;
+
+use crate::chat::ChatOptions;
+use crate::chat::completion::CompletionService;
+use crate::chat::quota::LineQuota;
+use crate::step::{StepRunner, WorldRuntime};
+use parking_lot::Mutex;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::{ConversationId, Slug};
+use parlor_ports::cache::Cache;
+use parlor_ports::rooms::RoomError;
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use table::RoomTable;
+use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+/// The rooms of one process. Cheap to clone.
+#[derive(Clone)]
+pub struct RoomService(Arc<RoomHost>);
+
+/// What the parts share.
+struct RoomHost {
+    /// Tells this process from others, and from those before it.
+    id: Uuid,
+    runner: Arc<StepRunner>,
+    completion: CompletionService,
+    quota: LineQuota,
+    options: ChatOptions,
+    /// Random, and not to be guessed: invitations are made of them.
+    ids: fn() -> Uuid,
+    shutdown: CancellationToken,
+    tables: Mutex<HashMap<ConversationId, Arc<RoomTable>>>,
+    connections: Mutex<OpenConnections>,
+    /// When the store was last told that this process lives.
+    renewed_at: Mutex<Option<Instant>>,
+    /// Worlds in which characters say nothing for now.
+    paused: Mutex<HashSet<Slug>>,
+}
+
+#[derive(Default)]
+struct OpenConnections {
+    by_account: HashMap<Uuid, usize>,
+    open: usize,
+    ever: u64,
+}
+
+impl RoomService {
+    /// Rooms of the runner's worlds. [`Self::watch`] must run beside it.
+    #[must_use]
+    pub fn new(
+        runner: Arc<StepRunner>,
+        cache: Arc<dyn Cache>,
+        options: ChatOptions,
+        ids: fn() -> Uuid,
+        shutdown: CancellationToken,
+    ) -> Self {
+        Self(Arc::new(RoomHost {
+            id: ids(),
+            completion: CompletionService::new(runner.clone(), usize::MAX),
+            quota: LineQuota::new(cache, options.lines_per_minute_max),
+            runner,
+            options,
+            ids,
+            shutdown,
+            tables: Mutex::default(),
+            connections: Mutex::default(),
+            renewed_at: Mutex::default(),
+            paused: Mutex::default(),
+        }))
+    }
+
+    /// Follows what other processes do to the rooms that are held here, until the shutdown.
+    pub async fn watch(self) {
+        let shutdown = self.0.shutdown.clone();
+        shutdown.run_until_cancelled(self.0.watch()).await;
+    }
+}
+
+impl RoomHost {
+    fn runtime(&self, world: &Slug) -> Result<Arc<WorldRuntime>, RoomError> {
+        let runtime = self.runner.runtime(world);
+        runtime.ok_or_else(|| RoomError::NoRooms(world.clone()))
+    }
+}
+
+fn rules(runtime: &WorldRuntime) -> Result<&RoomRules, RoomError> {
+    let engine = &runtime.engine;
+    engine
+        .rooms()
+        .ok_or_else(|| RoomError::NoRooms(engine.world().name.clone()))
+}

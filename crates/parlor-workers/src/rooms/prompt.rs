@@ -1,0 +1,234 @@
+//! What a character speaks from in a room: lines that have its seat in their audience, and nothing else.
+
+use super::{RoomHost, memory};
+use crate::chat::completion::{PreparedAnswer, chat_model};
+use crate::step::WorldRuntime;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::card::lore;
+use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::{Character, Crisis, Dice, Name, Prompt, Purpose, Quote, World};
+use parlor_ports::PortResult;
+use parlor_ports::completion::{CompletionRequest, HistoryLine, HistorySpeaker};
+use parlor_ports::room_store::RoomLineFilter;
+use std::sync::Arc;
+
+/// The latest lines that are read for a model; older ones than the last two or three blocks come to mind where they fit.
+const MODEL_LINES_MAX: u32 = 2_000;
+/// The beginning of a model's history moves by so many lines of the room, so that its provider can keep the prompt.
+const BLOCK_LINES: u32 = 100;
+/// What a scripted dialect has in mind, at least.
+const SCRIPTED_LINES_MIN: u32 = 10;
+
+/// One turn, with what it is taken from.
+pub(super) struct TurnContext<'a> {
+    pub(super) room: &'a Room,
+    pub(super) turn: &'a RoomTurn,
+    pub(super) speaker: &'a RoomMember,
+    pub(super) me: Arc<Character>,
+    /// The line that is answered or passed on.
+    pub(super) cause: RoomLine,
+    /// The people who will hear it.
+    pub(super) people: Vec<&'a RoomMember>,
+}
+
+impl RoomHost {
+    /// The prompt of a turn; `None` where it can never be taken, because somebody or something in it is gone.
+    pub(super) async fn prepare(
+        &self,
+        room: &Room,
+        turn: &RoomTurn,
+    ) -> PortResult<Option<PreparedAnswer>> {
+        let cause = self.runner.store().room_line(room.id, turn.cause).await?;
+        let Some(runtime) = self.runner.runtime(&room.world) else {
+            return Ok(None);
+        };
+        let Some(context) = cause.and_then(|cause| TurnContext::of(&runtime, room, turn, cause))
+        else {
+            return Ok(None);
+        };
+        if turn.kind == RoomTurnKind::Gossip {
+            let prompt = context.gossip(&runtime);
+            return Ok(Some(PreparedAnswer { runtime, prompt }));
+        }
+        self.prepare_answer(runtime, &context).await.map(Some)
+    }
+
+    async fn prepare_answer(
+        &self,
+        runtime: Arc<WorldRuntime>,
+        context: &TurnContext<'_>,
+    ) -> PortResult<PreparedAnswer> {
+        let (room, turn, store) = (context.room, context.turn, self.runner.store());
+        let world = runtime.engine.world().clone();
+        let has_model = chat_model(&runtime, &context.me).is_some();
+        let limit = if has_model {
+            MODEL_LINES_MAX
+        } else {
+            world.memory.window.max(SCRIPTED_LINES_MIN)
+        };
+        let mut heard = store
+            .room_lines(RoomLineFilter::latest_of(room.id, turn.speaker, limit))
+            .await?;
+        heard.retain(|line| line.id != turn.cause && context.is_own_memory(line));
+        if !has_model {
+            heard.retain(|line| {
+                context
+                    .people
+                    .iter()
+                    .all(|person| line.audience.contains(&person.seat))
+            });
+        }
+        let first = (room.state.lines / BLOCK_LINES).saturating_sub(2) * BLOCK_LINES;
+        let is_history =
+            |line: &RoomLine| line.passes_on.is_none() && (line.order > first || !has_model);
+        let (mut history, mut past): (Vec<_>, Vec<_>) = heard.into_iter().partition(is_history);
+        // Dialects answer the last line.
+        history.push(context.cause.clone());
+        let asked = context.request(&history, has_model);
+        let mut prepared = self
+            .completion
+            .prepare_for(runtime, &context.me, &asked)
+            .await?;
+        context.complete(&mut prepared.prompt, &history, &world);
+        if let Some(model) = prepared.model() {
+            let unseen = model.lines_out_of_sight(&prepared.prompt).await;
+            past.extend(history.into_iter().take(unseen));
+            let recalled = memory::recall(&**store, &world, context, past).await?;
+            prepared.prompt.recalled.splice(..0, recalled);
+        }
+        Ok(prepared)
+    }
+}
+
+impl<'a> TurnContext<'a> {
+    fn of(
+        runtime: &WorldRuntime,
+        room: &'a Room,
+        turn: &'a RoomTurn,
+        cause: RoomLine,
+    ) -> Option<Self> {
+        let speaker = room.member(turn.speaker)?;
+        room.member(turn.asker)?;
+        let mut me = runtime.engine.rooms()?.character(room, speaker)?.clone();
+        if me.name != speaker.name {
+            Arc::make_mut(&mut me).name = speaker.name.clone();
+        }
+        let audience = RoomRules::audience(room, turn)
+            .into_iter()
+            .filter_map(|seat| room.member(seat));
+        let people = audience.filter(|member| member.is_person()).collect();
+        let context = Self {
+            room,
+            turn,
+            speaker,
+            me,
+            cause,
+            people,
+        };
+        context.is_own_memory(&context.cause).then_some(context)
+    }
+
+    /// False for what somebody heard who had the character's slug before.
+    pub(super) fn is_own_memory(&self, line: &RoomLine) -> bool {
+        self.me.since.is_none_or(|since| since <= line.at)
+    }
+
+    fn request(&self, history: &[RoomLine], has_model: bool) -> CompletionRequest {
+        let room = self.room;
+        let line = |line: &RoomLine| {
+            if line.seat == self.turn.speaker {
+                return HistoryLine {
+                    by: HistorySpeaker::Character,
+                    text: line.text.clone(),
+                };
+            }
+            let text = if line.whisper && has_model {
+                format!(
+                    "(whispers to {}) {}",
+                    room.names_of(&line.to).join(", "),
+                    line.text
+                )
+            } else {
+                line.text.clone()
+            };
+            HistoryLine {
+                by: HistorySpeaker::Person(Some(room.name_of(line.seat).into())),
+                text,
+            }
+        };
+        CompletionRequest {
+            id: self.turn.id.0,
+            world: room.world.clone(),
+            character: self.me.slug.clone(),
+            person: Some(room.name_of(self.turn.to).into()),
+            lines: history.iter().map(line).collect(),
+            note: room
+                .state
+                .place
+                .as_ref()
+                .map(|place| format!("The place: {place}.")),
+            seed: None,
+            payer: room.member(self.turn.asker).and_then(|asker| asker.account),
+        }
+    }
+
+    /// Adds what only the room knows: who is there, and whose lines speak of a crisis.
+    fn complete(&self, prompt: &mut Prompt, history: &[RoomLine], world: &World) {
+        let (room, turn) = (self.room, self.turn);
+        prompt.conversation = Some(room.id);
+        prompt.present = room.names_of(&RoomRules::audience(room, turn));
+        prompt.topic = room.state.topic.clone();
+        prompt.place = room.state.place.clone();
+        let is_person = room.member(turn.to).is_some_and(RoomMember::is_person);
+        prompt.crisis = match &world.crisis {
+            None => Crisis::Unwatched,
+            Some(_) if !is_person => Crisis::Unspoken,
+            Some(help) => {
+                let is_theirs = |seat: SeatNumber| seat == turn.to;
+                let between = history
+                    .iter()
+                    .rev()
+                    .filter(|line| is_theirs(line.seat) || line.to.contains(&turn.to));
+                help.look_back(between.map(|line| (is_theirs(line.seat), line.text.as_str())))
+            }
+        };
+        if self
+            .speaker
+            .character
+            .as_ref()
+            .is_some_and(|me| me.companion.is_some())
+        {
+            // The world's lines under this name are those of other people's companions.
+            prompt.recalled.clear();
+        }
+        let stand_ins = history
+            .iter()
+            .enumerate()
+            .filter(|(_, line)| line.fallback && line.seat == turn.speaker);
+        prompt.chat.get_or_insert_default().stand_ins = stand_ins.map(|(place, _)| place).collect();
+    }
+
+    fn gossip(&self, runtime: &WorldRuntime) -> Prompt {
+        let (room, turn, engine) = (self.room, self.turn, &runtime.engine);
+        let quote = Quote {
+            who: room.name_of(self.cause.seat),
+            text: self.cause.text.clone(),
+        };
+        let to: Vec<Name> = vec![room.name_of(turn.to)];
+        let mut prompt = Prompt {
+            setting: engine.world().setting(),
+            conversation: Some(room.id),
+            present: room.names_of(&turn.audience),
+            topic: room.state.topic.clone(),
+            at: Some(turn.due_at),
+            to,
+            ..Prompt::new(
+                self.me.clone(),
+                Purpose::Gossip(quote),
+                Dice::new(engine.seed(), turn.id.0),
+            )
+        };
+        prompt.lore = lore::of_prompt(&prompt);
+        prompt
+    }
+}

@@ -1,0 +1,494 @@
+//! What people ask of rooms.
+
+use super::table::RoomTable;
+use super::{RoomHost, RoomService, rules};
+use async_trait::async_trait;
+use parlor_engine::rooms::{PersonLine, RoomRules, SeatRefusal};
+use parlor_model::room::{
+    MemberStanding, NamedRoomLine, Room, RoomLine, RoomMember, RoomState, SeatNumber,
+};
+use parlor_model::session::title_of;
+use parlor_model::{ConversationId, MessageId, Name, SpeakerRole};
+use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::rooms::{
+    JoinedTalk, LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi, RoomCommand,
+    RoomConnection, RoomError, RoomSlot, SentRoomLine,
+};
+use sha2::{Digest, Sha256};
+use std::sync::Arc;
+use uuid::Uuid;
+use uuid::fmt::Simple;
+
+/// Lines that somebody who comes back is told, at most; what came before they find in the list.
+const MISSED_MAX: u32 = 500;
+
+#[async_trait]
+impl RoomApi for RoomService {
+    async fn create(
+        &self,
+        owner: &Visitor,
+        new: NewRoom,
+    ) -> Result<(Arc<Room>, String), RoomError> {
+        let host = &self.0;
+        let runtime = host.runtime(&new.world)?;
+        let rules = rules(&runtime)?;
+        host.may_have_another_room(owner.account).await?;
+        let (id, now) = (ConversationId((host.ids)()), host.runner.clock().now());
+        let code = host.invitation_to(id);
+        let names: Vec<_> = new
+            .characters
+            .iter()
+            .map(|(_, name)| name.as_str())
+            .collect();
+        let state = RoomState {
+            title: new.title.unwrap_or_else(|| title_of(&names.join(", "))),
+            invitation: Some(digest(&code)),
+            ..RoomState::default()
+        };
+        let mut room = Room {
+            id,
+            world: new.world,
+            owner: owner.account,
+            revision: 1,
+            created_at: now,
+            updated_at: now,
+            state,
+            members: Vec::new(),
+        };
+        let seat = |(character, name): (_, Name)| rules.seat_character(&mut room, character, &name);
+        let seats = new
+            .characters
+            .into_iter()
+            .map(seat)
+            .collect::<Result<Vec<_>, _>>()
+            .map_err(full)?;
+        rules
+            .seat_person(&mut room, owner.account, owner.name.as_deref())
+            .map_err(full)?;
+        let lines = new
+            .joined
+            .map_or_else(Vec::new, |talk| join_in(&mut room, &seats, talk));
+        let members: Vec<_> = room.members.iter().collect();
+        host.runner
+            .store()
+            .commit_room(&room, &members, &lines)
+            .await?;
+        Ok((Arc::new(room), code))
+    }
+
+    async fn invite(
+        &self,
+        owner: Uuid,
+        room: ConversationId,
+    ) -> Result<(Arc<Room>, String), RoomError> {
+        let code = self.0.invitation_to(room);
+        let changed = self.0.change_afresh(room, |room| {
+            owned(room, owner)?;
+            room.state.invitation = Some(digest(&code));
+            let removed = room
+                .members
+                .iter_mut()
+                .filter(|member| member.standing == MemberStanding::Removed);
+            removed.for_each(|member| member.standing = MemberStanding::Outside);
+            Ok(())
+        });
+        Ok((changed.await?, code))
+    }
+
+    async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, RoomError> {
+        let (host, account) = (&self.0, visitor.account);
+        let code = invitation
+            .trim()
+            .trim_end_matches('/')
+            .rsplit('/')
+            .next()
+            .unwrap_or_default();
+        let id = code.get(..Simple::LENGTH).and_then(|id| id.parse().ok());
+        let has_space = host.may_have_another_room(account).await;
+        let seated = host.change_afresh(id.ok_or(RoomError::UnknownInvitation)?, |room| {
+            if room.seat_of(account).is_some() {
+                return Ok(());
+            }
+            let is_removed = room
+                .person(account)
+                .is_some_and(|member| member.standing == MemberStanding::Removed);
+            if is_removed || room.state.invitation != Some(digest(code)) {
+                return Err(RoomError::UnknownInvitation);
+            }
+            has_space.clone()?;
+            let runtime = host.runtime(&room.world)?;
+            rules(&runtime)?
+                .seat_person(room, account, visitor.name.as_deref())
+                .map(drop)
+                .map_err(full)
+        });
+        seated.await.map_err(|error| match error {
+            RoomError::UnknownRoom => RoomError::UnknownInvitation,
+            other => other,
+        })
+    }
+
+    async fn command(
+        &self,
+        account: Uuid,
+        room: ConversationId,
+        command: RoomCommand,
+    ) -> Result<Arc<Room>, RoomError> {
+        self.0.quota.take(account).await?;
+        self.0
+            .change_afresh(room, |room| self.0.carry_out(room, account, &command))
+            .await
+    }
+
+    async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), RoomError> {
+        let table = self.0.table(room).await?;
+        let locked = table.lock().await;
+        owned(&*table.room()?, owner)?;
+        self.0.runner.store().delete_room(room).await?;
+        Ok(locked.refresh().await?)
+    }
+
+    async fn connect(
+        &self,
+        visitor: &Visitor,
+        room: ConversationId,
+        after: Option<LastLine>,
+    ) -> Result<RoomConnection, RoomError> {
+        let number = self.0.count_connection(visitor.account)?;
+        let connected = self.0.connect(visitor, room, number, after).await;
+        if connected.is_err() {
+            self.0.uncount_connection(visitor.account);
+        }
+        connected
+    }
+
+    async fn say(
+        &self,
+        slot: RoomSlot,
+        line: SentRoomLine,
+    ) -> Result<Option<NamedRoomLine>, RoomError> {
+        let host = &self.0;
+        host.quota.take(slot.account).await?;
+        let table = host.table(slot.room).await?;
+        let runtime = host.runtime(&table.room()?.world)?;
+        let (rules, locked) = (rules(&runtime)?, table.lock().await);
+        let say = locked.change(|room| {
+            let seat = room.seat_of(slot.account).ok_or(RoomError::UnknownRoom)?;
+            let mut to = Vec::new();
+            for who in &line.to {
+                let other = find_seat(rules, room, who)?;
+                if other != seat && !to.contains(&other) {
+                    to.push(other);
+                }
+            }
+            table.note_connections(room, host.id);
+            RoomRules::set_standing(room, seat, MemberStanding::Seated);
+            if line.whisper
+                && !to
+                    .iter()
+                    .any(|seat| room.member(*seat).is_some_and(RoomMember::is_present))
+            {
+                return Err(
+                    ChatError::Impossible("nobody whom you whisper to is at the table").into(),
+                );
+            }
+            let said = PersonLine {
+                id: line.id,
+                seat,
+                text: line.text.clone(),
+                to,
+                whisper: line.whisper,
+                host: host.id,
+            };
+            Ok(Some(rules.say(room, said, host.runner.clock().now())))
+        });
+        let said = say.await;
+        host.speak_in(&table);
+        match said? {
+            Some(known) if known.seat != slot.seat => Err(ChatError::Impossible(
+                "somebody else's line has this id: make a new one",
+            )
+            .into()),
+            known => Ok(table
+                .room()
+                .map(|room| known.map(|line| room.named(line)))?),
+        }
+    }
+
+    async fn disconnect(&self, slot: RoomSlot) {
+        let host = &self.0;
+        host.uncount_connection(slot.account);
+        let Ok(table) = host.table(slot.room).await else {
+            return;
+        };
+        table.unlisten(slot);
+        // They will be back at the next server, and miss nothing.
+        if host.shutdown.is_cancelled() {
+            return;
+        }
+        let locked = table.lock().await;
+        let left = locked.change(|room| {
+            table.note_connections(room, host.id);
+            Ok(None)
+        });
+        if let Err(error) = left.await {
+            tracing::debug!(%error, room = %slot.room, "that somebody has left is noted later");
+        }
+        host.speak_in(&table);
+    }
+}
+
+impl RoomHost {
+    /// Changes a room as the store has it now: what is refused is not refused for an old state.
+    async fn change_afresh(
+        self: &Arc<Self>,
+        id: ConversationId,
+        mut change: impl FnMut(&mut Room) -> Result<(), RoomError> + Send,
+    ) -> Result<Arc<Room>, RoomError> {
+        let table = self.table(id).await?;
+        let locked = table.lock().await;
+        locked.refresh().await?;
+        locked.change(|room| change(room).map(|()| None)).await?;
+        self.speak_in(&table);
+        table.room()
+    }
+
+    fn carry_out(
+        &self,
+        room: &mut Room,
+        account: Uuid,
+        command: &RoomCommand,
+    ) -> Result<(), RoomError> {
+        let own = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
+        let runtime = self.runtime(&room.world);
+        let impossible = |why| Err(ChatError::Impossible(why).into());
+        match command {
+            RoomCommand::SetPresent(who, is_present) => {
+                let seat = match who {
+                    Some(who) => find_seat(rules(&*runtime?)?, room, who)?,
+                    None => own,
+                };
+                if seat != own && room.member(seat).is_some_and(RoomMember::is_person) {
+                    return impossible("people come and go by themselves");
+                }
+                let standing = if *is_present {
+                    MemberStanding::Seated
+                } else {
+                    MemberStanding::Away
+                };
+                RoomRules::set_standing(room, seat, standing);
+            }
+            RoomCommand::Stop => RoomRules::stop(room, own),
+            RoomCommand::Bring(character, name) => {
+                owned(room, account)?;
+                rules(&*runtime?)?
+                    .seat_character(room, character.clone(), name)
+                    .map_err(full)?;
+            }
+            RoomCommand::Remove(seat) if *seat == own => {
+                if room.owner == account {
+                    return impossible("who made a room keeps their seat: delete the room instead");
+                }
+                RoomRules::set_standing(room, own, MemberStanding::Outside);
+            }
+            RoomCommand::Remove(seat) => {
+                owned(room, account)?;
+                if !room.member(*seat).is_some_and(RoomMember::has_seat) {
+                    return Err(RoomError::UnknownMember(seat.to_string()));
+                }
+                RoomRules::set_standing(room, *seat, MemberStanding::Removed);
+            }
+            RoomCommand::RevokeInvitation => {
+                owned(room, account)?;
+                room.state.invitation = None;
+            }
+        }
+        Ok(())
+    }
+
+    async fn connect(
+        self: &Arc<Self>,
+        visitor: &Visitor,
+        id: ConversationId,
+        number: u64,
+        after: Option<LastLine>,
+    ) -> Result<RoomConnection, RoomError> {
+        let (table, account) = (self.table(id).await?, visitor.account);
+        let locked = table.lock().await;
+        locked.refresh().await?;
+        let room = table.room()?;
+        let seat = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
+        let runtime = self.runtime(&room.world)?;
+        let rules = rules(&runtime)?;
+        let missed = self.missed(&table, seat, after).await?;
+        let dead = self.dead_hosts(&[room]).await?;
+        let slot = RoomSlot {
+            room: id,
+            account,
+            seat,
+            number,
+        };
+        let updates = locked.listen(slot);
+        let come = locked.change(|room| {
+            room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
+            rules
+                .seat_person(room, account, visitor.name.as_deref())
+                .map_err(full)?;
+            self.note_hosts(&table, room, &dead);
+            // The process that had them may have been killed. If not, it says so again.
+            if let Some(member) = room.member_mut(seat) {
+                member.hosts = vec![self.id];
+            }
+            let theirs = room
+                .state
+                .turns
+                .iter_mut()
+                .filter(|turn| turn.asker == seat);
+            theirs.for_each(|turn| turn.host = self.id);
+            Ok(None)
+        });
+        let room = come
+            .await
+            .and_then(|_| table.room())
+            .inspect_err(|_| table.unlisten(slot))?;
+        self.speak_in(&table);
+        Ok(RoomConnection {
+            slot,
+            room,
+            missed,
+            updates,
+        })
+    }
+
+    /// What somebody has heard since a line, up to where this process knows the room.
+    async fn missed(
+        &self,
+        table: &RoomTable,
+        seat: SeatNumber,
+        after: Option<LastLine>,
+    ) -> Result<Vec<NamedRoomLine>, RoomError> {
+        let (store, room) = (self.runner.store(), table.room()?);
+        let after = match after {
+            None => return Ok(Vec::new()),
+            Some(LastLine::Order(order)) => order,
+            Some(LastLine::Id(id)) => store
+                .room_line(room.id, id)
+                .await?
+                .map_or(0, |line| line.order),
+        };
+        let filter = RoomLineFilter {
+            after,
+            before: room.state.lines + 1,
+            ..RoomLineFilter::latest_of(room.id, seat, MISSED_MAX)
+        };
+        Ok(store
+            .room_lines(filter)
+            .await?
+            .into_iter()
+            .map(|line| room.named(line))
+            .collect())
+    }
+
+    async fn may_have_another_room(&self, account: Uuid) -> Result<(), RoomError> {
+        self.quota.take(account).await?;
+        let rooms = self
+            .runner
+            .store()
+            .rooms_of(account, ROOMS_LISTED_MAX)
+            .await?;
+        let seats = rooms
+            .iter()
+            .filter_map(|room| room.seat_of(account))
+            .count();
+        if seats >= ROOMS_PER_PERSON_MAX {
+            return Err(RoomError::TooManyRooms);
+        }
+        Ok(())
+    }
+
+    /// A new code: the room's id, and a secret.
+    fn invitation_to(&self, room: ConversationId) -> String {
+        format!("{}{}", room.0.simple(), (self.ids)().simple())
+    }
+
+    /// Gives the number of one more connection.
+    fn count_connection(&self, account: Uuid) -> Result<u64, ChatError> {
+        let mut connections = self.connections.lock();
+        if connections.open >= self.options.seats_max {
+            return Err(ChatError::Full("too many people are here: try again soon"));
+        }
+        let theirs = connections.by_account.entry(account).or_default();
+        if *theirs >= self.options.seats_per_account_max {
+            return Err(ChatError::Full("you have too many connections: end one"));
+        }
+        *theirs += 1;
+        connections.open += 1;
+        connections.ever += 1;
+        Ok(connections.ever)
+    }
+
+    fn uncount_connection(&self, account: Uuid) {
+        let mut connections = self.connections.lock();
+        connections.open -= 1;
+        if let Some(theirs @ 2..) = connections.by_account.remove(&account) {
+            connections.by_account.insert(account, theirs - 1);
+        }
+    }
+}
+
+/// Makes a new room the talk in which its owner joins. Gives its first lines.
+fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomLine> {
+    let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
+    for (companion, name) in talk.companions {
+        RoomRules::add_character(room, companion, &name, MemberStanding::Outside);
+    }
+    (room.state.joined_in, room.state.place, room.state.topic) = (true, talk.place, talk.topic);
+    let mut lines = Vec::new();
+    for (speaker, text, at) in talk.lines {
+        let Some(seat) = seats.get(speaker) else {
+            continue;
+        };
+        room.state.lines += 1;
+        room.state.spoke.insert(*seat, room.state.lines);
+        lines.push(RoomLine {
+            id: MessageId::derive(room.id.0, &room.state.lines.to_string()),
+            order: room.state.lines,
+            seat: *seat,
+            role: SpeakerRole::Ai,
+            text,
+            to: Vec::new(),
+            audience: audience.clone(),
+            whisper: false,
+            fallback: false,
+            passes_on: None,
+            account: None,
+            at,
+        });
+    }
+    lines
+}
+
+/// Refuses anybody but the owner. Whoever has no seat is not told that the room is there.
+fn owned(room: &Room, account: Uuid) -> Result<(), RoomError> {
+    room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
+    (room.owner == account)
+        .then_some(())
+        .ok_or(RoomError::NotOwner)
+}
+
+fn find_seat(rules: &RoomRules, room: &Room, who: &str) -> Result<SeatNumber, RoomError> {
+    let unknown = || RoomError::UnknownMember(who.chars().take(80).collect());
+    rules.find_seat(room, who).ok_or_else(unknown)
+}
+
+fn full(refusal: SeatRefusal) -> RoomError {
+    RoomError::Full(refusal.to_string())
+}
+
+fn digest(code: &str) -> String {
+    Sha256::digest(code)
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .collect()
+}

@@ -1,0 +1,197 @@
+//! Takes the characters' turns in a room, one after the other: load, speak, settle, commit.
+//!
+//! A turn stays in the room until its line is committed in its place. After a kill it is taken again, and of two
+//! processes that take it at once one commits.
+
+use super::table::RoomTable;
+use super::{RoomHost, rules};
+use crate::chat::completion::PreparedAnswer;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::AnswerState;
+use parlor_model::room::{Room, RoomTurn};
+use parlor_ports::completion::CompletionError;
+use parlor_ports::dialect::Utterance;
+use parlor_ports::rooms::{RoomError, RoomUpdate};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio::time::{sleep, timeout};
+
+/// Pieces of a line that wait to be shown.
+const PIECES_MAX: usize = 64;
+/// Who has heard nothing of an answer for so long is told that it is slow.
+const SLOW_AFTER: Duration = Duration::from_secs(6);
+/// How long a turn waits for a store that is away or a world that is paused, and for a model that does not say.
+const AGAIN_AFTER: Duration = Duration::from_secs(1);
+const MODEL_AGAIN_AFTER: Duration = Duration::from_secs(10);
+
+impl RoomHost {
+    /// Sees to it that the turns which are this process's are taken.
+    pub(super) fn speak_in(self: &Arc<Self>, table: &Arc<RoomTable>) {
+        if self.own_turn(table).is_none() {
+            return;
+        }
+        let Ok(speaking) = table.speaking.clone().try_lock_owned() else {
+            return;
+        };
+        let (host, table) = (self.clone(), table.clone());
+        tokio::spawn(async move {
+            if host
+                .shutdown
+                .run_until_cancelled(host.take_turns(&table))
+                .await
+                .is_some()
+            {
+                drop(speaking);
+                // A turn may have come after the last look.
+                host.speak_in(&table);
+            }
+        });
+    }
+
+    fn own_turn(&self, table: &RoomTable) -> Option<RoomTurn> {
+        let room = table.room().ok()?;
+        RoomRules::next_turn(&room)
+            .filter(|turn| turn.host == self.id)
+            .cloned()
+    }
+
+    async fn take_turns(&self, table: &RoomTable) {
+        let mut changes = table.changes();
+        while let Some(turn) = self.own_turn(table) {
+            let wait = (turn.due_at - self.runner.clock().now())
+                .to_std()
+                .unwrap_or_default();
+            if !wait.is_zero() {
+                // Somebody may speak meanwhile.
+                let _ = timeout(wait, changes.changed()).await;
+            } else if let Err(error) = self.take_turn(table, &turn).await {
+                tracing::warn!(%error, room = %table.id, "a character's turn can't be taken yet");
+                sleep(AGAIN_AFTER).await;
+            }
+        }
+    }
+
+    async fn take_turn(&self, table: &RoomTable, turn: &RoomTurn) -> Result<(), RoomError> {
+        let room = table.room()?;
+        if self.paused.lock().contains(&room.world) {
+            sleep(AGAIN_AFTER).await;
+            return Ok(());
+        }
+        let Some(prepared) = self.prepare(&room, turn).await? else {
+            return drop_turn(table, turn).await;
+        };
+        let audience = RoomRules::audience(&room, turn);
+        let tell = |state, is_over| table.tell(&audience, &RoomUpdate::Status(state, is_over));
+        let mut changes = table.changes();
+        let unwanted = async {
+            let is_wanted = |room: &Arc<Room>| room.state.turns.contains(turn);
+            drop(
+                changes
+                    .wait_for(|room| !room.as_ref().is_some_and(is_wanted))
+                    .await,
+            );
+        };
+        let said = tokio::select! {
+            biased;
+            said = speak(table, &room, turn, &prepared) => said,
+            () = unwanted => {
+                tell(AnswerState::Stopped, true);
+                return Ok(());
+            }
+        };
+        let said = match said {
+            Ok(said) => said,
+            Err(CompletionError::NoWords { cause, .. }) if cause.is_retryable() => {
+                tell(cause.state(), false);
+                sleep(
+                    cause
+                        .retry_after()
+                        .unwrap_or(MODEL_AGAIN_AFTER)
+                        .clamp(AGAIN_AFTER, MODEL_AGAIN_AFTER),
+                )
+                .await;
+                return Ok(());
+            }
+            Err(error) => {
+                tracing::warn!(%error, room = %room.id, "no words found");
+                tell(AnswerState::Unavailable, true);
+                return drop_turn(table, turn).await;
+            }
+        };
+        if let Some(state) = said.trouble {
+            tell(state, false);
+        }
+        let (rules, clock) = (rules(&prepared.runtime)?, self.runner.clock());
+        let (locked, mut is_said) = (table.lock().await, false);
+        let settled = locked.change(|room| {
+            let line = rules.settle(
+                room,
+                turn.id,
+                (said.text.clone(), said.fallback),
+                clock.now(),
+            );
+            is_said = line.is_some();
+            Ok(line)
+        });
+        let known = settled.await?;
+        drop(locked);
+        if !is_said {
+            tell(AnswerState::Stopped, true);
+        }
+        // Somebody has sent a line of their own with its id.
+        match known {
+            Some(_) => drop_turn(table, turn).await,
+            None => Ok(()),
+        }
+    }
+}
+
+/// Finds the words, and shows those at the table that they are coming.
+async fn speak(
+    table: &RoomTable,
+    room: &Room,
+    turn: &RoomTurn,
+    prepared: &PreparedAnswer,
+) -> Result<Utterance, CompletionError> {
+    let name = room.name_of(turn.speaker);
+    let tell = |update| {
+        let audience = table.room().map(|room| RoomRules::audience(&room, turn));
+        table.tell(&audience.unwrap_or_default(), &update);
+    };
+    tell(RoomUpdate::Typing(turn.speaker, name.clone()));
+    if prepared.model().is_none() {
+        return prepared.speak(None).await;
+    }
+    let (pieces, mut found) = mpsc::channel::<String>(PIECES_MAX);
+    let show = async {
+        let mut is_told_slow = false;
+        loop {
+            match timeout(SLOW_AFTER, found.recv()).await {
+                Ok(None) => return,
+                Ok(Some(mut text)) => {
+                    while let Ok(more) = found.try_recv() {
+                        text.push_str(&more);
+                    }
+                    tell(RoomUpdate::Piece {
+                        speaker: (turn.speaker, name.clone()),
+                        answers: turn.cause,
+                        text,
+                    });
+                }
+                Err(_) if std::mem::replace(&mut is_told_slow, true) => {}
+                Err(_) => tell(RoomUpdate::Status(AnswerState::Slow, false)),
+            }
+        }
+    };
+    tokio::join!(prepared.speak(Some(pieces)), show).0
+}
+
+async fn drop_turn(table: &RoomTable, turn: &RoomTurn) -> Result<(), RoomError> {
+    let locked = table.lock().await;
+    let dropped = locked.change(|room| {
+        room.state.turns.retain(|other| other.id != turn.id);
+        Ok(None)
+    });
+    dropped.await.map(drop)
+}

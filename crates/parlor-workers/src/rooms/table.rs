@@ -1,0 +1,226 @@
+//! A room as one process holds it: its latest state, who is connected here, and the one way to change it.
+
+use parlor_engine::rooms::RoomRules;
+use parlor_model::ConversationId;
+use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, SeatNumber};
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::rooms::{RoomError, RoomSlot, RoomUpdate};
+use parlor_ports::store::Store;
+use parlor_ports::{PortError, PortResult};
+use std::sync::Arc;
+use tokio::sync::{Mutex, MutexGuard, mpsc, watch};
+use uuid::Uuid;
+
+/// Updates that wait for a connection; who reads too slowly for that is let go.
+const UPDATES_MAX: usize = 256;
+/// How often a change is made again that other processes were faster than.
+const CHANGE_TRIES_MAX: usize = 16;
+/// Lines of other processes that are read at once.
+const READ_AT_ONCE: u32 = 200;
+
+pub(super) struct RoomTable {
+    pub(super) id: ConversationId,
+    store: Arc<dyn Store>,
+    /// `None` once it is gone.
+    room: watch::Sender<Option<Arc<Room>>>,
+    /// Held from reading the room until all here are told of its change, so that they hear lines in their order.
+    changing: Mutex<()>,
+    listeners: parking_lot::Mutex<Vec<RoomListener>>,
+    /// Held by the task that takes the characters' turns.
+    pub(super) speaking: Arc<Mutex<()>>,
+}
+
+struct RoomListener {
+    slot: RoomSlot,
+    /// `None` once they have read too slowly, or lost their seat.
+    updates: Option<mpsc::Sender<RoomUpdate>>,
+}
+
+/// The right to change a room in this process.
+pub(super) struct LockedTable<'a> {
+    table: &'a RoomTable,
+    _changing: MutexGuard<'a, ()>,
+}
+
+impl RoomTable {
+    pub(super) fn new(store: Arc<dyn Store>, room: Room) -> Self {
+        Self {
+            id: room.id,
+            store,
+            room: watch::Sender::new(Some(Arc::new(room))),
+            changing: Mutex::default(),
+            listeners: parking_lot::Mutex::default(),
+            speaking: Arc::default(),
+        }
+    }
+
+    /// The room as this process knows it.
+    pub(super) fn room(&self) -> Result<Arc<Room>, RoomError> {
+        self.room.borrow().clone().ok_or(RoomError::UnknownRoom)
+    }
+
+    pub(super) fn changes(&self) -> watch::Receiver<Option<Arc<Room>>> {
+        self.room.subscribe()
+    }
+
+    pub(super) async fn lock(&self) -> LockedTable<'_> {
+        LockedTable {
+            table: self,
+            _changing: self.changing.lock().await,
+        }
+    }
+
+    pub(super) fn has_listeners(&self) -> bool {
+        !self.listeners.lock().is_empty()
+    }
+
+    /// Says in the room whose connections `host` holds, by who is connected here.
+    pub(super) fn note_connections(&self, room: &mut Room, host: Uuid) {
+        let listeners = self.listeners.lock();
+        for member in &mut room.members {
+            let is_here =
+                member.has_seat() && listeners.iter().any(|one| one.slot.seat == member.seat);
+            match (is_here, member.hosts.contains(&host)) {
+                (true, false) => member.hosts.push(host),
+                (false, true) => forget_hosts(member, &[host]),
+                _ => {}
+            }
+        }
+    }
+
+    /// Ends a connection here; the room does not say so yet.
+    pub(super) fn unlisten(&self, slot: RoomSlot) {
+        self.listeners.lock().retain(|one| one.slot != slot);
+    }
+
+    /// Tells those with these seats who are connected here.
+    pub(super) fn tell(&self, seats: &[SeatNumber], update: &RoomUpdate) {
+        for listener in self
+            .listeners
+            .lock()
+            .iter_mut()
+            .filter(|one| seats.contains(&one.slot.seat))
+        {
+            let is_full = |updates: &mut mpsc::Sender<_>| updates.try_send(update.clone()).is_err();
+            listener
+                .updates
+                .take_if(|updates| is_full(updates) || *update == RoomUpdate::Gone);
+        }
+    }
+}
+
+/// Whoever has no connection left has gone, and is at the table again when they next connect.
+pub(super) fn forget_hosts(member: &mut RoomMember, gone: &[Uuid]) {
+    let had_some = !member.hosts.is_empty();
+    member.hosts.retain(|host| !gone.contains(host));
+    if had_some && member.hosts.is_empty() && member.standing == MemberStanding::Away {
+        member.standing = MemberStanding::Seated;
+    }
+}
+
+impl LockedTable<'_> {
+    /// Has a connection told of every change from now on.
+    pub(super) fn listen(&self, slot: RoomSlot) -> mpsc::Receiver<RoomUpdate> {
+        let (sender, updates) = mpsc::channel(UPDATES_MAX);
+        self.table.listeners.lock().push(RoomListener {
+            slot,
+            updates: Some(sender),
+        });
+        updates
+    }
+
+    /// Changes the room, stores it with the line that `change` gives, and tells those here. Where another process was
+    /// faster, `change` is asked again. Gives the line as it was stored, where one of its id had been before.
+    pub(super) async fn change(
+        &self,
+        mut change: impl FnMut(&mut Room) -> Result<Option<RoomLine>, RoomError> + Send,
+    ) -> Result<Option<RoomLine>, RoomError> {
+        let store = &self.table.store;
+        for _ in 0..CHANGE_TRIES_MAX {
+            let before = self.table.room()?;
+            let mut room = Room::clone(&before);
+            let line = change(&mut room)?;
+            RoomRules::make_room_for_newcomers(&mut room, &before);
+            if room == *before {
+                return Ok(None);
+            }
+            room.revision += 1;
+            let changed = room
+                .members
+                .iter()
+                .filter(|member| before.member(member.seat) != Some(member));
+            if store
+                .commit_room(&room, &changed.collect::<Vec<_>>(), line.as_slice())
+                .await?
+            {
+                self.publish(&before, Some(room), line);
+                return Ok(None);
+            }
+            self.refresh().await?;
+            if let Some(line) = line
+                && let Some(known) = store.room_line(room.id, line.id).await?
+            {
+                return Ok(Some(known));
+            }
+        }
+        Err(PortError::retryable("a room can't be changed", "too many change it at once").into())
+    }
+
+    /// Reads what others have done to the room, and tells those here.
+    pub(super) async fn refresh(&self) -> PortResult<()> {
+        let (store, id) = (&self.table.store, self.table.id);
+        let Ok(before) = self.table.room() else {
+            return Ok(());
+        };
+        let room = store.room(id).await?;
+        let (mut lines, last) = (Vec::new(), room.as_ref().map_or(0, |room| room.state.lines));
+        let mut filter = RoomLineFilter {
+            after: before.state.lines,
+            before: last + 1,
+            ..RoomLineFilter::first(id, READ_AT_ONCE)
+        };
+        while filter.after < last {
+            let more = store.room_lines(filter).await?;
+            filter.after = more.last().map_or(last, |line| line.order);
+            lines.extend(more);
+        }
+        self.publish(&before, room, lines);
+        Ok(())
+    }
+
+    fn publish(
+        &self,
+        before: &Room,
+        room: Option<Room>,
+        lines: impl IntoIterator<Item = RoomLine>,
+    ) {
+        let (table, room) = (self.table, room.map(Arc::new));
+        let keeps_seat = |seat: &SeatNumber| {
+            room.as_ref()
+                .and_then(|room| room.member(*seat))
+                .is_some_and(RoomMember::has_seat)
+        };
+        let (stay, gone): (Vec<_>, Vec<_>) = before
+            .members
+            .iter()
+            .map(|member| member.seat)
+            .partition(keeps_seat);
+        table.tell(&gone, &RoomUpdate::Gone);
+        if let Some(room) = &room {
+            if !presence(room).eq(presence(before)) {
+                table.tell(&stay, &RoomUpdate::Presence(room.clone()));
+            }
+            for line in lines {
+                let line = Arc::new(room.named(line));
+                table.tell(&line.line.audience, &RoomUpdate::Line(line.clone()));
+            }
+        }
+        table.room.send_replace(room);
+    }
+}
+
+/// What members see of each other.
+fn presence(room: &Room) -> impl Iterator<Item = (SeatNumber, &str, bool)> {
+    room.seated()
+        .map(|member| (member.seat, member.name.as_str(), member.is_present()))
+}

@@ -1,0 +1,186 @@
+//! Keeps the rooms that a process holds up to date: with what others have done to them, and with who is still connected.
+
+use super::RoomHost;
+use super::table::{RoomTable, forget_hosts};
+use futures::StreamExt;
+use parlor_model::room::Room;
+use parlor_model::{ConversationId, Slug};
+use parlor_ports::PortResult;
+use parlor_ports::rooms::RoomError;
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+use uuid::Uuid;
+
+/// How often the store is asked for changes where other servers share it, and where only commands do.
+const LOOK_EVERY: Duration = Duration::from_millis(150);
+const LOOK_ALONE_EVERY: Duration = Duration::from_secs(1);
+/// The people of a process that has not renewed its lease for so long count as away.
+const LEASE: Duration = Duration::from_secs(25);
+const RENEW_EVERY: Duration = Duration::from_secs(5);
+/// Rooms that are read anew at the same time.
+const REFRESHING_MAX: usize = 8;
+
+impl RoomHost {
+    /// The room with this id, held from now on.
+    pub(super) async fn table(&self, id: ConversationId) -> Result<Arc<RoomTable>, RoomError> {
+        if let Some(table) = self.tables.lock().get(&id) {
+            return Ok(table.clone());
+        }
+        let store = self.runner.store();
+        let room = store.room(id).await?.ok_or(RoomError::UnknownRoom)?;
+        let new = || Arc::new(RoomTable::new(store.clone(), room));
+        Ok(self.tables.lock().entry(id).or_insert_with(new).clone())
+    }
+
+    pub(super) async fn watch(self: &Arc<Self>) {
+        let is_shared = self.runner.store().is_shared();
+        let mut tidied_at = Instant::now();
+        loop {
+            sleep(if is_shared {
+                LOOK_EVERY
+            } else {
+                LOOK_ALONE_EVERY
+            })
+            .await;
+            let tables = self.tables_in_use();
+            if tables.is_empty() {
+                continue;
+            }
+            let mut looked = self.follow(&tables).await;
+            if tidied_at.elapsed() >= RENEW_EVERY {
+                tidied_at = Instant::now();
+                looked = looked.and(self.tidy(&tables).await);
+            }
+            if let Err(error) = looked {
+                tracing::warn!(%error, "rooms can't be looked after yet");
+                sleep(LOOK_ALONE_EVERY).await;
+            }
+        }
+    }
+
+    /// Lets go of the rooms in which nobody is, once they say so.
+    fn tables_in_use(&self) -> Vec<Arc<RoomTable>> {
+        let is_noted = |room: Arc<Room>| {
+            room.members
+                .iter()
+                .any(|member| member.hosts.contains(&self.id))
+        };
+        let mut tables = self.tables.lock();
+        tables.retain(|_, table| {
+            Arc::strong_count(table) > 1
+                || table.has_listeners()
+                || table.room().is_ok_and(is_noted)
+        });
+        tables.values().cloned().collect()
+    }
+
+    /// Reads the rooms that have changed elsewhere, and which worlds are paused.
+    async fn follow(self: &Arc<Self>, tables: &[Arc<RoomTable>]) -> PortResult<()> {
+        let store = self.runner.store();
+        let ids: Vec<_> = tables.iter().map(|table| table.id).collect();
+        let revisions: HashMap<_, _> = store.room_revisions(&ids).await?.into_iter().collect();
+        let (mut behind, mut worlds) = (Vec::new(), HashSet::<Slug>::new());
+        for table in tables {
+            let Ok(room) = table.room() else { continue };
+            if revisions
+                .get(&table.id)
+                .is_none_or(|revision| *revision > room.revision)
+            {
+                behind.push(self.clone().catch_up(table.clone()));
+            }
+            worlds.insert(room.world.clone());
+        }
+        let caught_up: Vec<_> = futures::stream::iter(behind)
+            .buffer_unordered(REFRESHING_MAX)
+            .collect()
+            .await;
+        let mut paused = HashSet::new();
+        for world in worlds {
+            if store.is_paused(&world).await? {
+                paused.insert(world);
+            }
+        }
+        *self.paused.lock() = paused;
+        caught_up.into_iter().collect()
+    }
+
+    async fn catch_up(self: Arc<Self>, table: Arc<RoomTable>) -> PortResult<()> {
+        table.lock().await.refresh().await?;
+        self.speak_in(&table);
+        Ok(())
+    }
+
+    /// Renews this process's lease, and has each room say who is connected.
+    async fn tidy(self: &Arc<Self>, tables: &[Arc<RoomTable>]) -> PortResult<()> {
+        let rooms: Vec<_> = tables
+            .iter()
+            .filter_map(|table| table.room().ok())
+            .collect();
+        let dead = self.dead_hosts(&rooms).await?;
+        for table in tables {
+            let locked = table.lock().await;
+            let noted = locked.change(|room| {
+                self.note_hosts(table, room, &dead);
+                Ok(None)
+            });
+            if let Err(error) = noted.await {
+                tracing::debug!(%error, room = %table.id, "who is connected is not noted yet");
+            }
+            self.speak_in(table);
+        }
+        Ok(())
+    }
+
+    /// The processes that these rooms name and whose lease is over. Renews that of this one, which it must have before
+    /// any room names it.
+    pub(super) async fn dead_hosts(&self, rooms: &[Arc<Room>]) -> PortResult<Vec<Uuid>> {
+        let members = rooms.iter().flat_map(|room| &room.members);
+        let others: HashSet<_> = members
+            .flat_map(|member| &member.hosts)
+            .filter(|host| **host != self.id)
+            .collect();
+        let is_fresh = self
+            .renewed_at
+            .lock()
+            .is_some_and(|at| at.elapsed() < RENEW_EVERY / 2);
+        if is_fresh && others.is_empty() {
+            return Ok(Vec::new());
+        }
+        let now = self.runner.clock().now();
+        let living = self
+            .runner
+            .store()
+            .renew_room_host(self.id, now, now + LEASE)
+            .await?;
+        *self.renewed_at.lock() = Some(Instant::now());
+        Ok(others
+            .into_iter()
+            .filter(|host| !living.contains(host))
+            .copied()
+            .collect())
+    }
+
+    /// Says who is connected here and that nobody is at the `dead`, and takes over turns whose process has nobody left
+    /// in the room.
+    pub(super) fn note_hosts(&self, table: &RoomTable, room: &mut Room, dead: &[Uuid]) {
+        table.note_connections(room, self.id);
+        room.members
+            .iter_mut()
+            .for_each(|member| forget_hosts(member, dead));
+        let is_in_room = |host: &Uuid| {
+            room.members
+                .iter()
+                .any(|member| member.hosts.contains(host))
+        };
+        if is_in_room(&self.id) {
+            let orphans = room
+                .state
+                .turns
+                .iter_mut()
+                .filter(|turn| !is_in_room(&turn.host));
+            orphans.for_each(|turn| turn.host = self.id);
+        }
+    }
+}

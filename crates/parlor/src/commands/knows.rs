@@ -1,0 +1,185 @@
+//! `parlor knows`: who knows something, since when and from whom. Reads the store, so it works with and without a
+//! running server.
+
+use crate::config::Config;
+use crate::server::{resolve, wiring};
+use crate::{ExitStatus, known_world};
+use anyhow::{Context, anyhow, bail};
+use parlor_gateway::{Knowledge, KnowledgeRequest, WitnessedLineShape};
+use parlor_model::text::shorten;
+use parlor_model::{Clock, SystemClock};
+use parlor_ports::store::Store;
+use std::collections::HashMap;
+use std::io::{BufWriter, Write};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// Who has searched, where the command has.
+const SEARCHER: &str = "parlor knows";
+/// Searches that are listed.
+const SEARCHES_MAX: u32 = 1_000;
+/// Characters of a line that the tree shows.
+const SHOWN_CHARS_MAX: usize = 200;
+const TIME: &str = "%Y-%m-%d %H:%M:%S";
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct KnowsArgs {
+    /// Words that all stand in a line, in any order
+    #[arg(required_unless_present = "searches", value_name = "TEXT")]
+    text: Vec<String>,
+    /// The world: its name or its file
+    #[arg(long, required_unless_present = "searches")]
+    world: Option<String>,
+    /// Leave out what people said in chats and rooms; a search in that is logged
+    #[arg(long)]
+    public: bool,
+    /// List who has searched what people said, and when
+    #[arg(long, conflicts_with_all = ["text", "world", "public", "format"])]
+    searches: bool,
+    /// Form of what is printed
+    #[arg(long, value_enum, default_value = "text")]
+    format: KnowsFormat,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum KnowsFormat {
+    /// A table and a tree
+    Text,
+    /// One JSON object
+    Json,
+}
+
+pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<ExitStatus> {
+    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
+    wiring::migrate(&*store, false).await?;
+    let mut out = BufWriter::new(std::io::stdout());
+    if args.searches {
+        list_searches(&*store, &mut out).await?;
+        out.flush()?;
+        return Ok(ExitStatus::Well);
+    }
+    if !store.keeps_lines() {
+        bail!(
+            "this store keeps nothing of what is said, so there is nothing to search: see --store"
+        );
+    }
+    let world = known_world::find(&*store, &args.world.context("say where: --world NAME")?).await?;
+    let text = args.text.join(" ");
+    let request = KnowledgeRequest {
+        text: &text,
+        world: &world.name,
+        file: world.file.as_deref(),
+        administrator: (!args.public).then(|| SEARCHER.to_owned()),
+        now: SystemClock.now(),
+    };
+    let knowledge = Knowledge::find(&*store, request)
+        .await
+        .map_err(|problem| anyhow!("{}", problem.detail()))?;
+    match args.format {
+        KnowsFormat::Json => writeln!(out, "{}", serde_json::to_string(&knowledge)?)?,
+        KnowsFormat::Text if knowledge.lines.is_empty() => writeln!(
+            out,
+            "Nobody in {} has heard a line with all of these words.",
+            world.name
+        )?,
+        KnowsFormat::Text => show(&knowledge, &mut out)?,
+    }
+    out.flush()?;
+    if !knowledge.complete {
+        eprintln!(
+            "there are more lines than were looked at, so some may have known it earlier: name more words"
+        );
+    }
+    Ok(ExitStatus::Well)
+}
+
+async fn list_searches(store: &dyn Store, out: &mut impl Write) -> anyhow::Result<()> {
+    let searches = store.private_searches(SEARCHES_MAX).await?;
+    if searches.is_empty() {
+        writeln!(out, "Nobody has searched what people said.")?;
+    }
+    for search in searches {
+        writeln!(
+            out,
+            "{} UTC  {}  {}",
+            search.at.format(TIME),
+            search.world,
+            search.searcher
+        )?;
+    }
+    Ok(())
+}
+
+fn show(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
+    writeln!(out, "Who knows it, and since when (UTC):")?;
+    for witness in &knowledge.witnesses {
+        let from = match witness.heard_from.as_slice() {
+            [] => "said it".to_owned(),
+            chain => format!("from {}", chain.join(", who has it from ")),
+        };
+        writeln!(
+            out,
+            "  {}  {}: {}",
+            witness.at.format(TIME),
+            plain(&witness.name),
+            plain(&from)
+        )?;
+    }
+    writeln!(out, "\nHow it got around:")?;
+    let mut passed_on: HashMap<Option<Uuid>, Vec<&WitnessedLineShape>> = HashMap::new();
+    for line in knowledge.lines.iter().rev() {
+        let cause = line
+            .passes_on
+            .filter(|id| knowledge.lines.iter().any(|line| line.id == *id));
+        passed_on.entry(cause).or_default().push(line);
+    }
+    let mut after = |cause, depth: usize| {
+        passed_on
+            .remove(&cause)
+            .into_iter()
+            .flatten()
+            .map(move |line| (line, depth))
+    };
+    let mut waiting: Vec<_> = after(None, 0).collect();
+    while let Some((line, depth)) = waiting.pop() {
+        let hearers: Vec<_> = line
+            .audience
+            .iter()
+            .filter(|name| **name != line.from)
+            .map(String::as_str)
+            .collect();
+        let (indent, branch) = (
+            "   ".repeat(depth.saturating_sub(1)),
+            if depth > 0 { "└─ " } else { "" },
+        );
+        let place = format!(
+            "{} {}, line {}",
+            if line.talk == "world" {
+                "conversation"
+            } else {
+                line.talk
+            },
+            line.conversation_id,
+            line.order
+        );
+        writeln!(
+            out,
+            "  {indent}{branch}{} → {}  ({place})",
+            plain(&line.from),
+            plain(&hearers.join(", "))
+        )?;
+        writeln!(
+            out,
+            "  {}  {}",
+            "   ".repeat(depth),
+            plain(&shorten(&line.text, SHOWN_CHARS_MAX))
+        )?;
+        waiting.extend(after(Some(line.id), depth + 1));
+    }
+    Ok(())
+}
+
+/// In one line, and without anything that a terminal would obey.
+fn plain(text: &str) -> String {
+    text.replace(char::is_control, " ")
+}

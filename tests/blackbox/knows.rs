@@ -1,0 +1,170 @@
+//! `parlor knows` and `parlor bonds`, against what the export says.
+
+use parlor_blackbox::{Scratch, Setting};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Gossip that has none of the words of what it passes on.
+const RUMOURS: &str = r#"
+[mechanics.exchange_limit]
+max = 6
+[mechanics.gossip]
+probability = 0.8
+[mechanics.aside]
+by = "eve"
+probability = 0.5
+[dialects.talk]
+kind = "grammar"
+rules = { open = ["Well?"], reply = ["You are wonderful!", "You are an idiot."], gossip = ["Guess what I heard."], aside = ["Hm."] }
+"#;
+const CAST: [&str; 7] = ["Al", "Bo", "Cy", "Di", "Eve", "Flo & <Co>", "Zoë"];
+
+fn names(list: &Value) -> impl Iterator<Item = &str> {
+    list.as_array()
+        .unwrap()
+        .iter()
+        .map(|name| name.as_str().unwrap())
+}
+
+async fn both_agree_with_the_export(setting: Setting) {
+    let scratch = Scratch::new(setting).await;
+    let world = &scratch.world.name;
+    let cast: String = CAST
+        .iter()
+        .map(|name| format!("[[characters]]\nname = \"{name}\"\ndialect = \"talk\"\n"))
+        .collect();
+    let routing = format!(
+        "[routing]\nexchange = {{ name = \"{world}-exchange\", type = \"direct\" }}\nqueue = \"{}\"\nkey = \"{{slug}}\"",
+        scratch.world.queue("{slug}")
+    );
+    let file = format!("[world]\nname = \"{world}\"\npace = \"0\"\n{routing}\n{RUMOURS}{cast}");
+    std::fs::write(&scratch.world.source, file).unwrap();
+    let mut server = scratch.up(&[]).await;
+    let api = server.api().await;
+    for message in [
+        "The blue door is unlocked.",
+        "Is the red door unlocked?",
+        "UNLOCKED, that blue door!",
+    ] {
+        api.start(world, &json!({ "message": message })).await;
+    }
+    api.quiet(world).await;
+    let by_route = api
+        .get(&format!("/api/worlds/{world}/knows?q=blue+door"))
+        .await
+        .expect(200);
+    server.kill();
+    let run = async |args: &[&str]| {
+        scratch
+            .parlor(&[args, &["--world", world]].concat())
+            .await
+            .well()
+    };
+    let export = run(&["export", "--audience"]).await;
+    let export: Vec<Value> = export
+        .lines()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect();
+
+    let known: Value =
+        serde_json::from_str(&run(&["knows", "blue door", "--format=json"]).await).unwrap();
+    assert!(known["complete"] == true && known["lines"].as_array().unwrap().len() >= 2);
+    assert_eq!(known["witnesses"][0], by_route["witnesses"][0]);
+    let mut carry: Vec<_> = export
+        .iter()
+        .filter(|line| line["text"].as_str().unwrap().contains("blue"))
+        .collect();
+    // Gossip of an opening begins where the answer to it is said, and has the chain of its cause behind its teller.
+    let mut next = 0;
+    while let Some(cause) = carry.get(next).copied() {
+        let passes_on = |line: &&Value| {
+            let chain: Vec<_> = names(&line["heardFrom"]).collect();
+            let answer = |other: &&Value| {
+                other["conversationId"] == cause["conversationId"]
+                    && other["kind"] == "line"
+                    && other["order"] == 2
+            };
+            let is_then = export
+                .iter()
+                .find(answer)
+                .is_some_and(|answer| answer["createdAt"] == line["createdAt"]);
+            line["parentId"] == cause["conversationId"] && chain.len() > 1 && is_then
+        };
+        carry.extend(export.iter().filter(passes_on));
+        next += 1;
+    }
+    let ids = |lines: Vec<&Value>| {
+        lines
+            .iter()
+            .map(|line| line["id"].to_string())
+            .collect::<BTreeSet<_>>()
+    };
+    assert_eq!(
+        ids(known["lines"].as_array().unwrap().iter().collect()),
+        ids(carry.clone())
+    );
+    let witnesses = known["witnesses"].as_array().unwrap();
+    let expected: BTreeSet<_> = carry
+        .iter()
+        .flat_map(|line| names(&line["audience"]))
+        .collect();
+    assert_eq!(
+        witnesses
+            .iter()
+            .map(|one| one["name"].as_str().unwrap())
+            .collect::<BTreeSet<_>>(),
+        expected
+    );
+    for witness in witnesses {
+        let line = carry
+            .iter()
+            .find(|line| line["id"] == witness["messageId"])
+            .unwrap();
+        let chain = match (
+            witness["name"] == line["from"],
+            line["heardFrom"] == json!([]),
+        ) {
+            (true, _) => json!([]),
+            (false, true) => json!([line["from"]]),
+            (false, false) => line["heardFrom"].clone(),
+        };
+        assert_eq!(witness["heardFrom"], chain, "{witness}");
+    }
+
+    let mut counted = BTreeMap::new();
+    for line in export.iter().filter(|line| line["kind"] == "line") {
+        *counted
+            .entry((line["from"].to_string(), line["to"][0].to_string()))
+            .or_default() += 1;
+    }
+    let bonds: Value =
+        serde_json::from_str(&run(&["bonds", "--format=json", "--every=day"]).await).unwrap();
+    let edge = |bond: &Value| {
+        (
+            (bond["from"].to_string(), bond["to"].to_string()),
+            bond["lines"].as_u64().unwrap(),
+        )
+    };
+    assert_eq!(
+        bonds["bonds"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(edge)
+            .collect::<BTreeMap<_, _>>(),
+        counted
+    );
+    let graphml = run(&["bonds", "--format=graphml"]).await;
+    assert_eq!(graphml.matches("<edge ").count(), counted.len());
+    assert!(!graphml.contains("<Co>"));
+}
+
+#[tokio::test]
+async fn knows_and_bonds_agree_with_the_export_on_sqlite() {
+    both_agree_with_the_export(Setting::Embedded).await;
+}
+
+#[tokio::test]
+async fn knows_and_bonds_agree_with_the_export_on_postgres() {
+    both_agree_with_the_export(Setting::Shared).await;
+}
