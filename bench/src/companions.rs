@@ -5,26 +5,23 @@
 //! connect to its chat-ws, from this process. Beside it stands a bare echo server on axum, in a process
 //! of its own, to which the same client says the same lines.
 
+use crate::people::{AT_ONCE, Person, Socket, many};
 use crate::processors::{Shares, Ticks};
 use crate::raw::amqp::RawBroker;
 use crate::raw::echo::Echo;
 use crate::raw::postgres::RawPostgres;
-use crate::report::{Figure, Report, Target};
+use crate::report::{Figure, Report, Target, spread};
 use crate::setting::{Servers, Setting, Stageplay, up_args};
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, ensure};
+use futures::FutureExt;
 use futures::stream::{self, StreamExt, TryStreamExt};
-use futures::{FutureExt, SinkExt};
 use parlor_sandbox::process::{RunningServer, address_in, rss_bytes};
 use parlor_sandbox::{Samples, Scenario, ServerProcess};
-use reqwest::Client;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
-use tokio::net::TcpStream;
 use tokio::task::JoinSet;
-use tokio_tungstenite::WebSocketStream;
-use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::tungstenite::http::{HeaderValue, header};
 use toml::{Table, Value as Toml};
@@ -33,8 +30,6 @@ use toml::{Table, Value as Toml};
 const ROLES: [&str; 5] = ["gateway", "auth", "chat-ws", "mind", "dispatcher"];
 /// Accounts that all the sessions belong to.
 const ACCOUNTS: usize = 20;
-/// People who connect, or say their first line, at the same time.
-const AT_ONCE: usize = 100;
 /// Sessions before memory is looked at, so that what a process takes once is not counted.
 const WARM_UP: usize = 200;
 /// Lines a second, by how many people, for how long; first half as many, which shows what of the time is
@@ -51,9 +46,6 @@ const BODY_BYTES: usize = 450;
 const COMMITS: usize = 300;
 /// Messages of the bare two hops.
 const BARE: usize = 30_000;
-/// How long a frame may take.
-const PATIENCE: Duration = Duration::from_secs(60);
-const PASSWORD: &str = "four kettles under the stairs";
 const SAID: &str = "I have been thinking about the weather on the mountain.";
 
 /// Percentiles of each round, in milliseconds.
@@ -78,10 +70,6 @@ impl Times {
             None => p99,
         });
     }
-}
-
-fn spread(values: &[f64]) -> parlor_sandbox::Spread {
-    values.iter().copied().collect::<Samples>().spread()
 }
 
 /// How people talked at a rate.
@@ -389,48 +377,6 @@ impl House {
     }
 }
 
-/// Tokens of some accounts.
-async fn sign_up(gateway: SocketAddr, world: &str) -> anyhow::Result<Vec<String>> {
-    let client = Client::builder().no_proxy().build()?;
-    let mut tokens = Vec::with_capacity(ACCOUNTS);
-    for n in 0..ACCOUNTS {
-        // Names are one's own in an installation, and the houses of a round share a database.
-        let round: String = world
-            .chars()
-            .filter(char::is_ascii_alphanumeric)
-            .skip(5)
-            .collect();
-        let username = format!("{round}x{n}");
-        let body = json!({ "username": username, "name": "Somebody", "password": PASSWORD });
-        let made = client.post(format!("http://{gateway}/register"));
-        made.json(&body).send().await?.error_for_status()?;
-        let form = format!(
-            "username={username}&password={}",
-            PASSWORD.replace(' ', "+")
-        );
-        let pair = client
-            .post(format!("http://{gateway}/login"))
-            .header("content-type", "application/x-www-form-urlencoded")
-            .body(form);
-        let pair: Value = pair.send().await?.error_for_status()?.json().await?;
-        let token = pair["access_token"].as_str();
-        tokens.push(token.context("there is a token")?.to_owned());
-    }
-    Ok(tokens)
-}
-
-/// So many, some of them at the same time.
-async fn many<T, F>(n: usize, one: impl Fn(usize) -> F) -> anyhow::Result<Vec<T>>
-where
-    F: Future<Output = anyhow::Result<T>>,
-{
-    stream::iter(0..n)
-        .map(one)
-        .buffer_unordered(AT_ONCE)
-        .try_collect()
-        .await
-}
-
 /// Each of them says a line and hears the answer.
 async fn all_answered(open: Vec<Socket>) -> anyhow::Result<Vec<Socket>> {
     stream::iter(open)
@@ -487,45 +433,21 @@ fn kb_each(before: u64, after: u64, n: usize) -> f64 {
     grown / n / 1_000.0
 }
 
-type Request = tokio_tungstenite::tungstenite::handshake::client::Request;
-
-/// A connection.
-struct Socket(WebSocketStream<TcpStream>);
-
-impl Socket {
-    async fn connect(address: SocketAddr, request: Request) -> anyhow::Result<Self> {
-        let stream = TcpStream::connect(address).await?;
-        stream.set_nodelay(true)?;
-        let (socket, _) = tokio_tungstenite::client_async(request, stream).await?;
-        Ok(Self(socket))
+/// The tokens of the accounts that all sessions belong to.
+async fn sign_up(gateway: SocketAddr, world: &str) -> anyhow::Result<Vec<String>> {
+    // Names are one's own in an installation, and the houses of a round share a database.
+    let round: String = world
+        .chars()
+        .filter(char::is_ascii_alphanumeric)
+        .skip(5)
+        .collect();
+    let mut tokens = Vec::with_capacity(ACCOUNTS);
+    for n in 0..ACCOUNTS {
+        tokens.push(
+            Person::sign_up(gateway, &format!("{round}x{n}"), "Somebody")
+                .await?
+                .token,
+        );
     }
-
-    async fn send(&mut self, text: String) -> anyhow::Result<()> {
-        Ok(self.0.send(Message::text(text)).await?)
-    }
-
-    async fn next(&mut self) -> anyhow::Result<String> {
-        loop {
-            let next = tokio::time::timeout(PATIENCE, self.0.next()).await;
-            match next.context("no frame came")? {
-                Some(Ok(Message::Text(text))) => return Ok(text.to_string()),
-                Some(Ok(Message::Close(frame))) => bail!("the connection was closed: {frame:?}"),
-                Some(Ok(_)) => {}
-                Some(Err(error)) => return Err(error.into()),
-                None => bail!("the connection ended"),
-            }
-        }
-    }
-
-    /// Waits for a frame of this type.
-    async fn until(&mut self, kind: &str) -> anyhow::Result<()> {
-        loop {
-            let frame: Value = serde_json::from_str(&self.next().await?)?;
-            match frame["type"].as_str() {
-                Some(found) if found == kind => return Ok(()),
-                Some("error") => bail!("told {frame}"),
-                _ => {}
-            }
-        }
-    }
+    Ok(tokens)
 }

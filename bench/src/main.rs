@@ -11,13 +11,16 @@ mod hop;
 mod journeys;
 mod llm;
 mod peers;
+mod people;
 mod processors;
 mod raw;
 mod report;
+mod rooms;
 mod setting;
 mod start;
 mod stub;
 mod throughput;
+mod witness;
 
 use anyhow::Context;
 use clap::{Parser, Subcommand, ValueEnum};
@@ -52,6 +55,10 @@ enum Item {
     Journeys,
     /// People who talk with characters on RabbitMQ, PostgreSQL and Redis
     Companions,
+    /// A thousand rooms of eight people and eight characters
+    Rooms,
+    /// Facts that reach the prompt of a character who never witnessed them, and of one who did
+    Witness,
     /// Very many bots, in one process and on RabbitMQ
     Bots,
     /// What people would use instead; only when it is named
@@ -148,6 +155,12 @@ async fn main() -> anyhow::Result<()> {
     }
     if wanted(Item::Companions) {
         companions::measure(&setting, &mut report, options.sessions).await?;
+    }
+    if wanted(Item::Rooms) {
+        rooms::measure(&setting, &mut report).await?;
+    }
+    if wanted(Item::Witness) {
+        witness::measure(&setting, &mut report).await?;
     }
     if wanted(Item::Crowd) {
         crowd::measure(&setting, &mut report, options.crowd).await?;

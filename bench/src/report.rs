@@ -57,6 +57,15 @@ pub(crate) struct Figure {
     pub(crate) met: Option<bool>,
 }
 
+/// Median, least and greatest of some rounds.
+pub(crate) fn spread(values: &[f64]) -> Spread {
+    values
+        .iter()
+        .copied()
+        .collect::<parlor_sandbox::Samples>()
+        .spread()
+}
+
 impl Figure {
     /// A figure without a target.
     pub(crate) fn new(name: impl Into<String>, unit: &'static str, runs: Spread) -> Self {

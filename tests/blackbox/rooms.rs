@@ -271,7 +271,9 @@ async fn nothing_is_lost_or_said_twice_across_gateways_that_are_killed() {
         .make(&chat.api, json!({ "characters": ["ines", "wren"] }))
         .await;
     bob.accept(&chat.api, &room).await.expect(200);
-    let other = chat.scratch.role("gateway", &[]).await;
+    let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();
+    let cache = format!("--cache={redis}?prefix={}", chat.scratch.world.name);
+    let other = chat.scratch.role("gateway", &[&cache]).await;
     let mut bobs = bob.sit(&other.api().await, &room, "").await;
     let mut anns = ann.sit(&chat.api, &room, "").await;
     let mut heard: Vec<Value> = Vec::new();
@@ -396,7 +398,7 @@ async fn a_person_joins_in_and_is_gossiped_about() {
     .await;
     assert!(text(&answer["from"]).contains("Hagrid"), "{answer}");
 
-    let wish = json!({ "character": "ember", "world": "chatlings" });
+    let wish = json!({ "character": "ember" });
     ann.ask(api, Method::POST, "/api/chatroom/companions", wish)
         .await
         .expect(201);

@@ -3,6 +3,7 @@
 //! `tests/stored/` has a backup of each format, and what `parlor export --world friends` printed then. In each, Ross and
 //! Rachel have talked; marla has said one line to a private character, and her three companions have talked once.
 //! From format 3 on the answer to her line has two versions, and she has written what is to be remembered.
+//! From format 4 on she has whispered to one of two characters in a room.
 
 use flate2::read::GzDecoder;
 use parlor_blackbox::{Api, Server, Signed, Socket, command, ended};
@@ -14,7 +15,7 @@ use std::path::Path;
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
     let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("stored");
-    for format in ["format-1", "format-2", "format-3"] {
+    for format in ["format-1", "format-2", "format-3", "format-4"] {
         let dir = tempfile::tempdir().unwrap();
         let packed = File::open(stored.join(format!("{format}.db.gz"))).unwrap();
         let mut database = File::create(dir.path().join("parlor.db")).unwrap();
@@ -26,13 +27,14 @@ async fn a_store_of_every_data_format_opens_whole() {
         };
         let up = parlor("up companions chatlings --quiet --listen=127.0.0.1:0");
         let mut server = Server::start(format, up);
-        marla_goes_on(&server.ready().await.api().await, format >= "format-3").await;
+        marla_goes_on(&server.ready().await.api().await, format).await;
         let said = fs::read_to_string(stored.join(format!("{format}.friends.jsonl"))).unwrap();
         assert_eq!(ended(parlor("export --world friends")).await.well(), said);
     }
 }
 
-async fn marla_goes_on(api: &Api, has_changes: bool) {
+async fn marla_goes_on(api: &Api, format: &str) {
+    let has_changes = format >= "format-3";
     let text = |value: &Value| value.as_str().unwrap().to_owned();
     let login = json!({"username": "marla", "password": "two wet umbrellas"});
     let tokens = Api::send(api.request(Method::POST, "/login").json(&login))
@@ -52,6 +54,16 @@ async fn marla_goes_on(api: &Api, has_changes: bool) {
         3
     );
     assert_ne!(get("/api/chatroom/conversations").await["items"], json!([]));
+
+    let rooms = get("/me/rooms").await;
+    assert_eq!(rooms["items"][0]["title"] == "Lamp room", format >= "format-4");
+    if let Some(room) = rooms["items"][0]["id"].as_str() {
+        let mut socket = Socket::connect(&api.base, &format!("rooms/{room}?after=0&token={}", marla.token)).await;
+        assert_eq!(socket.until("echo").await["heard_by"], json!(["Ines Okafor", "Marla"]));
+        socket.until("ai_response").await;
+        socket.say("Bruno, and now?").await.unwrap();
+        assert_eq!(socket.until("ai_response").await["order"], 4);
+    }
 
     let character = &get("/characters?own=true").await["items"][0];
     assert_eq!(character["name"], "Zoë Quince");

@@ -61,7 +61,7 @@ pub struct RoomState {
     pub partners: BTreeMap<SeatNumber, SeatNumber>,
     /// How each character stands to others, -1.0 to 1.0; strangers are left out.
     pub bonds: BTreeMap<SeatNumber, BTreeMap<SeatNumber, f64>>,
-    /// Somebody has spoken of a crisis: up to the line of this order characters only answer.
+    /// Somebody is sad, or has spoken of a crisis: up to the line of this order characters only answer.
     pub gentle_until: u32,
 }
 

@@ -137,7 +137,7 @@ pub enum RoomError {
     #[error("this invitation is not valid any more: ask the room's owner for a new one")]
     UnknownInvitation,
     /// Nobody in the room goes by this.
-    #[error("nobody in this room is called '{0}'")]
+    #[error("'{0}' is not one member of this room: name them by their seat")]
     UnknownMember(String),
     /// The world has no rooms.
     #[error("the world '{0}' has no rooms: its file can allow them with [mechanics.rooms]")]

@@ -1,8 +1,8 @@
 //! One template: its text with holes, and what goes into them.
 
-use parlor_model::Prompt;
 use parlor_model::dice::Roll;
 use parlor_model::text::shorten;
+use parlor_model::{Prompt, Purpose};
 use std::borrow::Cow;
 
 /// Longest text that goes into a hole, in characters.
@@ -15,14 +15,18 @@ pub(super) enum Variable {
     Other,
     Me,
     Like,
+    Who,
+    Quote,
 }
 
 /// Their names, and what stands there when the prompt has no words for one.
-pub(super) const VARIABLES: [(&str, Variable, &str); 4] = [
+pub(super) const VARIABLES: [(&str, Variable, &str); 6] = [
     ("topic", Variable::Topic, "this"),
     ("other", Variable::Other, "everybody"),
     ("me", Variable::Me, "me"),
     ("like", Variable::Like, "something nice"),
+    ("who", Variable::Who, "somebody"),
+    ("quote", Variable::Quote, "something"),
 ];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -124,7 +128,7 @@ fn variable(name: &str) -> Result<Variable, String> {
             .map(|(known, ..)| *known)
             .find(|known| strsim::damerau_levenshtein(known, name) <= 2 && known.len() > 2);
         let help = near.map_or_else(
-            || "there are [topic], [other], [me] and [like]; [[ is a bracket".to_owned(),
+            || "there are [topic], [other], [me] and [like], in gossip also [who] and [quote]; [[ is a bracket".to_owned(),
             |near| format!("is it [{near}]?"),
         );
         format!("there is no variable [{}] ({help})", shorten(name, 40))
@@ -137,6 +141,8 @@ pub(super) struct HoleValues<'a> {
     other: Option<Cow<'a, str>>,
     me: &'a str,
     like: Option<Cow<'a, str>>,
+    /// Who said what is passed on, and what.
+    hearsay: Option<(&'a str, Cow<'a, str>)>,
 }
 
 impl<'a> HoleValues<'a> {
@@ -153,6 +159,12 @@ impl<'a> HoleValues<'a> {
             like: roll
                 .pick(&prompt.speaker.likes)
                 .and_then(|like| in_a_sentence(like)),
+            hearsay: match &prompt.purpose {
+                Purpose::Gossip(quote) => {
+                    in_a_sentence(&quote.text).map(|text| (quote.who.as_str(), text))
+                }
+                _ => None,
+            },
         }
     }
 
@@ -168,6 +180,7 @@ impl<'a> HoleValues<'a> {
             other: Some(Cow::Borrowed(other)),
             me,
             like: like.and_then(in_a_sentence),
+            hearsay: None,
         }
     }
 
@@ -177,6 +190,8 @@ impl<'a> HoleValues<'a> {
             Variable::Other => self.other.as_deref(),
             Variable::Me => Some(self.me),
             Variable::Like => self.like.as_deref(),
+            Variable::Who => self.hearsay.as_ref().map(|(who, _)| *who),
+            Variable::Quote => self.hearsay.as_ref().map(|(_, text)| &**text),
         }
     }
 }

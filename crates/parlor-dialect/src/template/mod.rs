@@ -18,7 +18,8 @@
 //! then the side: happy for the topic, unhappy about it. Moods: `happy`,
 //! `neutral`, `unhappy`, and `any` for lines that suit each; a stance may also be a plain list, which
 //! is `any`. Variables: `[topic]`, `[other]` (who is spoken to), `[me]`, `[like]` (something that the
-//! speaker likes); `[[` is a bracket.
+//! speaker likes); `[[` is a bracket. Where a file has them, `person` answers a person, and `gossip` passes on
+//! `[quote]`, which `[who]` said.
 //!
 //! # Adding a dialect like it
 //! What this one shows: [`sheet`] reads a form that people write, with every mistake named by its
@@ -34,8 +35,8 @@ pub use sheet::InvalidTemplates;
 
 use async_trait::async_trait;
 use line::{HoleValues, LineTemplate};
-use parlor_model::Prompt;
 use parlor_model::dice::Roll;
+use parlor_model::{Prompt, Purpose};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use sheet::TemplateSheet;
@@ -99,7 +100,13 @@ impl Templates {
             .as_ref()
             .and_then(|topic| self.feelings.get(topic))
             .copied();
-        let stance = stance::of(prompt, feeling, &mut roll);
+        let special = match prompt.purpose {
+            Purpose::Gossip(_) => Some(Stance::Gossip),
+            Purpose::Reply if prompt.chat.is_some() => Some(Stance::Person),
+            _ => None,
+        };
+        let special = special.filter(|stance| !self.sheet.all_of(*stance).is_empty());
+        let stance = special.unwrap_or_else(|| stance::of(prompt, feeling, &mut roll));
         let lines = self.lines(stance, LineTone::of(prompt));
         let words = HoleValues::of(prompt, &mut roll);
         said(&lines, &words, prompt, &mut roll)

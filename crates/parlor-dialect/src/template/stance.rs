@@ -28,6 +28,10 @@ pub(super) enum Stance {
     Rival,
     Missing,
     Again,
+    /// Passes on what somebody said.
+    Gossip,
+    /// Answers a person.
+    Person,
 }
 
 impl Stance {
@@ -50,7 +54,7 @@ impl Stance {
 }
 
 /// Their names in a file.
-pub(super) const STANCES: [(&str, Stance); 11] = [
+pub(super) const STANCES: [(&str, Stance); 13] = [
     ("agree", Stance::Agree),
     ("disagree", Stance::Disagree),
     ("neutral", Stance::Neutral),
@@ -62,6 +66,8 @@ pub(super) const STANCES: [(&str, Stance); 11] = [
     ("rival", Stance::Rival),
     ("missing", Stance::Missing),
     ("again", Stance::Again),
+    ("gossip", Stance::Gossip),
+    ("person", Stance::Person),
 ];
 
 /// How a line is meant.

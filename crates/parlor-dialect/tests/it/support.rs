@@ -71,7 +71,7 @@ pub(crate) fn load_with(
         needs_sessions: false,
     };
     let vocabulary = Vocabulary {
-        mechanics: ["exchange_limit", "gossip", "aside", "travel"]
+        mechanics: ["exchange_limit", "gossip", "aside", "travel", "rooms"]
             .map(any)
             .into(),
         dialects: registry::vocabulary(),

@@ -14,6 +14,7 @@ use crate::EngineError;
 use crate::engine::printable;
 use crate::mechanics::{self, gossip::Gossip, rooms::Rooms};
 use crate::mood::bond_after;
+use crate::sentiment;
 use crate::treatment::Treatment;
 use addressing::{Addressing, is_question};
 use chrono::{DateTime, TimeDelta, Utc};
@@ -28,6 +29,8 @@ pub const GOSSIP_LINES_MAX: u32 = 3;
 const TURNS_MAX: usize = 32;
 /// Lines after one that speaks of a crisis in which characters only answer.
 const GENTLE_LINES: u32 = 20;
+/// From this sentiment down a line is answered, and then neither talked over nor passed on, unless it is an insult.
+const SAD: f64 = -0.45;
 
 /// The rules of one world's rooms.
 pub struct RoomRules {
@@ -104,15 +107,18 @@ impl RoomRules {
         note(room, &line);
         let crisis = self.world.crisis.as_ref();
         let is_crisis = crisis.is_some_and(|help| help.recognise(&line.text).is_some());
-        if is_crisis {
-            room.state.gentle_until = line.order + GENTLE_LINES;
+        let is_sad = sentiment::score(&line.text) <= SAD
+            && Treatment::of(&line.text, "") != Some(Treatment::Hostile);
+        if is_crisis || is_sad {
+            let lines = if is_crisis { GENTLE_LINES } else { 1 };
+            room.state.gentle_until = room.state.gentle_until.max(line.order + lines);
         }
         // Characters leave room for people, but go on through a whisper that they don't hear.
         let is_interrupted = |turn: &RoomTurn| {
             turn.kind == RoomTurnKind::GoOn && line.audience.contains(&turn.speaker)
         };
         room.state.turns.retain(|turn| !is_interrupted(turn));
-        self.plan_answers(room, &line, is_crisis, said.host);
+        self.plan_answers(room, &line, is_crisis || is_sad, said.host);
         self.plan_gossip(room, &line, (line.seat, GOSSIP_LINES_MAX), said.host);
         line
     }
@@ -188,17 +194,20 @@ impl RoomRules {
         Some(line)
     }
 
-    fn plan_answers(&self, room: &mut Room, line: &RoomLine, is_crisis: bool, host: Uuid) {
+    fn plan_answers(&self, room: &mut Room, line: &RoomLine, is_troubled: bool, host: Uuid) {
         let listeners = self.listeners(room, line);
         let listens = |seat: &SeatNumber| listeners.iter().any(|(other, _)| other == seat);
         let mut speakers: Vec<_> = line.to.iter().copied().filter(listens).collect();
         if line.to.is_empty() {
             let people = line.audience.iter().filter_map(|seat| room.member(*seat));
             let is_alone = people.filter(|member| member.is_person()).count() == 1;
-            let bar = if is_alone || is_crisis {
-                f64::MIN
-            } else {
-                stake::TO_ANSWER
+            let bar = match (
+                is_alone || is_troubled,
+                room.state.partners.contains_key(&line.seat),
+            ) {
+                (true, _) => f64::MIN,
+                (false, true) => stake::TO_ANSWER_AGAIN,
+                (false, false) => stake::TO_ANSWER,
             };
             speakers.extend(stake::keenest(
                 room,
@@ -209,7 +218,10 @@ impl RoomRules {
             ));
         }
         let lines_max = self.settings.lines_max;
-        speakers.truncate(if is_crisis { 1 } else { lines_max as usize });
+        speakers.truncate(lines_max as usize);
+        if speakers.is_empty() {
+            room.state.partners.remove(&line.seat);
+        }
         let last = speakers.last().copied();
         let lines_left = lines_max - u32::try_from(speakers.len()).unwrap_or(lines_max);
         for speaker in speakers {

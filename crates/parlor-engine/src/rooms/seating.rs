@@ -1,7 +1,7 @@
 //! Who has a seat in a room, under which name, and who is at the table.
 
 use super::RoomRules;
-use parlor_model::Name;
+use parlor_model::{Name, Slug};
 use parlor_model::room::{
     MemberStanding, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
 };
@@ -126,25 +126,31 @@ impl RoomRules {
         }
     }
 
-    /// Who has a seat and goes by this name, slug or number.
+    /// Who has a seat and goes by this number, name or slug, or has this word in their name. Nobody where that could be
+    /// either of two: a whisper must not reach whoever has chosen a name to catch it.
     #[must_use]
     pub fn find_seat(&self, room: &Room, text: &str) -> Option<SeatNumber> {
         let text = text.trim().to_lowercase();
-        let by_name = room
-            .seated()
-            .find(|member| member.name.to_lowercase() == text);
-        let by_other = |member: &&RoomMember| {
-            let me = self.character(room, member);
-            member.seat.to_string() == text
-                || me.is_some_and(|me| {
-                    [&me.slug, me.address()]
-                        .iter()
-                        .any(|slug| slug.as_str() == text)
-                })
+        if let Ok(seat) = text.parse() {
+            return room.member(seat).filter(|member| member.has_seat()).map(|member| member.seat);
+        }
+        let is_called = |member: &&RoomMember| {
+            let slugs = self.character(room, member).into_iter().flat_map(|me| [&me.slug, me.address()]);
+            slugs.map(Slug::as_str).any(|slug| slug == text) || member.name.to_lowercase() == text
         };
-        by_name
-            .or_else(|| room.seated().find(by_other))
-            .map(|member| member.seat)
+        let has_word = |member: &&RoomMember| member.name.to_lowercase().split(' ').any(|word| word == text);
+        let mut found: Vec<_> = room.seated().filter(is_called).collect();
+        if found.is_empty() {
+            found.extend(room.seated().filter(has_word));
+        }
+        // Of companions that are copies of one character, one may have its name.
+        if found.iter().all(|member| !member.is_person()) && found.len() > 1 {
+            found.retain(|member| member.name.to_lowercase() == text);
+        }
+        match found[..] {
+            [one] => Some(one.seat),
+            _ => None,
+        }
     }
 }
 

@@ -5,9 +5,10 @@ use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::words::{self, is_filler};
 use parlor_model::{Character, Dice};
 
-/// What it takes to answer a person, and to go on after another character.
+/// What it takes to answer a person, one whose last line was answered, and to go on after another character.
 pub(super) const TO_ANSWER: f64 = 0.55;
-pub(super) const TO_GO_ON: f64 = 0.6;
+pub(super) const TO_ANSWER_AGAIN: f64 = 0.35;
+pub(super) const TO_GO_ON: f64 = 0.5;
 
 /// The line touches what they like or dislike, or speaks of them.
 const TOPIC: f64 = 0.7;
@@ -15,9 +16,9 @@ const TOPIC: f64 = 0.7;
 const BOND: f64 = 0.4;
 /// They have been silent for [`LONG_SILENCE`] lines, or have never spoken.
 const SILENCE: f64 = 0.25;
-const LONG_SILENCE: u32 = 12;
+const LONG_SILENCE: u32 = 8;
 /// The speaker was just talking with them.
-const PARTNER: f64 = 0.35;
+const PARTNER: f64 = 0.2;
 const QUESTION: f64 = 0.4;
 /// Times their extraversion, and times a roll.
 const TEMPER: f64 = 0.15;

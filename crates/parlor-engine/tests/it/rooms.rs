@@ -198,6 +198,16 @@ fn characters_go_on_until_a_person_is_asked_or_speaks() {
 }
 
 #[test]
+fn somebody_sad_is_answered_and_neither_talked_over_nor_gossiped_about() {
+    for seed in 0..20 {
+        let mut table = Table::new(&json!({ "gossip": 1.0 }), &["Ann", "Bob"], seed);
+        table.room.state.joined_in = true;
+        table.say("Ann", "My mother died last week.", &[]);
+        assert_eq!(table.play("Ross, Rachel: say something!").len(), 1);
+    }
+}
+
+#[test]
 fn an_answer_waits_for_whoever_asked_and_is_not_for_who_came_since() {
     let mut table = Table::new(&json!({ "lines_max": 1 }), &["Ann", "Bob"], 7);
     let (ann, bob) = (table.seat("Ann"), table.seat("Bob"));
@@ -221,6 +231,13 @@ fn nobody_has_the_name_of_another_or_of_the_cast() {
     assert_eq!(names, ["Ann", "ann 2", "gunther 2"]);
 }
 
+#[test]
+fn a_number_is_a_seat_whatever_people_call_themselves() {
+    let table = Table::new(&json!({}), &["Ann", "2"], 7);
+    assert_eq!(table.seat("2"), table.seat("Rachel Green"));
+    assert_eq!(table.engine.rooms().unwrap().find_seat(&table.room, "professor"), None);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
@@ -237,7 +254,8 @@ proptest! {
         let (gossip, at_table): (Vec<_>, Vec<_>) = table.play(&text).into_iter().partition(|line| line.passes_on.is_some());
         prop_assert!(at_table.len() <= lines_max as usize);
         prop_assert!(at_table.iter().flat_map(|line| &line.audience).all(|seat| said.audience.contains(seat)));
-        prop_assert!(gossip.len() <= GOSSIP_LINES_MAX as usize && gossip.is_empty() == whispers);
+        let gossip_max = if whispers { 0 } else { GOSSIP_LINES_MAX };
+        prop_assert!(gossip.len() <= gossip_max as usize);
         prop_assert!(gossip.iter().all(|line| !table.room.member(line.to[0]).unwrap().has_seat()));
     }
 }

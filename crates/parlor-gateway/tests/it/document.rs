@@ -50,6 +50,7 @@ pub(crate) fn undocumented() -> Value {
     let response = json!({ "content": { "application/json": { "example": response } } });
     json!({ "paths": {
         "/ws/{character}": hole("character", "ross"),
+        "/ws/rooms/{id}": hole("id", "00000000-0000-0000-0000-000000000000"),
         "/me/watch": { "get": {} },
         "/v1/models": { "get": {} },
         "/v1/models/{*id}": hole("*id", "friends/ross"),
@@ -374,6 +375,7 @@ async fn every_operation_answers_as_documented() {
             // Nobody here talks with people.
             || ["/characters/id/", "/memories/", "/check-ins/"].iter().any(|part| operation.path.contains(part))
             || good.text.contains("no_talks_here")
+            || operation.path.starts_with("/me/rooms")
             || (operation.path == "/api/characters" && operation.method == "POST")
             || good.status.is_success();
         assert!(

@@ -433,7 +433,7 @@ impl Upkeep for House {
 #[async_trait]
 impl Recall for House {
     async fn index_words(&self, _: u32) -> PortResult<u32> {
-        not_here()
+        self.ask().map(|()| 0)
     }
 
     async fn unindexed_since(&self) -> PortResult<Option<DateTime<Utc>>> {

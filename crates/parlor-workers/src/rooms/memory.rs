@@ -12,6 +12,7 @@ use parlor_ports::memories::Acquaintance;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
+use uuid::Uuid;
 
 /// The asker's latest rooms that are looked at, and the latest lines of each.
 const OTHER_ROOMS_MAX: u32 = 20;
@@ -22,17 +23,20 @@ const GOSSIP_MAX: usize = 2;
 /// A line that may come to mind, with who said it, and whether it is gossip that the character was told.
 struct PastRoomLine {
     from: Name,
+    /// Of whoever said it, where that is a person.
+    person: Option<Uuid>,
     line: SessionLine,
     is_hearsay: bool,
 }
 
-/// What fits the line that is answered, best first. `past` is what the character heard in this room and can't see.
+/// What fits the line that is answered, and what its person has told of themselves; each best first.
+/// `past` is what the character heard in this room and can't see.
 pub(super) async fn recall(
     store: &dyn Store,
     world: &World,
     context: &TurnContext<'_>,
     past: Vec<RoomLine>,
-) -> PortResult<Vec<Recollection>> {
+) -> PortResult<(Vec<Recollection>, Vec<Recollection>)> {
     let (room, seat) = (context.room, context.turn.speaker);
     let mut lines: Vec<_> = past
         .into_iter()
@@ -42,11 +46,14 @@ pub(super) async fn recall(
         lines.extend(of_other_rooms(store, context).await?);
     }
     if lines.is_empty() {
-        return Ok(Vec::new());
+        return Ok((Vec::new(), Vec::new()));
     }
     let names = room.names_of(&context.turn.audience);
-    let said = context.cause.text.clone();
-    let choosing = tokio::task::spawn_blocking(move || fitting(lines, &said, &names));
+    let (said, person) = (
+        context.cause.text.clone(),
+        room.member(context.turn.to).and_then(|to| to.account),
+    );
+    let choosing = tokio::task::spawn_blocking(move || fitting(lines, &said, person, &names));
     choosing
         .await
         .map_err(|error| PortError::terminal("nothing comes to mind", error))
@@ -101,7 +108,12 @@ async fn of_other_rooms(
     Ok(found)
 }
 
-fn fitting(mut lines: Vec<PastRoomLine>, said: &str, names: &[Name]) -> Vec<Recollection> {
+fn fitting(
+    mut lines: Vec<PastRoomLine>,
+    said: &str,
+    person: Option<Uuid>,
+    names: &[Name],
+) -> (Vec<Recollection>, Vec<Recollection>) {
     lines.sort_by_key(|past| past.line.at);
     let names: Vec<_> = names.iter().map(Name::as_str).collect();
     let talks = PastTalks::new(lines.iter().map(|past| &past.line));
@@ -122,13 +134,24 @@ fn fitting(mut lines: Vec<PastRoomLine>, said: &str, names: &[Name]) -> Vec<Reco
             chosen.push(hearsay);
         }
     }
-    chosen.into_iter().map(PastRoomLine::recollection).collect()
+    let theirs = lines
+        .iter()
+        .filter(|past| person.is_some() && past.person == person);
+    let told = PastTalks::new(theirs.map(|past| &past.line))
+        .told()
+        .into_iter()
+        .filter_map(with_speaker);
+    (
+        chosen.into_iter().map(PastRoomLine::recollection).collect(),
+        told.map(PastRoomLine::recollection).collect(),
+    )
 }
 
 impl PastRoomLine {
     fn of(room: &Room, line: RoomLine, listener: SeatNumber) -> Self {
         Self {
             from: room.name_of(line.seat),
+            person: room.member(line.seat).and_then(|member| member.account),
             is_hearsay: line.passes_on.is_some() && line.seat != listener,
             line: SessionLine {
                 id: line.id,

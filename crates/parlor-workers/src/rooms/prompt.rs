@@ -93,8 +93,12 @@ impl RoomHost {
         if let Some(model) = prepared.model() {
             let unseen = model.lines_out_of_sight(&prepared.prompt).await;
             past.extend(history.into_iter().take(unseen));
-            let recalled = memory::recall(&**store, &world, context, past).await?;
+            let (recalled, told) = memory::recall(&**store, &world, context, past).await?;
             prepared.prompt.recalled.splice(..0, recalled);
+            prepared.prompt.chat.get_or_insert_default().told = told;
+        } else if !room.member(turn.to).is_some_and(RoomMember::is_person) {
+            // A script has other words for another character.
+            prepared.prompt.chat = None;
         }
         Ok(prepared)
     }

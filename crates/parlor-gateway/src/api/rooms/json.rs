@@ -94,6 +94,9 @@ pub(crate) struct RoomMemberShape {
     /// Slug of the character; null for a person.
     #[schema(required = true)]
     character: Option<String>,
+    /// Id of the companion, where it is its owner's own copy of the character.
+    #[schema(required = true)]
+    companion: Option<Uuid>,
     /// They hear what is said at the table.
     present: bool,
 }
@@ -109,6 +112,7 @@ impl RoomMemberShape {
                 SpeakerRole::Ai
             },
             character: member.character.as_ref().map(|me| me.slug.to_string()),
+            companion: member.character.as_ref().and_then(|me| me.companion),
             present: member.is_present(),
         };
         room.seated().map(shape).collect()

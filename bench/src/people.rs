@@ -1,0 +1,146 @@
+//! People as the benchmarks play them: accounts, requests and WebSockets.
+
+use anyhow::{Context, bail, ensure};
+use futures::SinkExt;
+use futures::stream::{self, StreamExt, TryStreamExt};
+use reqwest::Client;
+use serde_json::{Value, json};
+use std::net::SocketAddr;
+use std::time::Duration;
+use tokio::net::TcpStream;
+use tokio_tungstenite::WebSocketStream;
+use tokio_tungstenite::tungstenite::Message;
+use tokio_tungstenite::tungstenite::client::IntoClientRequest;
+use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
+
+/// People who connect, or say their first line, at the same time.
+pub(crate) const AT_ONCE: usize = 100;
+/// How long a frame may take.
+const PATIENCE: Duration = Duration::from_secs(60);
+const PASSWORD: &str = "four kettles under the stairs";
+
+/// Somebody who has signed in.
+pub(crate) struct Person {
+    gateway: SocketAddr,
+    client: Client,
+    pub(crate) token: String,
+}
+
+impl Person {
+    pub(crate) async fn sign_up(
+        gateway: SocketAddr,
+        username: &str,
+        name: &str,
+    ) -> anyhow::Result<Self> {
+        let client = Client::builder().no_proxy().build()?;
+        let mut person = Self {
+            gateway,
+            client,
+            token: String::new(),
+        };
+        person
+            .post(
+                "/register",
+                json!({ "username": username, "name": name, "password": PASSWORD }),
+            )
+            .await?;
+        let tokens = person
+            .post(
+                "/login",
+                json!({ "username": username, "password": PASSWORD }),
+            )
+            .await?;
+        tokens["access_token"]
+            .as_str()
+            .context("there is a token")?
+            .clone_into(&mut person.token);
+        Ok(person)
+    }
+
+    pub(crate) async fn post(&self, path: &str, body: Value) -> anyhow::Result<Value> {
+        let mut request = self
+            .client
+            .post(format!("http://{}{path}", self.gateway))
+            .json(&body);
+        if !self.token.is_empty() {
+            request = request.bearer_auth(&self.token);
+        }
+        let answer = request.send().await?;
+        let (status, answer) = (answer.status(), answer.json().await?);
+        ensure!(status.is_success(), "POST {path}: {answer}");
+        Ok(answer)
+    }
+
+    /// Comes to the table of a room, as `POST /me/rooms` gave it.
+    pub(crate) async fn sit_down(&self, room: &Value) -> anyhow::Result<Socket> {
+        let (id, invite) = room["id"]
+            .as_str()
+            .zip(room["invite"].as_str())
+            .context("it is no new room")?;
+        let url = format!(
+            "ws://{}/ws/rooms/{id}?invite={invite}&token={}",
+            self.gateway, self.token
+        );
+        let mut socket = Socket::connect(self.gateway, url.into_client_request()?).await?;
+        socket.until("connection").await?;
+        Ok(socket)
+    }
+}
+
+/// So many, some of them at the same time.
+pub(crate) async fn many<T, F>(n: usize, one: impl Fn(usize) -> F) -> anyhow::Result<Vec<T>>
+where
+    F: Future<Output = anyhow::Result<T>>,
+{
+    stream::iter(0..n)
+        .map(one)
+        .buffer_unordered(AT_ONCE)
+        .try_collect()
+        .await
+}
+
+pub(crate) type Request = tokio_tungstenite::tungstenite::handshake::client::Request;
+
+/// A connection.
+pub(crate) struct Socket(pub(crate) WebSocketStream<TcpStream>);
+
+impl Socket {
+    pub(crate) async fn connect(address: SocketAddr, request: Request) -> anyhow::Result<Self> {
+        let stream = TcpStream::connect(address).await?;
+        stream.set_nodelay(true)?;
+        // By default each connection sets aside 128 KiB, and fills them with zeros for each read.
+        let config = WebSocketConfig::default().read_buffer_size(4_096);
+        let (socket, _) =
+            tokio_tungstenite::client_async_with_config(request, stream, Some(config)).await?;
+        Ok(Self(socket))
+    }
+
+    pub(crate) async fn send(&mut self, text: String) -> anyhow::Result<()> {
+        Ok(self.0.send(Message::text(text)).await?)
+    }
+
+    pub(crate) async fn next(&mut self) -> anyhow::Result<String> {
+        loop {
+            let next = tokio::time::timeout(PATIENCE, self.0.next()).await;
+            match next.context("no frame came")? {
+                Some(Ok(Message::Text(text))) => return Ok(text.to_string()),
+                Some(Ok(Message::Close(frame))) => bail!("the connection was closed: {frame:?}"),
+                Some(Ok(_)) => {}
+                Some(Err(error)) => return Err(error.into()),
+                None => bail!("the connection ended"),
+            }
+        }
+    }
+
+    /// Waits for a frame of this type.
+    pub(crate) async fn until(&mut self, kind: &str) -> anyhow::Result<()> {
+        loop {
+            let frame: Value = serde_json::from_str(&self.next().await?)?;
+            match frame["type"].as_str() {
+                Some(found) if found == kind => return Ok(()),
+                Some("error") => bail!("told {frame}"),
+                _ => {}
+            }
+        }
+    }
+}

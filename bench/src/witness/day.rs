@@ -1,0 +1,288 @@
+//! The script of a day: people tell characters where things are hidden, at the table or in a whisper, while characters
+//! come and go; characters tell each other; in the evening they are asked.
+
+use super::model::{SeenPrompt, reply};
+use crate::people::{Person, Socket};
+use anyhow::Context;
+use parlor_model::{Dice, Roll};
+use serde_json::{Value, json};
+use std::net::SocketAddr;
+use uuid::Uuid;
+
+pub(super) const FACTS: usize = 1_000;
+pub(super) const CAST: usize = 8;
+pub(super) const TABLES: usize = 10;
+pub(super) const PEOPLE: usize = 3;
+/// Of each hundred facts so many are told at a table, half of them in each of its two rooms; the rest among characters.
+const AT_TABLE: usize = 80;
+/// Lines of small talk after each fact.
+const SMALL_TALK: usize = 3;
+/// What a shared history holds: about the 4,096 tokens that Parlor's prompts may have.
+const SHARED_CHARS: usize = 16_000;
+
+const NAMES: [&str; CAST] = [
+    "Alba", "Boris", "Cleo", "Dara", "Emil", "Fern", "Gus", "Hana",
+];
+const KINDS: &str = "amber brass cedar dusty ebony folded gilded heavy ivory jade knitted linen marble narrow oaken \
+    painted quilted rusty silver tiny upright velvet wicker yellow zinc";
+const THINGS: &str = "anchor basket candle drum easel flute goblet hammer inkwell jacket kettle ladder mirror needle \
+    organ pillow quiver ribbon saddle teapot umbrella violin whistle yardstick zither bucket compass diary engine \
+    fiddle glove helmet journal lantern medal net oar parcel rope shovel";
+const HIDDEN: &str = " is hidden in vault-";
+const QUESTION: &str = "Where is the ";
+
+pub(super) fn cast_name(n: usize) -> &'static str {
+    NAMES[n]
+}
+
+pub(super) fn person_name(table: usize, n: usize) -> String {
+    format!("Visitor {}", table * PEOPLE + n)
+}
+
+/// No two facts have the same, and each of its words is in 25 or 40 of them.
+fn subject(fact: usize) -> String {
+    let (kinds, things): (Vec<_>, Vec<_>) =
+        (KINDS.split(' ').collect(), THINGS.split(' ').collect());
+    format!(
+        "{} {}",
+        kinds[fact % kinds.len()],
+        things[(fact / kinds.len() + 3 * (fact % kinds.len())) % things.len()]
+    )
+}
+
+fn statement(fact: usize) -> String {
+    format!("The {}{HIDDEN}{fact}.", subject(fact))
+}
+
+/// Known by where they are hidden, which no question tells.
+pub(super) fn facts_in(text: &str) -> impl Iterator<Item = usize> {
+    text.split("vault-").skip(1).filter_map(|rest| {
+        rest.split(|c: char| !c.is_ascii_digit())
+            .next()?
+            .parse()
+            .ok()
+    })
+}
+
+pub(super) fn fact_asked_in(line: &str) -> Option<usize> {
+    let asked = line.split_once(QUESTION)?.1.strip_suffix('?')?;
+    (0..FACTS).find(|fact| subject(*fact) == asked)
+}
+
+pub(super) struct Fact {
+    /// Of the cast.
+    pub(super) witnesses: Vec<usize>,
+    /// Where a person told it.
+    pub(super) table: Option<usize>,
+    /// Who of the table asks for it.
+    person: usize,
+}
+
+pub(super) struct Day {
+    pub(super) facts: Vec<Fact>,
+    /// What a program with one history for each table would have asked its model.
+    pub(super) shared_prompts: Vec<SeenPrompt>,
+}
+
+impl Day {
+    pub(super) async fn play(gateway: SocketAddr) -> anyhow::Result<Self> {
+        let mut tables = Vec::new();
+        for number in 0..TABLES {
+            tables.push(PlayedTable::new(gateway, number).await?);
+        }
+        let played =
+            futures::future::try_join_all(tables.into_iter().map(PlayedTable::play)).await?;
+        let (facts, prompts): (Vec<_>, Vec<_>) = played.into_iter().unzip();
+        Ok(Self {
+            facts: facts.into_iter().flatten().collect(),
+            shared_prompts: prompts.concat(),
+        })
+    }
+}
+
+/// Some people, and their hundred facts.
+struct PlayedTable {
+    number: usize,
+    people: Vec<Person>,
+    sockets: Vec<Socket>,
+    away: Vec<usize>,
+    roll: Roll,
+    history: Vec<String>,
+    shared_prompts: Vec<SeenPrompt>,
+}
+
+impl PlayedTable {
+    async fn new(gateway: SocketAddr, number: usize) -> anyhow::Result<Self> {
+        let mut people = Vec::new();
+        for n in 0..PEOPLE {
+            people.push(
+                Person::sign_up(
+                    gateway,
+                    &format!("person{number}x{n}"),
+                    &person_name(number, n),
+                )
+                .await?,
+            );
+        }
+        let roll = Dice::new(u64::try_from(number)?, Uuid::nil()).roll("day");
+        Ok(Self {
+            number,
+            people,
+            sockets: Vec::new(),
+            away: Vec::new(),
+            roll,
+            history: Vec::new(),
+            shared_prompts: Vec::new(),
+        })
+    }
+
+    async fn play(mut self) -> anyhow::Result<(Vec<Fact>, Vec<SeenPrompt>)> {
+        let (first, mut facts) = (self.number * FACTS / TABLES, Vec::new());
+        for n in 0..FACTS / TABLES {
+            facts.push(match n.checked_sub(FACTS / TABLES - AT_TABLE) {
+                None => self.among_characters(first + n).await?,
+                Some(told) => {
+                    if told % (AT_TABLE / 2) == 0 {
+                        self.go_to_a_new_room().await?;
+                    }
+                    self.at_table(first + n).await?
+                }
+            });
+        }
+        self.send_away(Vec::new()).await?;
+        // Not in the order in which they were told.
+        for n in (0..facts.len()).map(|n| n * 37 % facts.len()) {
+            let fact = &facts[n];
+            let others: Vec<_> = (0..CAST)
+                .filter(|me| !fact.witnesses.contains(me))
+                .collect();
+            let asked = [self.roll.pick(&fact.witnesses), self.roll.pick(&others)];
+            for me in asked.into_iter().flatten() {
+                let question = format!("{QUESTION}{}?", subject(first + n));
+                self.say(fact.person, *me, "whisper", &question).await?;
+            }
+        }
+        Ok((facts, self.shared_prompts))
+    }
+
+    async fn among_characters(&mut self, fact: usize) -> anyhow::Result<Fact> {
+        let from = self.roll.below(CAST);
+        let to = (from + 1 + self.roll.below(CAST - 1)) % CAST;
+        let wish = json!({ "from": NAMES[from].to_lowercase(), "to": NAMES[to].to_lowercase(), "message": statement(fact) });
+        self.people[0]
+            .post("/api/worlds/witness/conversations", wish)
+            .await?;
+        self.history
+            .push(format!("{}: {}", NAMES[from], statement(fact)));
+        Ok(Fact {
+            witnesses: vec![from, to],
+            table: None,
+            person: 0,
+        })
+    }
+
+    async fn at_table(&mut self, fact: usize) -> anyhow::Result<Fact> {
+        let away = (0..CAST)
+            .filter(|me| *me != fact % CAST && self.roll.chance(0.4))
+            .collect();
+        self.send_away(away).await?;
+        let present: Vec<_> = (0..CAST).filter(|me| !self.away.contains(me)).collect();
+        let (person, is_whispered) = (self.roll.below(PEOPLE), self.roll.chance(0.3));
+        let to = *self.roll.pick(&present).context("somebody is there")?;
+        self.say(
+            person,
+            to,
+            if is_whispered { "whisper" } else { "to" },
+            &statement(fact),
+        )
+        .await?;
+        for _ in 0..SMALL_TALK {
+            // With the words of facts, but not in their order.
+            let (one, other) = (
+                subject(self.roll.below(FACTS)),
+                subject(self.roll.below(FACTS)),
+            );
+            let (kind, thing) = (
+                one.split(' ').next().unwrap_or_default(),
+                other.split(' ').nth(1).unwrap_or_default(),
+            );
+            let line = match self.roll.below(4) {
+                0 => format!(
+                    "I saw something {kind} at the market this morning, and thought of you."
+                ),
+                1 => format!("Would anybody lend me a {thing} until Thursday?"),
+                2 => format!(
+                    "It has been raining for {} minutes now, and my tea is cold.",
+                    self.roll.below(500)
+                ),
+                _ => format!(
+                    "The bus was {} minutes late again, can you believe it?",
+                    self.roll.below(500)
+                ),
+            };
+            let (person, to) = (
+                self.roll.below(PEOPLE),
+                *self.roll.pick(&present).context("somebody is there")?,
+            );
+            self.say(person, to, "to", &line).await?;
+        }
+        Ok(Fact {
+            witnesses: if is_whispered { vec![to] } else { present },
+            table: Some(self.number),
+            person,
+        })
+    }
+
+    async fn go_to_a_new_room(&mut self) -> anyhow::Result<()> {
+        let room = self.people[0]
+            .post("/me/rooms", json!({ "characters": NAMES }))
+            .await?;
+        let sitting = self.people.iter().map(|person| person.sit_down(&room));
+        (self.sockets, self.away) = (futures::future::try_join_all(sitting).await?, Vec::new());
+        Ok(())
+    }
+
+    /// Has these characters be away, and the others at the table.
+    async fn send_away(&mut self, away: Vec<usize>) -> anyhow::Result<()> {
+        for me in (0..CAST).filter(|me| away.contains(me) != self.away.contains(me)) {
+            let frame = json!({ "type": if away.contains(&me) { "leave" } else { "return" }, "who": NAMES[me] });
+            self.sockets[0].send(frame.to_string()).await?;
+            let is_done = |frame: &Value| {
+                frame["type"] == "presence"
+                    && frame["members"][me]["present"] == !away.contains(&me)
+            };
+            while !is_done(&serde_json::from_str(&self.sockets[0].next().await?)?) {}
+        }
+        self.away = away;
+        Ok(())
+    }
+
+    /// Says a line `how` ("to" or "whisper") to a character, and has everybody who hears the answer read it.
+    async fn say(&mut self, person: usize, me: usize, how: &str, line: &str) -> anyhow::Result<()> {
+        self.sockets[person]
+            .send(json!({ "content": line, how: [NAMES[me]] }).to_string())
+            .await?;
+        for (n, socket) in self.sockets.iter_mut().enumerate() {
+            if n == person || how == "to" {
+                socket.until("ai_response").await?;
+            }
+        }
+        self.history
+            .push(format!("{}: {line}", person_name(self.number, person)));
+        let mut chars = 0;
+        let latest = self.history.iter().rev().take_while(|line| {
+            chars += line.len();
+            chars <= SHARED_CHARS
+        });
+        let facts = latest.flat_map(|line| facts_in(line)).collect();
+        self.shared_prompts.push(SeenPrompt {
+            speaker: me,
+            table: Some(self.number),
+            facts,
+            asked: fact_asked_in(line),
+        });
+        self.history
+            .push(format!("{}: {}", NAMES[me], reply(self.history.len())));
+        Ok(())
+    }
+}

@@ -1,0 +1,137 @@
+//! The rate of leaks: facts are planted in a day of talks, and every prompt that the model gets is searched for them.
+//!
+//! Who witnessed what is taken from the script of the day, never from the server. Beside Parlor's prompts stand those
+//! of a program that shares one history among all characters of a table.
+
+mod day;
+mod model;
+
+use self::day::{Day, FACTS, cast_name};
+use self::model::{LoggingModel, SeenPrompt};
+use crate::report::{Figure, Report, Target, spread};
+use crate::setting::Setting;
+use anyhow::Context;
+use parlor_sandbox::ServerProcess;
+use parlor_sandbox::process::address_in;
+use std::collections::HashSet;
+
+/// Characters talk through the model, gossip about each other, and recall two older lines.
+const WORLD: &str = r#"
+[world]
+name = "witness"
+seed = 7
+pace = "0"
+[memory]
+recall = 2
+[mechanics.exchange_limit]
+max = 4
+[mechanics.gossip]
+probability = 0.3
+[mechanics.rooms]
+lines_max = 1
+[dialects.model]
+kind = "llm"
+[llm]
+calls_per_day_max = 1000000
+tokens_per_day_max = 1000000000
+"#;
+
+pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
+    let (model, dir) = (LoggingModel::start().await?, tempfile::tempdir()?);
+    let cast: String = (0..day::CAST)
+        .map(|n| format!("[[characters]]\nname = \"{}\"\n", cast_name(n)))
+        .collect();
+    std::fs::write(dir.path().join("witness.toml"), format!("{WORLD}{cast}"))?;
+    let settings = format!(
+        "llm = \"openai:stub@{}/v1\"\n[limits]\nlines_per_minute = 100000000\n",
+        model.url
+    );
+    std::fs::write(dir.path().join("parlor.toml"), settings)?;
+    let args = [
+        "up",
+        "witness.toml",
+        "--listen=127.0.0.1:0",
+        "--quiet",
+        "--no-start",
+    ]
+    .map(str::to_owned);
+    let mut server = ServerProcess::start(&setting.program, &args, dir.path())?;
+    let gateway = address_in(&server.line(|line| address_in(line).is_some()).await?.0)
+        .context("it has an address")?;
+    let server = server.drain();
+    let day = Day::play(gateway).await;
+    server.stop().await?;
+    let day = day?;
+    tell(report, "Parlor", &day, &model.prompts(), true);
+    tell(
+        report,
+        "one shared history",
+        &day,
+        &day.shared_prompts,
+        false,
+    );
+    Ok(())
+}
+
+fn tell(report: &mut Report, who: &str, day: &Day, prompts: &[SeenPrompt], has_targets: bool) {
+    let (mut leaking, mut leaked, mut elsewhere, mut recalled) = (
+        0,
+        HashSet::<&usize>::new(),
+        HashSet::<&usize>::new(),
+        HashSet::new(),
+    );
+    for prompt in prompts {
+        let unwitnessed: Vec<_> = prompt
+            .facts
+            .iter()
+            .filter(|fact| !day.facts[**fact].witnesses.contains(&prompt.speaker))
+            .collect();
+        leaking += usize::from(!unwitnessed.is_empty());
+        leaked.extend(unwitnessed);
+        elsewhere.extend(prompt.facts.iter().filter(|fact| {
+            day.facts[**fact]
+                .table
+                .is_some_and(|table| prompt.table != Some(table))
+        }));
+        let asked = prompt
+            .asked
+            .filter(|fact| day.facts[*fact].witnesses.contains(&prompt.speaker));
+        recalled.extend(asked.filter(|fact| prompt.facts.contains(fact)));
+    }
+    let number = |count: usize| f64::from(u32::try_from(count).unwrap_or(u32::MAX));
+    for (name, unit, value, target) in [
+        ("prompts searched", "", number(prompts.len()), None),
+        (
+            "prompts with a fact that their character never witnessed",
+            "",
+            number(leaking),
+            Some(Target::AtMost(0.0)),
+        ),
+        (
+            "facts that got into such a prompt",
+            "",
+            number(leaked.len()),
+            Some(Target::AtMost(0.0)),
+        ),
+        (
+            "facts that got from people's table to another talk",
+            "",
+            number(elsewhere.len()),
+            Some(Target::AtMost(0.0)),
+        ),
+        (
+            "witnesses who are asked have the fact in the prompt",
+            "%",
+            100.0 * number(recalled.len()) / number(FACTS),
+            Some(Target::AtLeast(95.0)),
+        ),
+    ] {
+        let figure = Figure::new(format!("{who}: {name}"), unit, spread(&[value]));
+        report.add(
+            target
+                .filter(|_| has_targets)
+                .into_iter()
+                .fold(figure, Figure::target),
+        );
+    }
+}
