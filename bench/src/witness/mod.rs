@@ -31,6 +31,9 @@ probability = 0.3
 lines_max = 1
 [dialects.model]
 kind = "llm"
+fallback = "noise"
+[dialects.noise]
+kind = "gibberish"
 [llm]
 calls_per_day_max = 1000000
 tokens_per_day_max = 1000000000
@@ -39,7 +42,7 @@ tokens_per_day_max = 1000000000
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let (model, dir) = (LoggingModel::start().await?, tempfile::tempdir()?);
     let cast: String = (0..day::CAST)
-        .map(|n| format!("[[characters]]\nname = \"{}\"\n", cast_name(n)))
+        .map(|n| format!("[[characters]]\nname = \"{}\"\ndialect = \"model\"\n", cast_name(n)))
         .collect();
     std::fs::write(dir.path().join("witness.toml"), format!("{WORLD}{cast}"))?;
     let settings = format!(
