@@ -120,8 +120,7 @@ async fn on_parlor(setting: &Setting, more: &[String]) -> anyhow::Result<RoomTim
     let scenario = Scenario::bundled("hogwarts")?;
     let dir = tempfile::tempdir()?;
     // Everybody is one of a few accounts here.
-    let settings =
-        "llm = \"none\"\n[limits]\nlines_per_minute = 100000000\nconnections_per_person = 100000\n";
+    let settings = "data_dir = \"data\"\nllm = \"none\"\n[limits]\nlines_per_minute = 100000000\nconnections_per_person = 100000\n";
     std::fs::write(dir.path().join("parlor.toml"), settings)?;
     let play = Stageplay {
         world: scenario.world()?,

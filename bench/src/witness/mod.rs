@@ -42,11 +42,16 @@ tokens_per_day_max = 1000000000
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let (model, dir) = (LoggingModel::start().await?, tempfile::tempdir()?);
     let cast: String = (0..day::CAST)
-        .map(|n| format!("[[characters]]\nname = \"{}\"\ndialect = \"model\"\n", cast_name(n)))
+        .map(|n| {
+            format!(
+                "[[characters]]\nname = \"{}\"\ndialect = \"model\"\n",
+                cast_name(n)
+            )
+        })
         .collect();
     std::fs::write(dir.path().join("witness.toml"), format!("{WORLD}{cast}"))?;
     let settings = format!(
-        "llm = \"openai:stub@{}/v1\"\n[limits]\nlines_per_minute = 100000000\n",
+        "data_dir = \"data\"\nllm = \"openai:stub@{}/v1\"\n[limits]\nlines_per_minute = 100000000\n",
         model.url
     );
     std::fs::write(dir.path().join("parlor.toml"), settings)?;
