@@ -22,6 +22,7 @@ mod experiments;
 mod farewell;
 mod feeds;
 mod figures;
+mod home;
 mod journeys;
 mod knows;
 mod lines;

@@ -238,6 +238,11 @@ async fn looked_after(scratch: &Scratch, plain: &Plain, first: &str) {
     .await;
     let list = scratch.dead_letters(&["list"]).await.well();
     assert_eq!(list.lines().count(), 4, "{list}");
+    let doctor = scratch.parlor(&["doctor", &scratch.world.source]).await.out;
+    assert!(
+        doctor.contains(&format!("dead letters of {}: 4,", scratch.world.name)),
+        "{doctor}"
+    );
     assert_eq!(
         scratch.dead_letters(&["drop", "--all"]).await.well(),
         "thrown away: 4\n"

@@ -56,10 +56,20 @@ async fn marla_goes_on(api: &Api, format: &str) {
     assert_ne!(get("/api/chatroom/conversations").await["items"], json!([]));
 
     let rooms = get("/me/rooms").await;
-    assert_eq!(rooms["items"][0]["title"] == "Lamp room", format >= "format-4");
+    assert_eq!(
+        rooms["items"][0]["title"] == "Lamp room",
+        format >= "format-4"
+    );
     if let Some(room) = rooms["items"][0]["id"].as_str() {
-        let mut socket = Socket::connect(&api.base, &format!("rooms/{room}?after=0&token={}", marla.token)).await;
-        assert_eq!(socket.until("echo").await["heard_by"], json!(["Ines Okafor", "Marla"]));
+        let mut socket = Socket::connect(
+            &api.base,
+            &format!("rooms/{room}?after=0&token={}", marla.token),
+        )
+        .await;
+        assert_eq!(
+            socket.until("echo").await["heard_by"],
+            json!(["Ines Okafor", "Marla"])
+        );
         socket.until("ai_response").await;
         socket.say("Bruno, and now?").await.unwrap();
         assert_eq!(socket.until("ai_response").await["order"], 4);

@@ -42,7 +42,9 @@ fn friends() -> Result<World, Box<dyn std::error::Error>> {
         needs_sessions: false,
     };
     let vocabulary = Vocabulary {
-        mechanics: ["exchange_limit", "gossip", "aside", "rooms"].map(any).into(),
+        mechanics: ["exchange_limit", "gossip", "aside", "rooms"]
+            .map(any)
+            .into(),
         dialects: registry::vocabulary(),
     };
     let source = std::fs::read_to_string(dir.join("friends.toml"))?;

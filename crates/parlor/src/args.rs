@@ -38,8 +38,8 @@ pub(crate) struct SettingsArgs {
     /// Seed of the dice
     #[arg(long, global = true, value_name = "NUMBER")]
     pub(crate) seed: Option<u64>,
-    /// Address to listen on [default: 127.0.0.1:8000; a role that runs alone: its usual port, or any]
-    #[arg(long, global = true, value_name = "ADDRESS:PORT")]
+    /// Port, or address and port, to listen on [default: 127.0.0.1:8000; a role that runs alone: its usual port, or any]
+    #[arg(long, global = true, value_name = "ADDRESS:PORT", value_parser = crate::addresses::listen)]
     pub(crate) listen: Option<SocketAddr>,
     /// Serve the API alone, without the web page
     #[arg(long, global = true)]
@@ -127,6 +127,9 @@ pub(crate) struct UpArgs {
     /// Start no conversation
     #[arg(long)]
     pub(crate) no_start: bool,
+    /// Start another conversation whenever none is going on, as `start = "always"` in a world file does
+    #[arg(long, conflicts_with = "no_start")]
+    pub(crate) keep_going: bool,
     /// Where bots come and go: start so many. Default: what the world says
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(0..=1_000_000))]
     pub(crate) bots: Option<u32>,
@@ -181,6 +184,9 @@ pub(crate) struct RunArgs {
     /// For jobs: start one conversation in worlds that only start on request, too
     #[arg(long, hide = true)]
     pub(crate) start_once: bool,
+    /// For jobs: start another conversation whenever none is going on
+    #[arg(long)]
+    pub(crate) keep_going: bool,
 }
 
 /// A part of a server that can run alone.
@@ -265,14 +271,9 @@ pub(crate) struct ReplayArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ServerArgs {
-    /// The server's address
-    #[arg(
-        long,
-        value_name = "URL",
-        env = "PARLOR_URL",
-        default_value = "http://127.0.0.1:8000"
-    )]
-    pub(crate) url: String,
+    /// The server's address, or its port [default: where `listen` says]
+    #[arg(long, value_name = "URL", env = "PARLOR_URL")]
+    pub(crate) url: Option<String>,
 }
 
 #[derive(Debug, Subcommand)]

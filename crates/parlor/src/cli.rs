@@ -141,8 +141,8 @@ pub(crate) enum Command {
         /// Restore nothing, only let conversations go on: after a restore by other means
         #[arg(long, conflicts_with_all = ["file", "replace"])]
         rouse: bool,
-        /// Worlds whose conversations are to go on
-        #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
+        /// Files of worlds whose conversations are to go on; bundled worlds, and NAME.toml here, are found
+        #[arg(long = "world", value_name = "WORLD")]
         worlds: Vec<String>,
         /// Forget what the store holds
         #[arg(long)]
@@ -252,7 +252,7 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor prompt CONVERSATION\n  parlor prompt CONVERSATION --line 3 --json"
     )]
     Prompt {
-        /// A conversation's id
+        /// A conversation's id, or its beginning
         conversation: String,
         /// Who would speak (slug or name) [default: whose turn it is]
         #[arg(long = "for", value_name = "CHARACTER")]
@@ -272,7 +272,7 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor export --world friends > friends.jsonl\n  parlor export CONVERSATION --format markdown"
     )]
     Export {
-        /// A conversation's id
+        /// A conversation's id or its beginning, or a world
         conversation: Option<String>,
         /// All conversations of a world
         #[arg(long, conflicts_with = "conversation")]

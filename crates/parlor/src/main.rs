@@ -1,6 +1,7 @@
 //! Parlor: the binary. Reads the settings, puts a server together from the other crates, and is the
 //! only one that names adapters.
 
+mod addresses;
 mod args;
 mod cli;
 mod commands;
@@ -12,11 +13,12 @@ mod output;
 mod reader;
 mod render;
 mod server;
+mod short_id;
+mod spelling;
 mod telemetry;
 mod topics;
 mod worlds;
 
-use clap::Parser;
 use cli::{Cli, Command};
 use std::io::Write;
 use std::process::ExitCode;
@@ -35,7 +37,7 @@ pub(crate) enum ExitStatus {
 }
 
 fn main() -> ExitCode {
-    let cli = Cli::parse();
+    let cli = spelling::command_line();
     // Every HTTP client of this process needs it, whether it speaks TLS or not.
     parlor_dialect::llm::install_tls();
     // Threads get it from the one that starts them.
@@ -76,10 +78,18 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         Command::Openapi { worlds } => commands::plain::openapi(&worlds),
         Command::New { name, chat, force } => commands::plain::new(&name, chat, force),
         Command::Check { worlds, json } => commands::check::run(&worlds, json),
-        Command::Load(args) => commands::load::run(args).await,
-        Command::Ready { server } => commands::ready::run(&server.url).await,
+        Command::Load(args) => {
+            let url = server_url(args.server.url.as_deref(), &cli.settings);
+            commands::load::run(args, &url).await
+        }
+        Command::Ready { server } => {
+            commands::ready::run(&server_url(server.url.as_deref(), &cli.settings)).await
+        }
         // Without a log, which would be written across the screen.
-        Command::Top(args) => commands::top::run(args).await,
+        Command::Top(args) => {
+            let url = server_url(args.named_server(), &cli.settings);
+            commands::top::run(args, &url).await
+        }
         Command::Dialect(command) => commands::dialect::run(command, cli.settings.seed),
         Command::Experiment(command) => commands::experiment::run(command, cli.settings.seed).await,
         other => {
@@ -112,7 +122,16 @@ async fn with_settings(
             conversation,
             format,
             count,
-        } => commands::watch::run(&server.url, world, conversation, format, count).await,
+        } => {
+            commands::watch::run(
+                &server_url(server.url.as_deref(), flags),
+                world,
+                conversation,
+                format,
+                count,
+            )
+            .await
+        }
         Command::Archive(args) => commands::archive::run(config, args).await,
         Command::Backup { file } => commands::backup::backup(config, &file).await,
         Command::Restore {
@@ -134,7 +153,8 @@ async fn with_settings(
             json,
         } => {
             let place = commands::doctor::GatewayAccess {
-                url: &server.url,
+                url: &server_url(server.url.as_deref(), flags),
+                is_named: server.url.is_some(),
                 chat_url: chat_url.as_deref(),
                 token: token.as_deref(),
             };
@@ -193,6 +213,13 @@ async fn with_settings(
         | Command::Experiment(_)
         | Command::Top(_) => Ok(ExitStatus::Well),
     }
+}
+
+/// The server that a command asks: the one that is named, or else the one that these settings would start.
+fn server_url(named: Option<&str>, flags: &args::SettingsArgs) -> String {
+    let listen =
+        || config::Config::load(flags).map_or(addresses::USUAL, |config| config.settings.listen);
+    named.map_or_else(|| addresses::url_of(listen()), addresses::url)
 }
 
 /// Somebody closed our standard output (`parlor export | head`): nothing to complain about.

@@ -1,10 +1,10 @@
 //! Who has a seat in a room, under which name, and who is at the table.
 
 use super::RoomRules;
-use parlor_model::{Name, Slug};
 use parlor_model::room::{
     MemberStanding, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
 };
+use parlor_model::{Name, Slug};
 use uuid::Uuid;
 
 /// Why somebody gets no seat.
@@ -132,13 +132,25 @@ impl RoomRules {
     pub fn find_seat(&self, room: &Room, text: &str) -> Option<SeatNumber> {
         let text = text.trim().to_lowercase();
         if let Ok(seat) = text.parse() {
-            return room.member(seat).filter(|member| member.has_seat()).map(|member| member.seat);
+            return room
+                .member(seat)
+                .filter(|member| member.has_seat())
+                .map(|member| member.seat);
         }
         let is_called = |member: &&RoomMember| {
-            let slugs = self.character(room, member).into_iter().flat_map(|me| [&me.slug, me.address()]);
+            let slugs = self
+                .character(room, member)
+                .into_iter()
+                .flat_map(|me| [&me.slug, me.address()]);
             slugs.map(Slug::as_str).any(|slug| slug == text) || member.name.to_lowercase() == text
         };
-        let has_word = |member: &&RoomMember| member.name.to_lowercase().split(' ').any(|word| word == text);
+        let has_word = |member: &&RoomMember| {
+            member
+                .name
+                .to_lowercase()
+                .split(' ')
+                .any(|word| word == text)
+        };
         let mut found: Vec<_> = room.seated().filter(is_called).collect();
         if found.is_empty() {
             found.extend(room.seated().filter(has_word));

@@ -235,7 +235,14 @@ fn nobody_has_the_name_of_another_or_of_the_cast() {
 fn a_number_is_a_seat_whatever_people_call_themselves() {
     let table = Table::new(&json!({}), &["Ann", "2"], 7);
     assert_eq!(table.seat("2"), table.seat("Rachel Green"));
-    assert_eq!(table.engine.rooms().unwrap().find_seat(&table.room, "professor"), None);
+    assert_eq!(
+        table
+            .engine
+            .rooms()
+            .unwrap()
+            .find_seat(&table.room, "professor"),
+        None
+    );
 }
 
 proptest! {

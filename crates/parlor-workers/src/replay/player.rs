@@ -51,6 +51,11 @@ pub enum ReplayError {
     /// There is no such message.
     #[error("the recording has no message '{0}': give an id, or CONVERSATION:ORDER")]
     UnknownMessage(String),
+    /// The ids of several conversations begin alike.
+    #[error(
+        "'{0}' fits several messages: give more of the conversation's id, which --format jsonl shows"
+    )]
+    SeveralMessages(String),
 }
 
 /// The recorded words, by message.
@@ -153,17 +158,20 @@ impl<'a> Player<'a> {
         dialects(&self.script, names)
     }
 
-    /// The message that a caller means: its id, or `CONVERSATION:ORDER` for a line.
+    /// The message that a caller means: its id, or `CONVERSATION:ORDER` for a line, where the beginning of the
+    /// conversation's id will do.
     ///
     /// # Errors
     /// [`ReplayError::UnknownMessage`].
     pub fn find(&self, text: &str) -> Result<MessageId, ReplayError> {
         let said = self.script.lines.values().map(|said| &said.message);
         let mut found = said.filter(|message| is_meant(message, text));
-        found
-            .next()
-            .map(|message| message.id)
-            .ok_or_else(|| ReplayError::UnknownMessage(text.chars().take(100).collect()))
+        let shown = || text.chars().take(100).collect();
+        match (found.next(), found.next()) {
+            (Some(message), None) => Ok(message.id),
+            (Some(_), Some(_)) => Err(ReplayError::SeveralMessages(shown())),
+            (None, _) => Err(ReplayError::UnknownMessage(shown())),
+        }
     }
 
     /// Replays on `runner`, whose voices are this player's, whose clock is `clock` and whose store is
@@ -379,12 +387,19 @@ fn leads_to(row: &OutboxRow, message: MessageId) -> bool {
         .any(|part| MessageId::derive(event, part) == message)
 }
 
+/// Characters of a conversation's id that the terminal shows.
+const ID_CHARS_MIN: usize = 4;
+
 fn is_meant(message: &Message, text: &str) -> bool {
     if message.id.to_string() == text {
         return true;
     }
     text.rsplit_once(':').is_some_and(|(conversation, order)| {
-        message.conversation_id.to_string() == conversation
+        conversation.len() >= ID_CHARS_MIN
+            && message
+                .conversation_id
+                .to_string()
+                .starts_with(&conversation.to_lowercase())
             && message.kind == MessageKind::Line
             && message.order.to_string() == order
     })

@@ -43,6 +43,12 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
         fs::metadata(file)?.len(),
         redact(store)
     ))?;
+    let key = config.settings.data_dir.join("signing-key.pem");
+    eprintln!(
+        "note: it holds the store, with accounts and API keys. Keep beside it: world files, parlor.toml, .env, and the key \
+         that signs tokens (usually {}), without which people's tokens must be renewed",
+        key.display()
+    );
     Ok(ExitStatus::Well)
 }
 
@@ -64,9 +70,17 @@ pub(crate) async fn restore(
     names: &[String],
     replace: bool,
 ) -> anyhow::Result<ExitStatus> {
-    let worlds = config.settings.bus_prefix.on(worlds::load_all(names)?);
-    // No server may use the data directory meanwhile.
-    let _lock = wiring::lock(&config.settings)?;
+    let mut worlds = names
+        .iter()
+        .map(|name| worlds::load(name))
+        .collect::<anyhow::Result<Vec<_>>>()?;
+    // No server may use the store meanwhile. One that is empty and elsewhere is not that of the data directory's server.
+    let is_apart = file.is_some() && !replace && resolve::sqlite(&config.settings)?.is_none();
+    let _lock = if is_apart {
+        None
+    } else {
+        wiring::lock(&config.settings)?
+    };
     if let Some(file) = file {
         if !file.is_file() {
             bail!("there is no file '{}'", file.display());
@@ -84,6 +98,14 @@ pub(crate) async fn restore(
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let store = resolve::store(&config.settings, clock.clone()).await?;
     wiring::migrate(&*store, false).await?;
+    if names.is_empty() {
+        for name in store.worlds().await? {
+            let by_file =
+                worlds::load(&format!("{name}.toml")).or_else(|_| worlds::load(name.as_str()));
+            worlds.extend(by_file.ok().filter(|world| world.name == name));
+        }
+    }
+    let worlds = config.settings.bus_prefix.on(worlds);
     for world in &worlds {
         let roused = rouse::world(&*store, world, &*clock).await?;
         say(&format!(

@@ -1,5 +1,6 @@
 //! `parlor doctor`: is everything there that a server needs? One line each, with the remedy.
 
+mod disk;
 mod models;
 mod people;
 mod roles;
@@ -26,6 +27,8 @@ const SERVER: &str = "server";
 const OUTBOX_MANY: u64 = 10_000;
 /// A full-text index that is so far behind has nobody who sees to it.
 const WORDS_BEHIND_SECONDS: i64 = 600;
+/// Dead letters of a world that are counted.
+const DEAD_LETTERS_MAX: usize = 100;
 /// How long the gateway may take to answer.
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
 
@@ -64,6 +67,8 @@ impl Finding {
 pub(crate) struct GatewayAccess<'a> {
     /// The gateway.
     pub(crate) url: &'a str,
+    /// Somebody has named it, and so expects a server there.
+    pub(crate) is_named: bool,
     /// The role chat-ws, if it is elsewhere.
     pub(crate) chat_url: Option<&'a str>,
     /// An access token that is asked about.
@@ -79,6 +84,16 @@ pub(crate) async fn run(
 ) -> anyhow::Result<ExitStatus> {
     let worlds = config.settings.bus_prefix.on(worlds::load_all(names)?);
     let mut findings = cache(config).await;
+    findings.extend(disk::finding(&config.settings));
+    let gateway = gateway(place.url).await;
+    if !gateway.ok && !place.is_named && disk::is_new(&config.settings) {
+        findings.extend(models::findings(config, &worlds).await);
+        findings.push(Finding::good(
+            "store",
+            "no server has run with these settings yet: `parlor up` makes what it needs",
+        ));
+        return report(&findings, json);
+    }
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let mut kept = None;
     match resolve::store(&config.settings, clock.clone()).await {
@@ -103,7 +118,7 @@ pub(crate) async fn run(
         )),
     }
     findings.extend(models::findings(config, &worlds).await);
-    findings.push(gateway(place.url).await);
+    findings.push(gateway);
     let kept = kept.as_ref().map(|(store, known)| (&**store, known));
     if let Some((store, known)) = kept
         && store.is_shared()
@@ -111,12 +126,7 @@ pub(crate) async fn run(
         findings.extend(roles::findings(known, &worlds, &config.settings));
     }
     findings.extend(people::findings(config, kept, &worlds, place, clock.now()).await);
-    report(&findings, json)?;
-    Ok(if findings.iter().all(|f| f.ok) {
-        ExitStatus::Well
-    } else {
-        ExitStatus::FoundProblems
-    })
+    report(&findings, json)
 }
 
 async fn cache(config: &Config) -> Vec<Finding> {
@@ -233,7 +243,11 @@ async fn bus_findings(
     };
     if !bus.capabilities().shared {
         let detail = "embedded: it lives in the server's process, see gateway";
-        return vec![Finding::good("bus", detail)];
+        let mut findings = vec![Finding::good("bus", detail)];
+        for world in worlds {
+            findings.extend(dead_letters(&*bus, world).await);
+        }
+        return findings;
     }
     let mut findings = Vec::new();
     findings.extend(match bus.ping().await {
@@ -249,6 +263,7 @@ async fn bus_findings(
             findings.extend(owner(&*bus, &identity, world).await);
         }
         findings.extend(inbox_findings(&*bus, world).await);
+        findings.extend(dead_letters(&*bus, world).await);
     }
     bus.close().await;
     findings
@@ -279,6 +294,32 @@ async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Fi
         ),
         Err(error) => Finding::bad("owner", error.to_string(), "see the bus"),
     })
+}
+
+/// What could never be handled. Nothing where that can't be read: another line says why.
+async fn dead_letters(bus: &dyn Bus, world: &World) -> Option<Finding> {
+    let name = &world.name;
+    let letters = bus.dead_letters(name, DEAD_LETTERS_MAX).await.ok()?;
+    let Some(oldest) = letters.first() else {
+        return Some(Finding::good(
+            "letters",
+            format!("{name} has no dead letter"),
+        ));
+    };
+    let more = if letters.len() == DEAD_LETTERS_MAX {
+        " or more"
+    } else {
+        ""
+    };
+    Some(Finding::bad(
+        "letters",
+        format!(
+            "dead letters of {name}: {}{more}, the oldest of {}",
+            letters.len(),
+            oldest.at.format("%Y-%m-%d %H:%M")
+        ),
+        format!("`parlor dead-letters list --world {name}` says why; then `replay` or `drop` them"),
+    ))
 }
 
 async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
@@ -371,9 +412,16 @@ async fn gateway(url: &str) -> Finding {
     }
 }
 
-fn report(findings: &[Finding], json: bool) -> anyhow::Result<()> {
+/// Prints them; finds problems where any check has failed.
+fn report(findings: &[Finding], json: bool) -> anyhow::Result<ExitStatus> {
+    let is_well = findings.iter().all(|finding| finding.ok);
+    let status = if is_well {
+        ExitStatus::Well
+    } else {
+        ExitStatus::FoundProblems
+    };
     if json {
-        return say(&serde_json::to_string_pretty(findings)?);
+        return say(&serde_json::to_string_pretty(findings)?).map(|()| status);
     }
     let terminal = Terminal::stdout();
     for finding in findings {
@@ -390,5 +438,5 @@ fn report(findings: &[Finding], json: bool) -> anyhow::Result<()> {
             finding.detail
         ))?;
     }
-    Ok(())
+    Ok(status)
 }

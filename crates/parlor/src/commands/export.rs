@@ -4,8 +4,8 @@
 use crate::args::ExportFormat;
 use crate::config::Config;
 use crate::server::{resolve, wiring};
-use crate::{ExitStatus, known_world, render};
-use anyhow::{Context, bail};
+use crate::{ExitStatus, known_world, render, short_id};
+use anyhow::bail;
 use parlor_model::{Conversation, ConversationId, Message, Name, Slug, SystemClock};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{ConversationFilter, MessageCursor, Store};
@@ -47,16 +47,11 @@ pub(crate) async fn run(
     }
     let mut out = BufWriter::new(std::io::stdout().lock());
     match (conversation, world) {
-        (Some(id), _) => {
-            let id: ConversationId = id
-                .parse()
-                .with_context(|| format!("'{id}' is not a conversation's id"))?;
-            let Some(found) = store.conversation(id).await? else {
-                bail!("the store has no conversation {id}");
-            };
+        (Some(id), _) if short_id::could_be(&id) => {
+            let found = short_id::conversation(&*store, &id).await?;
             one(&*store, &found, format, with_audience, &mut out).await?;
         }
-        (None, Some(world)) => {
+        (Some(world), _) | (None, Some(world)) => {
             let world = known_world::find(&*store, &world).await?.name;
             if whole(&*store, &world, format, with_audience, &mut out).await? == 0 {
                 eprintln!("nothing has been said in {world} yet: the export is empty");

@@ -6,12 +6,12 @@ use crate::output::say;
 use crate::render::Terminal;
 use crate::server::{models, resolve, wiring};
 use crate::{ExitStatus, worlds};
-use anyhow::{Context, bail};
+use anyhow::Context;
 use parlor_dialect::llm::model::{PromptTurn, TurnRole};
 use parlor_dialect::llm::prompt::{Built, PromptLimits, PromptSize, build};
 use parlor_engine::Engine;
 use parlor_model::world::DialectKind;
-use parlor_model::{Character, Conversation, ConversationId, SystemClock, World};
+use parlor_model::{Character, Conversation, SystemClock, World};
 use parlor_workers::prompt_preview::{LineChoice, PromptPreview, rehearse};
 use serde_json::json;
 use std::sync::Arc;
@@ -27,15 +27,9 @@ pub(crate) struct PromptArgs {
 
 /// Prints the prompt.
 pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<ExitStatus> {
-    let id: ConversationId = args
-        .conversation
-        .parse()
-        .with_context(|| format!("'{}' is not a conversation's id", args.conversation))?;
     let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
     wiring::migrate(&*store, false).await?;
-    let Some(conversation) = store.conversation(id).await? else {
-        bail!("the store has no conversation {id}");
-    };
+    let conversation = crate::short_id::conversation(&*store, &args.conversation).await?;
     let world = world_of(&conversation, args.world.as_deref())?;
     let speaker = match &args.speaker {
         Some(name) => Some(in_cast(&world, name)?),
@@ -48,7 +42,7 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
         wiring::pace_of(&config.settings, &world),
     )?;
     let wanted = LineChoice {
-        conversation: id,
+        conversation: conversation.id,
         line: args.line,
         speaker,
     };

@@ -11,8 +11,8 @@ use crate::server::presence::{self, RoleScope};
 use crate::server::split;
 use crate::server::wiring::{self, ProcessKind, ServerParts};
 use crate::server::workers::{
-    BotPlan, ConversationKeys, bot_service, cast_role, chosen, jobs, look_after_directory, places,
-    start_bots, trigger_of,
+    BotPlan, ConversationKeys, Starts, bot_service, cast_role, chosen, jobs, look_after_directory,
+    places, start_bots, trigger_of,
 };
 use crate::server::{chat, gauges, schedule};
 use crate::telemetry::traces;
@@ -209,7 +209,14 @@ async fn start(
         }
         RoleName::Jobs => {
             for world in &worlds {
-                jobs(lifecycle, world, args.start_once, &store, &director, &keys);
+                jobs(
+                    lifecycle,
+                    world,
+                    Starts::of(args.start_once, args.keep_going),
+                    &store,
+                    &director,
+                    &keys,
+                );
                 schedule::start(lifecycle, world, &settings, (&store, &clock), &authors)?;
             }
         }

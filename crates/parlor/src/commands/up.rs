@@ -9,6 +9,7 @@ use crate::server::lifecycle::Lifecycle;
 use crate::server::presence::{self, RoleScope};
 use crate::server::transcript::transcript;
 use crate::server::wiring::{self, ProcessKind, ServerParts};
+use crate::server::workers::Starts;
 use crate::server::{chat, gauges, models, schedule};
 use crate::telemetry::traces;
 use parlor_dialect::llm::ProviderKeys;
@@ -35,7 +36,8 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     };
     let parts = wiring::assemble(config, purpose).await?;
     let lifecycle = Lifecycle::new()?;
-    banner(&parts, address, &config.keys()?)?;
+    let starts = Starts::of(!args.no_start, args.keep_going);
+    banner(&parts, address, &config.keys()?, starts)?;
     if !args.quiet {
         let from = parts.store.latest_change().await?;
         lifecycle.helper(transcript(
@@ -152,7 +154,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
             crate::server::workers::start_bots(&lifecycle, world, bots, &settings, parts, &keys)?;
         }
         if !args.no_start {
-            crate::server::workers::jobs(&lifecycle, world, true, &store, &director, &keys);
+            crate::server::workers::jobs(&lifecycle, world, starts, &store, &director, &keys);
             schedule::start(&lifecycle, world, &settings, (&store, &clock), &authors)?;
         }
     }
@@ -189,7 +191,12 @@ async fn record(
     Ok(())
 }
 
-fn banner(parts: &ServerParts, address: SocketAddr, keys: &ProviderKeys) -> anyhow::Result<()> {
+fn banner(
+    parts: &ServerParts,
+    address: SocketAddr,
+    keys: &ProviderKeys,
+    starts: Starts,
+) -> anyhow::Result<()> {
     let terminal = Terminal::stdout();
     let titles: Vec<_> = parts.worlds.iter().map(|w| w.title.as_str()).collect();
     say(&terminal.bold(&format!("Parlor · {}", titles.join(", "))))?;
@@ -206,6 +213,7 @@ fn banner(parts: &ServerParts, address: SocketAddr, keys: &ProviderKeys) -> anyh
         say(&format!(
             "  seed       {seed}   (the same dice again: --seed {seed})"
         ))?;
+        say(&format!("  next       {}", starts.in_words(world)))?;
         if chat::is_for_people(world) {
             say(&format!(
                 "  sign up    curl -X POST http://{address}/register -H 'content-type: application/json' \\"

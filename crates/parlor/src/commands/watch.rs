@@ -5,10 +5,11 @@ use crate::args::TranscriptFormat;
 use crate::output::say;
 use crate::reader;
 use crate::render::Terminal;
+use crate::short_id;
 use anyhow::{Context, bail};
 use futures::StreamExt;
 use parlor_model::world::Pace;
-use parlor_model::{Conversation, Message};
+use parlor_model::{Conversation, ConversationId, Message};
 use parlor_ports::store::Happening;
 use serde::Deserialize;
 use std::time::Duration;
@@ -43,6 +44,12 @@ pub(crate) async fn run(
     format: TranscriptFormat,
     count: Option<u64>,
 ) -> anyhow::Result<ExitStatus> {
+    let conversation = match conversation {
+        Some(text) if text.parse::<ConversationId>().is_err() => {
+            Some(whole_id(url, &text).await?.to_string())
+        }
+        whole => whole,
+    };
     let query = [("world", world), ("conversation", conversation)];
     let mut watch = WatchTarget {
         url: format!("{}/api/events", url.trim_end_matches('/')),
@@ -56,6 +63,21 @@ pub(crate) async fn run(
     };
     // Between two events it may be long: who reads may be gone by then.
     reader::while_read(watch.run()).await
+}
+
+/// The id that begins so, among the server's latest conversations.
+async fn whole_id(url: &str, text: &str) -> anyhow::Result<ConversationId> {
+    #[derive(serde::Deserialize)]
+    struct Latest {
+        items: Vec<Conversation>,
+    }
+    let latest = format!("{}/api/conversations?limit=200", url.trim_end_matches('/'));
+    let answer = reqwest::get(&latest)
+        .await
+        .with_context(|| format!("no server answers at {url}: start one with `parlor up`"))?;
+    let mut found = answer.error_for_status()?.json::<Latest>().await?.items;
+    found.retain(|one| short_id::could_be(text) && short_id::begins(one.id, text));
+    Ok(short_id::only(text, found)?.id)
 }
 
 impl WatchTarget {

@@ -95,6 +95,7 @@ pub(crate) struct Settings {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) seed: Option<u64>,
     /// Address of the HTTP listener.
+    #[serde(deserialize_with = "crate::addresses::listen_setting")]
     pub(crate) listen: SocketAddr,
     /// `host:port` of the role that signs people in; none: this process does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -375,7 +376,7 @@ impl Settings {
             data_dir,
             pace: None,
             seed: None,
-            listen: SocketAddr::from(([127, 0, 0, 1], 8000)),
+            listen: crate::addresses::USUAL,
             auth_addr: None,
             characters_addr: None,
             chat_addr: None,

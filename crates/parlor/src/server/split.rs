@@ -12,6 +12,7 @@ use crate::server::lifecycle::Lifecycle;
 use crate::server::presence::{self, RoleScope};
 use crate::server::transcript::transcript;
 use crate::server::wiring::{self, ProcessKind};
+use crate::server::workers::Starts;
 use anyhow::Context;
 use chrono::{DateTime, Utc};
 use parlor_model::world::{InboxKind, Place};
@@ -108,6 +109,12 @@ pub(crate) async fn run(
         redact(&settings.bus),
         redact(&settings.store)
     ))?;
+    if let Some(world) = parts.worlds.first() {
+        say(&format!(
+            "  next       {}",
+            Starts::of(!args.no_start, args.keep_going).in_words(world)
+        ))?;
+    }
     say("  try        kill one by hand and watch the others go on")?;
     say("")?;
     if !args.quiet {
@@ -355,7 +362,12 @@ impl RolePlan {
         let mut plans = vec![Self::helper("gateway", args), Self::helper("relay", args)];
         if !args.no_start {
             let mut jobs = Self::helper("jobs", args);
-            jobs.args.push("--start-once".to_owned());
+            let starts = if args.keep_going {
+                "--keep-going"
+            } else {
+                "--start-once"
+            };
+            jobs.args.push(starts.to_owned());
             plans.push(jobs);
         }
         if worlds.iter().any(|world| chat::is_for_people(world)) {

@@ -268,11 +268,53 @@ pub(crate) fn trigger_of(
     })
 }
 
-/// Keeps a world going as its trigger says; with `once` one conversation at start in any case.
+/// How many conversations are started in a world whose own trigger starts none.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Starts {
+    None,
+    One,
+    /// Another whenever none is going on.
+    Endless,
+}
+
+impl Starts {
+    pub(crate) fn of(once: bool, keep_going: bool) -> Self {
+        match (once, keep_going) {
+            (_, true) => Self::Endless,
+            (true, false) => Self::One,
+            (false, false) => Self::None,
+        }
+    }
+
+    /// What a world will do by itself, for people.
+    pub(crate) fn in_words(self, world: &World) -> String {
+        match (self, world.trigger.start) {
+            _ if chat::is_for_people(world) => {
+                "they wait for somebody to sign up and talk, at /chat or /rooms".to_owned()
+            }
+            _ if world.has_bots() => "bots come, talk and go by themselves".to_owned(),
+            (Self::None, _) => "nothing begins until it is asked for".to_owned(),
+            (_, TriggerStart::Cron) => format!(
+                "they talk at the times of [schedule]; at once by: parlor generate {}",
+                world.name
+            ),
+            _ if world.travels() => "they set out, or go on from where they were".to_owned(),
+            (Self::Endless, _) | (_, TriggerStart::Always) => {
+                "one conversation after the other".to_owned()
+            }
+            (Self::One, _) => {
+                "one conversation, then silence until another is asked for (--keep-going: no end)"
+                    .to_owned()
+            }
+        }
+    }
+}
+
+/// Keeps a world going as its trigger says, or as it is asked to.
 pub(crate) fn jobs(
     lifecycle: &Lifecycle,
     world: &Arc<World>,
-    once: bool,
+    starts: Starts,
     store: &Arc<dyn Store>,
     director: &Arc<dyn Director>,
     keys: &ConversationKeys,
@@ -281,10 +323,9 @@ pub(crate) fn jobs(
     if chat::is_for_people(world) || world.has_bots() {
         return;
     }
-    let always = world.trigger.start == TriggerStart::Always;
+    let always = world.trigger.start == TriggerStart::Always || starts == Starts::Endless;
     // One that goes by the clock waits for its times.
-    let timed = world.trigger.start == TriggerStart::Cron;
-    if !always && (timed || !once) {
+    if world.trigger.start == TriggerStart::Cron || (!always && starts == Starts::None) {
         return;
     }
     let options = JobsOptions {

@@ -213,7 +213,7 @@ fn a_wrong_setting_is_named_with_its_origin_and_exit_code_2() {
     for (file, part) in [
         ("pacee = \"1s\"\n", "pacee"),
         ("pace = \"soon\"\n", "'soon' is not a pace"),
-        ("listen = 5\n", "listen"),
+        ("listen = 99999\n", "listen"),
         ("bus = [\n", "parlor.toml"),
     ] {
         fs::write(dir.path().join("parlor.toml"), file).unwrap();

@@ -85,7 +85,9 @@ async fn run(program: &str, mut command: Command) -> anyhow::Result<()> {
     })?;
     if !ended.status.success() {
         let said = String::from_utf8_lossy(&ended.stderr);
-        bail!("{program}: {}", said.trim());
+        // What follows is the whole statement that failed.
+        let reason = said.split("Command was:").next().unwrap_or_default();
+        bail!("{program}: {}", reason.trim());
     }
     Ok(())
 }

@@ -62,12 +62,10 @@ pub(crate) struct LoadArgs {
 }
 
 /// Loads it, and finds problems where a request failed or a conversation did not end.
-pub(crate) async fn run(args: LoadArgs) -> anyhow::Result<ExitStatus> {
-    let base: Url = args
-        .server
-        .url
+pub(crate) async fn run(args: LoadArgs, url: &str) -> anyhow::Result<ExitStatus> {
+    let base: Url = url
         .parse()
-        .with_context(|| format!("'{}' is no address", args.server.url))?;
+        .with_context(|| format!("'{url}' is no address"))?;
     if !args.yes_i_own_this && !is_this_machine(&base) {
         bail!(
             "{base} is not this machine. Load costs its owner money and may take it down: if that is \

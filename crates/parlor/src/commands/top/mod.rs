@@ -51,16 +51,22 @@ pub(crate) struct TopArgs {
     json: bool,
 }
 
-/// Shows it until somebody leaves.
-pub(crate) async fn run(args: TopArgs) -> anyhow::Result<ExitStatus> {
+impl TopArgs {
+    /// The server, where one is named.
+    pub(crate) fn named_server(&self) -> Option<&str> {
+        self.address.as_deref().or(self.server.url.as_deref())
+    }
+}
+
+/// Shows the server at `url` until somebody leaves.
+pub(crate) async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> {
     if args.json || !is_drawn_on() {
         bail!(
             "`parlor top` draws on a terminal, for people; `parlor watch --format jsonl` prints what is said, \
              and /api/stats, /api/bus/inboxes and /api/directory of the server have the figures as JSON"
         );
     }
-    let url = args.address.unwrap_or(args.server.url);
-    let server = ApiClient::new(&url)?;
+    let server = ApiClient::new(url)?;
     server.reach(args.world.as_deref()).await?;
     let board = Board::new(args.world);
     let (wishes, wanted) = watch::channel(board.wanted());

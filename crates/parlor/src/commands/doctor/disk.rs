@@ -1,0 +1,47 @@
+//! Can an SQLite store be written, and go on growing?
+
+use super::Finding;
+use crate::config::Settings;
+use crate::server::resolve;
+use parlor_store_sqlite::Location;
+use rustix::fs::{Access, access, statvfs};
+use std::path::PathBuf;
+
+/// What a store needs free: its log alone grows to about so much.
+const FREE_MB_MIN: u64 = 100;
+
+fn database(settings: &Settings) -> Option<PathBuf> {
+    match resolve::sqlite(settings).ok()??.location {
+        Location::File(path) => std::path::absolute(path).ok(),
+        Location::Memory => None,
+    }
+}
+
+/// True where everything would be in one process and one file, and no server has made that yet.
+pub(super) fn is_new(settings: &Settings) -> bool {
+    settings.bus == "embedded" && database(settings).is_some_and(|path| !path.exists())
+}
+
+/// Nothing for a store whose disk is another machine's.
+pub(super) fn finding(settings: &Settings) -> Option<Finding> {
+    let database = database(settings)?;
+    let dir = database.ancestors().skip(1).find(|dir| dir.exists())?;
+    let (name, disk) = (dir.display(), statvfs(dir).ok()?);
+    let free = disk.f_bavail.saturating_mul(disk.f_frsize) / 1_000_000;
+    let seen = format!("{free} MB are free at {name}");
+    Some(if let Err(error) = access(dir, Access::WRITE_OK) {
+        Finding::bad(
+            "disk",
+            format!("{name} can't be written: {error}"),
+            "ask as the user that the server runs as, or set --data-dir",
+        )
+    } else if free < FREE_MB_MIN {
+        Finding::bad(
+            "disk",
+            seen,
+            "make room, move old months out (`parlor archive`), or set --data-dir: on a full disk nothing is said",
+        )
+    } else {
+        Finding::good("disk", seen)
+    })
+}

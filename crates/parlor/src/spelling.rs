@@ -1,0 +1,166 @@
+//! One way to name a world and a server for every command.
+//!
+//! Some commands take the world as an argument and some as `--world`, and likewise the server. Where a command line is
+//! refused, the other way is tried; one that is understood as it is never gets here.
+
+use crate::cli::Cli;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::{Command, CommandFactory, Parser};
+use parlor_model::world::check::suggest;
+use std::ffi::OsString;
+
+/// Words of one command line that are spelled anew, at most.
+const CHANGES_MAX: usize = 8;
+
+/// The command line of this process; ends it where that can't be read.
+pub(crate) fn command_line() -> Cli {
+    read(std::env::args_os().collect()).unwrap_or_else(|error| error.exit())
+}
+
+fn read(mut words: Vec<OsString>) -> Result<Cli, clap::Error> {
+    let mut changes = 0;
+    loop {
+        match Cli::try_parse_from(&words) {
+            Ok(cli) => return Ok(cli),
+            Err(error) if changes < CHANGES_MAX && respell(&mut words, &error).is_some() => {
+                changes += 1
+            }
+            Err(error) => return Err(with_hint(error, &words)),
+        }
+    }
+}
+
+/// Changes the word that was refused, if it is another command's way to say something.
+fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
+    let (ErrorKind::UnknownArgument, Some(ContextValue::String(refused))) =
+        (error.kind(), error.get(ContextKind::InvalidArg))
+    else {
+        return None;
+    };
+    let command = command_of(words);
+    let is_refused = |word: &OsString| {
+        word.to_str()
+            .is_some_and(|word| word == refused || word.starts_with(&format!("{refused}=")))
+    };
+    let at = words.iter().rposition(is_refused)?;
+    let value = words[at]
+        .to_str()?
+        .split_once('=')
+        .map(|(_, value)| OsString::from(value));
+    let has_flag = |name| {
+        command
+            .get_arguments()
+            .any(|argument| argument.get_long() == Some(name))
+    };
+    let takes_world = command
+        .get_positionals()
+        .any(|argument| argument.get_id().as_str().starts_with("world"));
+    let looks_like_server = refused.contains(':') || refused.parse::<u16>().is_ok();
+    let instead: Vec<OsString> = match refused.as_str() {
+        "--world" if takes_world => value.into_iter().collect(),
+        "--port" => std::iter::once("--listen".into()).chain(value).collect(),
+        flag if flag.starts_with('-') => return None,
+        server if has_flag("url") && looks_like_server => vec!["--url".into(), server.into()],
+        world if has_flag("world") => vec!["--world".into(), world.into()],
+        _ => return None,
+    };
+    words.splice(at..=at, instead);
+    Some(())
+}
+
+/// The innermost command that the words name.
+fn command_of(words: &[OsString]) -> Command {
+    let inner = |command: Command, word: &OsString| {
+        command.find_subcommand(word).cloned().unwrap_or(command)
+    };
+    words.iter().skip(1).fold(Cli::command(), inner)
+}
+
+/// Says what a mistyped command may have been, also where it is too short for the parser's own guess.
+fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
+    if let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidSubcommand)
+        && error.get(ContextKind::SuggestedSubcommand).is_none()
+    {
+        let before = words
+            .iter()
+            .position(|word| word == typed.as_str())
+            .unwrap_or(words.len());
+        let command = command_of(&words[..before]);
+        let names: Vec<_> = command.get_subcommands().map(Command::get_name).collect();
+        let one_letter_off = |name: &&&str| {
+            name.len() == typed.len()
+                && name
+                    .bytes()
+                    .zip(typed.bytes())
+                    .filter(|(a, b)| a != b)
+                    .count()
+                    == 1
+        };
+        let near = names
+            .iter()
+            .find(one_letter_off)
+            .map(|name| format!("did you mean '{name}'?"));
+        if let Some(hint) = near.or_else(|| suggest(typed, "the commands", names.iter().copied())) {
+            error.insert(
+                ContextKind::Suggested,
+                ContextValue::StyledStrs(vec![hint.into()]),
+            );
+        }
+    }
+    error
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn understood(line: &str) -> String {
+        let words = std::iter::once("parlor")
+            .chain(line.split(' '))
+            .map(OsString::from);
+        read(words.collect()).map_or_else(|error| error.to_string(), |cli| format!("{cli:?}"))
+    }
+
+    #[test]
+    fn a_world_and_a_server_are_named_either_way() {
+        for (typed, released) in [
+            ("play --world hogwarts --seed 7", "play hogwarts --seed 7"),
+            (
+                "up --world=friends --world chatter --port 8001",
+                "up friends chatter --listen 127.0.0.1:8001",
+            ),
+            ("generate --world chatlings", "generate chatlings"),
+            ("world export --world friends", "world export friends"),
+            (
+                "doctor chatter localhost:8001",
+                "doctor --world chatter --url localhost:8001",
+            ),
+            (
+                "dead-letters list chatter",
+                "dead-letters list --world chatter",
+            ),
+            ("run relay chatter", "run relay --world chatter"),
+            ("ready 8001", "ready --url 8001"),
+            ("bonds friends", "bonds --world friends"),
+        ] {
+            assert!(understood(released).starts_with("Cli"), "{released}");
+            assert_eq!(understood(typed), understood(released));
+        }
+    }
+
+    #[test]
+    fn what_is_mistyped_is_still_refused_with_a_hint() {
+        for (typed, hint) in [
+            ("uo", "'up'"),
+            ("docter", "'doctor'"),
+            ("up --splt", "'--split'"),
+            ("config now", "'now'"),
+        ] {
+            assert!(
+                understood(typed).starts_with("error") && understood(typed).contains(hint),
+                "{}",
+                understood(typed)
+            );
+        }
+    }
+}
