@@ -2,10 +2,8 @@
   import ArrowLeft from '@lucide/svelte/icons/arrow-left';
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import NotebookPen from '@lucide/svelte/icons/notebook-pen';
-  import Square from '@lucide/svelte/icons/square';
   import { describe } from '../../lib/api/client';
   import { Acquaintance } from '../../lib/chat/acquaintance.svelte';
-  import SendHorizontal from '@lucide/svelte/icons/send-horizontal';
   import { timeOfDay, fullTime } from '../../lib/format';
   import { heading } from '../../lib/heading';
   import { to } from '../../lib/route';
@@ -13,9 +11,12 @@
   import { CLOSED } from '../../lib/chat/frames';
   import type { ChatTalk } from '../../lib/chat/talk.svelte';
   import Face from '../Face.svelte';
+  import Composer from './Composer.svelte';
   import HelpNote from './HelpNote.svelte';
   import LineEditor from './LineEditor.svelte';
   import LineTools from './LineTools.svelte';
+  import Log from './Log.svelte';
+  import TypingDots from './TypingDots.svelte';
   import Words from './Words.svelte';
   import Notice from '../Notice.svelte';
 
@@ -35,19 +36,7 @@
   }
   let { talk, name, greeting, me, character, ondelete, onsignin }: Props = $props();
 
-  /** As long as the server takes; it says so itself where it takes less. */
-  const TEXT_CHARS_MAX = 4_000;
-  /** So near to the end counts as the end. */
-  const NEAR_PX = 80;
-
-  let list: HTMLElement | undefined = $state();
-  let follows = true;
-  /** What the window leaves to the talk, and what its lines take: both change with every new line, window and font. */
-  let listHeight = $state(0);
-  let linesHeight = $state(0);
-  /** The same when the list was last at its end. */
-  let heights = [0, 0];
-
+  let log: Log | undefined = $state();
   /** The lines whose tools are out, and whose words are being changed. */
   let opened = $state<string | null>(null);
   let edited = $state<string | null>(null);
@@ -65,13 +54,6 @@
     return talk.piece || talk.rewriting?.text ? 'is talking' : talk.busy ? 'is looking for words' : 'is at the table';
   });
 
-  // The box grows with its text. Waiting for the heights would leave a moment in which a window that was moved looks
-  // like a reader who scrolled.
-  $effect(() => {
-    void [listHeight, linesHeight, talk.draft];
-    toEnd();
-  });
-
   // Without it there is only no line that says so; the sheet tells of what fails there.
   $effect(() => void acquaintance?.loadCheckIn().catch(() => undefined));
   $effect(() => {
@@ -82,33 +64,9 @@
     acquaintance?.endCheckIns().catch((error: unknown) => (talk.failure = describe(error)));
   }
 
-  function toEnd(): void {
-    if (!list || !follows) return;
-    list.scrollTop = list.scrollHeight;
-    heights = [list.clientHeight, list.scrollHeight];
-  }
-
-  function scrolled(): void {
-    if (!list) return;
-    // With other heights it was moved by the window's new size, not by the reader.
-    if (follows && (list.clientHeight !== heights[0] || list.scrollHeight !== heights[1])) toEnd();
-    else follows = list.scrollHeight - list.clientHeight - list.scrollTop < NEAR_PX;
-  }
-
-  function say(event?: SubmitEvent): void {
-    event?.preventDefault();
-    const text = talk.draft.trim();
-    if (text === '') return;
-    follows = true;
-    talk.draft = '';
+  function say(text: string): void {
+    log?.follow();
     talk.say(text);
-  }
-
-  function pressed(event: KeyboardEvent): void {
-    // An input method that is choosing a word uses Enter for itself.
-    if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
-    event.preventDefault();
-    say();
   }
 </script>
 
@@ -144,93 +102,72 @@
       <Notice urgent title="Nobody is here" text="The character is gone, or they are for somebody else alone." action="Back to all characters" onaction={() => router.go(to.chat())} />
     {/if}
   {:else}
-    <!-- A region that scrolls must be reachable by keyboard. -->
-    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <div class="scroll" bind:this={list} bind:clientHeight={listHeight} onscroll={scrolled} role="log" aria-label="What was said" tabindex="0">
-      <ol class="lines" bind:clientHeight={linesHeight}>
-        <li class="about soft">{name} is an AI character: no person writes their lines.</li>
-        {#if greeting}
-          <li class="line ai"><p class="speech words"><Words text={greeting} /></p></li>
-        {/if}
-        {#each talk.lines as line (line.id)}
-          {@const anew = talk.rewriting?.line === line.id ? talk.rewriting.text : null}
-          <li class="line {line.role}" class:waiting={line.at === null || anew === ''}>
-            <span class="hidden-text">{line.role === 'ai' ? name : me}:</span>
-            {#if edited === line.id && talk.session !== null}
-              <LineEditor session={talk.session} {line} onclose={() => (edited = null)} />
-            {:else}
-              <p class="words" class:speech={line.role === 'ai'}><Words text={anew || line.text} /></p>
-            {/if}
-            <div class="under">
-              <p class="when soft figure">
-                {#if line.at === null}
-                  on its way
-                {:else}
-                  <time datetime={line.at} title={fullTime(line.at)}>{timeOfDay(line.at)}</time>{line.fallback ? ', spoken by the stand-in for a language model' : ''}
-                {/if}
-              </p>
-              {#if line.at !== null && !isOver}
-                {#if line !== last || line.role === 'user'}
-                  <button type="button" class="icon-button more" aria-label="More" title="More" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
-                    <Ellipsis size={16} aria-hidden="true" />
-                  </button>
-                {/if}
-                {#if opened === line.id || (line === last && line.role === 'ai')}
-                  <LineTools {talk} {line} onedit={() => (edited = line.id)} ondelete={() => ondelete(() => talk.command({ type: 'delete', line: line.id }))} />
-                {/if}
+    <Log bind:this={log} draft={talk.draft}>
+      <li class="about soft">{name} is an AI character: no person writes their lines.</li>
+      {#if greeting}
+        <li class="line ai"><p class="speech words"><Words text={greeting} /></p></li>
+      {/if}
+      {#each talk.lines as line (line.id)}
+        {@const anew = talk.rewriting?.line === line.id ? talk.rewriting.text : null}
+        <li class="line {line.role}" class:waiting={line.at === null || anew === ''}>
+          <span class="hidden-text">{line.role === 'ai' ? name : me}:</span>
+          {#if edited === line.id && talk.session !== null}
+            <LineEditor session={talk.session} {line} onclose={() => (edited = null)} />
+          {:else}
+            <p class="words" class:speech={line.role === 'ai'}><Words text={anew || line.text} /></p>
+          {/if}
+          <div class="under">
+            <p class="when soft figure">
+              {#if line.at === null}
+                on its way
+              {:else}
+                <time datetime={line.at} title={fullTime(line.at)}>{timeOfDay(line.at)}</time>{line.fallback ? ', spoken by the stand-in for a language model' : ''}
               {/if}
-            </div>
-          </li>
-          {#if line.help}<li class="help"><HelpNote text={line.help} /></li>{/if}
-        {/each}
-        {#if talk.piece}
-          <li class="line ai growing" aria-hidden="true"><p class="speech words"><Words text={talk.piece} /></p></li>
-        {:else if talk.typing}
-          <li class="line ai typing" aria-hidden="true"><span></span><span></span><span></span></li>
-        {/if}
-        {#if talk.trouble}
-          <li class="trouble">
-            <p role="status">{talk.trouble}</p>
-            {#if last && !talk.busy}
-              <button type="button" class="button small" onclick={() => talk.command({ type: 'regenerate', line: last.id })}>Try again</button>
+            </p>
+            {#if line.at !== null && !isOver}
+              {#if line !== last || line.role === 'user'}
+                <button type="button" class="icon-button more" aria-label="More" title="More" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
+                  <Ellipsis size={16} aria-hidden="true" />
+                </button>
+              {/if}
+              {#if opened === line.id || (line === last && line.role === 'ai')}
+                <LineTools {talk} {line} onedit={() => (edited = line.id)} ondelete={() => ondelete(() => talk.command({ type: 'delete', line: line.id }))} />
+              {/if}
             {/if}
-          </li>
-        {/if}
-      </ol>
-    </div>
+          </div>
+        </li>
+        {#if line.help}<li class="help"><HelpNote text={line.help} /></li>{/if}
+      {/each}
+      {#if talk.piece}
+        <li class="line ai growing" aria-hidden="true"><p class="speech words"><Words text={talk.piece} /></p></li>
+      {:else if talk.typing}
+        <li class="line ai typing" aria-hidden="true"><TypingDots /></li>
+      {/if}
+      {#if talk.trouble}
+        <li class="trouble">
+          <p role="status">{talk.trouble}</p>
+          {#if last && !talk.busy}
+            <button type="button" class="button small" onclick={() => talk.command({ type: 'regenerate', line: last.id })}>Try again</button>
+          {/if}
+        </li>
+      {/if}
+    </Log>
 
     {#if isOver}
-      <p class="compose" role="status">Who said this is gone. You can read the talk, but not go on with it.</p>
+      <p class="over" role="status">Who said this is gone. You can read the talk, but not go on with it.</p>
     {:else}
-      <form class="compose" onsubmit={say}>
-        {#if talk.failure}<p class="failure" role="alert">{talk.failure}</p>{/if}
+      <Composer
+        bind:draft={talk.draft}
+        label="Say something to {name}"
+        failure={talk.failure}
+        unsent={talk.state === 'live' ? 0 : waiting}
+        onsay={say}
+        onstop={talk.busy ? () => talk.command({ type: 'stop' }) : undefined}
+      >
         {#if acquaintance?.checkIn}
           <p class="check-in soft">{name} may write first, at {acquaintance.checkIn.time}. <button type="button" onclick={endCheckIns}>End it</button></p>
         {/if}
-        <div class="row">
-          <label class="hidden-text" for="words">Say something to {name}</label>
-          <div class="box" data-text={talk.draft}>
-            <textarea
-              id="words"
-              class="field"
-              rows="1"
-              maxlength={TEXT_CHARS_MAX}
-              placeholder="Say something to {name}"
-              bind:value={talk.draft}
-              onkeydown={pressed}
-            ></textarea>
-          </div>
-          {#if talk.busy}
-            <button type="button" class="button" onclick={() => talk.command({ type: 'stop' })}><Square size={16} aria-hidden="true" /> <span class="verb">Stop</span></button>
-          {/if}
-          <button type="submit" class="button primary" disabled={talk.draft.trim() === ''}>
-            <SendHorizontal size={18} aria-hidden="true" /> <span class="verb">Say it</span>
-          </button>
-        </div>
-        <p class="hint soft">
-          {#if waiting > 0 && talk.state !== 'live'}{waiting === 1 ? 'Your line is' : 'Your lines are'} kept here and said when the server is back.{:else}Enter says it, Shift and Enter begin a new line.{/if}
-        </p>
-      </form>
+      </Composer>
     {/if}
   {/if}
 </section>
@@ -274,26 +211,6 @@
   }
   .state.lost {
     color: var(--velvet);
-  }
-  .scroll {
-    position: relative;
-    grid-row: 2;
-    overflow-y: auto;
-    overscroll-behavior: contain;
-    scrollbar-width: thin;
-    scrollbar-color: var(--line-strong) transparent;
-    padding: var(--s5) clamp(var(--s3), 2vw, var(--s5));
-  }
-  .scroll:focus-visible {
-    outline-offset: -2px;
-  }
-  .lines {
-    display: grid;
-    gap: var(--s4);
-    max-width: 46rem;
-    min-height: 100%;
-    margin-inline: auto;
-    align-content: end;
   }
   .line {
     display: grid;
@@ -367,106 +284,14 @@
     color: var(--ink);
     text-decoration: underline;
   }
-  .typing {
-    display: flex;
-    gap: 0.375rem;
-    padding: var(--s3) var(--s4);
-    border-radius: var(--round-m);
-    background: var(--paper);
-    border-left: 4px solid #b98524;
-  }
-  .typing span {
-    width: 0.5rem;
-    height: 0.5rem;
-    border-radius: 50%;
-    background: #6d6552;
-    animation: nod 1.1s var(--ease) infinite alternate;
-  }
-  .typing span:nth-child(2) {
-    animation-delay: 180ms;
-  }
-  .typing span:nth-child(3) {
-    animation-delay: 360ms;
-  }
-  @keyframes nod {
-    from {
-      transform: translateY(2px);
-      opacity: 0.35;
-    }
-    to {
-      transform: translateY(-2px);
-    }
-  }
-  .compose {
-    grid-row: 3;
-    display: grid;
-    gap: var(--s1);
+  .over {
     padding: var(--s3) clamp(var(--s3), 2vw, var(--s5));
     border-top: 1px solid var(--line);
     background: var(--wall-high);
   }
-  .row,
-  .hint,
-  .check-in,
-  .failure {
-    width: 100%;
-    max-width: 46rem;
-    margin-inline: auto;
-  }
-  .row {
-    position: relative;
-    display: flex;
-    align-items: end;
-    gap: var(--s2);
-  }
-  /* As tall as what is written, up to a limit: the same text, unseen, stands behind the field. */
-  .box {
-    --tall: 9rem;
-    flex: 1;
-    display: grid;
-    grid-template: auto / minmax(0, 1fr);
-  }
-  .box::after {
-    content: attr(data-text) ' ';
-    padding-inline: var(--s3);
-    border: 1px solid transparent;
-    overflow: hidden;
-    overflow-wrap: break-word;
-    white-space: pre-wrap;
-    visibility: hidden;
-  }
-  .box::after,
-  textarea {
-    grid-area: 1 / 1;
-    min-height: 2.5rem;
-    max-height: var(--tall);
-    padding-block: 0.5rem;
-    line-height: 1.4;
-  }
-  textarea {
-    resize: none;
-  }
-  .hint {
-    font-size: var(--text-xs);
-  }
-  .failure {
-    color: var(--velvet);
-  }
   @media (max-width: 46rem) {
-    .hint {
-      display: none;
-    }
     .line {
       max-width: 92%;
-    }
-  }
-  @media (max-width: 24rem) {
-    .verb {
-      position: absolute;
-      width: 1px;
-      height: 1px;
-      overflow: hidden;
-      clip-path: inset(50%);
     }
   }
   /* With large text there is room for the name or the face. */
@@ -477,26 +302,13 @@
   }
   /* Over an on-screen keyboard the words come first. */
   @media (height <= 30rem) {
-    .hint {
-      display: none;
-    }
-    .head,
-    .compose {
+    .head {
       padding-block: var(--s2);
-    }
-    .scroll {
-      padding-block: var(--s3);
-    }
-    .box {
-      --tall: 4.5rem;
     }
   }
   @media (height <= 20rem) {
     .head {
       display: none;
-    }
-    .box {
-      --tall: 2.75rem;
     }
   }
 </style>

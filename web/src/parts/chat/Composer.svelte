@@ -1,0 +1,155 @@
+<script lang="ts">
+  import SendHorizontal from '@lucide/svelte/icons/send-horizontal';
+  import Square from '@lucide/svelte/icons/square';
+  import type { Snippet } from 'svelte';
+
+  interface Props {
+    draft: string;
+    /** Names the box, and stands in it while it is empty. */
+    label: string;
+    /** What the button says. */
+    verb?: string;
+    /** The line can't go yet, whatever it says. */
+    held?: boolean;
+    failure: string | null;
+    /** How many lines wait for a server that is away. */
+    unsent: number;
+    onsay: (text: string) => void;
+    /** Given while there is something to stop. */
+    onstop?: (() => void) | undefined;
+    /** What stands above the box. */
+    children?: Snippet;
+  }
+  let { draft = $bindable(), label, verb = 'Say it', held = false, failure, unsent, onsay, onstop, children }: Props = $props();
+
+  /** As long as the server takes; it says so itself where it takes less. */
+  const TEXT_CHARS_MAX = 4_000;
+
+  let box: HTMLElement | undefined = $state();
+
+  export function focus(): void {
+    box?.focus({ preventScroll: true });
+  }
+
+  function say(event?: SubmitEvent): void {
+    event?.preventDefault();
+    const text = draft.trim();
+    if (text === '' || held) return;
+    draft = '';
+    onsay(text);
+  }
+
+  function pressed(event: KeyboardEvent): void {
+    // An input method that is choosing a word uses Enter for itself.
+    if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
+    event.preventDefault();
+    say();
+  }
+</script>
+
+<form class="compose" onsubmit={say}>
+  {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+  {@render children?.()}
+  <div class="row">
+    <label class="hidden-text" for="words">{label}</label>
+    <div class="box" data-text={draft}>
+      <textarea id="words" class="field" rows="1" dir="auto" maxlength={TEXT_CHARS_MAX} placeholder={label} bind:this={box} bind:value={draft} onkeydown={pressed}></textarea>
+    </div>
+    {#if onstop}
+      <button type="button" class="button" onclick={onstop}><Square size={16} aria-hidden="true" /> <span class="verb">Stop</span></button>
+    {/if}
+    <button type="submit" class="button primary" disabled={held || draft.trim() === ''}>
+      <SendHorizontal size={18} aria-hidden="true" /> <span class="verb">{verb}</span>
+    </button>
+  </div>
+  <p class="hint soft">
+    {#if unsent > 0}{unsent === 1 ? 'Your line is' : 'Your lines are'} kept here and said when the server is back.{:else}Enter says it, Shift and Enter begin a new line.{/if}
+  </p>
+</form>
+
+<style>
+  .compose {
+    grid-row: 3;
+    display: grid;
+    grid-template-columns: minmax(0, 46rem);
+    justify-content: center;
+    gap: var(--s1);
+    padding: var(--s3) clamp(var(--s3), 2vw, var(--s5));
+    border-top: 1px solid var(--line);
+    background: var(--wall-high);
+  }
+  .row {
+    position: relative;
+    display: flex;
+    align-items: end;
+    gap: var(--s2);
+  }
+  /* As tall as what is written, up to a limit: the same text, unseen, stands behind the field. */
+  .box {
+    --tall: 9rem;
+    flex: 1;
+    display: grid;
+    grid-template: auto / minmax(0, 1fr);
+  }
+  .box::after {
+    content: attr(data-text) ' ';
+    padding-inline: var(--s3);
+    border: 1px solid transparent;
+    overflow: hidden;
+    overflow-wrap: break-word;
+    white-space: pre-wrap;
+    visibility: hidden;
+  }
+  .box::after,
+  textarea {
+    grid-area: 1 / 1;
+    min-height: 2.5rem;
+    max-height: var(--tall);
+    padding-block: 0.5rem;
+    line-height: 1.4;
+  }
+  textarea {
+    resize: none;
+  }
+  .hint {
+    font-size: var(--text-xs);
+  }
+  .failure {
+    color: var(--velvet);
+  }
+  textarea:placeholder-shown {
+    overflow: hidden;
+    white-space: nowrap;
+  }
+  @media (max-width: 46rem) {
+    .hint {
+      display: none;
+    }
+  }
+  @media (max-width: 26rem) {
+    .verb {
+      position: absolute;
+      width: 1px;
+      height: 1px;
+      overflow: hidden;
+      clip-path: inset(50%);
+    }
+  }
+  /* Over an on-screen keyboard the words come first. */
+  @media (height <= 30rem) {
+    .hint {
+      display: none;
+    }
+    .compose {
+      padding-block: var(--s2);
+    }
+    .box {
+      --tall: 4.5rem;
+    }
+  }
+  @media (height <= 20rem) {
+    .box {
+      --tall: 2.75rem;
+    }
+  }
+</style>
