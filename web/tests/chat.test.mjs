@@ -39,6 +39,22 @@ test('somebody signs up, talks, reloads, and finds the talk again', async () => 
   await page.context().close();
 });
 
+test('a look at a character opens no connection and makes no session; a line does', async () => {
+  const page = await guest();
+  const sockets = [];
+  page.on('websocket', (socket) => socket.url().includes('/ws/') && sockets.push(socket.url()));
+  await page.goto(server.url + (await page.getByRole('link', { name: /^Tony Stark/ }).getAttribute('href')));
+  await page.getByText('Tony Stark is here').waitFor();
+  const sessions = await page.evaluate(async () => (await (await fetch('/me/sessions')).json()).items);
+  assert.deepEqual([sockets, sessions], [[], []]);
+  await say(page, 'Is this seat taken?');
+  await answered(page, 1);
+  await page.goto(`${server.url}/chat/${crypto.randomUUID()}`);
+  await page.getByRole('heading', { name: 'Nobody is here' }).waitFor();
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
 test('a server that is killed and comes back: what was typed meanwhile is said once, and answered', async () => {
   const page = await guest();
   await sitDown(page);

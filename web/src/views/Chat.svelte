@@ -44,6 +44,8 @@
   const companion = $derived(house.find(character));
   const name = $derived(companion?.name ?? talk?.name ?? house.talks.find((past) => past.character === character)?.name ?? 'Somebody');
   const pictures = $derived(new Map([...house.met, ...house.companions].map(({ name, picture }) => [name, picture])));
+  /** The character by whose address somebody came: they look, and have not asked to sit down. */
+  let lookedAt = untrack(() => (wanted === null ? character : null));
   offerPictures((who) => pictures.get(who) ?? null);
 
   $effect(() => {
@@ -61,7 +63,7 @@
   });
   $effect(() => {
     const [entered, who] = [house, character];
-    if (entered.ready && who !== null && untrack(() => companion) === null) untrack(() => void entered.meet(who));
+    if (entered.ready && who !== null && untrack(() => companion) === null) untrack(() => void meet(entered, who));
   });
   // While the page can't be had it asks again by itself.
   $effect(() => {
@@ -78,9 +80,11 @@
       if (goesOn && session !== null) return;
       talk?.leave();
       talk = new ChatTalk(who, session, new Tray(person), askLines);
+      if (who !== lookedAt) talk.sitDown();
     });
   });
   $effect(() => {
+    if (character !== lookedAt) lookedAt = null;
     if (character !== null && account !== null) return;
     untrack(() => talk)?.leave();
     talk = null;
@@ -96,6 +100,12 @@
   $effect(() => {
     if (talk && talk.lines.length > 0) untrack(() => void house.refresh());
   });
+
+  /** Where nobody is found, the connection's end says so on the page, and makes no session. */
+  async function meet(entered: ChatHouse, who: string): Promise<void> {
+    await entered.meet(who);
+    if (entered.find(who) === null && talk?.character === who) talk.sitDown();
+  }
 
   async function signOut(): Promise<void> {
     failure = null;

@@ -6,7 +6,8 @@ import { CLOSED, parse, type ChatLine, type Command, type Frame } from './frames
 import { Lines } from './lines';
 import type { Tray } from './tray';
 
-export type ChatState = 'connecting' | 'live' | 'lost' | 'ended';
+/** `idle`: somebody only looks, and there is no connection and no session. */
+export type ChatState = 'idle' | 'connecting' | 'live' | 'lost' | 'ended';
 
 const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 10_000;
@@ -24,7 +25,7 @@ const REFUSALS: Record<string, string> = {
 const OF_COMMANDS = ['unknown_line', 'impossible'];
 
 export class ChatTalk {
-  state = $state<ChatState>('connecting');
+  state = $state<ChatState>('idle');
   lines = $state.raw<readonly ChatLine[]>([]);
   /** What is being written, and what was refused. */
   draft = $state('');
@@ -69,6 +70,13 @@ export class ChatTalk {
     this.session = session ?? waiting?.session ?? null;
     this.#remembered = session === null;
     this.#show();
+    if (this.session !== null || this.#lines.waiting.length > 0) this.sitDown();
+  }
+
+  /** Connects, which makes a session where there is none. */
+  sitDown(): void {
+    if (this.state !== 'idle') return;
+    this.state = 'connecting';
     addEventListener('online', this.#open);
     void this.#open();
   }
@@ -83,6 +91,7 @@ export class ChatTalk {
     this.failure = this.trouble = null;
     this.#lines.send(uuid(), text);
     this.#show();
+    this.sitDown();
     if (this.#lines.waiting.length === 1) this.#tell();
   }
 

@@ -49,6 +49,7 @@
   const isOver = $derived(talk.ended === CLOSED.unknown && !isThere && talk.lines.length > 0);
   const waiting = $derived(talk.lines.filter((line) => line.at === null).length);
   const doing = $derived.by(() => {
+    if (talk.state === 'idle') return 'is here: say something to sit down';
     if (talk.state === 'connecting') return 'is coming to the table';
     if (talk.state !== 'live') return 'can’t be heard just now; trying again';
     return talk.piece || talk.rewriting?.text ? 'is talking' : talk.busy ? 'is looking for words' : 'is at the table';
