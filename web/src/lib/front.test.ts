@@ -16,6 +16,7 @@ const world = (name: string, changes: { access?: string; mechanics?: string[]; a
   routing: { inbox: 'shared', exchange: { name: 'x', type: 'direct' }, queue: 'q', key: 'k', answers: changes.answers ?? null },
   aliases: [],
   model: null,
+  rooms: false,
 });
 
 const table = world('table', { mechanics: ['gossip'] });

@@ -7,6 +7,11 @@ export type Route =
   | { view: 'map'; world: string }
   | { view: 'bots'; world: string }
   | { view: 'feed'; world: string; name: string | null }
+  | { view: 'knows'; world: string }
+  | { view: 'bonds'; world: string }
+  | { view: 'rooms' }
+  | { view: 'room'; id: string }
+  | { view: 'invite'; code: string }
   | { view: 'chat'; character: string | null; session: string | null }
   | { view: 'chatroom' }
   | { view: 'ops' }
@@ -30,8 +35,9 @@ export function match(path: string): Route {
   const [first, second, third, fourth] = parts;
   if (parts.length === 0) return { view: 'house', world: null };
   if (first === 'worlds' && parts.length === 2 && second) return { view: 'house', world: second };
-  if (first === 'worlds' && parts.length === 3 && second && third === 'map') return { view: 'map', world: second };
-  if (first === 'worlds' && parts.length === 3 && second && third === 'bots') return { view: 'bots', world: second };
+  if (first === 'worlds' && parts.length === 3 && second && (third === 'map' || third === 'bots' || third === 'knows' || third === 'bonds')) {
+    return { view: third, world: second };
+  }
   if (first === 'worlds' && parts.length === 3 && second && third === 'feed') return { view: 'feed', world: second, name: null };
   if (first === 'worlds' && parts.length === 4 && second && third === 'feed' && fourth) {
     return { view: 'feed', world: second, name: fourth };
@@ -45,6 +51,9 @@ export function match(path: string): Route {
     return { view: 'chat', character: second, session: third ?? null };
   }
   if (first === 'chatroom' && parts.length === 1) return { view: 'chatroom' };
+  if (first === 'rooms' && parts.length === 1) return { view: 'rooms' };
+  if (first === 'rooms' && parts.length === 2 && second && UUID.test(second)) return { view: 'room', id: second };
+  if (first === 'invite' && parts.length === 2 && second) return { view: 'invite', code: second };
   if (first === 'ops' && parts.length === 1) return { view: 'ops' };
   return { view: 'missing' };
 }
@@ -56,6 +65,8 @@ export const to = {
   bots: (world: string): string => `/worlds/${encodeURIComponent(world)}/bots`,
   feed: (world: string, name: string | null = null): string =>
     `/worlds/${encodeURIComponent(world)}/feed${name === null ? '' : `/${encodeURIComponent(name)}`}`,
+  knows: (world: string, q = ''): string => `/worlds/${encodeURIComponent(world)}/knows${q === '' ? '' : `?${new URLSearchParams({ q })}`}`,
+  bonds: (world: string): string => `/worlds/${encodeURIComponent(world)}/bonds`,
   conversations: (): string => '/conversations',
   conversationsOf: (world: string, participant: string): string =>
     `/conversations?${new URLSearchParams({ world, participant })}`,
@@ -67,6 +78,8 @@ export const to = {
     `/chat/${encodeURIComponent(character)}${session === null ? '' : `/${encodeURIComponent(session)}`}`,
   chatroom: (world: string | null = null): string =>
     `/chatroom${world === null ? '' : `?${new URLSearchParams({ world })}`}`,
+  rooms: (): string => '/rooms',
+  room: (id: string): string => `/rooms/${encodeURIComponent(id)}`,
   ops: (): string => '/ops',
   inbox: (name: string): string => `/ops?${new URLSearchParams({ inbox: name })}`,
 };

@@ -1,3 +1,7 @@
+<script lang="ts">
+  // Somebody is looking for words.
+</script>
+
 <div class="dots"><span></span><span></span><span></span></div>
 
 <style>
