@@ -3,7 +3,8 @@
   import { initials, known, portrait, tint } from '../lib/avatars';
   import { offeredPictures } from '../lib/pictures';
 
-  let { name, size }: { name: string; size: string } = $props();
+  /** `plain` leaves it at the initials: a person gets no face that is made up. */
+  let { name, size, plain = false }: { name: string; size: string; plain?: boolean } = $props();
 
   // Drawn before: there at once, without a change on the page.
   const cards = offeredPictures();
@@ -12,7 +13,7 @@
   $effect(() => {
     const [wanted, from] = [name, card];
     picture = known(wanted, from);
-    if (picture !== null) return;
+    if (picture !== null || plain) return;
     // Without its picture a face still has its letters.
     portrait(wanted, from).then(
       (drawn) => {
@@ -24,7 +25,7 @@
 </script>
 
 <span class="face t{tint(name, 6)}" style:--size={size} aria-hidden="true">
-  {#if picture}<img src={picture} alt="" />{:else}{initials(name)}{/if}
+  {#if picture && !plain}<img src={picture} alt="" />{:else}{initials(name)}{/if}
 </span>
 
 <style>

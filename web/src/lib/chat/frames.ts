@@ -50,6 +50,12 @@ export type Frame =
 /** How the server ends a connection for good; after any other end the page connects again. */
 export const CLOSED = { nobody: 4401, forbidden: 4403, unknown: 4404, gone: 4410 } as const;
 
+/** Where the server's own words are for programs. */
+export const REFUSALS: Record<string, string> = {
+  too_long: 'That is too long to be said at once. Shorten it, or say it in parts.',
+  internal: 'The server made a mistake with this line. Say it again.',
+};
+
 type Raw = Record<string, unknown>;
 const text = (raw: Raw, key: string): string | null => (typeof raw[key] === 'string' ? raw[key] : null);
 

@@ -198,7 +198,7 @@ async function askTalks(cursor: string | null): Promise<{ talks: PastTalk[]; nex
   }
 }
 
-async function askCompanions(): Promise<Companion[]> {
+export async function askCompanions(): Promise<Companion[]> {
   let companions: Companion[] = [];
   let cursor: string | null = null;
   do {

@@ -2,7 +2,7 @@
 
 import { isPassing, Refusal } from '../api/client';
 import { uuid } from '../uuid';
-import { CLOSED, parse, type ChatLine, type Command, type Frame } from './frames';
+import { CLOSED, parse, REFUSALS, type ChatLine, type Command, type Frame } from './frames';
 import { Lines } from './lines';
 import type { Tray } from './tray';
 
@@ -15,11 +15,6 @@ const RETRY_MS_MAX = 10_000;
 const ANSWER_MS_MAX = 10_000;
 /** `after` this line, which no session has, comes all that was said. */
 const BEGINNING = '00000000-0000-0000-0000-000000000000';
-/** Where the server's own words are for programs. */
-const REFUSALS: Record<string, string> = {
-  too_long: 'That is too long to be said at once. Shorten it, or say it in parts.',
-  internal: 'The server made a mistake with this line. Say it again.',
-};
 
 /** Refusals that are about a command, not about a line that waits. */
 const OF_COMMANDS = ['unknown_line', 'impossible'];

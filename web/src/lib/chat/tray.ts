@@ -17,7 +17,8 @@ export interface WaitingTalk {
   lines: readonly WaitingLine[];
 }
 
-const KEY = 'parlor.waiting';
+/** What waits in rooms is kept under keys that begin with it. */
+export const TRAY_KEY = 'parlor.waiting';
 
 /** What waits of one person. */
 export class Tray {
@@ -39,7 +40,7 @@ export class Tray {
       character !== talk.character || (session !== null && session !== talk.session);
     const talks = [...this.#talks().filter(isOther), ...(talk.lines.length > 0 ? [talk] : [])];
     try {
-      this.storage.setItem(KEY, JSON.stringify({ account: this.account, talks }));
+      this.storage.setItem(TRAY_KEY, JSON.stringify({ account: this.account, talks }));
     } catch {
       // A browser that keeps nothing, or has no room: the lines wait as long as the page is open.
     }
@@ -47,7 +48,7 @@ export class Tray {
 
   #talks(): WaitingTalk[] {
     try {
-      const kept = JSON.parse(this.storage.getItem(KEY) ?? 'null') as { account: string; talks: WaitingTalk[] } | null;
+      const kept = JSON.parse(this.storage.getItem(TRAY_KEY) ?? 'null') as { account: string; talks: WaitingTalk[] } | null;
       return kept?.account === this.account ? kept.talks : [];
     } catch {
       return [];
@@ -56,4 +57,8 @@ export class Tray {
 }
 
 /** Nothing is kept of who leaves. */
-export const clearTray = (): void => sessionStorage.removeItem(KEY);
+export function clearTray(): void {
+  for (const key of Object.keys(sessionStorage)) {
+    if (key.startsWith(TRAY_KEY)) sessionStorage.removeItem(key);
+  }
+}

@@ -25,12 +25,6 @@
   /** As long as the server takes; it says so itself where it takes less. */
   const TEXT_CHARS_MAX = 4_000;
 
-  let box: HTMLElement | undefined = $state();
-
-  export function focus(): void {
-    box?.focus({ preventScroll: true });
-  }
-
   function say(event?: SubmitEvent): void {
     event?.preventDefault();
     const text = draft.trim();
@@ -53,7 +47,7 @@
   <div class="row">
     <label class="hidden-text" for="words">{label}</label>
     <div class="box" data-text={draft}>
-      <textarea id="words" class="field" rows="1" dir="auto" maxlength={TEXT_CHARS_MAX} placeholder={label} bind:this={box} bind:value={draft} onkeydown={pressed}></textarea>
+      <textarea id="words" class="field" rows="1" dir="auto" maxlength={TEXT_CHARS_MAX} placeholder={label} bind:value={draft} onkeydown={pressed}></textarea>
     </div>
     {#if onstop}
       <button type="button" class="button" onclick={onstop}><Square size={16} aria-hidden="true" /> <span class="verb">Stop</span></button>

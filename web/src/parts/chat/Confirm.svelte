@@ -7,10 +7,12 @@
     text: string;
     /** Asks for the person's password, which `drop` is given. */
     asks?: boolean | undefined;
+    /** What the button says, where nothing is deleted. */
+    verb?: string;
     drop: (password: string) => Promise<void>;
     onclose: () => void;
   }
-  let { title, text, asks = false, drop, onclose }: Props = $props();
+  let { title, text, asks = false, verb = 'Delete', drop, onclose }: Props = $props();
   let password = $state('');
   let busy = $state(false);
   let failure = $state<string | null>(null);
@@ -45,8 +47,8 @@
         {/if}
         {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
         <div class="buttons">
-          <AlertDialog.Cancel class="button">Keep it</AlertDialog.Cancel>
-          <button type="submit" class="button primary" disabled={busy}>{busy ? 'Deleting …' : 'Delete'}</button>
+          <AlertDialog.Cancel class="button">{verb === 'Delete' ? 'Keep it' : 'Cancel'}</AlertDialog.Cancel>
+          <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : verb}</button>
         </div>
       </form>
     </AlertDialog.Content>
@@ -58,16 +60,17 @@
     .confirm-overlay {
       position: fixed;
       inset: 0;
-      z-index: 30;
+      z-index: 32;
       background: #06100c80;
     }
     .confirm {
       position: fixed;
       left: 50%;
       top: 50%;
-      z-index: 31;
+      z-index: 33;
       translate: -50% -50%;
       display: grid;
+      grid-template-columns: minmax(0, 1fr);
       gap: var(--s3);
       width: min(26rem, calc(100vw - 2rem));
       padding: var(--s5);
@@ -80,6 +83,7 @@
     }
     .confirm-title {
       font-size: var(--text-l);
+      overflow-wrap: anywhere;
     }
   }
   form {

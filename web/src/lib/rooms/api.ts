@@ -1,0 +1,46 @@
+// What a signed-in person asks the server about rooms.
+
+import { ask, client } from '../api/client';
+import type { components } from '../api/schema';
+
+type Schemas = components['schemas'];
+export type Room = Schemas['RoomShape'];
+export type Member = Schemas['RoomMemberShape'];
+export type RoomLine = Schemas['RoomLineShape'];
+/** What somebody's face is drawn from. `companion` is the id of a person's own copy of a character. */
+export type Likeness = { name: string; role: string; character?: string | null; companion?: string | null };
+
+/** Lines that are asked for at a time. */
+export const LINES_PAGE = 60;
+/** Every line of a room comes before this order. */
+export const ORDER_MAX = 2 ** 31 - 1;
+
+const inRoom = (id: string) => ({ params: { path: { id } } });
+const atSeat = (id: string, seat: number) => ({ params: { path: { id, seat } } });
+
+/** Links that were made on this page, by room: the server tells each only once. */
+export const invitationLinks = new Map<string, string>();
+
+function keepLink(room: Room): Room {
+  if (room.link) invitationLinks.set(room.id, location.origin + room.link);
+  return room;
+}
+
+export const rooms = {
+  list: async () => (await ask(client.GET('/me/rooms'))).items,
+  create: async (body: Schemas['RoomRequest']) => keepLink(await ask(client.POST('/me/rooms', { body }))),
+  join: (invite: string) => ask(client.POST('/me/rooms/join', { body: { invite } })),
+  get: (id: string) => ask(client.GET('/me/rooms/{id}', inRoom(id))),
+  delete: (id: string) => ask(client.DELETE('/me/rooms/{id}', inRoom(id))),
+  /** The latest lines that the person heard before this order, oldest first. */
+  linesBefore: async (id: string, before: number) =>
+    (await ask(client.GET('/me/rooms/{id}/messages', { params: { path: { id }, query: { before, limit: LINES_PAGE } } }))).items,
+  gossip: async (id: string) => (await ask(client.GET('/me/rooms/{id}/gossip', inRoom(id)))).items,
+  renewInvitation: async (id: string) => keepLink(await ask(client.POST('/me/rooms/{id}/invite', inRoom(id)))),
+  revokeInvitation: async (id: string) => {
+    await ask(client.DELETE('/me/rooms/{id}/invite', inRoom(id)));
+    invitationLinks.delete(id);
+  },
+  addCharacter: (id: string, character: string) => ask(client.POST('/me/rooms/{id}/characters', { ...inRoom(id), body: { character } })),
+  removeMember: (id: string, seat: number) => ask(client.DELETE('/me/rooms/{id}/members/{seat}', atSeat(id, seat))),
+};
