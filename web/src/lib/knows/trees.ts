@@ -1,0 +1,40 @@
+// How something got around: each line under the one that it passes on.
+
+import { ask, client } from '../api/client';
+import type { components } from '../api/schema';
+
+export type Knowledge = components['schemas']['Knowledge'];
+export type KnownLine = Knowledge['lines'][number];
+export type Witness = Knowledge['witnesses'][number];
+
+export interface Branch {
+  line: KnownLine;
+  /** Those who first had it from this line, its speaker apart. */
+  newTo: string[];
+  branches: Branch[];
+}
+
+export const askWhoKnows = (world: string, q: string): Promise<Knowledge> =>
+  ask(client.GET('/api/worlds/{world}/knows', { params: { path: { world }, query: { q } } }));
+
+/** A tree for each line that passes on none of the others, oldest first. */
+export function treesOf(lines: readonly KnownLine[], witnesses: readonly Witness[]): Branch[] {
+  const branches = new Map<string, Branch>(lines.map((line) => [line.id, { line, newTo: [], branches: [] }]));
+  for (const { name, messageId } of witnesses) {
+    const branch = branches.get(messageId);
+    if (branch && branch.line.from !== name) branch.newTo.push(name);
+  }
+  const roots: Branch[] = [];
+  for (const branch of branches.values()) {
+    (branches.get(branch.line.passesOn ?? '')?.branches ?? roots).push(branch);
+  }
+  return roots;
+}
+
+/** The lines by which it came to the line with this id, from the first. */
+export function wayTo(id: string, lines: readonly KnownLine[]): KnownLine[] {
+  const byId = new Map(lines.map((line) => [line.id, line]));
+  const way = new Set<KnownLine>();
+  for (let line = byId.get(id); line && !way.has(line); line = byId.get(line.passesOn ?? '')) way.add(line);
+  return [...way].reverse();
+}
