@@ -4,6 +4,7 @@
   import Gauge from '@lucide/svelte/icons/gauge';
   import MessageCircleHeart from '@lucide/svelte/icons/message-circle-heart';
   import MessagesSquare from '@lucide/svelte/icons/messages-square';
+  import Users from '@lucide/svelte/icons/users';
   import type { Component } from 'svelte';
   import { announcer } from './lib/announce.svelte';
   import { router } from './lib/router.svelte';
@@ -23,17 +24,35 @@
     map: () => import('./views/Map.svelte'),
     bots: () => import('./views/Bots.svelte'),
     feed: () => import('./views/Feed.svelte'),
+    knows: () => import('./views/Knows.svelte'),
+    bonds: () => import('./views/Bonds.svelte'),
+    rooms: () => import('./views/Rooms.svelte'),
+    room: () => import('./views/Room.svelte'),
+    invite: () => import('./views/Invite.svelte'),
     chatroom: () => import('./views/Chatroom.svelte'),
     chat: () => import('./views/Chat.svelte'),
     ops: () => import('./views/Operations.svelte'),
   };
   const places = [
     { view: 'house', path: to.house(null), name: 'Coffee House', Icon: Coffee },
-    { view: 'chat', path: to.chat(), name: 'A table for two', Icon: MessageCircleHeart },
+    { view: 'chat', path: to.chat(), name: 'A\u00a0table for\u00a0two', Icon: MessageCircleHeart },
+    { view: 'rooms', path: to.rooms(), name: 'Rooms', Icon: Users },
     { view: 'chatroom', path: to.chatroom(), name: 'The nest', Icon: Bird },
     { view: 'conversations', path: to.conversations(), name: 'Conversations', Icon: MessagesSquare },
     { view: 'ops', path: to.ops(), name: 'Operations', Icon: Gauge },
   ];
+  /** The entry of the menu under which a view stands, where it has none of its own. */
+  const under: Record<string, string> = {
+    conversation: 'conversations',
+    map: 'house',
+    bots: 'house',
+    feed: 'house',
+    knows: 'house',
+    bonds: 'house',
+    room: 'rooms',
+    invite: 'rooms',
+  };
+  const menu = $derived(places.filter(({ view }) => view !== 'rooms' || worlds.all?.some(({ rooms }) => rooms)));
   /** The last one that came, or did not (null). An await block would make a view anew when only its address changes. */
   let loaded = $state.raw<{ view: string; View: Component | null } | null>(null);
   worlds.watch();
@@ -49,14 +68,14 @@
       () => keep(null),
     );
   });
-  const here = $derived(view === 'conversation' ? 'conversations' : ['map', 'bots', 'feed'].includes(view) ? 'house' : view);
+  const here = $derived(under[view] ?? view);
 </script>
 
 <a class="skip" href="#main">Skip to the page</a>
 <header>
   <a class="wordmark" href={to.house(null)}>Parlor</a>
   <nav aria-label="Pages">
-    {#each places as { view: name, path, name: title, Icon } (name)}
+    {#each menu as { view: name, path, name: title, Icon } (name)}
       <a href={path} aria-current={here === name ? 'page' : undefined}>
         <Icon size={18} strokeWidth={1.75} aria-hidden="true" />
         <span>{title}</span>
@@ -196,6 +215,11 @@
   .wait {
     padding: var(--s7) clamp(var(--s3), 2vw, var(--s6));
   }
+  @media (68rem < width < 79rem) {
+    nav :global(svg) {
+      display: none;
+    }
+  }
   /* With less room than this the names of the pages would break. */
   @media (width <= 68rem) {
     header {
@@ -232,6 +256,7 @@
       position: fixed;
       inset: auto 0 0;
       z-index: 20;
+      gap: 0;
       margin: 0;
       height: var(--bar);
       padding-bottom: env(safe-area-inset-bottom);
@@ -252,7 +277,7 @@
       margin: 0;
     }
     nav a {
-      min-width: min(2.25rem, (100vw - 6.5rem) / 5);
+      min-width: min(2.25rem, (100vw - 6.5rem) / 6);
     }
     nav a span:not(.hidden-text) {
       position: absolute;

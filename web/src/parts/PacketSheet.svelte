@@ -2,12 +2,19 @@
   import { describe, type Message } from '../lib/api/client';
   import { questions, type Inspected } from '../lib/api/questions';
   import { fullTime, names } from '../lib/format';
+  import { searchWordsOf } from '../lib/knows/words';
   import { legs } from '../lib/legs';
   import { to } from '../lib/route';
   import Legs from './Legs.svelte';
   import Sheet from './Sheet.svelte';
 
-  let { message, onclose }: { message: Message; onclose: () => void } = $props();
+  interface Props {
+    message: Message;
+    /** Where it was said, if the view knows. */
+    world?: string | undefined;
+    onclose: () => void;
+  }
+  let { message, world, onclose }: Props = $props();
 
   let inspected = $state.raw<Inspected | null>(null);
   let failure = $state<string | null>(null);
@@ -24,6 +31,7 @@
     return () => (left = true);
   });
 
+  const words = $derived(searchWordsOf(message.text));
   const hop = $derived(legs(inspected?.hop ?? null));
   const facts = $derived([
     ['Said', fullTime(message.createdAt)],
@@ -48,6 +56,7 @@
     <blockquote class="speech">{message.text}</blockquote>
     <p class="links">
       <a class="button small" href={to.message(message.conversationId, message.id)} onclick={onclose}>In its conversation</a>
+      {#if world && words}<a class="button small" href={to.knows(world, words)} onclick={onclose}>Who knows this?</a>{/if}
       <button type="button" class="button small" onclick={copy}>{copied ? 'Copied' : 'Copy the link'}</button>
     </p>
     <dl>

@@ -5,6 +5,7 @@
   import type { House } from '../lib/house.svelte';
   import { steady, tree } from '../lib/tree';
   import Listen from './Listen.svelte';
+  import JoinIn from './rooms/JoinIn.svelte';
 
   let { house }: { house: House } = $props();
 
@@ -16,6 +17,8 @@
     places = active.map(({ id }) => id);
     return tree(active);
   });
+  /** The last line at the table: those two are still there when nobody talks. */
+  const latest = $derived(house.lines.findLast(({ kind, conversationKind }) => kind === 'line' && conversationKind !== 'side'));
   let failure = $state<string | null>(null);
 
   async function close(id: string): Promise<void> {
@@ -38,6 +41,7 @@
         {@const who = names(conversation.participants)}
         <li style:--depth={Math.min(depth, 2)}>
           <Listen {conversation} />
+          <JoinIn world={house.name} target={{ conversation: conversation.id }} where="with {who}" look="tiny" />
           {#if house.world?.mayOperate}
             <button type="button" class="icon-button close" aria-label="Close the conversation of {who}" title="Close this conversation" onclick={() => close(conversation.id)}>
               <X size={16} aria-hidden="true" />
@@ -47,7 +51,13 @@
       {/each}
     </ul>
   {:else if house.ready}
-    <p class="soft none">Nobody. Who talks is listed here; listen in{house.world?.mayOperate ? ', or end it' : ''}.</p>
+    <div class="none">
+      <p class="soft">Nobody. Who talks is listed here; listen in{house.world?.mayOperate ? ', or end it' : ''}.</p>
+      {#if latest}
+        {@const who = names([latest.from, ...latest.to])}
+        <JoinIn world={house.name} target={{ conversation: latest.conversationId }} where="with {who}" spelled />
+      {/if}
+    </div>
   {/if}
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
 </section>
@@ -72,6 +82,11 @@
     scrollbar-color: var(--line-strong) transparent;
   }
   .none {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    justify-items: start;
+    align-content: start;
+    gap: var(--s2);
     font-size: var(--text-s);
   }
   li {

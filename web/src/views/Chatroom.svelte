@@ -8,7 +8,7 @@
   import { denOf, type Den, type Talk } from '../lib/chatroom/den.svelte';
   import { Playback } from '../lib/chatroom/playback.svelte';
   import { clock } from '../lib/clock.svelte';
-  import { ago, fullTime, plural } from '../lib/format';
+  import { ago, fullTime, names, plural } from '../lib/format';
   import { hasCompanions } from '../lib/front';
   import { heading } from '../lib/heading';
   import { feed } from '../lib/live/feed.svelte';
@@ -29,6 +29,7 @@
   import Upshot from '../parts/chatroom/Upshot.svelte';
   import SignIn from '../parts/chat/SignIn.svelte';
   import Notice from '../parts/Notice.svelte';
+  import JoinIn from '../parts/rooms/JoinIn.svelte';
 
   const RETRY_MS = 3_000;
   const FRESH_MS = 60_000;
@@ -185,6 +186,7 @@
               </p>
             </div>
             <div class="controls">
+              <JoinIn world={talk.world} target={{ conversation: talk.id }} where="with {names(talk.participants.map(({ name }) => name))}" />
               {#if newest && newest.id !== talk.id}
                 <button type="button" class="button small" onclick={() => again(newest)}>To the latest</button>
               {/if}

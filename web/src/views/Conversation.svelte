@@ -17,6 +17,7 @@
   import Face from '../parts/Face.svelte';
   import Line from '../parts/Line.svelte';
   import Notice from '../parts/Notice.svelte';
+  import JoinIn from '../parts/rooms/JoinIn.svelte';
 
   const id = $derived(router.route.view === 'conversation' ? router.route.id : '');
   let talk = $state.raw<Talk | null>(null);
@@ -106,6 +107,7 @@
         </p>
       </div>
       <div class="controls">
+        <JoinIn world={conversation.world} target={{ conversation: id }} where="with {names(conversation.participants)}" look="primary" />
         {#if active && world?.mayOperate}<button type="button" class="button small" onclick={close}>Close it</button>{/if}
         <button type="button" class="button small" onclick={() => save('md')}><Download size={16} aria-hidden="true" /> Document</button>
         <button type="button" class="button small" onclick={() => save('jsonl')}><Download size={16} aria-hidden="true" /> JSON lines</button>
@@ -150,7 +152,7 @@
 {#if opened}
   {@const message = opened}
   {#await import('../parts/PacketSheet.svelte') then { default: PacketSheet }}
-    <PacketSheet {message} onclose={() => (opened = null)} />
+    <PacketSheet {message} world={conversation?.world} onclose={() => (opened = null)} />
   {/await}
 {/if}
 

@@ -78,8 +78,15 @@
         <WorldChoice {name} />
         <h1 use:heading={house?.name} class="two-lines" title={world?.title}>{world?.title ?? 'Parlor'}</h1>
         <p class="soft about two-lines" title={world?.about}>{world?.about ?? ''}</p>
-        <p class="voice soft" title={voiceTitle}>
-          {voice}{#if world?.mechanics.includes('travel')} · <a href={to.map(world.name)}>The map</a>{/if}{#if world?.mechanics.includes('bots')} · <a href={to.bots(world.name)}>Who is there</a>{/if}{#if world?.mechanics.includes('feed')} · <a href={to.feed(world.name)}>What they post</a>{/if}
+        <p class="voice soft" title={voiceTitle}>{voice}</p>
+        <p class="links soft">
+          {#if world}
+            {#if world.mechanics.includes('travel')}<a href={to.map(world.name)}>The map</a>{/if}
+            {#if world.mechanics.includes('bots')}<a href={to.bots(world.name)}>Who is there</a>{/if}
+            {#if world.mechanics.includes('feed')}<a href={to.feed(world.name)}>What they post</a>{/if}
+            <a href={to.knows(world.name)}>Who knows it</a>
+            <a href={to.bonds(world.name)}>Bonds</a>
+          {/if}
         </p>
       </div>
       <div class="controls">
@@ -146,7 +153,7 @@
   {:else}
     {@const { message } = opened}
     {#await import('../parts/PacketSheet.svelte') then { default: PacketSheet }}
-      <PacketSheet {message} onclose={close} />
+      <PacketSheet {message} world={house.name} onclose={close} />
     {/await}
   {/if}
 {/if}
@@ -188,6 +195,14 @@
     margin-top: var(--s1);
     font-size: var(--text-xs);
     overflow-wrap: anywhere;
+  }
+  .links {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 var(--s3);
+    min-height: 1.5rem;
+    font-size: var(--text-xs);
+    line-height: 1.5rem;
   }
   .controls {
     display: flex;

@@ -124,6 +124,7 @@
               {#if site}
                 <li style:transform="translate({site.x}px, {site.y}px)">
                   <PlaceMark
+                    world={name}
                     {place}
                     here={travels.at.get(place.slug) ?? []}
                     {side}

@@ -4,9 +4,11 @@
   import type { Place } from '../../lib/map/places';
   import type { Guest } from '../../lib/map/travels.svelte';
   import Face from '../Face.svelte';
+  import JoinIn from '../rooms/JoinIn.svelte';
   import Landmark from './Landmark.svelte';
 
   interface Props {
+    world: string;
     place: Place;
     here: readonly Guest[];
     /** Side of a face, in pixels. */
@@ -19,7 +21,7 @@
     scene: string | null;
     onwho: (name: string) => void;
   }
-  let { place, here, side, facesMax, width, scene, onwho }: Props = $props();
+  let { world, place, here, side, facesMax, width, scene, onwho }: Props = $props();
 
   const shown = $derived(here.slice(0, facesMax));
   const waiting = $derived(place.waiting ?? 0);
@@ -30,6 +32,9 @@
   {#if scene}{#key scene}<p class="scene speech" aria-hidden="true">{scene}</p>{/key}{/if}
   <Landmark kind={landmarkOf(place.place, place.about)} />
   <h2 title={place.about}>{place.place}</h2>
+  {#if place.up && here.some(({ outside }) => !outside)}
+    <JoinIn {world} target={{ world, place: place.slug }} where="at {place.place}" look="tiny" />
+  {/if}
   {#if !place.up}
     <p class="shut">Closed{waiting > 0 ? `, ${plural(waiting, 'message')} waiting` : ''}</p>
   {:else if waiting > 1}
@@ -67,6 +72,12 @@
     text-shadow:
       0 0 3px var(--map-land),
       0 0 6px var(--map-land);
+  }
+  /* Beside the drawing, where it stays whoever comes and goes. */
+  .place > :global(.join) {
+    position: absolute;
+    top: var(--s2);
+    left: min(50% + var(--mark) * 0.4, 100% - 3.5rem);
   }
   .here {
     display: flex;

@@ -1,1 +1,0 @@
-import{G as e,ct as t,ot as n,ut as r}from"./disclose-version-EZCzhuwE.js";var i=5e3,a=new class{#e=r(n(Date.now()));get now(){return e(this.#e)}set now(e){t(this.#e,e,!0)}constructor(){setInterval(()=>{document.hidden||(this.now=Date.now())},i)}};export{a as t};

@@ -1,0 +1,138 @@
+// Several people and characters at one table; joining in; and the pages that show who knows what.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { PASSWORD } from './guest.mjs';
+import { faultsOf, openBrowser, Server, until, visit } from './support.mjs';
+
+const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: 'dark', reducedMotion: 'reduce' };
+
+let server;
+let browser;
+before(async () => {
+  [server, browser] = await Promise.all([Server.start(['friends']), openBrowser()]);
+});
+after(async () => {
+  await browser?.close();
+  await server?.end();
+});
+
+const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+const log = (page) => page.getByRole('log');
+const said = (page, text) => page.locator('li.line.said:not(.ai)', { hasText: text });
+const seat = (page, list, name) => page.getByRole('list', { name: list }).getByText(name, { exact: true });
+const seated = (page) => page.getByText('At the table with').waitFor();
+
+async function signUp(page, username, name) {
+  await press(page, 'I am new here');
+  await page.getByLabel('Username').fill(username);
+  await page.getByLabel('What they call you').fill(name);
+  await page.getByLabel('Password').fill(PASSWORD);
+  await press(page, 'Sign up');
+}
+
+async function say(page, text) {
+  await page.locator('textarea').fill(text);
+  await page.keyboard.press('Enter');
+}
+
+/** A conversation of the world, once something was said in it. */
+async function conversation() {
+  const { conversationId: id } = await server.start();
+  const first = await until('a line', async () => (await server.get(`/api/conversations/${id}/messages`)).items.find(({ kind }) => kind === 'line'));
+  return { id, first };
+}
+
+test('two people share a room, and each gets only what they were there to hear', async () => {
+  const ann = await visit(browser, `${server.url}/rooms`, { reducedMotion: 'reduce' });
+  await signUp(ann, 'ann', 'Ann');
+  await ann.getByRole('checkbox', { name: /^Ross/ }).check();
+  await ann.getByRole('checkbox', { name: /^Rachel/ }).check();
+  await ann.getByLabel('Title').fill('<b>Kitchen</b>');
+  await press(ann, 'Make the room');
+  await ann.getByRole('heading', { level: 1, name: '<b>Kitchen</b>' }).waitFor();
+  const link = await ann.getByLabel('Invitation link').inputValue();
+  const bob = await visit(browser, link, PHONE);
+  await signUp(bob, 'bob', 'Bob');
+  await seated(bob);
+  await seat(ann, 'At the table', 'Bob').waitFor();
+
+  await press(bob, 'Leave the table');
+  await seat(ann, 'Away', 'Bob').waitFor();
+  await say(ann, 'Ross, the cake is in the attic.');
+  await said(ann, 'attic').getByText('Not heard by Bob').waitFor();
+  await ann.locator('li.line.said.ai').first().waitFor();
+  await press(bob, 'Return to the table');
+  await seat(ann, 'At the table', 'Bob').waitFor();
+  await press(ann, 'Whisper');
+  await ann.getByRole('checkbox', { name: /^Rachel/ }).check();
+  await say(ann, 'The candles are in the cellar.');
+  await said(ann, 'cellar').getByText('Heard only by Rachel').waitFor();
+  assert.deepEqual(await faultsOf(ann, 'room'), []);
+  await press(ann, 'Whisper');
+  await say(ann, 'Bob, <i>welcome</i> back.');
+  await said(bob, '<i>welcome</i>').waitFor();
+  await log(bob).getByText('you didn’t hear').first().waitFor();
+  assert.equal(await said(bob, /attic|cellar/).count(), 0);
+  assert.deepEqual(await faultsOf(bob, 'room-phone'), []);
+
+  await server.kill();
+  await ann.getByText('trying again').waitFor();
+  await say(ann, 'Bob, into the dark.');
+  await ann.locator('li.line.waiting').waitFor();
+  await server.run();
+  await said(ann, 'into the dark').waitFor();
+  await seated(bob);
+  await say(bob, 'Ann, still here.');
+  await said(ann, 'still here').waitFor();
+  assert.equal(await said(ann, 'into the dark').count(), 1);
+
+  await press(ann, 'Revoke it');
+  await press(ann, 'Remove Bob');
+  await press(ann, 'Remove');
+  await bob.getByRole('heading', { name: 'You have no seat in this room' }).waitFor();
+  await bob.goto(link);
+  await bob.getByRole('heading', { name: 'This invitation is no longer good' }).waitFor();
+  // The browser complains of each attempt to reach the server that was killed.
+  assert.deepEqual([...ann.faults, ...bob.faults].filter((fault) => !fault.startsWith('WebSocket connection')), []);
+  await Promise.all([ann, bob].map((page) => page.context().close()));
+});
+
+test('looking at a conversation opens no connection; joining in does, after signing up', async () => {
+  const { id, first } = await conversation();
+  const page = await visit(browser, `${server.url}/conversations`, { reducedMotion: 'reduce' });
+  const sockets = [];
+  page.on('websocket', (socket) => socket.url().includes('/ws/') && sockets.push(socket.url()));
+  await page.goto(`${server.url}/conversations/${id}`);
+  await page.getByRole('link', { name: /^Join in/ }).click();
+  await page.getByRole('heading', { level: 1, name: 'Join in' }).waitFor();
+  assert.deepEqual(sockets, []);
+  await signUp(page, 'cleo', 'Cleo');
+  await seated(page);
+  await seat(page, 'At the table', first.from).waitFor();
+  await page.getByRole('heading', { name: 'Behind your back' }).waitFor();
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
+test('a line leads to who knows it and back, and bonds are a drawing and a table', async () => {
+  const { id, first } = await conversation();
+  const page = await visit(browser, `${server.url}/conversations/${id}`, PHONE);
+  await page.locator(`#m-${first.id}`).getByRole('button').click();
+  await page.getByRole('link', { name: 'Who knows this?' }).click();
+  await page.getByRole('region', { name: /^Who knows it/ }).getByRole('button', { name: new RegExp(`^${first.to[0]}`) }).click();
+  await page.getByRole('heading', { name: `How it came to ${first.to[0]}` }).waitFor();
+  assert.deepEqual(await faultsOf(page, 'knows'), []);
+  await page.locator('.step a').last().click();
+  await page.locator('li.line.marked').waitFor();
+
+  await page.goto(`${server.url}/worlds/friends/bonds`);
+  await page.getByRole('row', { name: new RegExp(`^${first.from} ${first.to[0]}`) }).waitFor();
+  await page.getByLabel('Time').selectOption('hour');
+  await page.getByRole('slider', { name: 'Period' }).waitFor();
+  await page.locator('.sheet-of-bonds .thread').first().waitFor({ state: 'attached' });
+  assert.deepEqual(await faultsOf(page, 'bonds'), []);
+  const graphMl = await page.getByRole('link', { name: 'GraphML' }).getAttribute('href');
+  assert.match(await (await fetch(server.url + graphMl)).text(), /<graphml/);
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
