@@ -106,6 +106,14 @@ impl Models {
         Ok(spec)
     }
 
+    /// Asks a model on behalf of no world: nothing is put around it.
+    ///
+    /// # Errors
+    /// It needs a key, or no client can be made.
+    pub fn bare(&self, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
+        self.clients.get(spec)
+    }
+
     /// Asks a model on behalf of a world.
     ///
     /// # Errors

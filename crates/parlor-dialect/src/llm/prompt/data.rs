@@ -38,7 +38,8 @@ impl SpeakerNames {
 
 /// `text` in one line: white space, control characters and what can't be seen become single blanks,
 /// and what could open or close a tag no longer can.
-pub(super) fn line(text: &str) -> String {
+#[must_use]
+pub fn line(text: &str) -> String {
     let mut folded = String::with_capacity(text.len());
     for word in text.split(is_gap).filter(|word| !word.is_empty()) {
         if !folded.is_empty() {

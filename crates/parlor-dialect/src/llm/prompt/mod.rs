@@ -15,7 +15,7 @@
 mod card;
 pub(super) mod chat;
 mod crisis;
-mod data;
+pub mod data;
 mod summary;
 mod system;
 mod words;
