@@ -37,6 +37,7 @@ impl Dice {
     /// The stream of rolls called `label`: PCG XSL RR 128/64 (MCG), which begins at the SipHash-1-3 (128 bits,
     /// keyed with the seed) of event and label.
     #[must_use]
+    #[inline]
     pub fn roll(&self, label: &str) -> Roll {
         let mut start = SipHasher13::new_with_keys(self.seed, 0);
         start.write(self.event.as_bytes());
@@ -64,11 +65,13 @@ pub struct Roll {
 
 impl Roll {
     /// The next 64 random bits.
+    #[inline]
     pub fn bits(&mut self) -> u64 {
         self.rng.next_u64()
     }
 
     /// Uniform in 0 (included) to 1 (excluded), on a grid of 2^-53.
+    #[inline]
     pub fn unit(&mut self) -> f64 {
         #[expect(clippy::cast_precision_loss, reason = "53 bits fit a double exactly")]
         let whole = (self.bits() >> 11) as f64;
@@ -109,6 +112,7 @@ impl Roll {
     }
 
     /// Uniform in `0..n`, by Lemire's multiply-shift (bias below n / 2^64). 0 when `n` is 0.
+    #[inline]
     pub fn below(&mut self, n: usize) -> usize {
         let wide = u128::from(self.bits()) * (n as u128);
         usize::try_from(wide >> 64).unwrap_or(0)

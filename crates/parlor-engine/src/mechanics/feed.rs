@@ -186,6 +186,7 @@ impl Feed {
     /// [`of_reading`]) decides, so it is one thing at most: passing on goes before replying, and that before
     /// liking.
     #[must_use]
+    #[inline]
     pub fn react(&self, dice: Dice, interest: f64) -> Reaction {
         let warmth = warmth(interest);
         let mut left = dice.roll("feed.react").unit();
