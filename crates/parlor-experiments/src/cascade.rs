@@ -48,6 +48,12 @@ impl Cascade {
         depth
     }
 
+    /// Whether somebody wrote the post or passed it on.
+    #[must_use]
+    pub fn has(&self, account: u32) -> bool {
+        self.places.contains_key(&account)
+    }
+
     /// Who passed it on, the author first, each after the one from whom they had it.
     #[must_use]
     pub fn sharers(&self) -> &[Sharer] {

@@ -1,16 +1,13 @@
 //! Reads an experiment's file and says everything that is wrong with it, each with its place.
 
 use crate::build::{Builder, Mistake};
-use crate::edges::EdgeList;
 use crate::file::{ExperimentFile, feed_defaults};
+use crate::named_files::NamedFiles;
 use crate::plan::{Condition, Study};
 use crate::sweep;
 use parlor_model::Slug;
 use parlor_model::world::check::{FileProblems, LocatedFile, schema_of};
 use serde_json::Value;
-use std::cell::RefCell;
-use std::collections::HashMap;
-use std::sync::Arc;
 
 /// The JSON Schema (draft 2020-12) of an experiment's file.
 #[must_use]
@@ -23,32 +20,17 @@ pub fn schema() -> Value {
             }
         }
     }
-    for place in ["/properties/feed", "/properties/experiment"] {
+    for place in [
+        "/properties/feed",
+        "/properties/experiment",
+        "/properties/behaviour",
+    ] {
         // Their defaults stand with each key.
         if let Some(table) = schema.pointer_mut(place).and_then(Value::as_object_mut) {
             table.shift_remove("default");
         }
     }
     schema
-}
-
-/// The files that an experiment names, each read once.
-pub(super) struct Files<'a> {
-    read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
-    edges: RefCell<HashMap<String, Result<Arc<EdgeList>, String>>>,
-}
-
-impl Files<'_> {
-    /// A graph.
-    pub(super) fn edges(&self, file: &str) -> Result<Arc<EdgeList>, String> {
-        let mut edges = self.edges.borrow_mut();
-        let known = edges.entry(file.to_owned());
-        let list = known.or_insert_with(|| {
-            let bytes = (self.read)(file)?;
-            EdgeList::parse(&bytes).map(Arc::new)
-        });
-        list.clone()
-    }
 }
 
 /// Reads an experiment from the text of its file. `file` is its name for messages; `read` gives the bytes of a
@@ -66,17 +48,20 @@ pub fn load(
     if !form.is_good() {
         return Err(form.into_problems(file));
     }
-    let files = Files {
-        read,
-        edges: RefCell::default(),
-    };
-    match study(&mut form, &schema, &files) {
-        Some(study) if form.is_good() => Ok(study),
-        _ => Err(form.into_problems(file)),
+    let files = NamedFiles::new(file, read);
+    let study = study(&mut form, &schema, &files);
+    let (elsewhere, notes) = files.into_findings();
+    match study {
+        Some(study) if form.is_good() && elsewhere.is_empty() => Ok(Study { notes, ..study }),
+        _ => {
+            let mut problems = form.into_problems(file);
+            problems.0.extend(elsewhere);
+            Err(problems)
+        }
     }
 }
 
-fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &Files<'_>) -> Option<Study> {
+fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &NamedFiles<'_>) -> Option<Study> {
     let json = form.json().clone();
     let file = match parse(json.clone()) {
         Ok(file) => file,
@@ -108,6 +93,7 @@ fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &Files<'_>) -> Optio
         repeats: file.experiment.repeats,
         swept: sweep.axes.into_iter().map(|axis| axis.path).collect(),
         conditions,
+        notes: Vec::new(),
     })
 }
 

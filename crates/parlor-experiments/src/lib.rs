@@ -3,36 +3,54 @@
 //! living world ([`parlor_engine::mechanics::feed`]).
 //!
 //! ```text
-//! file ──▶ load ──▶ Study { conditions } ──▶ Experiment::run(seed) ──▶ Outcome ──▶ tables
+//! file ──▶ load ──▶ Study { conditions } ──▶ Experiment::run(seed) ──▶ RunOutcome ──▶ tables
+//!                                                 │      ▲                  └──▶ Comparison ──▶ report
+//!                                       questions ▼      │ answers
+//!                                               Respondents
 //! ```
 //!
-//! Everything is a pure function of its arguments: the same file and seed give the same results.
+//! Everything is a pure function of its arguments: the same file, seed and answers give the same results. Language
+//! models and people are outside, behind [`questions::Respondents`].
 
 mod build;
 mod cascade;
 mod check;
+mod comparison;
 mod crowd;
 mod edges;
 mod file;
 mod graph;
-mod interventions;
+mod named_files;
 mod outcome;
 mod plan;
 mod population;
+mod profiles;
+pub mod questions;
+pub mod report;
 mod run;
 mod span;
+mod statistics;
 mod sweep;
 pub mod tables;
 mod timeline;
 
 pub use cascade::{Cascade, Sharer};
 pub use check::{load, schema};
-pub use edges::EdgeList;
-pub use file::{ACCOUNTS_MAX, GraphKind};
-pub use graph::Graph;
-pub use outcome::{CrowdEvent, CrowdEventKind, Deeds, Diet, PostOutcome, ReachSample, RunOutcome};
-pub use plan::{
-    AccountSelection, Condition, Correction, Experiment, GraphPlan, Intervention,
-    InterventionAction, Pick, PopulationGroup, Study, TrackedPost,
+pub use comparison::{Comparison, Measure, PairedDifference};
+pub use edges::{EdgeList, grouped};
+pub use file::{
+    ACCOUNTS_MAX, AccountState, Behaviour, GraphKind, OpinionRules, SharingRule, ThinkingPrice,
 };
+pub use graph::Graph;
+pub use outcome::{
+    CrowdEvent, CrowdEventKind, DecisionRecord, Deeds, Diet, OpinionSample, PostOutcome,
+    ReachSample, RunOutcome, SurveyAnswer,
+};
+pub use plan::{
+    AccountSelection, Condition, Correction, CrowdTrigger, Experiment, GraphPlan, Intervention,
+    InterventionAction, Pick, PopulationGroup, Roster, Study, TrackedPost,
+};
+pub use profiles::Profiles;
 pub use run::TooMuch;
+pub use span::millis;
+pub use statistics::MeanEstimate;

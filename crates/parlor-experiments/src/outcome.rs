@@ -2,6 +2,7 @@
 
 use crate::cascade::Cascade;
 use crate::graph::Graph;
+use crate::questions::AccountKind;
 
 /// Everything that is known of a run when it is over.
 #[derive(Debug)]
@@ -26,6 +27,81 @@ pub struct RunOutcome {
     pub reads: u64,
     /// How many posts there were besides those that were followed.
     pub chatter: u64,
+    /// Of each account who decides for it.
+    pub kinds: Vec<AccountKind>,
+    /// Of each account its opinion at the beginning and at the end; empty where there are no opinions.
+    pub opinions: Vec<(f32, f32)>,
+    /// The opinions at each measurement, of everybody and then of each group.
+    pub climate: Vec<OpinionSample>,
+    /// What language models and people did.
+    pub decisions: Vec<DecisionRecord>,
+    /// What was answered in surveys.
+    pub answers: Vec<SurveyAnswer>,
+    /// When it ended, in milliseconds: before its time where it was stopped.
+    pub ended_ms: u64,
+    /// Whether it was stopped.
+    pub is_stopped: bool,
+}
+
+/// The opinions of some at some time.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct OpinionSample {
+    /// When, in milliseconds.
+    pub at_ms: u64,
+    /// Of which group; `None` = of everybody.
+    pub group: Option<usize>,
+    /// How many they are.
+    pub accounts: u32,
+    /// Their mean opinion.
+    pub mean: f64,
+    /// Its standard deviation among them.
+    pub sd: f64,
+    /// How many are below -0.5.
+    pub against: u32,
+    /// How many are above 0.5.
+    pub in_favour: u32,
+}
+
+/// One thing that a language model or a person did for an account.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct DecisionRecord {
+    /// Which decision it is part of, from 1.
+    pub number: u32,
+    /// When it took effect, in milliseconds.
+    pub at_ms: u64,
+    /// For whom.
+    pub account: u32,
+    /// What was done, as it stands in the results.
+    pub action: &'static str,
+    /// Who wrote the post to which it was done.
+    pub author: Option<u32>,
+    /// That post, where it is one that is followed.
+    pub tracked: Option<usize>,
+    /// What the post is about.
+    pub topic: Option<usize>,
+    /// What was written.
+    pub text: String,
+}
+
+/// An answer to a question of a survey.
+#[derive(Debug, Clone, PartialEq)]
+pub struct SurveyAnswer {
+    /// Which survey.
+    pub survey: usize,
+    /// When, in milliseconds.
+    pub at_ms: u64,
+    /// Who was asked.
+    pub account: u32,
+    /// Which of the survey's questions.
+    pub question: usize,
+    /// Who answered: `model`, `person`, or `state` for what was read off the account.
+    pub by: &'static str,
+    /// `answered`, `unreadable` or `absent`.
+    pub status: &'static str,
+    /// The answer in words.
+    pub text: String,
+    /// The answer as a number, where it is one.
+    pub value: Option<f64>,
 }
 
 /// What an account did.
@@ -44,6 +120,8 @@ pub struct Deeds {
 pub struct PostOutcome {
     /// Who wrote it; nobody where there was nobody to do so.
     pub author: Option<u32>,
+    /// When it was posted, in milliseconds.
+    pub at_ms: u64,
     /// Who passed it on, from whom.
     pub cascade: Cascade,
     /// How many saw it.
@@ -103,6 +181,10 @@ pub struct Diet {
 pub enum CrowdEventKind {
     /// Somebody posts a post that is followed.
     Post,
+    /// Somebody sees it for the first time.
+    Saw,
+    /// Somebody sees it once more, from somebody else.
+    SawAgain,
     /// Somebody passes it on.
     Repost,
     /// Somebody replies.
@@ -125,6 +207,8 @@ impl CrowdEventKind {
     pub fn name(self) -> &'static str {
         match self {
             Self::Post => "post",
+            Self::Saw => "saw",
+            Self::SawAgain => "saw-again",
             Self::Repost => "repost",
             Self::Reply => "reply",
             Self::Like => "like",

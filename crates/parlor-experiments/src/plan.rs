@@ -1,7 +1,9 @@
 //! An experiment, checked: every name that it uses exists, every number is in range.
 
 use crate::edges::EdgeList;
-use crate::file::GraphKind;
+use crate::file::{Behaviour, GraphKind};
+use crate::profiles::Profiles;
+use crate::questions::{Participants, Survey, Thinking};
 use parlor_engine::mechanics::feed::Feed;
 use parlor_model::Slug;
 use serde::Serialize;
@@ -23,6 +25,31 @@ pub struct Study {
     pub swept: Vec<String>,
     /// Every combination of their values; one where there is nothing to try.
     pub conditions: Vec<Condition>,
+    /// What whoever runs it should know: how files were read, and what may not be meant.
+    #[serde(skip)]
+    pub notes: Vec<String>,
+}
+
+impl Study {
+    /// Whether something holds under any of the conditions.
+    pub fn any(&self, holds: impl Fn(&Experiment) -> bool) -> bool {
+        self.conditions.iter().any(|one| holds(&one.experiment))
+    }
+
+    /// A condition in words: `feed.by = time, follows.degree = 4`; empty where nothing is tried.
+    #[must_use]
+    pub fn label_of(&self, condition: usize) -> String {
+        let settings = self.swept.iter().zip(&self.conditions[condition].values);
+        let settings = settings.map(|(path, value)| format!("{path} = {}", text_of(value)));
+        settings.collect::<Vec<_>>().join(", ")
+    }
+}
+
+/// A text as it is, anything else as JSON.
+pub(crate) fn text_of(value: &Value) -> String {
+    value
+        .as_str()
+        .map_or_else(|| value.to_string(), str::to_owned)
 }
 
 /// One combination of settings.
@@ -57,6 +84,54 @@ pub struct Experiment {
     pub posts: Vec<TrackedPost>,
     /// What is done, by its time.
     pub interventions: Vec<Intervention>,
+    /// Whether it is kept who saw which of the posts that are followed.
+    pub record_exposure: bool,
+    /// Thresholds, repeated exposure, opinions.
+    pub behaviour: Behaviour,
+    /// For whom a language model decides.
+    pub thinking: Thinking,
+    /// Accounts that are held for people.
+    pub participants: Option<Participants>,
+    /// Questionnaires.
+    pub surveys: Vec<Survey>,
+    /// Who the accounts are, where a file says so.
+    #[serde(skip)]
+    pub roster: Option<Roster>,
+    /// The run ends with its first survey: it is made for an interview.
+    #[serde(skip)]
+    pub ends_with_survey: bool,
+}
+
+/// The profiles of a file, and what their groups and topics are in an experiment.
+#[derive(Debug, Clone)]
+pub struct Roster {
+    /// One for each account.
+    pub profiles: Arc<Profiles>,
+    /// Of each group of the file its place in [`Experiment::groups`].
+    pub groups: Vec<usize>,
+    /// Of each topic of the file its place in [`Experiment::topics`].
+    pub topics: Vec<usize>,
+}
+
+/// What must have come about before something is done: all of it.
+#[derive(Debug, Clone, Copy, Serialize)]
+pub struct CrowdTrigger {
+    /// The post that is counted, a place in [`Experiment::posts`].
+    pub post: Option<usize>,
+    /// At least so many have passed it on.
+    pub passed_on: u32,
+    /// At least so many have seen it.
+    pub reached: u32,
+    /// At least so many like it.
+    pub likes: u32,
+    /// It has gone at least so many steps.
+    pub depth: u32,
+    /// The mean opinion is above this.
+    pub opinion_above: Option<f64>,
+    /// The mean opinion is below this.
+    pub opinion_below: Option<f64>,
+    /// From then until it is done, in milliseconds.
+    pub delay_ms: u64,
 }
 
 /// A sort of people.
@@ -70,6 +145,12 @@ pub struct PopulationGroup {
     pub activity: f64,
     /// How much each of [`Experiment::topics`] interests them, -1 to 1.
     pub interests: Vec<f64>,
+    /// What a language model is told of members without a persona of their own.
+    pub persona: String,
+    /// Around which opinion they begin.
+    pub opinion: f64,
+    /// Around which threshold they lie.
+    pub threshold: f64,
 }
 
 /// How the graph is made.
@@ -86,6 +167,8 @@ pub struct GraphPlan {
     /// The graph itself, where it comes out of a file.
     #[serde(skip)]
     pub edges: Option<Arc<EdgeList>>,
+    /// The dice say who gets which place in the graph, so that the order of a file of profiles means nothing.
+    pub shuffled: bool,
 }
 
 /// A post whose way is followed.
@@ -95,6 +178,8 @@ pub struct TrackedPost {
     pub name: String,
     /// When it is posted, in milliseconds; `None` = never.
     pub at_ms: Option<u64>,
+    /// What it waits for from then on.
+    pub when: Option<CrowdTrigger>,
     /// Who posts it.
     pub who: AccountSelection,
     /// What it is about, a place in [`Experiment::topics`].
@@ -103,6 +188,12 @@ pub struct TrackedPost {
     pub text: String,
     /// How much more it interests everybody than its topic does.
     pub appeal: f64,
+    /// Which opinion it speaks for, if not for that of its author.
+    pub stance: Option<f64>,
+    /// How many others pass it on at once.
+    pub seeds: u32,
+    /// Whether these are followers of its author.
+    pub seeds_follow: bool,
     /// What it corrects.
     pub corrects: Option<Correction>,
 }
@@ -124,7 +215,7 @@ pub enum Pick {
     Random,
     /// Who has the most followers.
     MostFollowed,
-    /// Who has the fewest.
+    /// Who has the fewest, but some.
     LeastFollowed,
     /// This one.
     Account(u32),
@@ -148,6 +239,8 @@ pub struct Intervention {
     pub name: String,
     /// When, in milliseconds.
     pub at_ms: u64,
+    /// What it waits for from then on.
+    pub when: Option<CrowdTrigger>,
     /// What.
     pub act: InterventionAction,
 }
@@ -166,17 +259,62 @@ pub enum InterventionAction {
     Follow(AccountSelection, u32),
     /// Each loses this many followers.
     Unfollow(AccountSelection, u32),
-    /// Other rules.
-    Feed(Feed),
+    /// The settings of the feed that change.
+    Feed(Value),
 }
 
 impl Experiment {
     /// What an account is called.
     #[must_use]
     pub fn name_of(&self, account: u32) -> String {
+        if let Some(profile) = self.profile(account) {
+            return profile.name.clone();
+        }
         let named = self.follows.edges.as_ref();
         let name = named.and_then(|edges| edges.names.get(account as usize));
         name.cloned()
             .unwrap_or_else(|| format!("a{}", u64::from(account) + 1))
+    }
+
+    /// The account that has this name.
+    #[must_use]
+    pub fn account_named(&self, name: &str) -> Option<u32> {
+        let place = match (&self.roster, &self.follows.edges) {
+            (Some(roster), _) => return roster.profiles.find(name),
+            (None, Some(edges)) => edges.names.iter().position(|one| one == name)?,
+            (None, None) => name
+                .strip_prefix('a')?
+                .parse::<usize>()
+                .ok()?
+                .checked_sub(1)?,
+        };
+        let account = u32::try_from(place).ok()?;
+        (account < self.accounts && self.name_of(account) == name).then_some(account)
+    }
+
+    /// What a file says of an account.
+    pub(crate) fn profile(&self, account: u32) -> Option<&crate::profiles::AccountProfile> {
+        self.roster
+            .as_ref()?
+            .profiles
+            .accounts
+            .get(account as usize)
+    }
+
+    /// Whether a language model is asked anything.
+    #[must_use]
+    pub fn asks_model(&self) -> bool {
+        let held = self
+            .participants
+            .as_ref()
+            .map_or(&[][..], |held| &held.who.named);
+        let asks_others = |survey: &Survey| {
+            let named = &survey.who.named;
+            let are_held = !named.is_empty() && named.iter().all(|one| held.contains(one));
+            !survey.only_thinking
+                && !are_held
+                && survey.questions.iter().any(|one| one.state.is_none())
+        };
+        !self.thinking.who.is_nobody() || self.surveys.iter().any(asks_others)
     }
 }

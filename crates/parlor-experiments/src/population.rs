@@ -2,6 +2,7 @@
 
 use crate::graph::Graph;
 use crate::plan::{AccountSelection, Experiment, Pick};
+use crate::questions::{AccountKind, AccountSample};
 use parlor_model::Dice;
 use parlor_model::dice::Roll;
 
@@ -14,6 +15,10 @@ pub(super) struct Population {
     members: Vec<Vec<u32>>,
     /// Of each group how much of all that is done its members do, added up.
     active: Vec<f64>,
+    /// The same of each account, where profiles say how active they are; else empty.
+    active_each: Vec<f64>,
+    /// Of each account who decides for it.
+    pub(super) kinds: Vec<AccountKind>,
     /// Of each account how much each topic interests it.
     interests: Vec<f32>,
     topics: usize,
@@ -29,13 +34,25 @@ impl Population {
         let mut groups = Vec::with_capacity(plan.accounts as usize);
         let mut interests = Vec::with_capacity(plan.accounts as usize * plan.topics.len());
         for account in 0..plan.accounts {
-            let group = weighted(plan.groups.iter().map(|g| g.share), whole, &mut sorter);
+            let profile = plan.roster.as_ref().zip(plan.profile(account));
+            let drawn = weighted(plan.groups.iter().map(|g| g.share), whole, &mut sorter);
+            let named = profile.and_then(|(roster, own)| Some(roster.groups[own.group?]));
+            let group = named.unwrap_or(drawn);
             members[group].push(account);
             groups.push(u16::try_from(group).unwrap_or(0));
+            // Whoever has said what interests them is given no other tastes by the dice.
+            let has_own = profile.is_some_and(|(_, own)| !own.interests.is_empty());
+            let spread = if has_own { 0.0 } else { plan.spread };
             for interest in &plan.groups[group].interests {
-                let own = (tastes.unit() * 2.0 - 1.0) * plan.spread;
+                let own = (tastes.unit() * 2.0 - 1.0) * spread;
                 #[expect(clippy::cast_possible_truncation, reason = "from -1 to 1")]
                 interests.push((interest + own).clamp(-1.0, 1.0) as f32);
+            }
+            if let Some((roster, own)) = profile {
+                for (topic, interest) in &own.interests {
+                    interests[account as usize * plan.topics.len() + roster.topics[*topic]] =
+                        *interest;
+                }
             }
         }
         let mut sum = 0.0;
@@ -45,26 +62,79 @@ impl Population {
             sum += count * group.activity;
             sum
         });
-        Self {
+        let mut people = Self {
             active: active.collect(),
+            active_each: active_each(plan, &groups),
+            kinds: vec![AccountKind::Rules; groups.len()],
             groups,
             members,
             interests,
             topics: plan.topics.len(),
+        };
+        let held = plan
+            .participants
+            .as_ref()
+            .map(|held| (&held.who, AccountKind::Person));
+        for (who, kind) in held
+            .into_iter()
+            .chain([(&plan.thinking.who, AccountKind::Model)])
+        {
+            let mut roll = dice.roll(&format!("experiment.kind.{}", kind.name()));
+            let is_free = |account: u32| people.kinds[account as usize] == AccountKind::Rules;
+            for account in people.sample(who, is_free, &mut roll) {
+                people.kinds[account as usize] = kind;
+            }
+        }
+        people
+    }
+
+    /// Some of those who fit, in the order of their numbers. By the same dice a larger sample holds a smaller one.
+    pub(super) fn sample(
+        &self,
+        who: &AccountSample,
+        fits: impl Fn(u32) -> bool,
+        roll: &mut Roll,
+    ) -> Vec<u32> {
+        if !who.named.is_empty() {
+            return who.named.iter().copied().filter(|one| fits(*one)).collect();
+        }
+        let mut among = self.members_of(who.group);
+        let count = who.size(among.len());
+        among.retain(|one| fits(*one));
+        draw_first(&mut among, count, roll);
+        among.truncate(count);
+        among.sort_unstable();
+        among
+    }
+
+    fn members_of(&self, group: Option<usize>) -> Vec<u32> {
+        match group {
+            Some(group) => self.members.get(group).cloned().unwrap_or_default(),
+            None => (0..u32::try_from(self.groups.len()).unwrap_or(0)).collect(),
         }
     }
 
     /// How many accounts of ordinary activity would do as much as all of these.
     pub(super) fn active(&self) -> f64 {
-        self.active.last().copied().unwrap_or(0.0)
+        let sum = self.active_each.last().or(self.active.last());
+        sum.copied().unwrap_or(0.0)
     }
 
     /// Whoever does something next: the more active somebody is, the likelier.
     pub(super) fn next(&self, roll: &mut Roll) -> u32 {
         let at = roll.unit() * self.active();
+        if let Some(last) = self.active_each.len().checked_sub(1) {
+            let account = self.active_each.partition_point(|sum| *sum <= at);
+            return u32::try_from(account.min(last)).unwrap_or(0);
+        }
         let group = self.active.partition_point(|sum| *sum <= at);
         let members = self.members.get(group).map_or(&[][..], Vec::as_slice);
         roll.pick(members).copied().unwrap_or(0)
+    }
+
+    /// How much each topic interests an account.
+    pub(super) fn interests_of(&self, account: u32) -> &[f32] {
+        &self.interests[account as usize * self.topics..][..self.topics]
     }
 
     /// How much a topic interests an account.
@@ -81,23 +151,56 @@ impl Population {
         weighted(warmth, whole, roll)
     }
 
-    /// The accounts that a rule picks, as the graph is now.
-    pub(super) fn pick(&self, who: &AccountSelection, graph: &Graph, roll: &mut Roll) -> Vec<u32> {
-        let mut among: Vec<u32> = match (who.pick, who.group) {
-            (Pick::Account(account), _) => return vec![account],
-            (_, Some(group)) => self.members.get(group).cloned().unwrap_or_default(),
-            (_, None) => (0..u32::try_from(self.groups.len()).unwrap_or(0)).collect(),
+    /// The accounts that a rule picks, as the graph is now, but none of `not`. Among equals the dice decide.
+    pub(super) fn pick(
+        &self,
+        who: &AccountSelection,
+        not: &[u32],
+        graph: &Graph,
+        roll: &mut Roll,
+    ) -> Vec<u32> {
+        let mut among = match who.pick {
+            Pick::Account(account) => vec![account],
+            _ => self.members_of(who.group),
         };
-        let count = among.len().min(who.count as usize);
         let followers = |one: &u32| graph.followers(*one).len();
+        among.retain(|one| {
+            !not.contains(one) && (who.pick != Pick::LeastFollowed || followers(one) > 0)
+        });
+        let count = among.len().min(who.count as usize);
+        let drawn = if who.pick == Pick::Random {
+            count
+        } else {
+            among.len()
+        };
+        draw_first(&mut among, drawn, roll);
         match who.pick {
-            Pick::MostFollowed => among.sort_by_key(|one| std::cmp::Reverse(followers(one))),
-            Pick::LeastFollowed => among.sort_by_key(followers),
-            Pick::Random | Pick::Account(_) => draw_first(&mut among, count, roll),
+            Pick::MostFollowed => among.sort_by_cached_key(|one| std::cmp::Reverse(followers(one))),
+            Pick::LeastFollowed => among.sort_by_cached_key(followers),
+            Pick::Random | Pick::Account(_) => {}
         }
         among.truncate(count);
         among
     }
+}
+
+/// How active each account is, added up; empty where no profile says so.
+fn active_each(plan: &Experiment, groups: &[u16]) -> Vec<f64> {
+    let profiles = plan
+        .roster
+        .as_ref()
+        .map_or(&[][..], |roster| &roster.profiles.accounts);
+    if profiles.iter().all(|own| own.activity.is_none()) {
+        return Vec::new();
+    }
+    let mut sum = 0.0;
+    let each = profiles.iter().zip(groups).map(|(own, group)| {
+        sum += own
+            .activity
+            .unwrap_or(plan.groups[usize::from(*group)].activity);
+        sum
+    });
+    each.collect()
 }
 
 /// Puts `count` entries drawn by the dice to the front (Fisher and Yates, as far as is needed).

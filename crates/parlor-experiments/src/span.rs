@@ -4,7 +4,8 @@
 const HOURS_MAX: f64 = 8_760.0;
 
 /// The milliseconds of a span; `None` when it is none.
-pub(super) fn millis(text: &str) -> Option<u64> {
+#[must_use]
+pub fn millis(text: &str) -> Option<u64> {
     let text = text.trim();
     let split = text
         .find(|c: char| c.is_ascii_alphabetic())

@@ -1,7 +1,8 @@
 //! Settings that are tried one after the other, and every combination of them.
 
 use crate::build::Builder;
-use crate::check::{Files, parse};
+use crate::check::parse;
+use crate::named_files::NamedFiles;
 use crate::plan::Condition;
 use parlor_model::world::check::{LocatedFile, suggest};
 use serde_json::{Map, Value};
@@ -12,11 +13,14 @@ const CONDITIONS_MAX: usize = 1_000;
 /// Most runs of all of them together.
 const RUNS_MAX: usize = 100_000;
 /// The tables whose settings can be tried.
-const TABLES: [&str; 6] = [
+const TABLES: [&str; 9] = [
     "population",
     "groups",
     "follows",
     "feed",
+    "behaviour",
+    "thinking",
+    "survey",
     "posts",
     "interventions",
 ];
@@ -90,7 +94,7 @@ impl Sweep {
         &self,
         form: &mut LocatedFile<'_>,
         json: &Value,
-        files: &Files<'_>,
+        files: &NamedFiles<'_>,
     ) -> Option<Vec<Condition>> {
         let mut combinations: Vec<Vec<Value>> = vec![Vec::new()];
         for axis in &self.axes {
@@ -137,7 +141,7 @@ fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)>
         return Err((message, help));
     }
     let none = Value::Array(Vec::new());
-    let is_list = ["groups", "posts", "interventions"].contains(&table);
+    let is_list = ["groups", "survey", "posts", "interventions"].contains(&table);
     let (mut pointer, mut node) = (format!("/{table}"), json.get(table));
     node = node.or(is_list.then_some(&none));
     for part in parts {

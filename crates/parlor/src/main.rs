@@ -91,7 +91,7 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
             commands::top::run(args, &url).await
         }
         Command::Dialect(command) => commands::dialect::run(command, cli.settings.seed),
-        Command::Experiment(command) => commands::experiment::run(command, cli.settings.seed).await,
+        Command::Experiment(command) => commands::experiment::run(command, &cli.settings).await,
         other => {
             let config = config::Config::load(&cli.settings)?;
             let log = match &other {

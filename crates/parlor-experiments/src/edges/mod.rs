@@ -15,7 +15,7 @@ use unicode_normalization::UnicodeNormalization;
 /// Most follows of any graph.
 pub(super) const FOLLOWS_MAX: usize = 20_000_000;
 /// Longest name of an account, in bytes.
-const NAME_BYTES_MAX: usize = 200;
+pub(crate) const NAME_BYTES_MAX: usize = 200;
 
 /// Accounts by their names, and who follows whom.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -75,7 +75,8 @@ impl EdgeList {
 }
 
 /// `1,234,567`
-fn grouped(number: usize) -> String {
+#[must_use]
+pub fn grouped(number: usize) -> String {
     let digits = number.to_string();
     let mut grouped = String::with_capacity(digits.len() * 4 / 3);
     for (place, digit) in digits.chars().enumerate() {
@@ -214,12 +215,12 @@ impl GraphBuilder {
     }
 }
 
-fn is_no_letter(c: char) -> bool {
+pub(crate) fn is_no_letter(c: char) -> bool {
     c.is_whitespace() || c.is_control() || matches!(c, '\u{200b}' | '\u{feff}')
 }
 
 /// A name in one line. Letters with their marks apart, as macOS writes them, are the same.
-fn composed(name: &str) -> String {
+pub(crate) fn composed(name: &str) -> String {
     let line: String = if name.contains(char::is_control) {
         name.split(is_no_letter)
             .filter(|part| !part.is_empty())

@@ -6,6 +6,7 @@ mod small_world;
 
 use crate::file::GraphKind;
 use crate::plan::GraphPlan;
+use crate::population::draw_first;
 use parlor_model::Dice;
 use parlor_model::dice::Roll;
 
@@ -29,7 +30,7 @@ impl Graph {
             return Self::of(accounts, edges.follows.iter().copied());
         }
         let mut roll = dice.roll("experiment.graph");
-        let ties = match plan.kind {
+        let mut ties = match plan.kind {
             GraphKind::Random => random::ties(accounts, plan.degree, &mut roll),
             GraphKind::SmallWorld => {
                 small_world::ties(accounts, plan.degree, plan.rewire, &mut roll)
@@ -38,6 +39,14 @@ impl Graph {
                 scale_free::ties(accounts, plan.degree / 2, &mut roll)
             }
         };
+        if plan.shuffled {
+            let mut places: Vec<u32> = (0..accounts).collect();
+            let mut roll = dice.roll("experiment.places");
+            draw_first(&mut places, accounts as usize, &mut roll);
+            for (one, other) in &mut ties {
+                (*one, *other) = (places[*one as usize], places[*other as usize]);
+            }
+        }
         let newer_follows = plan.kind == GraphKind::ScaleFree;
         let mut way = dice.roll("experiment.mutual");
         let follows = direct(&ties, plan.mutual, newer_follows, &mut way);
@@ -75,9 +84,14 @@ impl Graph {
     /// Whether one follows another.
     #[must_use]
     pub fn follows(&self, follower: u32, followed: u32) -> bool {
-        self.followed[follower as usize]
-            .binary_search(&followed)
-            .is_ok()
+        let list = &self.followed[follower as usize];
+        // Most lists are so short that looking at all of them at once is quicker.
+        if list.len() <= 32 {
+            return list
+                .iter()
+                .fold(false, |found, one| found | (*one == followed));
+        }
+        list.binary_search(&followed).is_ok()
     }
 
     /// How many follows there are.

@@ -11,6 +11,7 @@ fn draw(kind: GraphKind, accounts: u32, degree: u32, change: impl FnOnce(&mut Gr
         mutual: 1.0,
         rewire: 0.1,
         edges: None,
+        shuffled: false,
     };
     change(&mut plan);
     Graph::draw(&plan, accounts, &Dice::new(7, Uuid::nil()))

@@ -41,15 +41,15 @@ fn the_results_are_the_same_to_the_byte_on_any_number_of_threads_rc9() {
     fs::write(dir.path().join("small.toml"), SMALL).unwrap();
     let run = |out: &str, more: &[&str]| {
         let args = ["experiment", "run", "small.toml", "--out", out];
-        let forms = ["--format=csv,parquet,graphml", "--graphs=9"];
+        let forms = ["--format=csv,parquet,graphml,html", "--graphs=9"];
         let output = parlor(dir.path(), &[&args[..], &forms, more].concat());
         assert!(output.status.success(), "{}", text(&output.stderr));
         files(&dir.path().join(out))
     };
     let one = run("one", &["--threads=1"]);
     let many = run("many", &["--threads=7"]);
-    // Seven tables in two forms, two graphs of each of six runs, the manifest and the copy.
-    assert_eq!(one.len(), 7 * 2 + 6 * 2 + 2, "{:?}", one.keys());
+    // Nine tables in two forms, two graphs of each of six runs, the report and the description, the manifest and the copy.
+    assert_eq!(one.len(), 9 * 2 + 6 * 2 + 4, "{:?}", one.keys());
     assert!(one == many);
     let other = run("other", &["--seed=8"]);
     assert!(one["spread.csv"] != other["spread.csv"]);
@@ -165,7 +165,10 @@ fn the_examples_are_good_and_their_schema_is_up_to_date() {
         kept == text(&output.stdout),
         "it is out of date: parlor schema experiment > examples/experiments/experiment.schema.json"
     );
-    for name in ["correction.toml", "timelines.toml"] {
+    for name in files(&examples())
+        .keys()
+        .filter(|name| name.ends_with(".toml"))
+    {
         let file = examples().join(name);
         let check = parlor(dir().path(), &["check", file.to_str().unwrap()]);
         assert!(check.status.success(), "{}", text(&check.stderr));

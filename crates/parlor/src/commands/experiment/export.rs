@@ -1,20 +1,40 @@
 //! The files of an experiment's results.
 
-use super::ResultFormat;
+use super::asking::REPLIES;
 use super::graphml;
 use super::parquet::Parquet;
-use super::sheet::{Csv, TableWriter};
+use super::sheet::{Csv, TableWriter, create};
 use anyhow::{Context, bail};
-use parlor_experiments::Study;
+use clap::ValueEnum;
+use parlor_experiments::report::{ModelDescription, StudyReport};
 use parlor_experiments::tables::{FinishedRun, Table};
+use parlor_experiments::{Comparison, Study};
 use serde::Serialize;
 use sha2::{Digest, Sha256};
 use std::fs::File;
-use std::io::Read;
+use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
 
 /// The file that says what was run; it is written last.
 pub(super) const MANIFEST: &str = "manifest.json";
+/// The copy of the experiment's file among its results.
+pub(super) const COPY: &str = "experiment.toml";
+/// The report, and the description of the model by itself.
+pub(super) const REPORT: &str = "report.html";
+const DESCRIPTION: &str = "odd.md";
+
+/// Forms of results.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub(crate) enum ResultFormat {
+    /// Tables as comma-separated values
+    Csv,
+    /// Tables as Apache Parquet: smaller, and with types
+    Parquet,
+    /// Graphs: who follows whom, and the way of each post
+    Graphml,
+    /// A report with intervals and pictures, and a description of the model
+    Html,
+}
 
 /// A file, and how to know it again.
 #[derive(Debug, Serialize)]
@@ -48,7 +68,7 @@ fn ending(form: ResultFormat) -> Option<&'static str> {
     match form {
         ResultFormat::Csv => Some("csv"),
         ResultFormat::Parquet => Some("parquet"),
-        ResultFormat::Graphml => None,
+        ResultFormat::Graphml | ResultFormat::Html => None,
     }
 }
 
@@ -66,21 +86,21 @@ pub(super) struct Export {
     sheets: Vec<OpenTable>,
     /// The graphs of this many runs are written.
     graphs: u32,
+    report: Option<StudyReport>,
     written: Vec<String>,
 }
 
 impl Export {
-    /// Begins in a new or empty directory; with `replace` also in one that has results.
+    /// Begins in a directory that is there, in place of the results that it has.
     pub(super) fn create(
         dir: &Path,
         study: &Study,
         forms: &[ResultFormat],
         graphs: u32,
-        replace: bool,
     ) -> anyhow::Result<Self> {
-        make_room(dir, replace)?;
+        clear(dir)?;
         let mut sheets = Vec::new();
-        for table in Table::ALL {
+        for table in Table::ALL.into_iter().filter(|table| table.is_of(study)) {
             let columns = table.columns(study);
             for form in forms {
                 let Some(ending) = ending(*form) else {
@@ -110,6 +130,9 @@ impl Export {
             dir: dir.to_path_buf(),
             sheets,
             graphs,
+            report: forms
+                .contains(&ResultFormat::Html)
+                .then(StudyReport::default),
             written: Vec::new(),
         })
     }
@@ -122,6 +145,9 @@ impl Export {
                 *rows += 1;
                 sheet.row(cells)
             })?;
+        }
+        if let Some(report) = &mut self.report {
+            report.add(run);
         }
         if run.number > self.graphs {
             return Ok(());
@@ -138,10 +164,38 @@ impl Export {
         Ok(())
     }
 
-    /// Closes the tables, and tells of all files.
-    pub(super) fn close(self) -> anyhow::Result<Vec<FileDigest>> {
+    /// Writes the report, if one is wanted. `models` are the names of those that were asked.
+    pub(super) fn report(
+        &mut self,
+        study: &Study,
+        comparison: &Comparison,
+        models: &[String],
+        warnings: &[String],
+    ) -> anyhow::Result<()> {
+        let Some(report) = &self.report else {
+            return Ok(());
+        };
+        let description = ModelDescription::of(study, models);
+        let html = report.html(study, comparison, &description, warnings);
+        for (file, text) in [(REPORT, html), (DESCRIPTION, description.markdown())] {
+            create(&self.dir.join(file))?.write_all(text.as_bytes())?;
+            self.written.push(file.to_owned());
+        }
+        Ok(())
+    }
+
+    /// Adds what is about all runs, closes the tables, and tells of all files.
+    pub(super) fn close(
+        self,
+        study: &Study,
+        comparison: &Comparison,
+    ) -> anyhow::Result<Vec<FileDigest>> {
         let mut files = Vec::with_capacity(self.sheets.len() + self.written.len());
-        for open in self.sheets {
+        for mut open in self.sheets {
+            open.table.closing_rows(study, comparison, &mut |cells| {
+                open.rows += 1;
+                open.sheet.row(cells)
+            })?;
             open.sheet.close()?;
             files.push((open.file, Some(open.rows)));
         }
@@ -154,20 +208,30 @@ impl Export {
     }
 }
 
-/// Results are never mixed with others: what was there before is taken away, but nothing that isn't theirs.
-fn make_room(dir: &Path, replace: bool) -> anyhow::Result<()> {
+/// Makes the directory. One that has something in it is taken by `force`, and to `resume` if that is results.
+pub(super) fn make_room(dir: &Path, force: bool, resume: bool) -> anyhow::Result<()> {
     let shown = dir.display();
     std::fs::create_dir_all(dir).with_context(|| format!("'{shown}' can't be made"))?;
-    let entries = std::fs::read_dir(dir).with_context(|| format!("'{shown}' can't be read"))?;
-    let entries = entries.collect::<Result<Vec<_>, _>>()?;
-    if entries.is_empty() {
+    let mut entries = std::fs::read_dir(dir).with_context(|| format!("'{shown}' can't be read"))?;
+    let has_results = [MANIFEST, REPLIES, "runs.csv", "runs.parquet"]
+        .iter()
+        .any(|file| dir.join(file).is_file());
+    if force || resume && has_results || entries.next().is_none() {
         return Ok(());
     }
-    if !replace {
-        bail!(
-            "there is something in '{shown}' already: choose another --out, or replace it with --force"
-        );
-    }
+    let go_on = if has_results {
+        ", go on by --resume"
+    } else {
+        ""
+    };
+    bail!(
+        "there is something in '{shown}' already: choose another --out{go_on}, or replace it with --force"
+    );
+}
+
+/// Results are never mixed with others: what was there before is taken away, but nothing that isn't theirs.
+/// The copy of the experiment's file stays until it is written anew: it may be the one that is run.
+fn clear(dir: &Path) -> anyhow::Result<()> {
     let ours = |name: &str| {
         let known = ["csv", "parquet", "graphml"].iter().any(|ending| {
             let stem = name
@@ -179,9 +243,10 @@ fn make_room(dir: &Path, replace: bool) -> anyhow::Result<()> {
                         && (stem.starts_with("follows-") || stem.starts_with("cascade-")))
             })
         });
-        known || name == MANIFEST || name == super::COPY
+        known || [MANIFEST, REPORT, DESCRIPTION].contains(&name)
     };
-    for entry in entries {
+    for entry in std::fs::read_dir(dir)? {
+        let entry = entry?;
         if entry.file_name().to_str().is_some_and(ours) {
             std::fs::remove_file(entry.path())?;
         }

@@ -25,23 +25,26 @@ pub(super) fn follows(path: &Path, run: &FinishedRun<'_>) -> anyhow::Result<()> 
     out.write_all(HEAD.as_bytes())?;
     key(&mut out, "group", "string")?;
     writeln!(out, r#"<graph id="follows" edgedefault="directed">"#)?;
-    let id = |account| {
-        let name = plan.name_of(account);
-        escape(name.as_str()).into_owned()
-    };
-    for (account, group) in (0..).zip(&run.outcome.groups) {
-        let group = escape(plan.groups[usize::from(*group)].name.as_str());
+    let id = |account| escape(plan.name_of(account)).into_owned();
+    let ids: Vec<String> = (0..plan.accounts).map(id).collect();
+    let groups: Vec<_> = plan
+        .groups
+        .iter()
+        .map(|group| escape(group.name.as_str()))
+        .collect();
+    for (id, group) in ids.iter().zip(&run.outcome.groups) {
+        let group = &groups[usize::from(*group)];
         writeln!(
             out,
-            r#"<node id="{}"><data key="group">{group}</data></node>"#,
-            id(account)
+            r#"<node id="{id}"><data key="group">{group}</data></node>"#
         )?;
     }
-    for account in 0..plan.accounts {
-        let follower = id(account);
+    for (account, follower) in (0..).zip(&ids) {
+        let start = format!(r#"<edge source="{follower}" target=""#);
         for followed in run.outcome.graph.followed(account) {
-            let followed = id(*followed);
-            writeln!(out, r#"<edge source="{follower}" target="{followed}"/>"#)?;
+            out.write_all(start.as_bytes())?;
+            out.write_all(ids[*followed as usize].as_bytes())?;
+            out.write_all(b"\"/>\n")?;
         }
     }
     out.write_all(b"</graph>\n</graphml>\n")?;

@@ -25,30 +25,54 @@ pub(crate) fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
     let path = Path::new(name);
     match load(path)? {
         Ok((study, _)) => {
-            graphs(&study)
-                .iter()
-                .for_each(|graph| tell_notes(path, graph));
+            tell_notes(path, &study);
             Ok(Vec::new())
         }
         Err(FileProblems(problems)) => Ok(problems),
     }
 }
 
-/// The graphs that come out of files, each once.
-pub(super) fn graphs(study: &Study) -> Vec<&EdgeList> {
-    let plans = study.conditions.iter().map(|one| &one.experiment.follows);
-    let mut graphs: Vec<&Arc<EdgeList>> = Vec::new();
-    for graph in plans.filter_map(|plan| plan.edges.as_ref()) {
-        if !graphs.iter().any(|known| Arc::ptr_eq(known, graph)) {
-            graphs.push(graph);
+/// Each of these once.
+fn distinct<'a, T>(all: impl Iterator<Item = &'a Arc<T>>) -> Vec<&'a Arc<T>> {
+    let mut known: Vec<&Arc<T>> = Vec::new();
+    for one in all {
+        if !known.iter().any(|known| Arc::ptr_eq(known, one)) {
+            known.push(one);
         }
     }
-    graphs.into_iter().map(AsRef::as_ref).collect()
+    known
 }
 
-/// Says what is to be known of how a graph was read.
-pub(super) fn tell_notes(file: &Path, graph: &EdgeList) {
-    for note in &graph.notes {
+/// The graphs that come out of files.
+fn graphs(study: &Study) -> Vec<&Arc<EdgeList>> {
+    distinct(
+        study
+            .conditions
+            .iter()
+            .filter_map(|one| one.experiment.follows.edges.as_ref()),
+    )
+}
+
+/// What was read of profiles and graphs, a line for each.
+pub(super) fn summaries(study: &Study) -> Vec<String> {
+    let rosters = study
+        .conditions
+        .iter()
+        .filter_map(|one| one.experiment.roster.as_ref());
+    let profiles = distinct(rosters.map(|roster| &roster.profiles))
+        .into_iter()
+        .map(|one| one.summary());
+    profiles
+        .chain(graphs(study).into_iter().map(|one| one.summary()))
+        .collect()
+}
+
+/// Says what is to be known of how the files were read.
+pub(super) fn tell_notes(file: &Path, study: &Study) {
+    for note in &study.notes {
+        eprintln!("note: {note}");
+    }
+    for note in graphs(study).into_iter().flat_map(|graph| &graph.notes) {
         eprintln!("note: {}: in its graph {note}", file.display());
     }
 }

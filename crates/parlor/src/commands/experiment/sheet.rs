@@ -2,6 +2,7 @@
 
 use anyhow::Context;
 use parlor_experiments::tables::{Cell, Column};
+use std::borrow::Cow;
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
@@ -33,7 +34,7 @@ impl TableWriter for Csv {
             digits.clear();
             match cell {
                 Cell::Empty => self.0.write_field("")?,
-                Cell::Text(text) => self.0.write_field(text)?,
+                Cell::Text(text) => self.0.write_field(as_text(text).as_bytes())?,
                 Cell::Whole(number) => {
                     write!(digits, "{number}")?;
                     self.0.write_field(&digits)?;
@@ -50,6 +51,24 @@ impl TableWriter for Csv {
 
     fn close(mut self: Box<Self>) -> anyhow::Result<()> {
         Ok(self.0.flush()?)
+    }
+}
+
+/// A text that a spreadsheet would take for a formula gets an apostrophe before it, and so does one that looks as if it
+/// had got one. Numbers and handles (`-3`, `@ann`) stay as they are.
+pub(super) fn as_text(text: &str) -> Cow<'_, str> {
+    let mut rest = text
+        .trim_start_matches(['\'', ' ', '\t', '\r', '\n'])
+        .chars();
+    let is_formula = match rest.next() {
+        Some('=') => true,
+        Some('+' | '-' | '@') => !rest.all(|c| c.is_alphanumeric() || matches!(c, '_' | '.')),
+        _ => false,
+    };
+    if is_formula {
+        format!("'{text}").into()
+    } else {
+        text.into()
     }
 }
 

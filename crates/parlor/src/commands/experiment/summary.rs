@@ -1,41 +1,10 @@
 //! What came of an experiment, for the terminal.
 
-use parlor_experiments::Study;
+use super::runs;
 use parlor_experiments::tables::FinishedRun;
-use serde::Serialize;
-use serde_json::{Map, Value};
-
-/// A figure over all repetitions.
-#[derive(Debug, Clone, Copy, Default, Serialize)]
-struct Estimate {
-    mean: f64,
-    /// Standard deviation between runs.
-    sd: f64,
-}
-
-/// Adds up a figure run by run (Welford's method).
-#[derive(Debug, Clone, Copy, Default)]
-struct Sum {
-    count: f64,
-    mean: f64,
-    squares: f64,
-}
-
-impl Sum {
-    fn add(&mut self, value: f64) {
-        self.count += 1.0;
-        let off = value - self.mean;
-        self.mean += off / self.count;
-        self.squares += off * (value - self.mean);
-    }
-
-    fn figure(&self) -> Estimate {
-        Estimate {
-            mean: self.mean,
-            sd: (self.squares / (self.count - 1.0).max(1.0)).sqrt(),
-        }
-    }
-}
+use parlor_experiments::{Comparison, CrowdEventKind, MeanEstimate, Study};
+use serde_json::{Map, Value, json};
+use std::collections::BTreeMap;
 
 const FIGURES: [&str; 6] = [
     "reached",
@@ -45,107 +14,232 @@ const FIGURES: [&str; 6] = [
     "breadth",
     "virality",
 ];
+/// Most differences that the terminal shows.
+const DIFFERENCES_MAX: usize = 24;
 
-/// What became of a post under a condition.
-#[derive(Debug)]
-struct SummaryRow {
-    condition: usize,
-    post: String,
-    sums: [Sum; FIGURES.len()],
+/// Each post that was posted, under each condition.
+fn posted(comparison: &Comparison) -> impl Iterator<Item = (usize, &str)> {
+    let firsts = comparison
+        .means()
+        .filter(|(_, measure, _)| measure.name == FIGURES[0]);
+    firsts.map(|(condition, measure, _)| (condition, measure.about.as_str()))
 }
 
-/// What became of every post, over all runs.
-#[derive(Debug, Default)]
-pub(super) struct ExperimentSummary(Vec<SummaryRow>);
+fn settings(study: &Study, condition: usize) -> Value {
+    let values = study.conditions[condition].values.iter().cloned();
+    Value::Object(study.swept.iter().cloned().zip(values).collect())
+}
 
-impl ExperimentSummary {
-    /// Adds a run.
-    pub(super) fn add(&mut self, run: &FinishedRun<'_>) {
-        let posts = &run.condition().experiment.posts;
-        for (post, fate) in posts.iter().zip(&run.outcome.posts) {
-            if fate.author.is_none() {
-                continue;
-            }
-            let mut lines = self.0.iter().rev();
-            let is_it =
-                |line: &&SummaryRow| line.condition == run.condition && line.post == post.name;
-            let place = match lines.position(|line| is_it(&line)) {
-                Some(back) => self.0.len() - 1 - back,
-                None => {
-                    self.0.push(SummaryRow {
-                        condition: run.condition,
-                        post: post.name.clone(),
-                        sums: Default::default(),
-                    });
-                    self.0.len() - 1
-                }
-            };
-            let cascade = &fate.cascade;
-            let values = [
-                f64::from(fate.reached),
-                f64::from(fate.corrected),
-                f64::from(cascade.scale()),
-                f64::from(cascade.depth()),
-                f64::from(cascade.breadth()),
-                cascade.virality(),
-            ];
-            for (sum, value) in self.0[place].sums.iter_mut().zip(values) {
-                sum.add(value);
-            }
+fn figure(estimate: MeanEstimate) -> Value {
+    let (low, high) = estimate.interval.unzip();
+    json!({ "mean": estimate.mean, "sd": estimate.sd, "low": low, "high": high, "n": estimate.n })
+}
+
+/// As JSON: an entry for each condition and post.
+pub(super) fn posts(study: &Study, comparison: &Comparison) -> Vec<Value> {
+    let entry = |(condition, post): (usize, &str)| {
+        let mut entry = Map::new();
+        entry.insert("settings".to_owned(), settings(study, condition));
+        entry.insert("post".to_owned(), post.into());
+        for name in FIGURES {
+            entry.insert(
+                name.to_owned(),
+                comparison.mean(condition, post, name).map(figure).into(),
+            );
         }
-    }
+        Value::Object(entry)
+    };
+    posted(comparison).map(entry).collect()
+}
 
-    /// As JSON: an entry for each condition and post.
-    pub(super) fn json(&self, study: &Study) -> Vec<Value> {
-        let entry = |line: &SummaryRow| {
-            let values = &study.conditions[line.condition].values;
-            let settings: Map<String, Value> = study
-                .swept
-                .iter()
-                .cloned()
-                .zip(values.iter().cloned())
-                .collect();
-            let mut entry = Map::new();
-            entry.insert("settings".to_owned(), Value::Object(settings));
-            entry.insert("post".to_owned(), line.post.as_str().into());
-            for (name, sum) in FIGURES.iter().zip(&line.sums) {
-                let figure = serde_json::to_value(sum.figure()).unwrap_or_default();
-                entry.insert((*name).to_owned(), figure);
-            }
-            Value::Object(entry)
-        };
-        self.0.iter().map(entry).collect()
-    }
+/// As JSON: an entry for each two conditions and each of the chief measures.
+pub(super) fn differences(study: &Study, comparison: &Comparison) -> Vec<Value> {
+    let chief = comparison
+        .differences(study)
+        .into_iter()
+        .filter(|one| one.measure.is_headline());
+    let entries = chief.map(|one| {
+        json!({
+            "settings": settings(study, one.condition),
+            "against": settings(study, one.against),
+            "about": one.measure.about,
+            "measure": one.measure.name,
+            "difference": figure(one.estimate),
+            "p": one.estimate.p(),
+        })
+    });
+    entries.collect()
+}
 
-    /// As lines: under each condition a line for each post.
-    pub(super) fn lines(&self, study: &Study) -> Vec<String> {
-        if self.0.is_empty() {
-            return vec!["no post was followed: add [[posts]]".to_owned()];
+/// As lines: what was run, under each condition a line for each post, and how conditions differ.
+pub(super) fn lines(study: &Study, comparison: &Comparison, seconds: f64) -> Vec<String> {
+    let (plan, runs) = (&study.conditions[0].experiment, runs::count(study));
+    let head = format!(
+        "{}: {runs} run{} of {} accounts and {} hours, {seconds:.1} s",
+        study.name,
+        if runs == 1 { "" } else { "s" },
+        plan.accounts,
+        plan.length_ms / 3_600_000
+    );
+    [
+        vec![head],
+        post_lines(study, comparison),
+        difference_lines(study, comparison),
+    ]
+    .concat()
+}
+
+fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
+    if !study.any(|plan| !plan.posts.is_empty()) {
+        return vec!["no post was followed: add [[posts]]".to_owned()];
+    }
+    let Some(wide) = posted(comparison)
+        .map(|(_, post)| post.chars().count().max(12))
+        .max()
+    else {
+        return Vec::new();
+    };
+    let heads: String = FIGURES.iter().map(|name| format!("{name:>17}")).collect();
+    let mut lines = vec![format!(
+        "{:wide$}{heads}",
+        if study.repeats > 1 { "mean ± sd" } else { "" }
+    )];
+    let mut last = None;
+    for (condition, post) in posted(comparison) {
+        if last.replace(condition) != Some(condition) && !study.swept.is_empty() {
+            let settings = study.swept.iter().zip(&study.conditions[condition].values);
+            let settings = settings.map(|(path, value)| format!("{path} = {value}"));
+            lines.push(settings.collect::<Vec<_>>().join(", "));
         }
-        let wide = self.0.iter().map(|line| line.post.chars().count()).max();
-        let wide = wide.unwrap_or(0).max(12);
-        let heads: String = FIGURES.iter().map(|name| format!("{name:>17}")).collect();
-        let mut lines = vec![format!("{:wide$}{heads}", "")];
-        let mut condition = None;
-        for line in &self.0 {
-            if condition != Some(line.condition) && !study.swept.is_empty() {
-                let values = &study.conditions[line.condition].values;
-                let settings = study.swept.iter().zip(values);
-                let settings = settings.map(|(path, value)| format!("{path} = {value}"));
-                lines.push(settings.collect::<Vec<_>>().join(", "));
-            }
-            condition = Some(line.condition);
-            let figures = line.sums.iter().map(|sum| {
-                let Estimate { mean, sd } = sum.figure();
-                let digits = usize::from(mean < 100.0);
-                format!("{:>17}", format!("{mean:.digits$} ± {sd:.digits$}"))
-            });
+        let figures = FIGURES
+            .iter()
+            .filter_map(|name| comparison.mean(condition, post, name));
+        let figures = figures.map(|MeanEstimate { mean, sd, .. }| {
+            let digits = usize::from(mean < 100.0);
+            let spread = sd.map(|sd| format!(" ± {sd:.digits$}")).unwrap_or_default();
+            format!("{:>17}", format!("{mean:.digits$}{spread}"))
+        });
+        lines.push(format!("{post:wide$}{}", figures.collect::<String>()));
+    }
+    lines
+}
+
+fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
+    let mut chief = comparison.differences(study);
+    chief.retain(|one| one.measure.is_headline() && one.estimate.n > 1);
+    let mut lines = Vec::new();
+    let mut last = None;
+    for one in chief.iter().take(DIFFERENCES_MAX) {
+        if last.is_none() {
+            lines.push("paired differences [95% interval]".to_owned());
+        }
+        if last.replace((one.condition, one.against)) != Some((one.condition, one.against)) {
             lines.push(format!(
-                "{:wide$}{}",
-                line.post,
-                figures.collect::<String>()
+                "{} against {}",
+                study.label_of(one.condition),
+                study.label_of(one.against)
             ));
         }
-        lines
+        lines.push(format!(
+            "  {} {}: {}",
+            one.measure.about,
+            one.measure.name,
+            one.estimate.in_words()
+        ));
+    }
+    if chief.len() > DIFFERENCES_MAX {
+        lines.push("the table 'differences' has the others".to_owned());
+    }
+    lines
+}
+
+/// What would make results mislead if nobody said it.
+#[derive(Debug, Default)]
+pub(super) struct RunWarnings {
+    whole_runs: u32,
+    /// By what is to be said, in how many runs.
+    in_runs: BTreeMap<String, u32>,
+    asked: usize,
+    unreadable: usize,
+    absent: usize,
+}
+
+impl RunWarnings {
+    pub(super) fn add(&mut self, run: &FinishedRun<'_>) {
+        let outcome = run.outcome;
+        let decided = outcome.decisions.iter().map(|one| one.action);
+        let all = decided.chain(outcome.answers.iter().map(|one| one.status));
+        self.unreadable += all.clone().filter(|status| *status == "unreadable").count();
+        self.absent += all.filter(|status| *status == "absent").count();
+        self.asked += outcome
+            .decisions
+            .last()
+            .map_or(0, |last| last.number as usize);
+        self.asked += outcome
+            .answers
+            .iter()
+            .filter(|one| one.by != "state")
+            .count();
+        if outcome.is_stopped {
+            return;
+        }
+        self.whole_runs += 1;
+        let done = outcome
+            .events
+            .iter()
+            .filter(|event| event.kind == CrowdEventKind::Intervention);
+        let done: Vec<_> = done.filter_map(|event| event.about).collect();
+        for (_, one) in (0..)
+            .zip(&run.condition().experiment.interventions)
+            .filter(|(place, _)| !done.contains(place))
+        {
+            let what = format!(
+                "'{}' was not done, as what it waits for did not come about",
+                one.name
+            );
+            *self.in_runs.entry(what).or_default() += 1;
+        }
+        for (post, fate) in run.condition().experiment.posts.iter().zip(&outcome.posts) {
+            let what = match fate.author {
+                None if post.when.is_some() && post.at_ms.is_some() => {
+                    "was not posted, as what it waits for did not come about"
+                }
+                None if post.at_ms.is_some() => "was not posted, as nobody fits 'who' and 'group'",
+                Some(author) if fate.reached == 0 && outcome.graph.followers(author).is_empty() => {
+                    "reached nobody, as its author has no followers"
+                }
+                _ => continue,
+            };
+            *self
+                .in_runs
+                .entry(format!("'{}' {what}", post.name))
+                .or_default() += 1;
+        }
+    }
+
+    pub(super) fn lines(&self, study: &Study) -> Vec<String> {
+        let (runs, whole) = (runs::count(study), self.whole_runs);
+        let stopped = (whole < runs).then(|| {
+            format!("{whole} of {runs} runs came to their end: only those are in the means, and the tables have others as far as they got")
+        });
+        let posts = self
+            .in_runs
+            .iter()
+            .map(|(what, count)| format!("in {count} of {whole} runs {what}"));
+        let unreadable = (self.unreadable > 0).then(|| {
+            format!("{} of {} replies could not be read and count as doing nothing: see replies.jsonl, or take another model", self.unreadable, self.asked)
+        });
+        let absent = (self.absent > 0).then(|| {
+            format!(
+                "{} questions to participants got no answer in time",
+                self.absent
+            )
+        });
+        stopped
+            .into_iter()
+            .chain(posts)
+            .chain(unreadable)
+            .chain(absent)
+            .collect()
     }
 }

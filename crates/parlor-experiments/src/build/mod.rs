@@ -1,15 +1,20 @@
 //! What a schema can't say of an experiment: that names refer to something, that there is room for what is
 //! asked for. Makes the [`Experiment`].
 
-use crate::check::Files;
-use crate::edges::FOLLOWS_MAX;
-use crate::file::{ExperimentFile, GraphKind, PostTable, What};
-use crate::plan::{
-    AccountSelection, Experiment, GraphPlan, InterventionAction, Pick, PopulationGroup, TrackedPost,
-};
+mod follows;
+mod interventions;
+mod people;
+mod questions;
+
+use crate::file::{ExperimentFile, PostTable, SharingRule, What};
+use crate::named_files::NamedFiles;
+use crate::plan::{AccountSelection, Experiment, InterventionAction, Pick, TrackedPost};
+use crate::profiles::Profiles;
+use crate::questions::Thinking;
 use crate::span::millis;
 use parlor_model::world::check::suggest;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// Most posts of a run.
 const POSTS_MAX: f64 = 10e6;
@@ -44,51 +49,74 @@ impl Mistake {
 
 /// Builds one experiment and notes what is wrong on the way.
 pub(super) struct Builder<'a> {
-    pub(super) file: &'a ExperimentFile,
-    files: &'a Files<'a>,
+    file: &'a ExperimentFile,
+    files: &'a NamedFiles<'a>,
+    profiles: Option<Arc<Profiles>>,
+    /// What groups and profiles have an interest in, and what posts are about.
     topics: Vec<String>,
-    pub(super) mistakes: Vec<Mistake>,
+    mistakes: Vec<Mistake>,
 }
 
 impl<'a> Builder<'a> {
-    pub(super) fn new(file: &'a ExperimentFile, files: &'a Files<'a>) -> Self {
-        let interests = file.groups.iter().flat_map(|group| group.interests.keys());
-        let topics = file.posts.iter().map(|post| &post.topic).chain(interests);
-        let mut topics: BTreeSet<_> = topics.cloned().collect();
-        if topics.is_empty() {
-            topics.insert(String::new());
-        }
+    pub(super) fn new(file: &'a ExperimentFile, files: &'a NamedFiles<'a>) -> Self {
         Self {
             file,
             files,
-            topics: topics.into_iter().collect(),
+            profiles: None,
+            topics: Vec::new(),
             mistakes: Vec::new(),
         }
     }
 
-    /// The experiment, or everything that is wrong.
+    /// The experiment, or everything that is wrong. What is wrong in a file that it names is kept with the files.
     pub(super) fn experiment(mut self) -> Result<Experiment, Vec<Mistake>> {
+        if !self.read_profiles() {
+            return Err(self.mistakes);
+        }
+        self.topics = self.topics();
         let follows = self.follows();
         let named = follows.edges.as_ref().map(|edges| edges.names.len());
-        let accounts = named.map_or(self.file.population.accounts, |count| {
+        let accounts = named.map_or(self.accounts(), |count| {
             u32::try_from(count).unwrap_or(u32::MAX)
         });
         let groups = self.groups();
-        let every_ms = self.every();
         let mut experiment = Experiment {
             length_ms: u64::from(self.file.experiment.hours) * 3_600_000,
-            every_ms,
+            every_ms: self.every(),
             accounts,
             spread: self.file.population.spread,
+            roster: self.roster(&groups),
             groups,
             topics: self.topics.clone(),
             follows,
             feed: self.file.feed.clone(),
             posts: Vec::new(),
             interventions: Vec::new(),
+            record_exposure: self.file.experiment.record_exposure,
+            behaviour: self.file.behaviour.clone(),
+            thinking: Thinking::default(),
+            participants: None,
+            surveys: Vec::new(),
+            ends_with_survey: false,
         };
+        if let Some(topic) = self
+            .file
+            .behaviour
+            .opinion
+            .as_ref()
+            .and_then(|rules| rules.topic.as_ref())
+        {
+            self.topic("/behaviour/opinion/topic".to_owned(), topic);
+        }
+        let by_default = if self.names_thresholds() {
+            SharingRule::Threshold
+        } else {
+            SharingRule::Chance
+        };
+        experiment.behaviour.rule.get_or_insert(by_default);
         experiment.posts = self.posts(&experiment);
         self.interventions(&mut experiment);
+        self.questions(&mut experiment);
         self.room(&experiment);
         if self.mistakes.is_empty() {
             Ok(experiment)
@@ -106,77 +134,6 @@ impl<'a> Builder<'a> {
             self.mistakes.push(mistake);
         }
         every.unwrap_or(1).max(1)
-    }
-
-    fn follows(&mut self) -> GraphPlan {
-        let table = &self.file.follows;
-        let accounts = self.file.population.accounts;
-        let mut plan = GraphPlan {
-            kind: table.kind,
-            degree: table.degree,
-            mutual: table.mutual,
-            rewire: table.rewire,
-            edges: None,
-        };
-        match (table.kind, &table.file) {
-            (GraphKind::Edges, Some(file)) => match self.files.edges(file) {
-                Ok(edges) => plan.edges = Some(edges),
-                Err(reason) => {
-                    let message = format!("'{file}' can't be used: {reason}");
-                    self.mistakes.push(Mistake::at("/follows/file", message));
-                }
-            },
-            (GraphKind::Edges, None) => self.mistakes.push(
-                Mistake::at("/follows/kind", "kind = \"edges\" needs a file")
-                    .or("add the line file = \"edges.csv\""),
-            ),
-            (kind, _) => {
-                let degree = table.degree;
-                if degree >= accounts {
-                    let message = format!("{accounts} accounts can't have {degree} ties each");
-                    self.mistakes.push(Mistake::at("/follows/degree", message));
-                } else if kind != GraphKind::Random && !degree.is_multiple_of(2) {
-                    let message = "'degree' must be even in this kind of graph";
-                    let help = format!("write {} or {}", degree - 1, degree + 1);
-                    self.mistakes
-                        .push(Mistake::at("/follows/degree", message).or(help));
-                } else if accounts as usize * degree as usize > FOLLOWS_MAX {
-                    let message = format!("that makes more than {FOLLOWS_MAX} follows");
-                    self.mistakes
-                        .push(Mistake::at("/follows/degree", message).or("at most so many fit"));
-                }
-            }
-        }
-        plan
-    }
-
-    fn groups(&mut self) -> Vec<PopulationGroup> {
-        let everybody = [crate::file::GroupTable::default()];
-        let tables = if self.file.groups.is_empty() {
-            &everybody[..]
-        } else {
-            &self.file.groups[..]
-        };
-        self.once("groups", tables.iter().map(|group| group.name.as_str()));
-        if tables.iter().all(|group| group.share <= 0.0) {
-            let message = "nobody belongs to any group";
-            self.mistakes
-                .push(Mistake::at("/groups/0/share", message).or("write a share above 0"));
-        }
-        let interest = |group: &crate::file::GroupTable, topic: &String| {
-            group.interests.get(topic).copied().unwrap_or(0.0)
-        };
-        let group = |group: &crate::file::GroupTable| PopulationGroup {
-            name: group.name.clone(),
-            share: group.share,
-            activity: group.activity,
-            interests: self
-                .topics
-                .iter()
-                .map(|topic| interest(group, topic))
-                .collect(),
-        };
-        tables.iter().map(group).collect()
     }
 
     fn posts(&mut self, experiment: &Experiment) -> Vec<TrackedPost> {
@@ -197,7 +154,6 @@ impl<'a> Builder<'a> {
     }
 
     fn post(&mut self, experiment: &Experiment, table: &PostTable, at: &str) -> TrackedPost {
-        let topic = self.topics.iter().position(|topic| *topic == table.topic);
         TrackedPost {
             name: table.name.clone(),
             at_ms: self.moment(&format!("{at}/at"), &table.at),
@@ -208,14 +164,112 @@ impl<'a> Builder<'a> {
                 None,
                 at,
             ),
-            topic: topic.unwrap_or(0),
+            when: None,
+            topic: self.topic(format!("{at}/topic"), &table.topic),
+            stance: self.stance(table.stance, at),
+            seeds: self.seeds(experiment, table, at),
+            seeds_follow: table.seeds_follow,
             text: table.text.clone(),
             appeal: table.appeal,
             corrects: None,
         }
     }
 
-    pub(super) fn who(
+    fn seeds(&mut self, experiment: &Experiment, table: &PostTable, at: &str) -> u32 {
+        if table.seeds >= experiment.accounts {
+            let message = format!(
+                "there are only {} accounts besides the author",
+                experiment.accounts - 1
+            );
+            self.mistakes
+                .push(Mistake::at(format!("{at}/seeds"), message).or("write fewer"));
+        }
+        table.seeds
+    }
+
+    fn stance(&mut self, stance: Option<f64>, at: &str) -> Option<f64> {
+        if stance.is_some() {
+            self.needs_opinions(format!("{at}/stance"));
+        }
+        stance
+    }
+
+    fn needs_opinions(&mut self, pointer: String) {
+        if self.file.behaviour.opinion.is_none() {
+            let mistake = Mistake::at(pointer, "nobody has an opinion in this experiment");
+            self.mistakes
+                .push(mistake.or("add the table [behaviour.opinion]"));
+        }
+    }
+
+    /// The place of a post among those of [[posts]].
+    fn post_named(&mut self, pointer: String, name: &str) -> Option<usize> {
+        let names = self.file.posts.iter().map(|post| post.name.as_str());
+        let found = names.clone().position(|one| one == name);
+        if found.is_none() {
+            self.unknown(pointer, "post", name, "the posts", names);
+        }
+        found
+    }
+
+    /// The place of the group that the table at `at` names.
+    fn group_named(
+        &mut self,
+        experiment: &Experiment,
+        name: Option<&str>,
+        at: &str,
+    ) -> Option<usize> {
+        let (name, groups) = (
+            name?,
+            experiment.groups.iter().map(|group| group.name.as_str()),
+        );
+        let place = groups
+            .clone()
+            .position(|one| people::is_same_name(one, name));
+        if place.is_none() {
+            self.unknown(format!("{at}/group"), "group", name, "the groups", groups);
+        }
+        place
+    }
+
+    /// The account of this name; `others` are what may have been meant besides accounts.
+    fn account_named(
+        &mut self,
+        experiment: &Experiment,
+        pointer: String,
+        name: &str,
+        others: &[&str],
+    ) -> Option<u32> {
+        let account = experiment.account_named(name);
+        if account.is_none() {
+            let names: Vec<String> = (0..experiment.accounts.min(10_000))
+                .map(|one| experiment.name_of(one))
+                .collect();
+            let like = suggest(
+                name,
+                "",
+                others
+                    .iter()
+                    .copied()
+                    .chain(names.iter().map(String::as_str)),
+            );
+            let help = like
+                .filter(|like| like.starts_with("did you mean"))
+                .unwrap_or_else(|| {
+                    let others: String = others
+                        .iter()
+                        .map(|other| format!("\"{other}\", "))
+                        .collect();
+                    format!("write {others}a name such as \"{}\"", experiment.name_of(0))
+                });
+            let short: String = name.chars().take(60).collect();
+            self.mistakes
+                .push(Mistake::at(pointer, format!("there is no account '{short}'")).or(help));
+        }
+        account
+    }
+
+    fn who(
         &mut self,
         experiment: &Experiment,
         who: Option<&str>,
@@ -227,20 +281,14 @@ impl<'a> Builder<'a> {
             "random" => Pick::Random,
             "most-followed" => Pick::MostFollowed,
             "least-followed" => Pick::LeastFollowed,
-            name => match account(experiment, name) {
-                Some(account) => Pick::Account(account),
-                None => {
-                    let rules = ["random", "most-followed", "least-followed"];
-                    self.unknown(format!("{at}/who"), "account", name, "the rules", rules);
-                    Pick::Random
-                }
-            },
+            name => {
+                let rules = ["random", "most-followed", "least-followed"];
+                let account = self.account_named(experiment, format!("{at}/who"), name, &rules);
+                account.map_or(Pick::Random, Pick::Account)
+            }
         };
-        let groups = experiment.groups.iter().map(|group| group.name.as_str());
-        let place = group.and_then(|name| groups.clone().position(|one| one == name));
-        if let Some(name) = group.filter(|_| place.is_none()) {
-            self.unknown(format!("{at}/group"), "group", name, "the groups", groups);
-        } else if group.is_some() && matches!(pick, Pick::Account(_)) {
+        let place = self.group_named(experiment, group, at);
+        if place.is_some() && matches!(pick, Pick::Account(_)) {
             let message = "somebody who is named can't be looked for in a group";
             self.mistakes.push(
                 Mistake::at(format!("{at}/group"), message).or("take out 'group', or write a rule"),
@@ -259,17 +307,22 @@ impl<'a> Builder<'a> {
         let whole: f64 = experiment.groups.iter().map(|group| group.share).sum();
         let active = experiment.groups.iter().map(|g| g.share * g.activity);
         let active = active.sum::<f64>() / whole.max(f64::MIN_POSITIVE);
-        let hours = experiment.length_ms as f64 / 3_600_000.0 * f64::from(experiment.accounts);
-        let changes = experiment
-            .interventions
-            .iter()
-            .filter_map(|one| match &one.act {
-                InterventionAction::Feed(feed) => Some(feed),
-                _ => None,
-            });
-        let rules = || std::iter::once(&experiment.feed).chain(changes.clone());
-        let posts = rules().map(|feed| feed.posts_per_hour).fold(0.0, f64::max) * hours * active;
-        let reads = rules().map(|feed| feed.reads_per_hour).fold(0.0, f64::max) * hours * active;
+        let own = self.profiles.iter().flat_map(|profiles| &profiles.accounts);
+        let more: f64 = own.filter_map(|own| Some(own.activity? - active)).sum();
+        let hours = experiment.length_ms as f64 / 3_600_000.0;
+        let hours = hours * (f64::from(experiment.accounts) * active + more);
+        let most = |key: &str, first: f64| {
+            let changes = experiment
+                .interventions
+                .iter()
+                .filter_map(|one| match &one.act {
+                    InterventionAction::Feed(changes) => changes[key].as_f64(),
+                    _ => None,
+                });
+            changes.fold(first, f64::max) * hours
+        };
+        let posts = most("posts_per_hour", experiment.feed.posts_per_hour);
+        let reads = most("reads_per_hour", experiment.feed.reads_per_hour);
         for (key, count, max) in [("posts", posts, POSTS_MAX), ("reads", reads, READS_MAX)] {
             if count > max {
                 let message = format!("so many accounts make {count:.0} {key} in this time");
@@ -286,7 +339,7 @@ impl<'a> Builder<'a> {
     }
 
     /// A moment within the experiment; `None` = never.
-    pub(super) fn moment(&mut self, pointer: &str, text: &str) -> Option<u64> {
+    fn moment(&mut self, pointer: &str, text: &str) -> Option<u64> {
         if text == "never" {
             return None;
         }
@@ -313,13 +366,7 @@ impl<'a> Builder<'a> {
     }
 
     /// A key that this kind of intervention can't do without.
-    pub(super) fn needed<T>(
-        &mut self,
-        value: Option<T>,
-        key: &str,
-        sample: &str,
-        at: &str,
-    ) -> Option<T> {
+    fn needed<T>(&mut self, value: Option<T>, key: &str, sample: &str, at: &str) -> Option<T> {
         if value.is_none() {
             self.mistakes.push(
                 Mistake::at(at, format!("this intervention has no '{key}'"))
@@ -329,7 +376,7 @@ impl<'a> Builder<'a> {
         value
     }
 
-    pub(super) fn unknown<'n>(
+    fn unknown<'n>(
         &mut self,
         pointer: String,
         kind: &str,
@@ -346,7 +393,7 @@ impl<'a> Builder<'a> {
     }
 
     /// Entries go by their names, so each has its own.
-    pub(super) fn once<'n>(&mut self, list: &str, names: impl Iterator<Item = &'n str>) {
+    fn once<'n>(&mut self, list: &str, names: impl Iterator<Item = &'n str>) {
         let mut seen = BTreeSet::new();
         for (index, name) in names.enumerate() {
             if !seen.insert(name) {
@@ -367,18 +414,4 @@ impl<'a> Builder<'a> {
             }
         }
     }
-}
-
-/// The account that has this name.
-fn account(experiment: &Experiment, name: &str) -> Option<u32> {
-    let place = match &experiment.follows.edges {
-        Some(edges) => edges.names.iter().position(|one| one == name)?,
-        None => name
-            .strip_prefix('a')?
-            .parse::<usize>()
-            .ok()?
-            .checked_sub(1)?,
-    };
-    let account = u32::try_from(place).ok()?;
-    (account < experiment.accounts && experiment.name_of(account) == name).then_some(account)
 }

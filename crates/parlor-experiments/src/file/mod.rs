@@ -1,6 +1,13 @@
 //! The form of an experiment's file: the tables and keys that people write. The doc comments here are the
 //! descriptions of the JSON Schema that editors show, so they speak to authors of experiments.
 
+mod behaviour;
+mod questions;
+
+pub use behaviour::{Behaviour, OpinionRules, SharingRule};
+pub use questions::{AccountState, ThinkingPrice};
+pub(super) use questions::{ParticipantsTable, QuestionTable, SurveyTable, ThinkingTable};
+
 use parlor_engine::mechanics::feed::Feed;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -24,7 +31,7 @@ const NAME: &str = "^[a-z0-9]+(-[a-z0-9]+)*$";
 pub(super) struct ExperimentFile {
     /// Its name, its dice, how long it is and how often it is repeated.
     pub(super) experiment: AboutTable,
-    /// How many there are.
+    /// How many there are, or who they are.
     pub(super) population: PopulationTable,
     /// What sorts of people there are. Default: one sort, whom nothing interests in particular.
     #[schemars(length(max = 50))]
@@ -33,10 +40,21 @@ pub(super) struct ExperimentFile {
     pub(super) follows: FollowsTable,
     /// How people post, read and react: the settings of [mechanics.feed] of a world.
     pub(super) feed: Feed,
+    /// Thresholds, repeated exposure, and opinions that move.
+    pub(super) behaviour: Behaviour,
+    /// For whom a language model decides and writes.
+    #[schemars(with = "ThinkingTable")]
+    pub(super) thinking: Option<ThinkingTable>,
+    /// Accounts that are held for people, who take part on a page.
+    #[schemars(with = "ParticipantsTable")]
+    pub(super) participants: Option<ParticipantsTable>,
+    /// Questionnaires that are put to a sample at given times.
+    #[schemars(length(max = 50))]
+    pub(super) survey: Vec<SurveyTable>,
     /// Posts whose way through the crowd is followed.
     #[schemars(length(max = 200))]
     pub(super) posts: Vec<PostTable>,
-    /// What is done at given times.
+    /// What is done at given times, or when something has come about.
     #[schemars(length(max = 200))]
     pub(super) interventions: Vec<InterventionTable>,
     /// Settings that are tried one after the other, each with the list of its values: "follows.degree" =
@@ -67,6 +85,8 @@ pub(super) struct AboutTable {
     pub(super) hours: u32,
     /// How often the spread of posts is measured: "10m", "1h", "1d".
     pub(super) every: String,
+    /// Whether the events have a row for each time that somebody sees a post that is followed.
+    pub(super) record_exposure: bool,
 }
 
 impl Default for AboutTable {
@@ -78,6 +98,7 @@ impl Default for AboutTable {
             repeats: 1,
             hours: 48,
             every: "1h".to_owned(),
+            record_exposure: true,
         }
     }
 }
@@ -86,12 +107,16 @@ impl Default for AboutTable {
 #[derive(Debug, Clone, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct PopulationTable {
-    /// How many accounts. With follows from a file it is those that are in it, whatever stands here.
+    /// How many accounts. With profiles or follows from a file it is those that are in it, whatever stands here.
     #[schemars(range(min = 2, max = ACCOUNTS_MAX))]
     pub(super) accounts: u32,
     /// How far an account's interest in a topic is from that of its group, at most, up or down.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub(super) spread: f64,
+    /// A file beside this one with a profile for each account: CSV, JSON Lines or a JSON list, with name,
+    /// persona, group, interests, activity, opinion and threshold. The profiles of OASIS are read as they are.
+    #[schemars(with = "String", length(min = 1, max = 1_000))]
+    pub(super) file: Option<String>,
 }
 
 impl Default for PopulationTable {
@@ -99,6 +124,7 @@ impl Default for PopulationTable {
         Self {
             accounts: 1_000,
             spread: 0.3,
+            file: None,
         }
     }
 }
@@ -121,6 +147,15 @@ pub(super) struct GroupTable {
     #[schemars(extend("maxProperties" = 50))]
     #[schemars(extend("additionalProperties" = json!({ "type": "number", "minimum": -1, "maximum": 1 })))]
     pub(super) interests: BTreeMap<String, f64>,
+    /// What a language model is told of members who have no persona of their own.
+    #[schemars(length(max = 2000))]
+    pub(super) persona: String,
+    /// With [behaviour.opinion]: around which opinion they begin, from -1 (against) to 1 (for).
+    #[schemars(range(min = -1.0, max = 1.0))]
+    pub(super) opinion: f64,
+    /// With rule = "threshold": their threshold. Default: that of [behaviour].
+    #[schemars(with = "f64", range(min = 0.0, max = 1.0))]
+    pub(super) threshold: Option<f64>,
 }
 
 impl Default for GroupTable {
@@ -130,6 +165,9 @@ impl Default for GroupTable {
             share: 1.0,
             activity: 1.0,
             interests: BTreeMap::new(),
+            persona: String::new(),
+            opinion: 0.0,
+            threshold: None,
         }
     }
 }
@@ -154,8 +192,9 @@ pub enum GraphKind {
 #[serde(default, deny_unknown_fields)]
 pub(super) struct FollowsTable {
     /// "random" (Erdős–Rényi), "scale-free" (Barabási–Albert), "small-world" (Watts–Strogatz) or "edges"
-    /// (a file).
-    pub(super) kind: GraphKind,
+    /// (a file). Default: "edges" where a file is named or the profiles say whom they follow, else "scale-free".
+    #[schemars(with = "GraphKind")]
+    pub(super) kind: Option<GraphKind>,
     /// With how many others an account is tied, in the mean. Even, except with "random".
     #[schemars(range(min = 1, max = 1_000))]
     pub(super) degree: u32,
@@ -175,7 +214,7 @@ pub(super) struct FollowsTable {
 impl Default for FollowsTable {
     fn default() -> Self {
         Self {
-            kind: GraphKind::default(),
+            kind: None,
             degree: 10,
             mutual: 1.0,
             rewire: 0.1,
@@ -194,13 +233,14 @@ pub(super) struct PostTable {
     pub(super) name: String,
     /// When it is posted: "30m", "12h", "2d"; "never" leaves it out.
     pub(super) at: String,
-    /// Who posts it: "random", "most-followed", "least-followed", or an account's name.
+    /// Who posts it: "random", "most-followed", "least-followed" (of those who have followers), or an account's
+    /// name.
     #[schemars(length(min = 1, max = 200))]
     pub(super) who: String,
     /// Of which group who posts it must be.
     #[schemars(with = "String")]
     pub(super) group: Option<String>,
-    /// What it is about, one of the groups' interests.
+    /// What it is about, one of the interests of the groups or profiles.
     #[schemars(length(max = 60))]
     pub(super) topic: String,
     /// What it says.
@@ -209,6 +249,14 @@ pub(super) struct PostTable {
     /// How much more (or less) it interests everybody than its topic does.
     #[schemars(range(min = -2.0, max = 2.0))]
     pub(super) appeal: f64,
+    /// With [behaviour.opinion]: which opinion it speaks for, -1 to 1. Default: that of its author.
+    #[schemars(with = "f64", range(min = -1.0, max = 1.0))]
+    pub(super) stance: Option<f64>,
+    /// How many others, picked as the author is, pass it on at once.
+    #[schemars(range(max = ACCOUNTS_MAX))]
+    pub(super) seeds: u32,
+    /// The seeds are drawn from the author's followers instead.
+    pub(super) seeds_follow: bool,
 }
 
 impl Default for PostTable {
@@ -221,6 +269,9 @@ impl Default for PostTable {
             topic: String::new(),
             text: String::new(),
             appeal: 0.0,
+            stance: None,
+            seeds: 0,
+            seeds_follow: false,
         }
     }
 }
@@ -246,16 +297,50 @@ pub(super) enum What {
     Correct,
 }
 
-/// [[interventions]]: something that is done at a given time.
-#[derive(Debug, Clone, Deserialize, JsonSchema)]
+/// What must have come about: all that is named here.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-#[schemars(extend("required" = ["name", "at", "what"]))]
+pub(super) struct WhenTable {
+    /// The post that is counted. Default: the one that the intervention is about.
+    #[schemars(with = "String")]
+    pub(super) post: Option<String>,
+    /// So many have passed it on, the author not counted.
+    #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
+    pub(super) passed_on: Option<u32>,
+    /// So many have seen it.
+    #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
+    pub(super) reached: Option<u32>,
+    /// So many like it.
+    #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
+    pub(super) likes: Option<u32>,
+    /// It has gone so many steps from its author.
+    #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
+    pub(super) depth: Option<u32>,
+    /// The mean opinion is above this.
+    #[schemars(with = "f64", range(min = -1.0, max = 1.0))]
+    pub(super) opinion_above: Option<f64>,
+    /// The mean opinion is below this.
+    #[schemars(with = "f64", range(min = -1.0, max = 1.0))]
+    pub(super) opinion_below: Option<f64>,
+    /// How long it takes from then on: "30m", "2h". Default: no time.
+    #[schemars(with = "String")]
+    pub(super) delay: Option<String>,
+}
+
+/// [[interventions]]: something that is done at a given time, or when something has come about.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["name", "what"]))]
 pub(super) struct InterventionTable {
     /// What it is called in the results: lower-case letters, digits and single hyphens inside.
     #[schemars(length(max = 60), extend("pattern" = NAME))]
     pub(super) name: String,
-    /// When: "30m", "12h", "2d"; "never" leaves it out, to compare with and without.
-    pub(super) at: String,
+    /// When: "30m", "12h", "2d"; "never" leaves it out, to compare with and without. Beside `when`: not before.
+    #[schemars(with = "String")]
+    pub(super) at: Option<String>,
+    /// It is done once, as soon as this has come about: { post = "rumour", passed_on = 100 }.
+    #[schemars(with = "WhenTable")]
+    pub(super) when: Option<WhenTable>,
     /// "hide" (`post`: nobody sees it any more), "slow" (`chance`: so often a repost still comes about; of
     /// `post`, or of all), "mute" (`who`: nobody sees what they post), "follow" and "unfollow" (`who` gets or
     /// loses `followers`), "feed" (`feed`: other rules) or "correct" (`who` posts a correction of `post`).
@@ -289,25 +374,9 @@ pub(super) struct InterventionTable {
     /// post that it corrects.
     #[schemars(with = "f64", range(min = -2.0, max = 2.0))]
     pub(super) appeal: Option<f64>,
-}
-
-impl Default for InterventionTable {
-    fn default() -> Self {
-        Self {
-            name: String::new(),
-            at: "0".to_owned(),
-            what: What::default(),
-            post: None,
-            who: None,
-            group: None,
-            count: None,
-            followers: None,
-            chance: None,
-            feed: None,
-            text: None,
-            appeal: None,
-        }
-    }
+    /// With "correct" and [behaviour.opinion]: which opinion it speaks for. Default: that of its author.
+    #[schemars(with = "f64", range(min = -1.0, max = 1.0))]
+    pub(super) stance: Option<f64>,
 }
 
 /// What `[feed]` says where a file doesn't: people are slower than bots, and follow whom they follow.

@@ -1,11 +1,10 @@
 //! What is done to a crowd, and whether it can be.
 
-use crate::build::{Builder, Mistake};
-use crate::check::overlay;
-use crate::file::{InterventionTable, What};
-use crate::plan::{Correction, Experiment, Intervention, InterventionAction, TrackedPost};
-use parlor_engine::mechanics::feed::Feed;
-use serde_json::Value;
+use super::{Builder, Mistake};
+use crate::file::{InterventionTable, What, WhenTable};
+use crate::plan::{
+    Correction, CrowdTrigger, Experiment, Intervention, InterventionAction, Pick, TrackedPost,
+};
 
 impl Builder<'_> {
     /// What is done, and the corrections among the posts.
@@ -18,26 +17,82 @@ impl Builder<'_> {
         let mut done = Vec::with_capacity(file.interventions.len());
         for (index, table) in file.interventions.iter().enumerate() {
             let at = format!("/interventions/{index}");
-            let at_ms = self.moment(&format!("{at}/at"), &table.at);
+            if table.when.is_none() {
+                let sample = "\"12h\", or when = { passed_on = 100 }";
+                self.needed(table.at.as_ref(), "at", sample, &at);
+            }
+            let at_ms = self.moment(&format!("{at}/at"), table.at.as_deref().unwrap_or("0"));
             self.superfluous(table, &at);
             done.push((at_ms, at, table));
         }
-        // Each change of the rules builds on those before it.
         done.sort_by_key(|(at_ms, ..)| at_ms.unwrap_or(u64::MAX));
-        let mut feed = serde_json::to_value(&experiment.feed).unwrap_or_default();
         for (at_ms, at, table) in done {
+            let when = table
+                .when
+                .as_ref()
+                .map(|when| self.trigger(when, table, &at));
             if table.what == What::Correct {
                 let post = self.correction(experiment, table, at_ms, &at);
-                experiment.posts.extend(post);
+                experiment
+                    .posts
+                    .extend(post.map(|post| TrackedPost { when, ..post }));
                 continue;
             }
-            let act = self.act(experiment, table, &at, &mut feed);
+            let act = self.act(experiment, table, &at);
             if let (Some(act), Some(at_ms)) = (act, at_ms) {
                 let name = table.name.clone();
-                experiment
-                    .interventions
-                    .push(Intervention { name, at_ms, act });
+                experiment.interventions.push(Intervention {
+                    name,
+                    at_ms,
+                    when,
+                    act,
+                });
             }
+        }
+    }
+
+    fn trigger(&mut self, when: &WhenTable, table: &InterventionTable, at: &str) -> CrowdTrigger {
+        let at = format!("{at}/when");
+        let counts = [when.passed_on, when.reached, when.likes, when.depth]
+            .iter()
+            .any(Option::is_some);
+        if when.opinion_above.or(when.opinion_below).is_some() {
+            self.needs_opinions(at.clone());
+        } else if !counts {
+            let help = "add passed_on, reached, likes, depth, opinion_above or opinion_below";
+            self.mistakes
+                .push(Mistake::at(&at, "'when' waits for nothing").or(help));
+        }
+        let only = self
+            .file
+            .posts
+            .first()
+            .filter(|_| self.file.posts.len() == 1);
+        let name = when
+            .post
+            .as_ref()
+            .or(table.post.as_ref())
+            .or(only.map(|post| &post.name));
+        if counts && name.is_none() {
+            let mistake = Mistake::at(&at, "'when' does not say which post is counted");
+            self.mistakes
+                .push(mistake.or("add post = \"..\" with a name of [[posts]]"));
+        }
+        let delay = when
+            .delay
+            .as_ref()
+            .and_then(|delay| self.span(&format!("{at}/delay"), delay));
+        CrowdTrigger {
+            post: name
+                .filter(|_| counts)
+                .and_then(|name| self.post_named(format!("{at}/post"), name)),
+            passed_on: when.passed_on.unwrap_or(0),
+            reached: when.reached.unwrap_or(0),
+            likes: when.likes.unwrap_or(0),
+            depth: when.depth.unwrap_or(0),
+            opinion_above: when.opinion_above,
+            opinion_below: when.opinion_below,
+            delay_ms: delay.unwrap_or(0),
         }
     }
 
@@ -46,7 +101,6 @@ impl Builder<'_> {
         experiment: &Experiment,
         table: &InterventionTable,
         at: &str,
-        feed: &mut Value,
     ) -> Option<InterventionAction> {
         let who = |this: &mut Self| {
             let (who, group) = (table.who.as_deref(), table.group.as_deref());
@@ -78,11 +132,7 @@ impl Builder<'_> {
             }
             What::Feed => {
                 let changes = self.needed(table.feed.as_ref(), "feed", "{ by = \"time\" }", at)?;
-                let changed = overlay(feed.clone(), changes);
-                let rules: Feed = serde_json::from_value(changed.clone()).ok()?;
-                // What never happens comes last, and changes nothing for the others.
-                *feed = changed;
-                InterventionAction::Feed(rules)
+                InterventionAction::Feed(changes.clone())
             }
             What::Correct => return None,
         })
@@ -97,10 +147,24 @@ impl Builder<'_> {
     ) -> Option<TrackedPost> {
         let post = self.tracked(experiment, table, at)?;
         let group = table.group.as_deref();
+        let who = self.who(experiment, table.who.as_deref(), group, None, at);
+        if matches!(who.pick, Pick::Account(_)) && who.pick == experiment.posts.get(post)?.who.pick
+        {
+            let mistake = Mistake::at(
+                format!("{at}/who"),
+                "the author of the post would correct it",
+            );
+            self.mistakes
+                .push(mistake.or("name somebody else, or write \"most-followed\""));
+        }
         Some(TrackedPost {
             name: table.name.clone(),
             at_ms,
-            who: self.who(experiment, table.who.as_deref(), group, None, at),
+            when: None,
+            who,
+            stance: self.stance(table.stance, at),
+            seeds: 0,
+            seeds_follow: false,
             topic: experiment.posts.get(post)?.topic,
             text: table.text.clone().unwrap_or_default(),
             appeal: table.appeal.unwrap_or(0.0),
@@ -121,12 +185,7 @@ impl Builder<'_> {
         let sample = experiment.posts.first();
         let sample = sample.map_or("\"..\"".to_owned(), |post| format!("\"{}\"", post.name));
         let name = self.needed(table.post.as_ref(), "post", &sample, at)?;
-        let names = self.file.posts.iter().map(|post| post.name.as_str());
-        let found = names.clone().position(|one| one == name);
-        if found.is_none() {
-            self.unknown(format!("{at}/post"), "post", name, "the posts", names);
-        }
-        found
+        self.post_named(format!("{at}/post"), name)
     }
 
     /// Keys that say nothing for what is done would be taken for something.
@@ -140,7 +199,7 @@ impl Builder<'_> {
             What::Feed => ("feed", &["feed"]),
             What::Correct => (
                 "correct",
-                &["post", "who", "group", "chance", "text", "appeal"],
+                &["post", "who", "group", "chance", "text", "appeal", "stance"],
             ),
         };
         let written = [
@@ -153,6 +212,7 @@ impl Builder<'_> {
             ("feed", table.feed.is_some()),
             ("text", table.text.is_some()),
             ("appeal", table.appeal.is_some()),
+            ("stance", table.stance.is_some()),
         ];
         for (key, _) in written
             .iter()

@@ -1,0 +1,203 @@
+//! Who there is: groups, profiles, and the topics that interest them.
+
+use super::{Builder, Mistake};
+use crate::file::GroupTable;
+use crate::plan::{Experiment, PopulationGroup, Roster};
+use crate::profiles::{LineFinding, plain_name};
+use parlor_model::world::check::suggest;
+use std::collections::BTreeSet;
+
+/// Whether two names of groups or topics differ in no more than case and what stands between their words.
+pub(super) fn is_same_name(one: &str, other: &str) -> bool {
+    one == other || plain_name(one) == plain_name(other)
+}
+
+/// The place of a name; one that is spelt exactly so goes first.
+fn place_of<'n>(name: &str, mut names: impl Iterator<Item = &'n String> + Clone) -> Option<usize> {
+    let exact = names.clone().position(|one| one == name);
+    exact.or_else(|| names.position(|one| is_same_name(one, name)))
+}
+
+impl Builder<'_> {
+    /// False when the file names profiles that can't be used.
+    pub(super) fn read_profiles(&mut self) -> bool {
+        let Some(file) = &self.file.population.file else {
+            return true;
+        };
+        match self.files.profiles(file) {
+            Ok(profiles) => self.profiles = profiles,
+            Err(reason) => {
+                let message = format!("'{file}' can't be used: {reason}");
+                self.mistakes.push(Mistake::at("/population/file", message));
+            }
+        }
+        self.profiles.is_some()
+    }
+
+    /// How many accounts there are, unless a graph says so.
+    pub(super) fn accounts(&self) -> u32 {
+        let count = self
+            .profiles
+            .as_ref()
+            .map(|profiles| profiles.accounts.len());
+        count.map_or(self.file.population.accounts, |count| {
+            u32::try_from(count).unwrap_or(u32::MAX)
+        })
+    }
+
+    /// All that anybody has an interest in, and the empty topic of posts that name none.
+    pub(super) fn topics(&self) -> Vec<String> {
+        let interests = self
+            .file
+            .groups
+            .iter()
+            .flat_map(|group| group.interests.keys());
+        let mut topics: BTreeSet<String> = interests.cloned().collect();
+        let own = self.profiles.iter().flat_map(|profiles| &profiles.topics);
+        let new: Vec<_> = own
+            .filter(|topic| place_of(topic, topics.iter()).is_none())
+            .collect();
+        topics.extend(new.into_iter().cloned());
+        if topics.is_empty() || self.file.posts.iter().any(|post| post.topic.is_empty()) {
+            topics.insert(String::new());
+        }
+        topics.into_iter().collect()
+    }
+
+    /// The place of a topic. One that interests nobody would quietly leave everybody cold.
+    pub(super) fn topic(&mut self, pointer: String, name: &str) -> usize {
+        let place = place_of(name, self.topics.iter());
+        if place.is_none() {
+            let known = self
+                .topics
+                .iter()
+                .map(String::as_str)
+                .filter(|topic| !topic.is_empty());
+            let add =
+                format!("add interests = {{ \"{name}\" = 0.5 }} to a group, or take 'topic' out");
+            let help = suggest(name, "the topics", known.clone()).filter(|_| known.count() > 0);
+            let mistake = Mistake::at(pointer, format!("nobody has an interest in '{name}'"));
+            self.mistakes.push(mistake.or(help.unwrap_or(add)));
+        }
+        place.unwrap_or(0)
+    }
+
+    /// The groups of the file; without any, those that the profiles name.
+    pub(super) fn groups(&mut self) -> Vec<PopulationGroup> {
+        let mut tables = self.file.groups.clone();
+        if tables.is_empty() {
+            let own = self.profiles.iter().flat_map(|profiles| &profiles.groups);
+            tables.extend(own.map(|name| GroupTable {
+                name: name.clone(),
+                ..GroupTable::default()
+            }));
+        }
+        if tables.is_empty() {
+            tables.push(GroupTable::default());
+        }
+        self.once("groups", tables.iter().map(|group| group.name.as_str()));
+        if tables.iter().all(|group| group.share <= 0.0) {
+            let message = "nobody belongs to any group";
+            self.mistakes
+                .push(Mistake::at("/groups/0/share", message).or("write a share above 0"));
+        }
+        let group = |group: GroupTable| PopulationGroup {
+            share: group.share,
+            activity: group.activity,
+            interests: (self.topics.iter())
+                .map(|topic| group.interests.get(topic).copied().unwrap_or(0.0))
+                .collect(),
+            opinion: group.opinion,
+            threshold: group.threshold.unwrap_or(self.file.behaviour.threshold),
+            name: group.name,
+            persona: group.persona,
+        };
+        tables.into_iter().map(group).collect()
+    }
+
+    /// The profiles with their groups and topics looked up.
+    pub(super) fn roster(&self, groups: &[PopulationGroup]) -> Option<Roster> {
+        let (file, profiles) = self
+            .file
+            .population
+            .file
+            .as_ref()
+            .zip(self.profiles.clone())?;
+        let names = groups.iter().map(|group| &group.name);
+        let places: Vec<_> = profiles
+            .groups
+            .iter()
+            .map(|name| place_of(name, names.clone()))
+            .collect();
+        let unknown = profiles.accounts.iter().filter_map(|own| {
+            let name = &profiles.groups[own.group.filter(|group| places[*group].is_none())?];
+            let like = suggest(name, "the groups", names.clone().map(String::as_str));
+            let add = "add it to [[groups]]";
+            let help = like.map_or(add.to_owned(), |like| {
+                format!("{like}; or {add}").replace("?;", "?")
+            });
+            Some(LineFinding::new(
+                own.line,
+                format!("there is no group '{name}'"),
+                help,
+            ))
+        });
+        self.files.blame(file, unknown.collect());
+        let topics = profiles
+            .topics
+            .iter()
+            .map(|topic| place_of(topic, self.topics.iter()));
+        Some(Roster {
+            groups: places.iter().map(|place| place.unwrap_or(0)).collect(),
+            topics: topics.map(|place| place.unwrap_or(0)).collect(),
+            profiles,
+        })
+    }
+
+    /// A model would make up whom it speaks for where a persona is missing that others have.
+    pub(super) fn personas(&self, experiment: &Experiment) {
+        let Some((file, roster)) = self
+            .file
+            .population
+            .file
+            .as_ref()
+            .zip(experiment.roster.as_ref())
+        else {
+            return;
+        };
+        let accounts = &roster.profiles.accounts;
+        if accounts.iter().all(|own| own.persona.is_empty()) {
+            return;
+        }
+        let lacks = accounts.iter().filter(|own| {
+            let group = own
+                .group
+                .map(|group| &experiment.groups[roster.groups[group]]);
+            own.persona.is_empty() && group.is_none_or(|group| group.persona.is_empty())
+        });
+        let mut findings = lacks.map(|own| {
+            let help = "write one, or give their group a 'persona' in [[groups]]";
+            LineFinding::new(own.line, format!("'{}' has no persona", own.name), help)
+        });
+        if experiment.asks_model() {
+            self.files.blame(file, findings.collect());
+        } else if let Some(first) = findings.next() {
+            self.files
+                .note_at(file, &first.and_others(findings.count()));
+        }
+    }
+
+    /// Whether anybody is given a threshold.
+    pub(super) fn names_thresholds(&self) -> bool {
+        let behaviour = &self.file.behaviour;
+        let mut own = self.profiles.iter().flat_map(|profiles| &profiles.accounts);
+        behaviour.threshold > 0.0
+            || behaviour.sources > 1
+            || self
+                .file
+                .groups
+                .iter()
+                .any(|group| group.threshold.is_some())
+            || own.any(|own| own.threshold.is_some())
+    }
+}

@@ -1,0 +1,289 @@
+//! Who thinks, who takes part and what is asked in surveys, and whether that can be.
+
+use super::{Builder, Mistake};
+use crate::file::{AccountState, ParticipantsTable, QuestionTable, SurveyTable, ThinkingTable};
+use crate::plan::Experiment;
+use crate::questions::{AccountSample, AnswerForm, Participants, Survey, SurveyQuestion, Thinking};
+use std::collections::BTreeSet;
+
+/// How long a person is waited for where the file doesn't say, in milliseconds.
+const WAIT_MS: u64 = 300_000;
+/// Most answers of a run.
+const ANSWERS_MAX: usize = 10_000_000;
+/// Most characters of the options of a question together: they stand in a prompt.
+const OPTION_CHARS_MAX: usize = 400;
+
+impl Builder<'_> {
+    pub(super) fn questions(&mut self, experiment: &mut Experiment) {
+        let file = self.file;
+        if let Some(table) = &file.thinking {
+            experiment.thinking = self.thinking(experiment, table);
+        }
+        if let Some(table) = &file.participants {
+            experiment.participants = Some(self.participants(experiment, table));
+        }
+        self.once(
+            "survey",
+            file.survey.iter().map(|survey| survey.name.as_str()),
+        );
+        for (index, table) in file.survey.iter().enumerate() {
+            let survey = self.survey(experiment, table, &format!("/survey/{index}"));
+            experiment.surveys.push(survey);
+        }
+        self.personas(experiment);
+        if experiment.asks_model() {
+            for post in experiment.posts.iter().filter(|post| post.text.is_empty()) {
+                let name = &post.name;
+                self.files.note(&format!(
+                    "'{name}' has no 'text': a model is only told what it is about"
+                ));
+            }
+        }
+    }
+
+    fn thinking(&mut self, experiment: &Experiment, table: &ThinkingTable) -> Thinking {
+        let at = "/thinking";
+        let is_drawn = table.share.is_some() || table.group.is_some();
+        if !is_drawn && table.accounts.is_empty() && self.file.survey.is_empty() {
+            let help = "add share = 0.05, a group or accounts; share = 0 if that is meant";
+            self.mistakes
+                .push(Mistake::at(at, "nobody thinks").or(help));
+        }
+        let takes = table
+            .takes
+            .as_ref()
+            .and_then(|takes| self.moment("/thinking/takes", takes));
+        Thinking {
+            who: AccountSample {
+                named: self.named(experiment, &table.accounts, is_drawn, at),
+                group: self.group_named(experiment, table.group.as_deref(), at),
+                count: None,
+                share: table.share.unwrap_or(f64::from(u8::from(is_drawn))),
+            },
+            model: table.model.clone(),
+            temperature: table.temperature,
+            setting: table.setting.clone(),
+            takes_ms: takes.unwrap_or(Thinking::default().takes_ms),
+            price: table.price,
+            calls_max: table.calls_max,
+            tokens_max: table.tokens_max,
+            cost_max: table.cost_max,
+        }
+    }
+
+    fn participants(&mut self, experiment: &Experiment, table: &ParticipantsTable) -> Participants {
+        let at = "/participants";
+        if table.count.is_none() && table.accounts.is_empty() {
+            let mistake = Mistake::at(at, "no account is held for anybody");
+            self.mistakes
+                .push(mistake.or("add count = 3, or accounts with their names"));
+        }
+        self.enough(experiment, table.count, "/participants/count".to_owned());
+        let is_drawn = table.count.is_some() || table.group.is_some();
+        let named = self.named(experiment, &table.accounts, is_drawn, at);
+        let wait = table
+            .wait
+            .as_ref()
+            .and_then(|wait| self.span("/participants/wait", wait));
+        Participants {
+            seats: table.count.map_or(named.len(), |count| count as usize),
+            who: AccountSample {
+                named,
+                group: self.group_named(experiment, table.group.as_deref(), at),
+                count: table.count,
+                share: 0.0,
+            },
+            wait_ms: wait.unwrap_or(WAIT_MS),
+        }
+    }
+
+    fn enough(&mut self, experiment: &Experiment, count: Option<u32>, pointer: String) {
+        if count.is_some_and(|count| count > experiment.accounts) {
+            let message = format!("there are only {} accounts", experiment.accounts);
+            self.mistakes
+                .push(Mistake::at(pointer, message).or("write fewer"));
+        }
+    }
+
+    /// The accounts that the table at `at` names, in the order of their numbers.
+    fn named(
+        &mut self,
+        experiment: &Experiment,
+        names: &[String],
+        is_drawn: bool,
+        at: &str,
+    ) -> Vec<u32> {
+        if is_drawn && !names.is_empty() {
+            let mistake = Mistake::at(
+                format!("{at}/accounts"),
+                "those who are named can't be drawn as well",
+            );
+            self.mistakes.push(
+                mistake.or("keep either 'accounts' or what says how many and of which group"),
+            );
+        }
+        let accounts = names.iter().enumerate().filter_map(|(index, name)| {
+            self.account_named(experiment, format!("{at}/accounts/{index}"), name, &[])
+        });
+        accounts.collect::<BTreeSet<_>>().into_iter().collect()
+    }
+
+    fn survey(&mut self, experiment: &Experiment, table: &SurveyTable, at: &str) -> Survey {
+        let times = table
+            .at
+            .iter()
+            .enumerate()
+            .filter(|(_, time)| *time != "never");
+        let times = times.filter_map(|(index, time)| {
+            let pointer = format!("{at}/at/{index}");
+            // A survey may be the last thing that happens.
+            let is_end = crate::span::millis(time) == Some(experiment.length_ms);
+            if is_end {
+                Some(experiment.length_ms)
+            } else {
+                self.moment(&pointer, time)
+            }
+        });
+        let at_ms: BTreeSet<u64> = times.collect();
+        let names = table
+            .questions
+            .iter()
+            .map(|question| question.name.as_str());
+        self.once(&format!("{}/questions", &at[1..]), names);
+        let questions = table.questions.iter().enumerate();
+        let questions = questions
+            .map(|(index, one)| self.question(experiment, one, &format!("{at}/questions/{index}")));
+        let questions: Vec<_> = questions.collect();
+        self.enough(experiment, table.sample, format!("{at}/sample"));
+        let is_drawn = table.sample.is_some() || table.group.is_some();
+        let who = AccountSample {
+            named: self.named(experiment, &table.accounts, is_drawn, at),
+            group: self.group_named(experiment, table.group.as_deref(), at),
+            count: table.sample,
+            share: 1.0,
+        };
+        let asked = if who.named.is_empty() {
+            who.size(experiment.accounts as usize)
+        } else {
+            who.named.len()
+        };
+        if asked * at_ms.len() * questions.len() > ANSWERS_MAX {
+            let message = format!("that may make more than {ANSWERS_MAX} answers");
+            self.mistakes
+                .push(Mistake::at(at, message).or("write a smaller 'sample'"));
+        }
+        if table.only_thinking && self.file.thinking.is_none() && self.file.participants.is_none() {
+            let mistake = Mistake::at(format!("{at}/only_thinking"), "nobody thinks");
+            self.mistakes
+                .push(mistake.or("add [thinking], or take this line out"));
+        }
+        Survey {
+            name: table.name.clone(),
+            at_ms: at_ms.into_iter().collect(),
+            who,
+            only_thinking: table.only_thinking,
+            questions,
+        }
+    }
+
+    fn question(
+        &mut self,
+        experiment: &Experiment,
+        table: &QuestionTable,
+        at: &str,
+    ) -> SurveyQuestion {
+        if table.state.is_none() && table.text.trim().is_empty() {
+            let mistake = Mistake::at(at, "this question has no words");
+            self.mistakes
+                .push(mistake.or("add text = \"..\", or a 'state'"));
+        }
+        if table.state.is_some() && !(table.options.is_empty() && table.scale.is_empty()) {
+            let mistake = Mistake::at(
+                format!("{at}/state"),
+                "what is read off an account has no options and no scale",
+            );
+            self.mistakes.push(mistake.or("take them out, or 'state'"));
+        }
+        let form = AnswerForm::new(&table.options, &table.scale);
+        let form =
+            form.map_err(|(message, help)| self.mistakes.push(Mistake::at(at, message).or(help)));
+        SurveyQuestion {
+            name: table.name.clone(),
+            text: table.text.clone(),
+            form: form.unwrap_or(AnswerForm::Free),
+            state: table
+                .state
+                .map(|state| (state, self.state_post(experiment, state, table, at))),
+        }
+    }
+
+    /// The post that a state is about, which may be a correction.
+    fn state_post(
+        &mut self,
+        experiment: &Experiment,
+        state: AccountState,
+        table: &QuestionTable,
+        at: &str,
+    ) -> usize {
+        if state == AccountState::Opinion {
+            self.needs_opinions(format!("{at}/state"));
+            return 0;
+        }
+        let names = experiment.posts.iter().map(|post| post.name.as_str());
+        let place = names
+            .clone()
+            .position(|name| Some(name) == table.post.as_deref());
+        match (&table.post, place) {
+            (_, Some(_)) => {}
+            (Some(name), None) => {
+                self.unknown(format!("{at}/post"), "post", name, "the posts", names)
+            }
+            (None, None) => {
+                let mistake = Mistake::at(
+                    format!("{at}/state"),
+                    "this question does not say which post it is about",
+                );
+                self.mistakes.push(mistake.or("add post = \"..\""));
+            }
+        }
+        place.unwrap_or(0)
+    }
+}
+
+impl AnswerForm {
+    /// The form of a question that has these options or this scale, or neither.
+    ///
+    /// # Errors
+    /// What is wrong, and what would be right.
+    pub fn new(options: &[String], scale: &[i32]) -> Result<Self, (&'static str, &'static str)> {
+        let distinct: BTreeSet<_> = options
+            .iter()
+            .map(|one| one.trim().to_lowercase())
+            .collect();
+        let length: usize = options.iter().map(|one| one.chars().count()).sum();
+        match (options, scale) {
+            ([], []) => Ok(Self::Free),
+            ([], [least, most]) if least < most => Ok(Self::Scale(*least, *most)),
+            ([], _) => Err((
+                "a scale has two ends, the lower one first",
+                "for example 1 and 5",
+            )),
+            ([_], []) => Err(("one option is no choice", "write two or more")),
+            (_, []) if distinct.len() < options.len() || distinct.contains("") => Err((
+                "an option is empty or there twice",
+                "give each words of its own",
+            )),
+            (_, []) if length > OPTION_CHARS_MAX => Err((
+                "the options are too long",
+                "keep them within 400 characters together",
+            )),
+            (_, []) => Ok(Self::Options(
+                options.iter().map(|one| one.trim().to_owned()).collect(),
+            )),
+            _ => Err((
+                "a question can't have options and a scale",
+                "keep one of them",
+            )),
+        }
+    }
+}

@@ -1,0 +1,293 @@
+//! What came of all runs of a study: each measure by condition and repetition, and how conditions differ.
+
+use crate::outcome::{Diet, RunOutcome};
+use crate::plan::{Experiment, Study};
+use crate::questions::AnswerForm;
+use crate::statistics::{MeanEstimate, RunningMean};
+use crate::tables::FinishedRun;
+use indexmap::IndexMap;
+use std::collections::BTreeMap;
+
+/// What measures of the whole crowd are about; no post can be called so.
+pub(crate) const CROWD: &str = "(crowd)";
+
+/// Something of which a run gives one number.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub struct Measure {
+    /// A post, `(crowd)`, or a question of a survey at some time: `trust.believes@12h`.
+    pub about: String,
+    /// `reached`, `mean`, `share:yes`.
+    pub name: String,
+}
+
+impl Measure {
+    fn new(about: &str, name: &str) -> Self {
+        Self {
+            about: about.to_owned(),
+            name: name.to_owned(),
+        }
+    }
+
+    /// Whether it is one of the few that a short account of the results shows.
+    #[must_use]
+    pub fn is_headline(&self) -> bool {
+        ["reached", "scale", "opinion", "opinion_sd", "mean"].contains(&self.name.as_str())
+            || self.name.starts_with("share:")
+    }
+}
+
+/// By how much a measure is higher under one condition than under another, in the same crowds.
+#[derive(Debug, Clone)]
+pub struct PairedDifference<'a> {
+    /// The one.
+    pub condition: usize,
+    /// The other.
+    pub against: usize,
+    /// What is compared.
+    pub measure: &'a Measure,
+    /// The mean of the differences, repetition by repetition.
+    pub estimate: MeanEstimate,
+}
+
+/// A measure over time, by milliseconds.
+pub(crate) type MeanCurve = BTreeMap<u64, RunningMean>;
+
+/// The measures of all runs that came to their end.
+#[derive(Debug, Default)]
+pub struct Comparison {
+    /// By condition and measure, the value of each repetition.
+    values: BTreeMap<usize, IndexMap<Measure, BTreeMap<u32, f64>>>,
+    /// By measure and condition.
+    pub(crate) curves: IndexMap<Measure, BTreeMap<usize, MeanCurve>>,
+    /// How many runs there are.
+    pub(crate) runs: u32,
+}
+
+impl Comparison {
+    /// Adds a run, unless it was stopped.
+    pub fn add(&mut self, run: &FinishedRun<'_>) {
+        let (plan, outcome) = (&run.condition().experiment, run.outcome);
+        if outcome.is_stopped {
+            return;
+        }
+        self.runs += 1;
+        let values = self.values.entry(run.condition).or_default();
+        let measures = of_posts(plan, outcome)
+            .chain(of_crowd(outcome))
+            .chain(of_surveys(plan, outcome));
+        for (measure, value) in measures {
+            values.entry(measure).or_default().insert(run.repeat, value);
+        }
+        self.add_curves(run.condition, plan, outcome);
+    }
+
+    fn add_curves(&mut self, condition: usize, plan: &Experiment, outcome: &RunOutcome) {
+        let mut add = |measure: Measure, points: &mut dyn Iterator<Item = (u64, f64)>| {
+            let curve = self
+                .curves
+                .entry(measure)
+                .or_default()
+                .entry(condition)
+                .or_default();
+            points.for_each(|(at_ms, value)| curve.entry(at_ms).or_default().add(value));
+        };
+        for (place, post) in plan
+            .posts
+            .iter()
+            .enumerate()
+            .filter(|(place, _)| outcome.posts[*place].author.is_some())
+        {
+            let samples = outcome.spread.iter().filter(|sample| sample.post == place);
+            // Until it is posted nobody has it; when that is may differ from run to run.
+            let first_ms = samples.clone().next().map_or(0, |sample| sample.at_ms);
+            let before = (0..)
+                .map(|n| (n * plan.every_ms, 0.0))
+                .take_while(|(at_ms, _)| *at_ms < first_ms);
+            let reached = samples
+                .clone()
+                .map(|sample| (sample.at_ms, sample.reached.into()));
+            add(
+                Measure::new(&post.name, "reached"),
+                &mut before.clone().chain(reached),
+            );
+            let scale = samples.map(|sample| (sample.at_ms, sample.scale.into()));
+            add(Measure::new(&post.name, "scale"), &mut before.chain(scale));
+        }
+        if !outcome.climate.is_empty() {
+            let all = outcome
+                .climate
+                .iter()
+                .filter(|sample| sample.group.is_none());
+            add(
+                Measure::new(CROWD, "opinion"),
+                &mut all.clone().map(|one| (one.at_ms, one.mean)),
+            );
+            add(
+                Measure::new(CROWD, "opinion_sd"),
+                &mut all.map(|one| (one.at_ms, one.sd)),
+            );
+        }
+    }
+
+    /// Each measure under each condition.
+    pub fn means(&self) -> impl Iterator<Item = (usize, &Measure, MeanEstimate)> {
+        self.values.iter().flat_map(|(condition, measures)| {
+            measures.iter().filter_map(|(measure, values)| {
+                Some((
+                    *condition,
+                    measure,
+                    MeanEstimate::of(values.values().copied())?,
+                ))
+            })
+        })
+    }
+
+    /// One measure under one condition.
+    #[must_use]
+    pub fn mean(&self, condition: usize, about: &str, name: &str) -> Option<MeanEstimate> {
+        let values = self
+            .values
+            .get(&condition)?
+            .get(&Measure::new(about, name))?;
+        MeanEstimate::of(values.values().copied())
+    }
+
+    /// Each condition against the first, and against those that differ from it in one setting, which has its first
+    /// value there. Repetitions in which either lacks the measure are left out.
+    #[must_use]
+    pub fn differences(&self, study: &Study) -> Vec<PairedDifference<'_>> {
+        let mut differences = Vec::new();
+        for (condition, measures) in &self.values {
+            for against in baselines(study, *condition) {
+                let paired = measures.iter().filter_map(|(measure, values)| {
+                    let others = self.values.get(&against)?.get(measure)?;
+                    let each = values
+                        .iter()
+                        .filter_map(|(repeat, value)| Some(value - others.get(repeat)?));
+                    Some(PairedDifference {
+                        condition: *condition,
+                        against,
+                        measure,
+                        estimate: MeanEstimate::of(each)?,
+                    })
+                });
+                differences.extend(paired);
+            }
+        }
+        differences
+    }
+}
+
+fn baselines(study: &Study, condition: usize) -> Vec<usize> {
+    let (first, own) = (
+        &study.conditions[0].values,
+        &study.conditions[condition].values,
+    );
+    let others = (0..own.len()).filter_map(|setting| {
+        let mut values = own.clone();
+        values[setting] = first[setting].clone();
+        study.conditions.iter().position(|one| one.values == values)
+    });
+    let mut all: Vec<usize> = others
+        .chain([0])
+        .filter(|other| *other != condition)
+        .collect();
+    all.sort_unstable();
+    all.dedup();
+    all
+}
+
+fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
+    let posted = plan
+        .posts
+        .iter()
+        .zip(&outcome.posts)
+        .filter(|(_, fate)| fate.author.is_some());
+    posted.flat_map(|(post, fate)| {
+        let cascade = &fate.cascade;
+        let measures = [
+            ("reached", fate.reached.into()),
+            ("corrected", fate.corrected.into()),
+            ("likes", fate.likes.into()),
+            ("replies", fate.replies.into()),
+            ("scale", cascade.scale().into()),
+            ("depth", cascade.depth().into()),
+            ("breadth", cascade.breadth().into()),
+            ("virality", cascade.virality()),
+        ];
+        measures.map(|(name, value)| (Measure::new(&post.name, name), value))
+    })
+}
+
+#[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
+fn of_crowd(outcome: &RunOutcome) -> Vec<(Measure, f64)> {
+    let sum = |of: fn(&Diet) -> u64| outcome.diet.iter().map(of).sum::<u64>() as f64;
+    let seen = sum(|diet| diet.seen);
+    let mut measures = vec![
+        ("seen", seen),
+        ("liked", sum(|diet| diet.liked)),
+        ("replied", sum(|diet| diet.replied)),
+        ("reposted", sum(|diet| diet.reposted)),
+        (
+            "own_group_share",
+            sum(|diet| diet.own_group) / seen.max(1.0),
+        ),
+    ];
+    if let Some(last) = outcome
+        .climate
+        .iter()
+        .rfind(|sample| sample.group.is_none())
+    {
+        measures.extend([("opinion", last.mean), ("opinion_sd", last.sd)]);
+    }
+    measures
+        .into_iter()
+        .map(|(name, value)| (Measure::new(CROWD, name), value))
+        .collect()
+}
+
+/// Of each question each time, the share of each option or the mean, among those who answered.
+#[expect(
+    clippy::cast_precision_loss,
+    reason = "at most millions of answers, and a year"
+)]
+fn of_surveys(plan: &Experiment, outcome: &RunOutcome) -> Vec<(Measure, f64)> {
+    let mut asked: BTreeMap<_, Vec<f64>> = BTreeMap::new();
+    for answer in &outcome.answers {
+        asked
+            .entry((answer.survey, answer.question, answer.at_ms))
+            .or_default()
+            .extend(answer.value);
+    }
+    let mut measures = Vec::new();
+    for ((survey, question, at_ms), values) in
+        asked.into_iter().filter(|(_, values)| !values.is_empty())
+    {
+        let (survey, count) = (&plan.surveys[survey], values.len() as f64);
+        let question = &survey.questions[question];
+        let about = format!(
+            "{}.{}@{}h",
+            survey.name,
+            question.name,
+            at_ms as f64 / 3_600_000.0
+        );
+        let AnswerForm::Options(options) = &question.form else {
+            measures.push((
+                Measure::new(&about, "mean"),
+                values.iter().sum::<f64>() / count,
+            ));
+            continue;
+        };
+        for (number, option) in (1_u32..).zip(options) {
+            let chosen = values
+                .iter()
+                .filter(|value| **value == f64::from(number))
+                .count();
+            measures.push((
+                Measure::new(&about, &format!("share:{option}")),
+                chosen as f64 / count,
+            ));
+        }
+    }
+    measures
+}

@@ -1,0 +1,141 @@
+//! Opinions that move by bounded confidence: Deffuant, Neau, Amblard and Weisbuch, "Mixing beliefs among
+//! interacting agents" (2000). Here only the reader moves, and may be pushed away by what is too far.
+
+use crate::file::OpinionRules;
+use crate::outcome::OpinionSample;
+use crate::plan::Experiment;
+use crate::profiles::plain_name;
+use parlor_model::Dice;
+
+/// From here on an opinion counts as for or against.
+const DECIDED: f32 = 0.5;
+
+/// Everybody's opinion, and which each post speaks for.
+#[derive(Debug)]
+pub(crate) struct Opinions {
+    rules: OpinionRules,
+    /// Only posts of this topic speak for one.
+    topic: Option<usize>,
+    first: Vec<f32>,
+    now: Vec<f32>,
+    sum: f64,
+    stances: Vec<Option<f32>>,
+}
+
+#[expect(clippy::cast_possible_truncation, reason = "from -1 to 1")]
+fn bounded(opinion: f64) -> f32 {
+    opinion.clamp(-1.0, 1.0) as f32
+}
+
+impl Opinions {
+    /// The opinions at the beginning; `None` in an experiment without any.
+    pub(super) fn draw(plan: &Experiment, groups: &[u16], dice: &Dice) -> Option<Self> {
+        let rules = plan.behaviour.opinion.clone()?;
+        let mut roll = dice.roll("experiment.opinions");
+        let first = (0..).zip(groups).map(|(account, group)| {
+            let drawn =
+                plan.groups[usize::from(*group)].opinion + (roll.unit() * 2.0 - 1.0) * rules.spread;
+            bounded(
+                plan.profile(account)
+                    .and_then(|own| own.opinion)
+                    .unwrap_or(drawn),
+            )
+        });
+        let first: Vec<f32> = first.collect();
+        let place = |name: &String| {
+            plan.topics
+                .iter()
+                .position(|topic| plain_name(topic) == plain_name(name))
+        };
+        Some(Self {
+            topic: rules.topic.as_ref().and_then(place),
+            sum: first.iter().copied().map(f64::from).sum(),
+            now: first.clone(),
+            stances: Vec::new(),
+            first,
+            rules,
+        })
+    }
+
+    /// The next post speaks for `stance`, or else for what its author thinks now.
+    pub(super) fn note_post(&mut self, author: u32, topic: usize, stance: Option<f64>) {
+        let own = self
+            .topic
+            .is_none_or(|only| only == topic)
+            .then(|| self.now[author as usize]);
+        self.stances.push(stance.map(bounded).or(own));
+    }
+
+    pub(crate) fn of(&self, account: u32) -> f64 {
+        self.now[account as usize].into()
+    }
+
+    pub(super) fn stance(&self, post: u32) -> Option<f64> {
+        self.stances[post as usize].map(f64::from)
+    }
+
+    /// What it adds to a reader's interest that they agree with a post.
+    pub(super) fn agreement(&self, reader: u32, post: u32) -> f64 {
+        let nearness = |stance: f64| 1.0 - (stance - self.of(reader)).abs();
+        self.stance(post)
+            .map_or(0.0, |stance| self.rules.agreement * nearness(stance))
+    }
+
+    /// A reader has seen a post.
+    pub(super) fn sway(&mut self, reader: u32, post: u32) {
+        let Some(stance) = self.stance(post) else {
+            return;
+        };
+        let before = self.of(reader);
+        let way = stance - before;
+        let part = if way.abs() <= self.rules.confidence {
+            self.rules.rate
+        } else {
+            -self.rules.backfire
+        };
+        self.now[reader as usize] = bounded(before + part * way);
+        self.sum += self.of(reader) - before;
+    }
+
+    #[expect(clippy::cast_precision_loss, reason = "at most a million")]
+    pub(super) fn mean(&self) -> f64 {
+        self.sum / self.now.len() as f64
+    }
+
+    /// Of everybody, and of each of `count` groups where there are several.
+    pub(super) fn measure(&self, at_ms: u64, groups: &[u16], count: usize) -> Vec<OpinionSample> {
+        let whose = std::iter::once(None).chain((0..count).map(Some));
+        let empty = |group| OpinionSample {
+            at_ms,
+            group,
+            accounts: 0,
+            mean: 0.0,
+            sd: 0.0,
+            against: 0,
+            in_favour: 0,
+        };
+        let mut samples: Vec<_> = whose.map(empty).collect();
+        // Welford's method; `sd` holds the sum of squares until the end.
+        for (opinion, group) in self.now.iter().zip(groups) {
+            for place in [0, usize::from(*group) + 1] {
+                let sample = &mut samples[place];
+                sample.accounts += 1;
+                let off = f64::from(*opinion) - sample.mean;
+                sample.mean += off / f64::from(sample.accounts);
+                sample.sd += off * (f64::from(*opinion) - sample.mean);
+                sample.against += u32::from(*opinion < -DECIDED);
+                sample.in_favour += u32::from(*opinion > DECIDED);
+            }
+        }
+        samples.retain(|sample| sample.accounts > 0 && (count > 1 || sample.group.is_none()));
+        for sample in &mut samples {
+            sample.sd = (sample.sd / f64::from(sample.accounts)).sqrt();
+        }
+        samples
+    }
+
+    /// Of each account its opinion at the beginning and now.
+    pub(crate) fn into_pairs(self) -> Vec<(f32, f32)> {
+        self.first.into_iter().zip(self.now).collect()
+    }
+}

@@ -1,0 +1,113 @@
+//! An account and its timeline as they are told to whoever decides for it.
+//!
+//! Nothing here shows how many like a post or who else passed it on. So what an intervention changes elsewhere in
+//! the crowd leaves a question as it was, and its answer can be used again.
+
+use super::{Crowd, PostEvent};
+use crate::questions::{AccountPortrait, ShownPost};
+use std::sync::Arc;
+
+/// Interests that a portrait names.
+const INTERESTS_MAX: usize = 5;
+/// An interest below this is not worth a word.
+const INTEREST_MIN: f64 = 0.2;
+/// Posts that are followed which an account remembers.
+const SEEN_MAX: usize = 3;
+/// Texts of its own that an account remembers.
+const WROTE_MAX: usize = 2;
+
+impl Crowd<'_> {
+    pub(crate) fn portrait(&self, account: u32) -> AccountPortrait {
+        let plan = self.plan;
+        let group = &plan.groups[usize::from(self.people.groups[account as usize])];
+        let own = plan.profile(account).map(|own| &own.persona);
+        let topic = plan
+            .behaviour
+            .opinion
+            .as_ref()
+            .and_then(|rules| rules.topic.clone());
+        AccountPortrait {
+            name: plan.name_of(account),
+            persona: own
+                .filter(|own| !own.is_empty())
+                .unwrap_or(&group.persona)
+                .clone(),
+            group: (plan.groups.len() > 1).then(|| group.name.clone()),
+            interests: self.strongest_interests(account),
+            opinion: self
+                .opinions
+                .as_ref()
+                .map(|all| (topic.unwrap_or_default(), all.of(account))),
+            seen: self.remembered(account),
+            wrote: self.wrote.get(&account).cloned().unwrap_or_default(),
+        }
+    }
+
+    fn strongest_interests(&self, account: u32) -> Vec<(String, f64)> {
+        let topics = self.plan.topics.iter().enumerate();
+        let interests = topics.map(|(place, topic)| (topic, self.people.interest(account, place)));
+        let mut interests: Vec<_> = interests
+            .filter(|(topic, one)| !topic.is_empty() && one.abs() >= INTEREST_MIN)
+            .collect();
+        interests.sort_by(|one, other| other.1.abs().total_cmp(&one.1.abs()));
+        let strongest = interests.into_iter().take(INTERESTS_MAX);
+        strongest
+            .map(|(topic, interest)| (topic.clone(), interest))
+            .collect()
+    }
+
+    fn remembered(&self, account: u32) -> Vec<(ShownPost, bool)> {
+        let seen = (0..self.watched.len()).filter(|place| self.was_shown(account, *place));
+        let mut seen: Vec<_> = seen
+            .filter_map(|place| Some((self.watched[place].post?, place)))
+            .collect();
+        seen.sort_unstable();
+        let latest = seen[seen.len().saturating_sub(SEEN_MAX)..].iter();
+        latest
+            .map(|(post, place)| {
+                (
+                    self.post_in_words(*post),
+                    self.fates[*place].cascade.has(account),
+                )
+            })
+            .collect()
+    }
+
+    pub(crate) fn shown(&self, act: PostEvent) -> ShownPost {
+        let is_repost = act.by != self.posts[act.post as usize].author;
+        ShownPost {
+            via: is_repost.then(|| self.plan.name_of(act.by)),
+            ..self.post_in_words(act.post)
+        }
+    }
+
+    fn post_in_words(&self, number: u32) -> ShownPost {
+        let post = &self.posts[number as usize];
+        ShownPost {
+            author: self.plan.name_of(post.author),
+            via: None,
+            topic: self.plan.topics[usize::from(post.topic)].clone(),
+            text: self.words.get(&number).cloned(),
+            stance: self
+                .opinions
+                .as_ref()
+                .and_then(|opinions| opinions.stance(number)),
+        }
+    }
+
+    /// An account remembers having written this, unless it is empty.
+    pub(super) fn note_words(&mut self, account: u32, text: &str) -> Option<Arc<str>> {
+        if text.is_empty() {
+            return None;
+        }
+        let (text, wrote) = (
+            Arc::<str>::from(text),
+            self.wrote.entry(account).or_default(),
+        );
+        if wrote.len() == WROTE_MAX {
+            wrote.remove(0);
+        }
+        wrote.push(Arc::clone(&text));
+        Some(text)
+    }
+}

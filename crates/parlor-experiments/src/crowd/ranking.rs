@@ -1,0 +1,136 @@
+//! The order of a timeline. It is that of `Feed::timeline`, made for a million readers who each look at the best few
+//! of a hundred posts: what does not depend on the post is worked out once, and nothing is sorted.
+
+use crate::timeline::{LATEST_MAX, UNREAD_MAX};
+use parlor_engine::mechanics::feed::Weights;
+
+/// Most posts that are offered to a reader.
+pub(super) const OFFERED_MAX: usize = UNREAD_MAX + LATEST_MAX;
+
+/// `Feed::score` for fixed weights.
+#[derive(Debug)]
+pub(super) struct PostScorer {
+    weights: Weights,
+    /// Less so many half-lives a millisecond.
+    ageing: f64,
+}
+
+impl PostScorer {
+    pub(super) fn new(weights: Weights) -> Self {
+        Self {
+            weights,
+            ageing: -1.0 / (weights.half_life_minutes.max(1.0) * 60_000.0),
+        }
+    }
+
+    /// `interest` is from -1 to 1; for `popularity` see [`popularity`].
+    #[inline]
+    pub(super) fn score(&self, age_ms: f64, interest: f64, popularity: f64, followed: bool) -> f64 {
+        let weights = &self.weights;
+        weights.recency * exp2(age_ms * self.ageing)
+            + weights.interest * interest
+            + weights.popularity * popularity
+            + if followed { weights.closeness } else { 0.0 }
+    }
+}
+
+/// 2^x for x ≤ 0. The latest posts of a large crowd are so new that five terms of the series give every digit.
+#[inline]
+fn exp2(x: f64) -> f64 {
+    if x < -0.002 {
+        return x.exp2();
+    }
+    let y = x * std::f64::consts::LN_2;
+    1.0 + y + y * y * (0.5 + y * (1.0 / 6.0) + y * y * (1.0 / 24.0))
+}
+
+/// What so many likes, replies and reposts are worth.
+pub(super) fn popularity(taken_up: u32) -> f64 {
+    (1.0 + f64::from(taken_up)).log10()
+}
+
+/// Gives the places of ranks, the highest first, and of equals the earlier.
+#[derive(Debug)]
+pub(super) struct RankTournament {
+    /// A binary tree from 1 on, each node the higher of its two below. The leaves are numbers in the order of the
+    /// ranks, whose last bits tell the place; 0 for none.
+    keys: [u64; 2 * LEAVES_MAX],
+    /// How many leaves it has now, and where they begin.
+    leaves: usize,
+}
+
+const LEAVES_MAX: usize = OFFERED_MAX.next_power_of_two();
+
+impl RankTournament {
+    const PLACE: u64 = LEAVES_MAX as u64 - 1;
+
+    pub(super) fn new() -> Self {
+        Self {
+            keys: [0; 2 * LEAVES_MAX],
+            leaves: 1,
+        }
+    }
+
+    /// Begins with these ranks.
+    #[inline]
+    pub(super) fn enter(&mut self, ranks: impl ExactSizeIterator<Item = f64>) {
+        self.leaves = ranks.len().next_power_of_two();
+        let (used, unused) = self.keys[self.leaves..2 * self.leaves].split_at_mut(ranks.len());
+        unused.fill(0);
+        for ((key, place), rank) in used.iter_mut().zip(0..).zip(ranks) {
+            let bits = rank.to_bits();
+            let ordered = bits ^ ((bits.cast_signed() >> 63).cast_unsigned() | 1 << 63);
+            *key = (ordered | Self::PLACE) - place;
+        }
+        for node in (1..self.leaves).rev() {
+            self.keys[node] = self.keys[2 * node].max(self.keys[2 * node + 1]);
+        }
+    }
+}
+
+impl Iterator for RankTournament {
+    type Item = usize;
+
+    #[inline]
+    fn next(&mut self) -> Option<usize> {
+        let key = Some(self.keys[1]).filter(|key| *key > 0)?;
+        let place = usize::try_from(!key & Self::PLACE).ok()?;
+        let (mut node, mut winner) = (self.leaves + place, 0);
+        while node > 1 {
+            self.keys[node] = winner;
+            winner = winner.max(self.keys[node ^ 1]);
+            node /= 2;
+        }
+        self.keys[1] = winner;
+        Some(place)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use parlor_engine::mechanics::feed::{By, CandidatePost, Feed};
+    use proptest::prelude::*;
+
+    proptest! {
+        #[test]
+        fn the_order_is_that_of_a_living_feed(
+            posts in prop::collection::vec((0..5_000_u32, -1.0..1.0, 0..3_000_u32, any::<bool>()), 0..=OFFERED_MAX),
+            weights in prop::array::uniform4(-3.0..3.0_f64),
+        ) {
+            let [recency, interest, popularity, closeness] = weights;
+            let weights = Weights { recency, interest, popularity, closeness, half_life_minutes: 20.0 };
+            let (feed, scorer) = (Feed { weights, ..Feed::default() }, PostScorer::new(weights));
+            let (mut by_interest, mut by_time) = (RankTournament::new(), RankTournament::new());
+            let candidates: Vec<_> = posts.into_iter().map(|(age, interest, likes, followed)| {
+                CandidatePost { age_seconds: age.into(), interest, likes, followed, ..CandidatePost::default() }
+            }).collect();
+            by_time.enter(candidates.iter().map(|post| -post.age_seconds));
+            by_interest.enter(candidates.iter().map(|post| {
+                scorer.score(post.age_seconds * 1_000.0, post.interest, super::popularity(post.likes), post.followed)
+            }));
+            prop_assert_eq!(by_interest.collect::<Vec<_>>(), feed.timeline(&candidates, By::Interest));
+            prop_assert_eq!(by_time.collect::<Vec<_>>(), feed.timeline(&candidates, By::Time));
+        }
+    }
+}

@@ -1,0 +1,267 @@
+//! What comes of somebody's seeing a post.
+
+use super::ranking::popularity;
+use super::{Crowd, CrowdPost, PostEvent, narrow};
+use crate::outcome::CrowdEventKind;
+use crate::questions::ReaderDeed;
+use parlor_engine::mechanics::feed::Reaction;
+use parlor_model::Dice;
+use uuid::Uuid;
+
+/// What dice belong to: the reading of a post that is followed, of any other, and an account's threshold.
+const TRACKED: u128 = 1;
+const CHATTER: u128 = 2;
+const THRESHOLD: u128 = 3;
+
+impl Crowd<'_> {
+    /// Somebody reads a post, and does with it what the rules and their dice say.
+    pub(crate) fn meet(&mut self, reader: u32, act: PostEvent, at_ms: u64) {
+        let interest = self.interest(reader, act.post);
+        let times = self.expose(reader, act, at_ms);
+        let post = self.posts[act.post as usize];
+        let dice = self.dice(reader, &post, times);
+        let reaction = match self.by_rules(reader, &post, interest, times) {
+            Reaction::Repost if !self.passes(&post, dice) => Reaction::Ignore,
+            other => other,
+        };
+        self.react(reader, act, reaction, at_ms);
+        if times == 1 && self.follows_change() {
+            let before = self.graph.follows(reader, post.author);
+            let after = self.rules.follows_after(dice, interest, before);
+            self.set_follows(reader, post.author, after, at_ms);
+        }
+    }
+
+    /// Somebody who decides otherwise sees a post; gives what the rules would have them do.
+    pub(crate) fn show(&mut self, reader: u32, act: PostEvent, at_ms: u64) -> Reaction {
+        let interest = self.interest(reader, act.post);
+        let times = self.expose(reader, act, at_ms);
+        self.by_rules(reader, &self.posts[act.post as usize], interest, times)
+    }
+
+    /// Somebody does what was decided for them. False when it doesn't come about.
+    pub(crate) fn carry_out(
+        &mut self,
+        reader: u32,
+        act: PostEvent,
+        deed: ReaderDeed,
+        text: &str,
+        at_ms: u64,
+    ) -> bool {
+        let post = self.posts[act.post as usize];
+        let tracked = post.tracked.map(usize::from);
+        let reaction = match deed {
+            ReaderDeed::Follow | ReaderDeed::Unfollow => {
+                return self.set_follows(reader, post.author, deed == ReaderDeed::Follow, at_ms);
+            }
+            ReaderDeed::Like => Reaction::Like,
+            ReaderDeed::Reply => Reaction::Reply,
+            ReaderDeed::Repost => Reaction::Repost,
+        };
+        let is_hidden = tracked.is_some_and(|place| self.watched[place].hidden);
+        let has_shared = tracked.is_some_and(|place| self.fates[place].cascade.has(reader));
+        let is_held = reaction == Reaction::Repost
+            && (has_shared || !self.passes(&post, self.dice(reader, &post, 1)));
+        if is_hidden || is_held {
+            return false;
+        }
+        self.note_words(reader, text);
+        self.react(reader, act, reaction, at_ms);
+        true
+    }
+
+    /// Whether people follow and unfollow by what they read.
+    pub(crate) fn follows_change(&self) -> bool {
+        self.rules.follow > 0.0 || self.rules.unfollow > 0.0
+    }
+
+    /// What somebody does with a post that they have seen so many times now. They like and reply only the first time.
+    fn by_rules(&self, reader: u32, post: &CrowdPost, interest: f64, times: u32) -> Reaction {
+        let dice = self.dice(reader, post, times);
+        let Some(place) = post.tracked.map(usize::from) else {
+            return self.rules.react(dice, interest);
+        };
+        if self.is_put_right(reader, place) {
+            return Reaction::Ignore;
+        }
+        let first = if times == 1 {
+            self.rules.react(dice, interest)
+        } else {
+            Reaction::Ignore
+        };
+        let behaviour = &self.plan.behaviour;
+        let passes_on = if behaviour.has_thresholds() {
+            times >= behaviour.sources && self.is_over_threshold(reader, times)
+        } else if times > 1 {
+            let reinforced = behaviour.reinforcement.powf(f64::from(times - 1));
+            dice.chance(
+                "experiment.again",
+                self.rules.repost * (1.0 + interest) * reinforced,
+            )
+        } else {
+            return first;
+        };
+        match first {
+            _ if passes_on => Reaction::Repost,
+            Reaction::Repost => Reaction::Ignore,
+            other => other,
+        }
+    }
+
+    /// Whether so many are a large enough part of those whom a reader follows (Granovetter 1978, Watts 2002).
+    fn is_over_threshold(&self, reader: u32, sources: u32) -> bool {
+        let own = self
+            .plan
+            .profile(reader)
+            .and_then(|profile| profile.threshold);
+        let threshold = own.unwrap_or_else(|| {
+            let group = &self.plan.groups[usize::from(self.people.groups[reader as usize])];
+            let dice = Dice::new(self.seed, key(THRESHOLD, 0, 1, reader));
+            let off = dice.roll("experiment.threshold").unit() * 2.0 - 1.0;
+            group.threshold + off * self.plan.behaviour.threshold_spread
+        });
+        #[expect(clippy::cast_precision_loss, reason = "at most a million")]
+        let followed = self.graph.followed(reader).len().max(1) as f64;
+        f64::from(sources) / followed >= threshold
+    }
+
+    /// Somebody sees a post; gives how often they have seen it now.
+    pub(super) fn expose(&mut self, reader: u32, act: PostEvent, at_ms: u64) -> u32 {
+        let post = self.posts[act.post as usize];
+        let group = self.people.groups[reader as usize];
+        let diet =
+            &mut self.diet[usize::from(group) * self.plan.topics.len() + usize::from(post.topic)];
+        diet.seen += 1;
+        diet.own_group += u64::from(self.people.groups[post.author as usize] == group);
+        self.deeds[reader as usize].seen += 1;
+        if let Some(opinions) = &mut self.opinions {
+            opinions.sway(reader, act.post);
+        }
+        let Some(place) = post.tracked else {
+            self.timelines.note_read(reader, act.post);
+            return 1;
+        };
+        let times = self.count_exposure(reader, place.into());
+        if self.plan.record_exposure {
+            let kind = if times == 1 {
+                CrowdEventKind::Saw
+            } else {
+                CrowdEventKind::SawAgain
+            };
+            self.note(at_ms, kind, Some(reader), Some(act.by), Some(place.into()));
+        }
+        times
+    }
+
+    fn count_exposure(&mut self, reader: u32, place: usize) -> u32 {
+        if self.plan.behaviour.exposures_max() > 1 {
+            let times = self.watched[place].exposures.entry(reader).or_default();
+            *times += 1;
+            if *times > 1 {
+                return *times;
+            }
+        }
+        let corrected = self.was_shown_correction(reader, place);
+        self.fates[place].reached += 1;
+        self.fates[place].corrected += u32::from(corrected);
+        if let Some(correction) = self.plan.posts[place].corrects {
+            let told = self.was_shown(reader, correction.post)
+                && !self.was_shown_correction(reader, correction.post);
+            self.fates[correction.post].corrected += u32::from(told);
+        }
+        self.watched[place].note_seen(reader);
+        1
+    }
+
+    /// Whether somebody has seen a post that is followed, and is not its author.
+    pub(crate) fn was_shown(&self, reader: u32, place: usize) -> bool {
+        self.watched[place].has_seen(reader) && self.fates[place].author != Some(reader)
+    }
+
+    fn corrections(&self, place: usize) -> impl Iterator<Item = (usize, f64)> {
+        let posts = self.plan.posts.iter().enumerate();
+        posts.filter_map(move |(number, post)| {
+            let correction = post.corrects.filter(|one| one.post == place)?;
+            Some((number, correction.chance))
+        })
+    }
+
+    fn was_shown_correction(&self, reader: u32, place: usize) -> bool {
+        self.corrections(place)
+            .any(|(number, _)| self.was_shown(reader, number))
+    }
+
+    /// Whether somebody has written a correction of a post, or has seen one and takes it to heart.
+    fn is_put_right(&self, reader: u32, place: usize) -> bool {
+        self.corrections(place).any(|(number, chance)| {
+            let dice = Dice::new(self.seed, key(TRACKED, narrow(number).into(), 1, reader));
+            self.fates[number].author == Some(reader)
+                || self.watched[number].has_seen(reader)
+                    && dice.chance("experiment.corrected", chance)
+        })
+    }
+
+    /// Whether a repost comes about.
+    fn passes(&self, post: &CrowdPost, dice: Dice) -> bool {
+        let own = post
+            .tracked
+            .map_or(1.0, |place| self.watched[usize::from(place)].passes);
+        let chance = self.passes * own;
+        chance >= 1.0 || dice.chance("experiment.slow", chance)
+    }
+
+    pub(super) fn react(&mut self, reader: u32, act: PostEvent, reaction: Reaction, at_ms: u64) {
+        let post = &mut self.posts[act.post as usize];
+        let group = usize::from(self.people.groups[reader as usize]);
+        let diet = &mut self.diet[group * self.plan.topics.len() + usize::from(post.topic)];
+        let kind = match reaction {
+            Reaction::Ignore => return,
+            Reaction::Like => {
+                diet.liked += 1;
+                CrowdEventKind::Like
+            }
+            Reaction::Reply => {
+                diet.replied += 1;
+                CrowdEventKind::Reply
+            }
+            Reaction::Repost => {
+                diet.reposted += 1;
+                self.deeds[reader as usize].reposted += 1;
+                CrowdEventKind::Repost
+            }
+        };
+        post.taken_up += 1;
+        post.popularity = popularity(post.taken_up);
+        if let Some(place) = post.tracked {
+            let fate = &mut self.fates[usize::from(place)];
+            match kind {
+                CrowdEventKind::Like => fate.likes += 1,
+                CrowdEventKind::Reply => fate.replies += 1,
+                _ => {
+                    fate.cascade.add(reader, act.by, at_ms);
+                }
+            }
+            self.note(at_ms, kind, Some(reader), Some(act.by), Some(place.into()));
+        }
+        if kind == CrowdEventKind::Repost {
+            self.spread(reader, act.post, at_ms);
+        }
+    }
+
+    /// The dice of a reader and a post at one of its exposures: the same under all conditions of an experiment.
+    fn dice(&self, reader: u32, post: &CrowdPost, times: u32) -> Dice {
+        let sort = if post.tracked.is_some() {
+            TRACKED
+        } else {
+            CHATTER
+        };
+        Dice::new(self.seed, key(sort, post.number, times, reader))
+    }
+}
+
+/// The event of a reader's reading the post of this sort and number for the so manieth time.
+fn key(sort: u128, number: u32, times: u32, reader: u32) -> Uuid {
+    Uuid::from_u128(
+        sort << 96 | u128::from(times - 1) << 64 | u128::from(number) << 32 | u128::from(reader),
+    )
+}

@@ -1,0 +1,140 @@
+//! `[thinking]`, `[participants]` and `[[survey]]`: who is asked, and what.
+
+use super::{ACCOUNTS_MAX, NAME};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// What a million tokens cost.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ThinkingPrice {
+    /// That the model reads.
+    #[serde(rename = "in")]
+    #[schemars(range(min = 0.0, max = 1_000_000.0))]
+    pub read: f64,
+    /// That it writes.
+    #[serde(rename = "out")]
+    #[schemars(range(min = 0.0, max = 1_000_000.0))]
+    pub written: f64,
+}
+
+/// [thinking]: for whom a language model decides and writes, which one, and how much it may cost.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct ThinkingTable {
+    /// Which part of the crowd thinks, or of the group: 0.05 is one in twenty. Default with a group: all of it.
+    #[schemars(with = "f64", range(min = 0.0, max = 1.0))]
+    pub(crate) share: Option<f64>,
+    /// Of which group they are.
+    #[schemars(with = "String")]
+    pub(crate) group: Option<String>,
+    /// Or their names.
+    #[schemars(length(max = 10_000))]
+    pub(crate) accounts: Vec<String>,
+    /// The model, as --llm names one: "ollama:llama3.2". --llm goes before it. Default: the setting 'llm'.
+    #[schemars(with = "String", length(min = 1, max = 500))]
+    pub(crate) model: Option<String>,
+    /// How freely it chooses its words. Default: as its provider has it.
+    #[schemars(with = "f64", range(min = 0.0, max = 2.0))]
+    pub(crate) temperature: Option<f64>,
+    /// What every prompt says of the place and time in which the crowd lives.
+    #[schemars(length(max = 400))]
+    pub(crate) setting: String,
+    /// Simulated time from reading to acting. What is read within it is asked at once. Default: "10m".
+    #[schemars(with = "String")]
+    pub(crate) takes: Option<String>,
+    /// What a million tokens cost: { in = 0.1, out = 0.4 }. Default: as the setting 'prices' says.
+    #[schemars(with = "ThinkingPrice")]
+    pub(crate) price: Option<ThinkingPrice>,
+    /// Stop before more replies than these are asked for, over all runs and with those that are kept.
+    #[schemars(with = "u64")]
+    pub(crate) calls_max: Option<u64>,
+    /// Stop before they have more tokens than these, read and written.
+    #[schemars(with = "u64")]
+    pub(crate) tokens_max: Option<u64>,
+    /// Stop before they cost more than this.
+    #[schemars(with = "f64", range(min = 0.0, max = 1_000_000_000.0))]
+    pub(crate) cost_max: Option<f64>,
+}
+
+/// [participants]: accounts that are held for people. Each gets a link to a page.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct ParticipantsTable {
+    /// How many accounts, drawn by the dice.
+    #[schemars(with = "u32", range(min = 1, max = 1_000))]
+    pub(crate) count: Option<u32>,
+    /// Of which group they are.
+    #[schemars(with = "String")]
+    pub(crate) group: Option<String>,
+    /// Or their names.
+    #[schemars(length(max = 1_000))]
+    pub(crate) accounts: Vec<String>,
+    /// How long the crowd waits for a person's answer, by the real clock. Default: "5m".
+    #[schemars(with = "String")]
+    pub(crate) wait: Option<String>,
+}
+
+/// [[survey]]: a questionnaire. The same accounts are asked each time, and it changes nothing for them.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["name", "at", "questions"]))]
+pub(crate) struct SurveyTable {
+    /// What it is called in the results: lower-case letters, digits and single hyphens inside.
+    #[schemars(length(max = 60), extend("pattern" = NAME))]
+    pub(crate) name: String,
+    /// When: ["0", "12h", "2d"].
+    #[schemars(length(min = 1, max = 1_000))]
+    pub(crate) at: Vec<String>,
+    /// How many are asked. Default: all who fit.
+    #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
+    pub(crate) sample: Option<u32>,
+    /// Of which group they are.
+    #[schemars(with = "String")]
+    pub(crate) group: Option<String>,
+    /// Only those who think, and people.
+    pub(crate) only_thinking: bool,
+    /// Or their names.
+    #[schemars(length(max = 10_000))]
+    pub(crate) accounts: Vec<String>,
+    /// What they are asked.
+    #[schemars(length(min = 1, max = 100))]
+    pub(crate) questions: Vec<QuestionTable>,
+}
+
+/// What is known of an account without asking it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum AccountState {
+    /// Its opinion, -1 to 1.
+    Opinion,
+    /// Whether it has seen a post.
+    Saw,
+    /// Whether it has passed a post on.
+    PassedOn,
+}
+
+/// A question. Without options or a scale it is answered in free words.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["name"]))]
+pub(crate) struct QuestionTable {
+    /// What it is called in the results: lower-case letters, digits and single hyphens inside.
+    #[schemars(length(max = 60), extend("pattern" = NAME))]
+    pub(crate) name: String,
+    /// The question in words.
+    #[schemars(length(max = 600))]
+    pub(crate) text: String,
+    /// The answers to choose from: ["yes", "no"].
+    #[schemars(length(max = 20))]
+    pub(crate) options: Vec<String>,
+    /// The least and the greatest whole number that may be answered: [1, 5].
+    #[schemars(length(max = 2))]
+    pub(crate) scale: Vec<i32>,
+    /// Nobody is asked; this is read off the account: "opinion", or "saw" and "passed-on" with `post`.
+    #[schemars(with = "AccountState")]
+    pub(crate) state: Option<AccountState>,
+    /// The post that `state` is about.
+    #[schemars(with = "String")]
+    pub(crate) post: Option<String>,
+}

@@ -1,0 +1,144 @@
+//! The files that an experiment names, each read once, and what is found in them.
+
+use crate::edges::EdgeList;
+use crate::profiles::{LineFinding, Profiles};
+use parlor_model::encoding;
+use parlor_model::world::check::FileProblem;
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::path::Path;
+use std::sync::Arc;
+
+/// Most problems that are told of one file at a time.
+const TOLD_MAX: usize = 20;
+
+type ByName<K, T> = RefCell<HashMap<K, Result<T, String>>>;
+
+/// The files beside an experiment's.
+pub(super) struct NamedFiles<'a> {
+    /// What the experiment's own file is called.
+    own: &'a str,
+    read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
+    /// By the names of the graph's file and of the profiles'.
+    edges: ByName<(String, Option<String>), Arc<EdgeList>>,
+    profiles: ByName<String, Option<Arc<Profiles>>>,
+    problems: RefCell<Vec<FileProblem>>,
+    notes: RefCell<Vec<String>>,
+}
+
+impl<'a> NamedFiles<'a> {
+    pub(super) fn new(own: &'a str, read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>) -> Self {
+        Self {
+            own,
+            read,
+            edges: RefCell::default(),
+            profiles: RefCell::default(),
+            problems: RefCell::default(),
+            notes: RefCell::default(),
+        }
+    }
+
+    /// A graph; with `profiles` (their file's name, and they) its accounts are theirs, in their order.
+    pub(super) fn edges(
+        &self,
+        file: &str,
+        profiles: Option<(&str, &Profiles)>,
+    ) -> Result<Arc<EdgeList>, String> {
+        let mut edges = self.edges.borrow_mut();
+        let key = (file.to_owned(), profiles.map(|(name, _)| name.to_owned()));
+        let list = edges.entry(key).or_insert_with(|| {
+            let bytes = (self.read)(file)?;
+            let list = EdgeList::parse(&bytes)?;
+            let Some((name, profiles)) = profiles else {
+                return Ok(Arc::new(list));
+            };
+            let text = encoding::decode(&bytes).map_err(|error| error.to_string())?;
+            let (list, strangers) = profiles.network(list, &text.text, name);
+            self.blame(file, strangers);
+            Ok(Arc::new(list))
+        });
+        list.clone()
+    }
+
+    /// Profiles; `None` where the file has problems, which are kept.
+    pub(super) fn profiles(&self, file: &str) -> Result<Option<Arc<Profiles>>, String> {
+        let mut profiles = self.profiles.borrow_mut();
+        let known = profiles.entry(file.to_owned()).or_insert_with(|| {
+            let (profiles, problems) = Profiles::parse(&(self.read)(file)?)?;
+            for note in &profiles.notes {
+                self.note_at(file, note);
+            }
+            self.blame(file, problems);
+            Ok((profiles.accounts.len() >= 2).then(|| Arc::new(profiles)))
+        });
+        known.clone()
+    }
+
+    /// Keeps what is wrong in a file, each thing once.
+    pub(super) fn blame(&self, file: &str, mut findings: Vec<LineFinding>) {
+        findings.sort_by_key(|finding| finding.line);
+        if let Some(next) = findings.get(TOLD_MAX) {
+            let message = format!("and {} more from here on", findings.len() - TOLD_MAX);
+            let rest = LineFinding::new(next.line, message, "mend those above, and check again");
+            findings.splice(TOLD_MAX.., [rest]);
+        }
+        let mut problems = self.problems.borrow_mut();
+        for LineFinding {
+            line,
+            message,
+            help,
+        } in findings
+        {
+            let problem = FileProblem {
+                file: self.path(file),
+                line,
+                column: 1,
+                message,
+                help: Some(help),
+            };
+            if !problems.contains(&problem) {
+                problems.push(problem);
+            }
+        }
+    }
+
+    /// Keeps something that is no mistake, about a line of a file.
+    pub(super) fn note_at(&self, file: &str, note: &LineFinding) {
+        let LineFinding {
+            line,
+            message,
+            help,
+        } = note;
+        self.keep(format!("{}:{line}: {message} ({help})", self.path(file)));
+    }
+
+    /// Keeps something that is no mistake, about the experiment.
+    pub(super) fn note(&self, note: &str) {
+        self.keep(format!("{}: {note}", self.own));
+    }
+
+    fn keep(&self, note: String) {
+        let mut notes = self.notes.borrow_mut();
+        if !notes.contains(&note) {
+            notes.push(note);
+        }
+    }
+
+    fn path(&self, file: &str) -> String {
+        Path::new(self.own)
+            .with_file_name(file)
+            .display()
+            .to_string()
+    }
+
+    /// What is wrong in the files, and the notes.
+    pub(super) fn into_findings(self) -> (Vec<FileProblem>, Vec<String>) {
+        let mut problems = self.problems.into_inner();
+        // The profiles first: what is wrong with them makes strangers in the network.
+        let profiles = self.profiles.into_inner();
+        let is_of_profiles =
+            |path: &str| profiles.keys().any(|file| Path::new(path).ends_with(file));
+        problems.sort_by_cached_key(|one| (!is_of_profiles(&one.file), one.file.clone(), one.line));
+        (problems, self.notes.into_inner())
+    }
+}

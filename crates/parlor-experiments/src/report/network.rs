@@ -1,0 +1,226 @@
+//! Networks as SVG: who follows whom, and the tree of a post.
+#![expect(
+    clippy::cast_precision_loss,
+    reason = "counts of accounts, as coordinates"
+)]
+
+use super::{COLOURS, colour, figure, key};
+use crate::edges::grouped;
+use crate::graph::Graph;
+use crate::tables::FinishedRun;
+use foldhash::HashMap;
+use quick_xml::escape::escape;
+use std::f64::consts::TAU;
+
+const SIZE: f64 = 500.0;
+/// Most accounts in the picture of a network.
+const NODES_MAX: usize = 200;
+/// Most ties in it.
+const TIES_MAX: usize = 3_000;
+/// Most accounts in the picture of a cascade.
+const SHARERS_MAX: usize = 1_000;
+/// How often the accounts are moved.
+const ROUNDS: u32 = 80;
+
+/// An account in a picture.
+struct DrawnAccount {
+    account: u32,
+    at: (f64, f64),
+    radius: f64,
+}
+
+/// Who follows whom at the beginning: in a large crowd, among those with the most followers.
+pub(super) fn follows(run: &FinishedRun<'_>) -> String {
+    let (graph, count) = (&run.outcome.graph, run.condition().experiment.accounts);
+    let mut accounts: Vec<u32> = (0..count).collect();
+    accounts.sort_by_cached_key(|account| std::cmp::Reverse(graph.followers(*account).len()));
+    accounts.truncate(NODES_MAX);
+    let ties = ties_among(graph, &accounts);
+    let most = graph.followers(accounts[0]).len().max(1) as f64;
+    let places = lay_out(accounts.len(), &ties);
+    let drawn = accounts
+        .iter()
+        .zip(places)
+        .map(|(account, at)| DrawnAccount {
+            account: *account,
+            at,
+            radius: 2.0 + 6.0 * (graph.followers(*account).len() as f64 / most).sqrt(),
+        });
+    let part = if accounts.len() < count as usize {
+        format!(
+            "the {NODES_MAX} most followed of {} accounts",
+            grouped(count as usize)
+        )
+    } else {
+        format!("all {count} accounts")
+    };
+    let about = format!(
+        "at the beginning of run {}: {part}, larger with more followers",
+        run.number
+    );
+    draw(
+        run,
+        &drawn.collect::<Vec<_>>(),
+        &ties,
+        "Who follows whom",
+        &about,
+    )
+}
+
+/// Pairs of places in `accounts` of which one follows the other.
+fn ties_among(graph: &Graph, accounts: &[u32]) -> Vec<(usize, usize)> {
+    let places: HashMap<u32, usize> = accounts.iter().copied().zip(0..).collect();
+    let mut ties = Vec::new();
+    for (one, account) in accounts.iter().enumerate() {
+        let others = graph
+            .followed(*account)
+            .iter()
+            .filter_map(|other| places.get(other));
+        ties.extend(others.map(|other| (one.min(*other), one.max(*other))));
+    }
+    ties.sort_unstable();
+    ties.dedup();
+    let step = ties.len().div_ceil(TIES_MAX).max(1);
+    ties.into_iter().step_by(step).collect()
+}
+
+/// Places at which all push each other away and ties pull: Fruchterman and Reingold, "Graph drawing by
+/// force-directed placement" (1991), with a pull to the middle that keeps the unconnected near.
+fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
+    let ideal = (1.0 / count as f64).sqrt();
+    let spiral = |place: usize| {
+        let (sin, cos) = (place as f64 * 2.4).sin_cos();
+        let out = (place as f64 + 0.5).sqrt() * ideal;
+        (out * cos, out * sin)
+    };
+    let mut places: Vec<(f64, f64)> = (0..count).map(spiral).collect();
+    for round in 0..ROUNDS {
+        let mut moves: Vec<(f64, f64)> = places.iter().map(|(x, y)| (-x * 1.5, -y * 1.5)).collect();
+        let mut push = |one: usize, other: usize, force: &dyn Fn(f64) -> f64| {
+            let (x, y) = (
+                places[one].0 - places[other].0,
+                places[one].1 - places[other].1,
+            );
+            let force = force((x * x + y * y).max(1e-9));
+            moves[one] = (moves[one].0 + x * force, moves[one].1 + y * force);
+            moves[other] = (moves[other].0 - x * force, moves[other].1 - y * force);
+        };
+        for one in 0..count {
+            (0..one).for_each(|other| push(one, other, &|squared| ideal * ideal / squared));
+        }
+        for (one, other) in ties {
+            push(*one, *other, &|squared| -0.1 * squared.sqrt() / ideal);
+        }
+        let far = 0.15 * f64::from(ROUNDS - round) / f64::from(ROUNDS);
+        for (place, (x, y)) in places.iter_mut().zip(moves) {
+            let part = (far / x.hypot(y).max(1e-9)).min(1.0);
+            *place = (place.0 + x * part, place.1 + y * part);
+        }
+    }
+    let reach = places
+        .iter()
+        .fold(1e-9_f64, |reach, (x, y)| reach.max(x.abs()).max(y.abs()));
+    places
+        .into_iter()
+        .map(|(x, y)| (x / reach, y / reach))
+        .collect()
+}
+
+/// The tree of a post: its author in the middle, a ring for each step, a sector for each branch.
+pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
+    let all = run.outcome.posts[post].cascade.sharers();
+    let sharers = &all[..all.len().min(SHARERS_MAX)];
+    let mut leaves = vec![0.0_f64; sharers.len()];
+    for (place, sharer) in sharers.iter().enumerate().skip(1).rev() {
+        leaves[place] = leaves[place].max(1.0);
+        leaves[sharer.parent as usize] += leaves[place];
+    }
+    let depth = f64::from(
+        sharers
+            .iter()
+            .map(|sharer| sharer.depth)
+            .max()
+            .unwrap_or(0)
+            .max(1),
+    );
+    // Of each, where the sector of its next child begins.
+    let mut free = vec![0.0; sharers.len()];
+    let mut drawn = vec![DrawnAccount {
+        account: sharers[0].account,
+        at: (0.0, 0.0),
+        radius: 6.0,
+    }];
+    for (place, sharer) in sharers.iter().enumerate().skip(1) {
+        free[place] = free[sharer.parent as usize];
+        free[sharer.parent as usize] += leaves[place];
+        let (sin, cos) = ((free[place] + leaves[place] / 2.0) / leaves[0] * TAU).sin_cos();
+        let out = f64::from(sharer.depth) / depth;
+        drawn.push(DrawnAccount {
+            account: sharer.account,
+            at: (out * cos, out * sin),
+            radius: 2.5,
+        });
+    }
+    let ties: Vec<_> = sharers
+        .iter()
+        .enumerate()
+        .skip(1)
+        .map(|(place, one)| (one.parent as usize, place))
+        .collect();
+    let first = if sharers.len() < all.len() {
+        format!("the first {SHARERS_MAX} of ")
+    } else {
+        String::new()
+    };
+    let label = Some(run.study.label_of(run.condition)).filter(|label| !label.is_empty());
+    let label = label.map(|label| format!(" ({label})")).unwrap_or_default();
+    let about = format!(
+        "in run {}{label}: {first}{} accounts, the author in the middle",
+        run.number,
+        grouped(all.len())
+    );
+    let title = format!("The way of {}", run.condition().experiment.posts[post].name);
+    draw(run, &drawn, &ties, &title, &about)
+}
+
+/// Accounts, in the colours of their groups, at places from -1 to 1.
+fn draw(
+    run: &FinishedRun<'_>,
+    drawn: &[DrawnAccount],
+    ties: &[(usize, usize)],
+    title: &str,
+    about: &str,
+) -> String {
+    let plan = &run.condition().experiment;
+    let at = |one: &DrawnAccount| {
+        <[f64; 2]>::from(one.at).map(|at| SIZE / 2.0 + at * (SIZE / 2.0 - 12.0))
+    };
+    let lines = ties.iter().map(|(one, other)| {
+        let ([x, y], [to_x, to_y]) = (at(&drawn[*one]), at(&drawn[*other]));
+        format!("M{x:.0} {y:.0}L{to_x:.0} {to_y:.0}")
+    });
+    let mut drawing = format!(
+        r##"<path d="{}" stroke="#c4c4c4" stroke-width=".5" fill="none"/>"##,
+        lines.collect::<String>()
+    );
+    drawing.extend(drawn.iter().rev().map(|one| {
+        let ([x, y], colour) = (at(one), colour(run.outcome.groups[one.account as usize].into()));
+        let name = plan.name_of(one.account);
+        format!(r#"<circle cx="{x:.0}" cy="{y:.0}" r="{:.1}" fill="{colour}"><title>{}</title></circle>"#, one.radius, escape(&name))
+    }));
+    let groups = plan
+        .groups
+        .iter()
+        .enumerate()
+        .take(COLOURS.len())
+        .filter(|_| plan.groups.len() > 1);
+    let keys: String = groups
+        .map(|(place, group)| key(place, &group.name))
+        .collect();
+    figure(
+        title,
+        (SIZE, SIZE),
+        &drawing,
+        &format!("<b>{}</b> {}<br>{keys}", escape(title), escape(about)),
+    )
+}

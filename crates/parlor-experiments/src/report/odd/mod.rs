@@ -1,0 +1,332 @@
+//! The model of a study in words, by the seven elements of the ODD protocol (Overview, Design concepts, Details;
+//! Grimm and others, 2020). It is made of the settings in force, so it describes what was run.
+
+mod phrases;
+mod submodels;
+
+use crate::edges::grouped;
+use crate::file::GraphKind;
+use crate::plan::{
+    Condition, Experiment, Intervention, InterventionAction, Study, TrackedPost, text_of,
+};
+use crate::questions::AnswerForm;
+use crate::timeline::{READ_MAX, UNREAD_MAX};
+use phrases::{sample, time, when, who};
+use quick_xml::escape::escape;
+use submodels::{behaviour, reading, thinking};
+
+/// A description of a study's model: the elements by their titles, each a list of statements.
+#[derive(Debug, Clone)]
+pub struct ModelDescription {
+    name: String,
+    elements: Vec<(&'static str, Vec<String>)>,
+}
+
+impl ModelDescription {
+    /// `models` are the names of the language models that were asked.
+    #[must_use]
+    pub fn of(study: &Study, models: &[String]) -> Self {
+        let plan = &study.conditions[0].experiment;
+        Self {
+            name: study.name.to_string(),
+            elements: vec![
+                ("1. Purpose and patterns", purpose(study)),
+                ("2. Entities, state variables and scales", entities(plan)),
+                ("3. Process overview and scheduling", schedule(study, plan)),
+                ("4. Design concepts", concepts(study, plan)),
+                ("5. Initialisation", initialisation(plan)),
+                ("6. Input data", inputs(plan)),
+                (
+                    "7. Submodels",
+                    [reading(plan), behaviour(study), thinking(study, models)].concat(),
+                ),
+            ],
+        }
+    }
+
+    /// As Markdown.
+    #[must_use]
+    pub fn markdown(&self) -> String {
+        let plain = |c: char| match c {
+            '\\' | '<' | '[' | '*' | '`' => format!("\\{c}"),
+            _ if c.is_control() => " ".to_owned(),
+            _ => c.to_string(),
+        };
+        let mut text = format!("# The model of {}, by the ODD protocol\n", self.name);
+        for (title, statements) in &self.elements {
+            text += &format!("\n## {title}\n\n");
+            text.extend(
+                statements
+                    .iter()
+                    .map(|one| format!("- {}\n", one.chars().map(plain).collect::<String>())),
+            );
+        }
+        text
+    }
+
+    pub(super) fn html(&self) -> String {
+        let element = |(title, statements): &(&str, Vec<String>)| {
+            let items: String = statements
+                .iter()
+                .map(|one| format!("<li>{}</li>\n", escape(one)))
+                .collect();
+            format!("<h3>{title}</h3>\n<ul>{items}</ul>\n")
+        };
+        self.elements.iter().map(element).collect()
+    }
+}
+
+fn purpose(study: &Study) -> Vec<String> {
+    let mut all: Vec<String> = Some(study.about.clone())
+        .filter(|about| !about.is_empty())
+        .into_iter()
+        .collect();
+    all.push(format!(
+        "The model (Parlor {}) shows how posts spread in a network of accounts that follow each other. It is judged by \
+         how many a post reaches and by the size, depth, breadth and structural virality of its cascade. Its settings are \
+         assumptions of the experiment's author; the program fits none of them to data.",
+        env!("CARGO_PKG_VERSION")
+    ));
+    for (place, path) in study.swept.iter().enumerate() {
+        let values: indexmap::IndexSet<_> = study
+            .conditions
+            .iter()
+            .map(|one| text_of(&one.values[place]))
+            .collect();
+        all.push(format!(
+            "Varied: {path} over {}.",
+            Vec::from_iter(values).join(", ")
+        ));
+    }
+    if !study.swept.is_empty() {
+        all.push(format!(
+            "Every combination is run. The figures below are those of the first: {}.",
+            study.label_of(0)
+        ));
+    }
+    all
+}
+
+fn entities(plan: &Experiment) -> Vec<String> {
+    vec![
+        format!(
+            "Accounts ({}) have a group, an activity, an interest from -1 to 1 in each topic, those whom they follow, a \
+             timeline of at most {UNREAD_MAX} unread posts (older ones are never seen), and a memory of the last {READ_MAX} \
+             ordinary posts and of all tracked posts that they saw.{}",
+            grouped(plan.accounts as usize),
+            if plan.behaviour.opinion.is_some() { " Each has an opinion from -1 to 1." } else { "" }
+        ),
+        "Posts have an author, a topic, and counts of likes, replies and reposts. Tracked posts are set by the experiment; \
+         all others are the accounts' own. Replies are counted and reach no timeline.".to_owned(),
+        format!("Time is continuous, kept to the millisecond, and lasts {}. There is no space but the network.", time(plan.length_ms)),
+    ]
+}
+
+fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
+    let what = post.corrects.map(|it| {
+        let corrected = &plan.posts[it.post].name;
+        format!(", a correction of {corrected} by somebody other than its author, which a share of {} of its readers take to heart", it.chance)
+    });
+    let others = if post.seeds_follow {
+        "of its followers, if it has so many,"
+    } else {
+        "others"
+    };
+    let seeds = if post.seeds > 0 {
+        format!(" {} {others} pass it on at once.", post.seeds)
+    } else {
+        String::new()
+    };
+    let stance = post
+        .stance
+        .map(|stance| format!(", stance {stance}"))
+        .unwrap_or_default();
+    let (when, who) = (
+        when(plan, post.at_ms?, post.when.as_ref()),
+        who(plan, &post.who),
+    );
+    let (name, topic, appeal) = (&post.name, &plan.topics[post.topic], post.appeal);
+    Some(format!(
+        "{when}, {who} posts {name} (topic '{topic}', appeal {appeal}{stance}){}.{seeds}",
+        what.unwrap_or_default()
+    ))
+}
+
+fn intervening(plan: &Experiment, one: &Intervention) -> String {
+    let what = match &one.act {
+        InterventionAction::Hide(post) => format!("{} is hidden", plan.posts[*post].name),
+        InterventionAction::Slow(post, chance) => {
+            let post = post.map_or("any post", |post| &plan.posts[post].name);
+            format!("a repost of {post} comes about only with probability {chance}")
+        }
+        InterventionAction::Mute(whom) => format!("nothing more is shown of {}", who(plan, whom)),
+        InterventionAction::Follow(whom, count) => {
+            format!("{count} followers are added to {}", who(plan, whom))
+        }
+        InterventionAction::Unfollow(whom, count) => {
+            format!("{count} followers are taken from {}", who(plan, whom))
+        }
+        InterventionAction::Feed(changes) => format!("the feed changes to {changes}"),
+    };
+    format!(
+        "{}, {what} ({}).",
+        when(plan, one.at_ms, one.when.as_ref()),
+        one.name
+    )
+}
+
+fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
+    // Each as it is under the first condition that has it.
+    let mut planned = indexmap::IndexMap::new();
+    for (
+        place,
+        Condition {
+            experiment: plan, ..
+        },
+    ) in study.conditions.iter().enumerate()
+    {
+        let posts = plan
+            .posts
+            .iter()
+            .filter_map(|post| Some(((true, &post.name), posting(plan, post)?)));
+        let done = plan
+            .interventions
+            .iter()
+            .map(|one| ((false, &one.name), intervening(plan, one)));
+        for (key, text) in posts.chain(done) {
+            let labelled = || {
+                if place == 0 {
+                    text
+                } else {
+                    format!("With {}: {text}", study.label_of(place))
+                }
+            };
+            planned.entry(key).or_insert_with(labelled);
+        }
+    }
+    let acting = format!(
+        "Each account posts {} and reads {} times an hour, multiplied by its activity, as independent Poisson processes. \
+         One acts at a time, and what it does holds at once.",
+        first.feed.posts_per_hour, first.feed.reads_per_hour
+    );
+    let measuring = format!(
+        "The state is measured every {}. At the same moment posts come first, then interventions, surveys and the measurement.",
+        time(first.every_ms)
+    );
+    std::iter::once(acting)
+        .chain(planned.into_values())
+        .chain([measuring])
+        .collect()
+}
+
+fn concepts(study: &Study, plan: &Experiment) -> Vec<String> {
+    let mut all = vec![
+        "Basic principles: contagion in a directed network under limited attention.".to_owned(),
+        "Emergence: the reach and shape of cascades, what each group is shown, and the distribution of opinions if there are any.".to_owned(),
+        "Adaptation, objectives, learning, prediction: accounts that follow the rules react by fixed rules, pursue no goal and predict nothing.".to_owned(),
+        "Sensing and interaction: an account knows only its timeline, and acts on others by posting, passing on, and the counts that a recommender reads.".to_owned(),
+        "Collectives: groups are given and never change; they act only through their members.".to_owned(),
+        format!(
+            "Stochasticity: the population, the network, the moments of acting and the reactions are drawn. Each of the {} repetitions has \
+             a seed derived from {}, the same under every condition (common random numbers).",
+            study.repeats, study.seed
+        ),
+        "Observation: every exposure to and reaction on a tracked post, totals for all others. Intervals are 95% by Student's t over repetitions; conditions are compared in pairs of the same repetition.".to_owned(),
+    ];
+    for survey in &plan.surveys {
+        let times: Vec<_> = survey.at_ms.iter().map(|at_ms| time(*at_ms)).collect();
+        let questions = survey
+            .questions
+            .iter()
+            .map(|one| match (&one.state, &one.form) {
+                (Some(_), _) => format!("{} (read off the account's state)", one.name),
+                (_, AnswerForm::Free) => format!("\"{}\"", one.text),
+                (_, AnswerForm::Options(options)) => {
+                    format!("\"{}\" ({})", one.text, options.join(" / "))
+                }
+                (_, AnswerForm::Scale(least, most)) => {
+                    format!("\"{}\" ({least} to {most})", one.text)
+                }
+            });
+        all.push(format!(
+            "Survey {}: the same panel ({}{}) at {}, without effect on it: {}.",
+            survey.name,
+            sample(plan, &survey.who),
+            if survey.only_thinking {
+                ", only of those who think or take part"
+            } else {
+                ""
+            },
+            times.join(", "),
+            questions.collect::<Vec<_>>().join("; ")
+        ));
+    }
+    all
+}
+
+fn initialisation(plan: &Experiment) -> Vec<String> {
+    let graph = &plan.follows;
+    let model = match graph.kind {
+        GraphKind::Edges => None,
+        GraphKind::Random => Some("a random graph (Erdős and Rényi)".to_owned()),
+        GraphKind::ScaleFree => Some("a scale-free graph (Barabási and Albert)".to_owned()),
+        GraphKind::SmallWorld => Some(format!(
+            "a small world (Watts and Strogatz, rewiring {})",
+            graph.rewire
+        )),
+    };
+    let mut all = vec![
+        model.map_or("The network is read from a file, and is the same in every repetition.".to_owned(), |model| {
+            format!("The network is {model} of mean degree {}, drawn anew for each repetition; a tie is mutual with probability {}.", graph.degree, graph.mutual)
+        }),
+        format!(
+            "Timelines begin empty. Where no profile says otherwise, an account's group is drawn by the groups' shares, and its \
+             interests lie uniformly within {} of its group's.",
+            plan.spread
+        ),
+    ];
+    all.extend(plan.groups.iter().map(|group| {
+        let interests = plan
+            .topics
+            .iter()
+            .zip(&group.interests)
+            .filter(|(_, interest)| **interest != 0.0);
+        let mut figures: String = interests
+            .map(|(topic, interest)| format!(", interest in {topic} {interest}"))
+            .collect();
+        if plan.behaviour.opinion.is_some() {
+            figures += &format!(", opinion {}", group.opinion);
+        }
+        if plan.behaviour.has_thresholds() {
+            figures += &format!(", threshold {}", group.threshold);
+        }
+        let is_listed = plan
+            .roster
+            .as_ref()
+            .is_some_and(|roster| !roster.groups.is_empty());
+        let members = if is_listed {
+            "members by the profiles".to_owned()
+        } else {
+            format!("share {}", group.share)
+        };
+        format!(
+            "Group {}: {members}, activity {}{figures}.",
+            group.name, group.activity
+        )
+    }));
+    all
+}
+
+fn inputs(plan: &Experiment) -> Vec<String> {
+    let profiles = plan
+        .roster
+        .iter()
+        .map(|roster| format!("Profiles: {}.", roster.profiles.summary()));
+    let network = plan
+        .follows
+        .edges
+        .iter()
+        .map(|edges| format!("Network: {}.", edges.summary()));
+    let rest = "No time series drives the model. manifest.json has every setting, and the SHA-256 of each file that was read.";
+    profiles.chain(network).chain([rest.to_owned()]).collect()
+}

@@ -1,0 +1,107 @@
+//! The rules by which accounts read, react and think, with the figures in force.
+
+use super::phrases::{sample, time};
+use crate::plan::{Experiment, Study};
+use crate::timeline::LATEST_MAX;
+use parlor_engine::mechanics::feed::By;
+
+/// The first condition of which something holds, and what is to be said before its figures if it is a later one.
+fn first_with(study: &Study, holds: impl Fn(&Experiment) -> bool) -> Option<(&Experiment, String)> {
+    let place = study
+        .conditions
+        .iter()
+        .position(|one| holds(&one.experiment))?;
+    let label = if place == 0 {
+        String::new()
+    } else {
+        format!(" (with {})", study.label_of(place))
+    };
+    Some((&study.conditions[place].experiment, label))
+}
+
+pub(super) fn reading(plan: &Experiment) -> Vec<String> {
+    let (feed, weights) = (&plan.feed, &plan.feed.weights);
+    let by_interest = format!(
+        "by a recommender, out of these and the latest {LATEST_MAX} posts and reposts of anybody, by the score {} · 2^(-age / {} min) + {} · i + {} · \
+         log10(1 + likes + replies + reposts) + {} · (1 if it comes from somebody they follow)",
+        weights.recency,
+        weights.half_life_minutes,
+        weights.interest,
+        weights.popularity,
+        weights.closeness
+    );
+    let order = if feed.by == By::Time {
+        "the latest first"
+    } else {
+        &by_interest
+    };
+    vec![
+        "Posting: the topic is drawn with weights 1 + the author's interest in it. A post or repost enters the timeline of each follower.".to_owned(),
+        "Interest i in a post: the reader's interest in its topic plus the post's appeal, kept within -1 and 1.".to_owned(),
+        format!("Reading: at most {} of the unread posts are shown, {order}.", feed.sees),
+        format!(
+            "Reacting: at first sight a reader does one thing at most: passes the post on with probability {} · (1 + i), replies with {} · (1 + i), \
+             or likes it with {} · (1 + i). They follow its author with {} · (1 + i), or unfollow with {} · (1 - i). Who has taken a correction \
+             to heart no longer reacts to what it corrects.",
+            feed.repost, feed.reply, feed.like, feed.follow, feed.unfollow
+        ),
+    ]
+}
+
+pub(super) fn behaviour(study: &Study) -> Vec<String> {
+    let thresholds = first_with(study, |plan| plan.behaviour.has_thresholds()).map(|(plan, label)| {
+        format!(
+            "Thresholds{label}: instead of by chance, a tracked post is passed on once the reader has seen it from at least {} accounts and from at least \
+             their threshold's share of those they follow. Thresholds lie uniformly within {} of the group's.",
+            plan.behaviour.sources, plan.behaviour.threshold_spread
+        )
+    });
+    let repeats = first_with(study, |plan| !plan.behaviour.has_thresholds() && plan.behaviour.exposures > 1).map(|(plan, label)| {
+        format!(
+            "Repeated exposure{label}: a tracked post is shown up to {} times, each from another followed account, until the reader passes it on. At \
+             the k-th time that probability is multiplied by {}^(k - 1).",
+            plan.behaviour.exposures, plan.behaviour.reinforcement
+        )
+    });
+    let once = (thresholds.is_none() && repeats.is_none())
+        .then(|| "Exposure: nobody is shown a tracked post twice.".to_owned());
+    let opinions = first_with(study, |plan| plan.behaviour.opinion.is_some()).and_then(|(plan, label)| {
+        let rules = plan.behaviour.opinion.as_ref()?;
+        Some(format!(
+            "Opinions{label} (bounded confidence): they begin uniformly within {} of the group's. A post{} carries a stance s, its author's opinion unless one \
+             is set. A reader of opinion x moves by {} · (s - x) if |s - x| ≤ {}, else by -{} · (s - x), within -1 and 1. {} · (1 - |s - x|) is added to i.",
+            rules.spread,
+            rules.topic.as_ref().map(|topic| format!(" about {topic}")).unwrap_or_default(),
+            rules.rate, rules.confidence, rules.backfire, rules.agreement
+        ))
+    });
+    [thresholds, repeats, once, opinions]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+pub(super) fn thinking(study: &Study, models: &[String]) -> Vec<String> {
+    let thinkers = first_with(study, |plan| !plan.thinking.who.is_nobody()).map(|(plan, label)| {
+        format!(
+            "Thinking{label}: for {} a language model decides in place of the rules of reacting, and writes their posts. They read and post at the same \
+             moments as others, are shown at most 10 posts, and act {} later. Posts of accounts that follow the rules have no words and are shown by their topic.",
+            sample(plan, &plan.thinking.who),
+            time(plan.thinking.takes_ms)
+        )
+    });
+    let model = first_with(study, Experiment::asks_model).map(|(plan, _)| {
+        format!(
+            "Language model: {}, at temperature {}. It is told the time, an account's persona, group, strongest interests and opinion, the last three tracked \
+             posts it saw and the last two texts it wrote, and answers surveys for it. A reply that can't be read counts as doing nothing. Every prompt and \
+             reply is kept, and the same prompt is never asked twice.",
+            models.join(", "),
+            plan.thinking.temperature.map_or("as its provider sets it".to_owned(), |temperature| temperature.to_string())
+        )
+    });
+    let plan = &study.conditions[0].experiment;
+    let people = plan.participants.as_ref().map(|held| {
+        format!("Participants: people decide on a page for {}. Simulated time waits for them; no answer within {} counts as doing nothing.", sample(plan, &held.who), time(held.wait_ms))
+    });
+    [thinkers, model, people].into_iter().flatten().collect()
+}

@@ -1,0 +1,198 @@
+//! Decisions that a language model or a person makes for an account.
+//!
+//! A decision takes effect a fixed simulated time after it was asked for. Nobody is asked until the oldest open one
+//! is due, and then all open ones are, at once. So many calls are under way together, and the run is the same in
+//! whichever order their replies come.
+
+use super::{RunStop, Simulation};
+use crate::crowd::PostEvent;
+use crate::outcome::DecisionRecord;
+use crate::questions::{
+    AccountKind, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
+};
+use std::collections::VecDeque;
+
+/// Most posts that one question shows.
+const SHOWN_MAX: u32 = 10;
+/// Most questions that are asked at once.
+pub(super) const BATCH_MAX: usize = 4_096;
+
+/// What a decision is about.
+enum DecisionSubject {
+    Timeline(Vec<PostEvent>),
+    /// A topic, and the number of the occasion.
+    Post(usize, u32),
+}
+
+struct OpenDecision {
+    due_ms: u64,
+    account: u32,
+    subject: DecisionSubject,
+}
+
+/// The decisions of a run.
+pub(super) struct Deliberation {
+    /// The accounts that are held for people, in order.
+    seats: Vec<u32>,
+    is_unused: bool,
+    /// The oldest first. The first ones have `answers`, the others `unasked`.
+    open: VecDeque<OpenDecision>,
+    answers: VecDeque<CrowdAnswer>,
+    unasked: Vec<CrowdQuestion>,
+    made: u32,
+    pub(super) records: Vec<DecisionRecord>,
+}
+
+impl Deliberation {
+    pub(super) fn new(kinds: &[AccountKind]) -> Self {
+        let held = (0..)
+            .zip(kinds)
+            .filter(|(_, kind)| **kind == AccountKind::Person);
+        Self {
+            seats: held.map(|(account, _)| account).collect(),
+            is_unused: kinds.iter().all(|kind| *kind == AccountKind::Rules),
+            open: VecDeque::new(),
+            answers: VecDeque::new(),
+            unasked: Vec::new(),
+            made: 0,
+            records: Vec::new(),
+        }
+    }
+
+    /// Whether everybody follows the rules.
+    pub(super) fn is_unused(&self) -> bool {
+        self.is_unused
+    }
+
+    /// When the next decision takes effect.
+    pub(super) fn next_ms(&self) -> Option<u64> {
+        self.open.front().map(|decision| decision.due_ms)
+    }
+}
+
+impl Simulation<'_> {
+    pub(super) fn question(&self, account: u32, task: CrowdTask) -> CrowdQuestion {
+        CrowdQuestion {
+            seat: self.deliberation.seats.binary_search(&account).ok(),
+            at_ms: self.now_ms,
+            portrait: self.crowd.portrait(account),
+            task,
+        }
+    }
+
+    pub(super) fn ask_to_write(&mut self, account: u32, topic: usize, number: u32) {
+        let question = self.question(account, CrowdTask::Write(self.plan.topics[topic].clone()));
+        self.open(account, DecisionSubject::Post(topic, number), question);
+    }
+
+    pub(super) fn ask_to_read(&mut self, account: u32) {
+        let sees = self.crowd.rules().sees.min(SHOWN_MAX);
+        self.crowd
+            .timeline(account, sees, self.now_ms, &mut self.shown);
+        if self.shown.is_empty() {
+            return;
+        }
+        let acts = self.shown.clone();
+        // As they were before they read.
+        let mut question = self.question(account, CrowdTask::Write(String::new()));
+        question.task = CrowdTask::Read {
+            posts: acts.iter().map(|act| self.crowd.shown(*act)).collect(),
+            by_rules: acts
+                .iter()
+                .map(|act| self.crowd.show(account, *act, self.now_ms))
+                .collect(),
+            may_follow: self.crowd.follows_change(),
+        };
+        self.open(account, DecisionSubject::Timeline(acts), question);
+    }
+
+    /// What would take effect after the end is not asked.
+    fn open(&mut self, account: u32, subject: DecisionSubject, question: CrowdQuestion) {
+        let due_ms = self.now_ms + self.plan.thinking.takes_ms;
+        if due_ms < self.plan.length_ms {
+            self.deliberation.open.push_back(OpenDecision {
+                due_ms,
+                account,
+                subject,
+            });
+            self.deliberation.unasked.push(question);
+        }
+    }
+
+    /// The oldest open decision takes effect.
+    pub(super) fn decide(&mut self) -> Result<(), RunStop> {
+        let all = &mut self.deliberation;
+        if all.answers.is_empty() {
+            for questions in std::mem::take(&mut all.unasked).chunks(BATCH_MAX) {
+                all.answers
+                    .extend(self.respondents.answer(questions).ok_or(RunStop)?);
+            }
+        }
+        let (decision, answer) = all
+            .open
+            .pop_front()
+            .zip(all.answers.pop_front())
+            .ok_or(RunStop)?;
+        all.made += 1;
+        let mut record = DecisionRecord {
+            number: all.made,
+            at_ms: self.now_ms,
+            account: decision.account,
+            action: "nothing",
+            author: None,
+            tracked: None,
+            topic: None,
+            text: String::new(),
+        };
+        let before = all.records.len();
+        match (decision.subject, answer) {
+            (DecisionSubject::Timeline(acts), CrowdAnswer::Actions(actions)) => {
+                self.act(&record, &acts, actions)
+            }
+            (DecisionSubject::Post(topic, number), CrowdAnswer::Words(text))
+                if !text.is_empty() =>
+            {
+                self.crowd
+                    .chat(decision.account, topic, number, &text, self.now_ms);
+                (record.action, record.topic, record.text) = ("post", Some(topic), text);
+            }
+            (_, CrowdAnswer::Unreadable) => record.action = "unreadable",
+            (_, CrowdAnswer::Absent) => record.action = "absent",
+            _ => {}
+        }
+        if self.deliberation.records.len() == before {
+            self.deliberation.records.push(record);
+        }
+        Ok(())
+    }
+
+    /// Each deed is done once to a post, however often it is named.
+    fn act(&mut self, decision: &DecisionRecord, acts: &[PostEvent], actions: Vec<ReaderAction>) {
+        let mut done = Vec::with_capacity(actions.len());
+        for ReaderAction { post, deed, text } in actions {
+            let Some(act) = acts.get(post).filter(|_| !done.contains(&(post, deed))) else {
+                continue;
+            };
+            done.push((post, deed));
+            let text = if deed == ReaderDeed::Reply {
+                text
+            } else {
+                String::new()
+            };
+            if self
+                .crowd
+                .carry_out(decision.account, *act, deed, &text, self.now_ms)
+            {
+                let post = &self.crowd.posts[act.post as usize];
+                self.deliberation.records.push(DecisionRecord {
+                    action: deed.name(),
+                    author: Some(post.author),
+                    tracked: post.tracked.map(usize::from),
+                    topic: Some(post.topic.into()),
+                    text,
+                    ..*decision
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! What the experimenter does to a crowd: posts that are followed, and interventions.
+
+use super::Simulation;
+use crate::check::overlay;
+use crate::outcome::CrowdEventKind;
+use crate::plan::{AccountSelection, InterventionAction, Pick};
+use crate::population::draw_first;
+
+impl Simulation<'_> {
+    pub(super) fn launch(&mut self, place: usize, at_ms: u64) {
+        let post = &self.plan.posts[place];
+        let Some(author) = self.author_of(place) else {
+            return;
+        };
+        let mut seeds = Vec::new();
+        if post.seeds_follow {
+            seeds = self.crowd.graph.followers(author).to_vec();
+            let mut roll = self.dice.roll(&format!("experiment.seeds.{}", post.name));
+            draw_first(&mut seeds, post.seeds as usize, &mut roll);
+            seeds.truncate(post.seeds as usize);
+        } else if post.seeds > 0 {
+            let is_named = matches!(post.who.pick, Pick::Account(_));
+            let who = AccountSelection {
+                pick: if is_named {
+                    Pick::Random
+                } else {
+                    post.who.pick
+                },
+                count: post.seeds,
+                ..post.who
+            };
+            seeds = self.pick(&who, &[author], "seeds", &post.name);
+        }
+        self.crowd.launch(author, &seeds, place, at_ms);
+    }
+
+    /// Who wrote a post, or would now. A post and its correction are never by the same account, whichever comes first.
+    fn author_of(&self, place: usize) -> Option<u32> {
+        let post = &self.plan.posts[place];
+        let others: Vec<u32> = match post.corrects {
+            Some(correction) => self.author_of(correction.post).into_iter().collect(),
+            None => {
+                let posts = self.plan.posts.iter().zip(&self.crowd.fates);
+                let corrections =
+                    posts.filter(|(one, _)| one.corrects.is_some_and(|it| it.post == place));
+                let authors = corrections.filter_map(|(one, fate)| match one.who.pick {
+                    Pick::Account(account) => Some(account),
+                    _ => fate.author,
+                });
+                authors.collect()
+            }
+        };
+        let picked = || {
+            self.pick(&post.who, &others, "post", &post.name)
+                .first()
+                .copied()
+        };
+        self.crowd.fates[place].author.or_else(picked)
+    }
+
+    /// Does what is to be done. True when people now act more or less often.
+    pub(super) fn intervene(&mut self, place: usize, at_ms: u64) -> bool {
+        let intervention = &self.plan.interventions[place];
+        let about = u32::try_from(place).ok();
+        self.crowd
+            .note(at_ms, CrowdEventKind::Intervention, None, None, about);
+        let name = &intervention.name;
+        match &intervention.act {
+            InterventionAction::Hide(post) => self.crowd.hide(*post),
+            InterventionAction::Slow(post, chance) => self.crowd.slow(*post, *chance),
+            InterventionAction::Mute(who) => {
+                for account in self.pick(who, &[], "mute", name) {
+                    self.crowd.mute(account, at_ms);
+                }
+            }
+            InterventionAction::Follow(who, followers) => {
+                for account in self.pick(who, &[], "follow", name) {
+                    self.gain(account, *followers, name, at_ms);
+                }
+            }
+            InterventionAction::Unfollow(who, followers) => {
+                for account in self.pick(who, &[], "unfollow", name) {
+                    self.lose(account, *followers, name, at_ms);
+                }
+            }
+            InterventionAction::Feed(changes) => {
+                let before = serde_json::to_value(self.crowd.rules()).unwrap_or_default();
+                if let Ok(rules) = serde_json::from_value(overlay(before, changes)) {
+                    self.crowd.set_rules(rules);
+                }
+                return true;
+            }
+        }
+        false
+    }
+
+    /// An account gets followers, drawn from all who don't follow it yet.
+    fn gain(&mut self, account: u32, followers: u32, name: &str, at_ms: u64) {
+        let mut roll = self.dice.roll(&format!("experiment.gain.{name}.{account}"));
+        let all = self.plan.accounts;
+        let strangers = (all - 1) as usize - self.crowd.graph.followers(account).len();
+        let mut left = strangers.min(followers as usize);
+        // Drawn at random until the strangers are few; then one after the other.
+        let mut tries = left * 20;
+        while left > 0 && tries > 0 {
+            let one = u32::try_from(roll.below(all as usize)).unwrap_or(0);
+            left -= usize::from(self.crowd.set_follows(one, account, true, at_ms));
+            tries -= 1;
+        }
+        for one in 0..all {
+            if left == 0 {
+                break;
+            }
+            left -= usize::from(self.crowd.set_follows(one, account, true, at_ms));
+        }
+    }
+
+    /// An account loses followers.
+    fn lose(&mut self, account: u32, followers: u32, name: &str, at_ms: u64) {
+        let mut roll = self.dice.roll(&format!("experiment.lose.{name}.{account}"));
+        let mut all = self.crowd.graph.followers(account).to_vec();
+        let count = all.len().min(followers as usize);
+        draw_first(&mut all, count, &mut roll);
+        for one in &all[..count] {
+            self.crowd.set_follows(*one, account, false, at_ms);
+        }
+    }
+
+    /// Dice of their own for each, so that one that is left out changes nothing for the others.
+    fn pick(&self, who: &AccountSelection, not: &[u32], what: &str, name: &str) -> Vec<u32> {
+        let mut roll = self.dice.roll(&format!("experiment.{what}.{name}"));
+        self.crowd
+            .people
+            .pick(who, not, &self.crowd.graph, &mut roll)
+    }
+}

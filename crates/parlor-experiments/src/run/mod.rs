@@ -1,0 +1,272 @@
+//! One run of an experiment, from its first hour to its last.
+
+mod agenda;
+mod deciding;
+mod doing;
+mod surveying;
+
+use crate::crowd::{Crowd, PostEvent};
+use crate::outcome::{OpinionSample, ReachSample, RunOutcome, SurveyAnswer};
+use crate::plan::{Experiment, Study};
+use crate::questions::{AccountKind, Respondents};
+use agenda::{AgendaItem, RunAgenda};
+use deciding::Deliberation;
+use parlor_model::Dice;
+use parlor_model::dice::Roll;
+use uuid::Uuid;
+
+/// In a crowd larger than a processor's cache holds, what the next so many accounts need is fetched together.
+const CACHED_ACCOUNTS_MAX: u32 = 20_000;
+const LOOK_AHEAD: usize = 32;
+
+/// Why a run was given up.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "more happens than there is room for: have fewer accounts or hours, or lower 'follow', 'unfollow' and 'repost' in [feed], or set record_exposure = false"
+)]
+pub struct TooMuch;
+
+/// Whoever answers has ended the run.
+struct RunStop;
+
+impl Study {
+    /// The seed of a repetition (from 0). It is the same under every condition, so that what differs between two
+    /// of them comes from the settings alone: their crowds are the same people, who read at the same moments and
+    /// have the same dice.
+    #[must_use]
+    pub fn seed_of(&self, repeat: u32) -> u64 {
+        let dice = Dice::new(self.seed, Uuid::from_u128(repeat.into()));
+        dice.roll("experiment.repeat").bits()
+    }
+}
+
+impl Experiment {
+    /// How often a run measures.
+    #[must_use]
+    pub fn measurements(&self) -> u64 {
+        self.length_ms.div_ceil(self.every_ms)
+    }
+
+    /// Runs it with the dice of `seed`. `respondents` answer for those who think or take part, and may stop it:
+    /// then the outcome is what had happened until then.
+    ///
+    /// Whoever posts or reads next, and when, is drawn for the whole crowd at once: the moments of many who each
+    /// act at random times are random times themselves (a Poisson process), and whose turn it is goes by how
+    /// active they are.
+    ///
+    /// # Errors
+    /// [`TooMuch`] happens.
+    pub fn run(&self, seed: u64, respondents: &dyn Respondents) -> Result<RunOutcome, TooMuch> {
+        let mut run = Simulation::new(self, seed, respondents);
+        loop {
+            if run.crowd.is_full() {
+                return Err(TooMuch);
+            }
+            match run.step() {
+                Ok(true) => {}
+                Ok(false) => return Ok(run.into_outcome(false)),
+                Err(RunStop) => return Ok(run.into_outcome(true)),
+            }
+        }
+    }
+}
+
+struct Simulation<'a> {
+    plan: &'a Experiment,
+    respondents: &'a dyn Respondents,
+    dice: Dice,
+    clock: Roll,
+    topics: Roll,
+    crowd: Crowd<'a>,
+    agenda: RunAgenda,
+    deliberation: Deliberation,
+    now_ms: u64,
+    /// When somebody posts or reads next, in milliseconds.
+    next: f64,
+    /// How often it was somebody's turn to post.
+    occasions: u32,
+    /// The timeline that is being read.
+    shown: Vec<PostEvent>,
+    spread: Vec<ReachSample>,
+    climate: Vec<OpinionSample>,
+    answers: Vec<SurveyAnswer>,
+}
+
+#[expect(clippy::cast_precision_loss, reason = "at most a year of milliseconds")]
+fn real(at_ms: u64) -> f64 {
+    at_ms as f64
+}
+
+impl<'a> Simulation<'a> {
+    fn new(plan: &'a Experiment, seed: u64, respondents: &'a dyn Respondents) -> Self {
+        let (dice, crowd) = (Dice::new(seed, Uuid::nil()), Crowd::new(plan, seed));
+        let mut run = Self {
+            plan,
+            respondents,
+            dice,
+            clock: dice.roll("experiment.clock"),
+            topics: dice.roll("experiment.topics"),
+            agenda: RunAgenda::of(plan),
+            deliberation: Deliberation::new(&crowd.people.kinds),
+            now_ms: 0,
+            next: 0.0,
+            occasions: 0,
+            shown: Vec::new(),
+            spread: Vec::new(),
+            climate: crowd.climate(0),
+            answers: Vec::new(),
+            crowd,
+        };
+        run.next = run.pause();
+        run
+    }
+
+    /// Does whatever comes next. False when that was the last.
+    fn step(&mut self) -> Result<bool, RunStop> {
+        let Some(planned_ms) = self.agenda.next_ms() else {
+            return Ok(false);
+        };
+        let decided_ms = self
+            .deliberation
+            .next_ms()
+            .filter(|due_ms| *due_ms <= planned_ms);
+        if self.next < real(decided_ms.unwrap_or(planned_ms)) {
+            self.happen();
+        } else if let Some(due_ms) = decided_ms {
+            self.now_ms = due_ms;
+            self.decide()?;
+        } else if let Some(item) = self.agenda.take() {
+            self.now_ms = planned_ms;
+            self.attend(item)?;
+            if self.plan.ends_with_survey && matches!(item, AgendaItem::Survey(_)) {
+                return Ok(false);
+            }
+        }
+        self.agenda
+            .release(self.now_ms, |when| self.crowd.meets(when));
+        Ok(true)
+    }
+
+    fn attend(&mut self, item: AgendaItem) -> Result<(), RunStop> {
+        let at_ms = self.now_ms;
+        match item {
+            AgendaItem::Post(place) => self.launch(place, at_ms),
+            AgendaItem::Intervention(place) => {
+                if self.intervene(place, at_ms) {
+                    self.next = real(at_ms) + self.pause();
+                }
+            }
+            AgendaItem::Wait(place) => self.agenda.arm(place),
+            AgendaItem::Survey(place) => self.survey(place)?,
+            AgendaItem::Measure => {
+                self.crowd.measure(at_ms, &mut self.spread);
+                self.climate.extend(self.crowd.climate(at_ms));
+                if !self.respondents.measured() && at_ms < self.plan.length_ms {
+                    return Err(RunStop);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Milliseconds until somebody does something.
+    fn pause(&mut self) -> f64 {
+        let rules = self.crowd.rules();
+        let an_hour = (rules.posts_per_hour + rules.reads_per_hour) * self.crowd.people.active();
+        let pause = -(1.0 - self.clock.unit()).ln();
+        if an_hour > 0.0 {
+            pause / an_hour * 3_600_000.0
+        } else {
+            f64::INFINITY
+        }
+    }
+
+    /// Looks who will act next, by a copy of the dice that [`Self::happen`] rolls.
+    fn look_ahead(&self) {
+        let mut clock = self.clock.clone();
+        let accounts: [u32; LOOK_AHEAD] = std::array::from_fn(|_| {
+            let (_what, who, _pause) = (
+                clock.bits(),
+                self.crowd.people.next(&mut clock),
+                clock.bits(),
+            );
+            who
+        });
+        self.crowd.prefetch(&accounts);
+    }
+
+    /// Somebody posts or reads.
+    fn happen(&mut self) {
+        let turn = self.crowd.reads + u64::from(self.occasions);
+        if self.plan.accounts > CACHED_ACCOUNTS_MAX && turn.is_multiple_of(LOOK_AHEAD as u64) {
+            self.look_ahead();
+        }
+        #[expect(
+            clippy::cast_possible_truncation,
+            clippy::cast_sign_loss,
+            reason = "milliseconds within the run"
+        )]
+        let at_ms = self.next as u64;
+        self.now_ms = at_ms;
+        let rules = self.crowd.rules();
+        let posting = rules.posts_per_hour / (rules.posts_per_hour + rules.reads_per_hour);
+        let posts = self.clock.chance(posting);
+        let who = self.crowd.people.next(&mut self.clock);
+        let by_rules = self.deliberation.is_unused()
+            || self.crowd.people.kinds[who as usize] == AccountKind::Rules;
+        if posts {
+            let (topic, number) = (
+                self.crowd.people.topic(who, &mut self.topics),
+                self.occasions,
+            );
+            self.occasions += 1;
+            if by_rules {
+                self.crowd.chat(who, topic, number, "", at_ms);
+            } else {
+                self.ask_to_write(who, topic, number);
+            }
+        } else if by_rules {
+            self.crowd
+                .timeline(who, self.crowd.rules().sees, at_ms, &mut self.shown);
+            for act in &self.shown {
+                self.crowd.meet(who, *act, at_ms);
+            }
+        } else {
+            self.ask_to_read(who);
+        }
+        self.next += self.pause();
+    }
+
+    fn into_outcome(self, is_stopped: bool) -> RunOutcome {
+        let crowd = self.crowd;
+        let standing = |account: u32| {
+            let count = |list: &[u32]| u32::try_from(list.len()).unwrap_or(u32::MAX);
+            (
+                count(crowd.graph.followed(account)),
+                count(crowd.graph.followers(account)),
+            )
+        };
+        RunOutcome {
+            standing: (0..self.plan.accounts).map(standing).collect(),
+            groups: crowd.people.groups,
+            kinds: crowd.people.kinds,
+            deeds: crowd.deeds,
+            graph: crowd.first_graph.unwrap_or(crowd.graph),
+            posts: crowd.fates,
+            spread: self.spread,
+            events: crowd.events,
+            diet: crowd.diet,
+            reads: crowd.reads,
+            chatter: crowd.chatter,
+            opinions: crowd
+                .opinions
+                .map(|opinions| opinions.into_pairs())
+                .unwrap_or_default(),
+            climate: self.climate,
+            decisions: self.deliberation.records,
+            answers: self.answers,
+            ended_ms: self.now_ms,
+            is_stopped,
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! Questionnaires. Being asked changes nothing for an account, so a survey can be added to a run afterwards.
+
+use super::deciding::BATCH_MAX;
+use super::{RunStop, Simulation};
+use crate::file::AccountState;
+use crate::outcome::SurveyAnswer;
+use crate::questions::{AccountKind, CrowdAnswer, CrowdTask, SurveyQuestion};
+
+impl Simulation<'_> {
+    /// Puts a survey to its sample, which is the same each time.
+    pub(super) fn survey(&mut self, place: usize) -> Result<(), RunStop> {
+        let survey = &self.plan.surveys[place];
+        let people = &self.crowd.people;
+        let mut roll = self
+            .dice
+            .roll(&format!("experiment.survey.{}", survey.name));
+        let fits = |account: u32| {
+            !survey.only_thinking || people.kinds[account as usize] != AccountKind::Rules
+        };
+        let sample = people.sample(&survey.who, fits, &mut roll);
+        for accounts in sample.chunks(BATCH_MAX / survey.questions.len().max(1)) {
+            let pairs = accounts.iter().flat_map(|account| {
+                survey
+                    .questions
+                    .iter()
+                    .enumerate()
+                    .map(|one| (*account, one))
+            });
+            let asked = pairs
+                .clone()
+                .filter(|(_, (_, question))| question.state.is_none());
+            let asked: Vec<_> = asked
+                .map(|(account, (_, one))| {
+                    self.question(
+                        account,
+                        CrowdTask::Answer(one.text.clone(), one.form.clone()),
+                    )
+                })
+                .collect();
+            let replies = if asked.is_empty() {
+                Some(Vec::new())
+            } else {
+                self.respondents.answer(&asked)
+            };
+            let mut replies = replies.ok_or(RunStop)?.into_iter();
+            for (account, (number, question)) in pairs {
+                let mut answer = SurveyAnswer {
+                    survey: place,
+                    at_ms: self.now_ms,
+                    account,
+                    question: number,
+                    by: "state",
+                    status: "answered",
+                    text: String::new(),
+                    value: None,
+                };
+                match question.state {
+                    Some((state, post)) => self.read_off(&mut answer, state, post),
+                    None => self.note_reply(&mut answer, question, replies.next().ok_or(RunStop)?),
+                }
+                self.answers.push(answer);
+            }
+        }
+        Ok(())
+    }
+
+    fn read_off(&self, answer: &mut SurveyAnswer, state: AccountState, post: usize) {
+        let is_so = match state {
+            AccountState::Opinion => {
+                answer.value = self
+                    .crowd
+                    .opinions
+                    .as_ref()
+                    .map(|all| all.of(answer.account));
+                return;
+            }
+            AccountState::Saw => self.crowd.was_shown(answer.account, post),
+            AccountState::PassedOn => {
+                self.crowd.was_shown(answer.account, post)
+                    && self.crowd.fates[post].cascade.has(answer.account)
+            }
+        };
+        answer.text = if is_so { "yes" } else { "no" }.to_owned();
+        answer.value = Some(u8::from(is_so).into());
+    }
+
+    fn note_reply(&self, answer: &mut SurveyAnswer, question: &SurveyQuestion, reply: CrowdAnswer) {
+        let is_person = self.crowd.people.kinds[answer.account as usize] == AccountKind::Person;
+        answer.by = if is_person {
+            AccountKind::Person
+        } else {
+            AccountKind::Model
+        }
+        .name();
+        match reply {
+            CrowdAnswer::Words(text) => {
+                (answer.value, answer.text) = (question.form.value_of(&text), text)
+            }
+            CrowdAnswer::Absent => answer.status = "absent",
+            CrowdAnswer::Unreadable | CrowdAnswer::Actions(_) => answer.status = "unreadable",
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! Means over repetitions, with intervals and tests by Student's t.
+
+use std::f64::consts::PI;
+
+/// How often an interval holds the true mean.
+const CONFIDENCE: f64 = 0.95;
+
+/// The mean of some values, and how sure it is.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct MeanEstimate {
+    /// How many values there are.
+    pub n: u32,
+    /// Their mean.
+    pub mean: f64,
+    /// Their standard deviation (with n - 1); one value has none.
+    pub sd: Option<f64>,
+    /// The 95% confidence interval of the mean; one value has none.
+    pub interval: Option<(f64, f64)>,
+}
+
+/// Adds up values one by one (Welford's method).
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct RunningMean {
+    n: u32,
+    mean: f64,
+    squares: f64,
+}
+
+impl RunningMean {
+    pub(crate) fn add(&mut self, value: f64) {
+        self.n += 1;
+        let off = value - self.mean;
+        self.mean += off / f64::from(self.n);
+        self.squares += off * (value - self.mean);
+    }
+
+    /// `None` without any value.
+    pub(crate) fn estimate(&self) -> Option<MeanEstimate> {
+        let Self { n, mean, squares } = *self;
+        let sd = (n > 1).then(|| (squares / f64::from(n - 1)).sqrt());
+        let half = sd.map(|sd| critical(n - 1) * sd / f64::from(n).sqrt());
+        (n > 0).then(|| MeanEstimate {
+            n,
+            mean,
+            sd,
+            interval: half.map(|half| (mean - half, mean + half)),
+        })
+    }
+}
+
+impl MeanEstimate {
+    /// Of these values; `None` without any.
+    pub fn of(values: impl IntoIterator<Item = f64>) -> Option<Self> {
+        let mut sum = RunningMean::default();
+        values.into_iter().for_each(|value| sum.add(value));
+        sum.estimate()
+    }
+
+    /// The two-sided p of the t-test that the true mean is 0; `None` where the values don't vary.
+    #[must_use]
+    pub fn p(&self) -> Option<f64> {
+        let sd = self.sd.filter(|sd| *sd > 0.0)?;
+        let t = self.mean.abs() / sd * f64::from(self.n).sqrt();
+        Some(beyond(t, self.n - 1))
+    }
+
+    /// `12.3 [10.1, 14.5]`, with as many digits as its size is worth.
+    #[must_use]
+    pub fn in_words(&self) -> String {
+        let size = self
+            .interval
+            .map_or(self.mean.abs(), |(low, high)| low.abs().max(high.abs()));
+        let digits = [100.0, 10.0, 1.0]
+            .iter()
+            .filter(|step| size < **step && size > 0.0)
+            .count();
+        match self.interval {
+            Some((low, high)) => {
+                format!("{:.digits$} [{low:.digits$}, {high:.digits$}]", self.mean)
+            }
+            None => format!("{:.digits$}", self.mean),
+        }
+    }
+}
+
+/// The chance that Student's t is farther from 0 than `t`, by the series of Abramowitz and Stegun, "Handbook of
+/// mathematical functions", 26.7.3 and 26.7.4. Its first terms give the chance of being nearer; where that leaves
+/// too few digits, the terms after them give the answer itself.
+fn beyond(t: f64, freedom: u32) -> f64 {
+    let angle = (t / f64::from(freedom).sqrt()).atan();
+    let (sin, cos) = angle.sin_cos();
+    let is_odd = !freedom.is_multiple_of(2);
+    let (start, factor) = if is_odd {
+        (2.0 * angle / PI, 2.0 * sin / PI)
+    } else {
+        (0.0, sin)
+    };
+    let mut power = f64::from(u8::from(is_odd));
+    let mut terms = std::iter::successors(Some(if is_odd { cos } else { 1.0 }), move |term| {
+        power += 2.0;
+        Some(term * cos * cos * (power - 1.0) / power)
+    });
+    let rest = 1.0 - start - factor * terms.by_ref().take(freedom as usize / 2).sum::<f64>();
+    if rest > 1e-6 {
+        return rest.min(1.0);
+    }
+    let first = terms.next().unwrap_or(0.0);
+    factor * (first + terms.take_while(|term| *term > first * 1e-17).sum::<f64>())
+}
+
+/// The t within which the mean lies with [`CONFIDENCE`], by bisection.
+fn critical(freedom: u32) -> f64 {
+    let (mut low, mut high) = (1.9, if freedom < 10 { 13.0 } else { 2.3 });
+    for _ in 0..50 {
+        let middle = f64::midpoint(low, high);
+        if beyond(middle, freedom) > 1.0 - CONFIDENCE {
+            low = middle;
+        } else {
+            high = middle;
+        }
+    }
+    f64::midpoint(low, high)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn critical_values_are_those_of_the_tables() {
+        for (freedom, t) in [
+            (1, 12.706_205),
+            (2, 4.302_653),
+            (9, 2.262_157),
+            (30, 2.042_272),
+            (1_000, 1.962_339),
+        ] {
+            assert!(
+                (critical(freedom) - t).abs() < 1e-6,
+                "{freedom}: {}",
+                critical(freedom)
+            );
+        }
+    }
+
+    /// The extra hours of sleep in Student's paper of 1908, for which R's `t.test` gives these figures.
+    #[test]
+    fn paired_differences_give_students_interval_and_p() {
+        let estimate =
+            MeanEstimate::of([1.2, 2.4, 1.3, 1.3, 0.0, 1.0, 1.8, 0.8, 4.6, 1.4]).unwrap();
+        let (low, high) = estimate.interval.unwrap();
+        assert!((low - 0.700_114_2).abs() < 1e-6 && (high - 2.459_885_8).abs() < 1e-6);
+        assert!((estimate.p().unwrap() - 0.002_833).abs() < 1e-6);
+    }
+
+    #[test]
+    fn a_tiny_p_keeps_its_digits() {
+        // With two degrees of freedom it tends to 1 / t².
+        assert!((beyond(1e6, 2) / 1e-12 - 1.0).abs() < 1e-6);
+    }
+
+    #[test]
+    fn one_value_has_no_spread() {
+        let estimate = MeanEstimate::of([3.0]).unwrap();
+        assert_eq!(
+            (estimate.sd, estimate.interval, estimate.p()),
+            (None, None, None)
+        );
+    }
+}

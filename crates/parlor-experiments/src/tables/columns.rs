@@ -1,0 +1,160 @@
+//! The columns of each table.
+
+use super::Holds::{self, Real, Text, Whole};
+use super::Table;
+
+type TableColumns = &'static [(&'static str, Holds)];
+
+/// The columns behind those of the settings that are tried; `None` for a table that has no settings.
+pub(super) fn behind_settings(table: Table) -> Option<TableColumns> {
+    match table {
+        Table::Runs => Some(&[("condition", Whole), ("ended_hours", Real)]),
+        Table::Summary | Table::Differences => Some(&[]),
+        _ => None,
+    }
+}
+
+/// The columns with which a table begins.
+pub(super) fn fixed(table: Table) -> TableColumns {
+    match table {
+        Table::Runs => &[
+            ("run", Whole),
+            ("repeat", Whole),
+            ("seed", Text),
+            ("accounts", Whole),
+            ("follows", Whole),
+            ("posts", Whole),
+            ("reads", Whole),
+            ("seen", Whole),
+            ("liked", Whole),
+            ("replied", Whole),
+            ("reposted", Whole),
+        ],
+        Table::Posts => &[
+            ("run", Whole),
+            ("post", Text),
+            ("corrects", Text),
+            ("author", Text),
+            ("hours", Real),
+            ("topic", Text),
+            ("reached", Whole),
+            ("corrected", Whole),
+            ("likes", Whole),
+            ("replies", Whole),
+            ("scale", Whole),
+            ("depth", Whole),
+            ("breadth", Whole),
+            ("virality", Real),
+        ],
+        Table::Spread => &[
+            ("run", Whole),
+            ("post", Text),
+            ("hours", Real),
+            ("reached", Whole),
+            ("corrected", Whole),
+            ("likes", Whole),
+            ("replies", Whole),
+            ("scale", Whole),
+            ("depth", Whole),
+            ("breadth", Whole),
+            ("virality", Real),
+        ],
+        Table::Levels => &[
+            ("run", Whole),
+            ("post", Text),
+            ("hours", Real),
+            ("depth", Whole),
+            ("accounts", Whole),
+        ],
+        Table::Accounts => &[
+            ("run", Whole),
+            ("account", Text),
+            ("group", Text),
+            ("follows", Whole),
+            ("followers", Whole),
+            ("follows_end", Whole),
+            ("followers_end", Whole),
+            ("posted", Whole),
+            ("reposted", Whole),
+            ("seen", Whole),
+            ("by", Text),
+            ("opinion", Real),
+            ("opinion_end", Real),
+        ],
+        Table::Events => &[
+            ("run", Whole),
+            ("seconds", Real),
+            ("event", Text),
+            ("account", Text),
+            ("other", Text),
+            ("about", Text),
+        ],
+        Table::Diet => &[
+            ("run", Whole),
+            ("group", Text),
+            ("topic", Text),
+            ("seen", Whole),
+            ("own_group", Whole),
+            ("liked", Whole),
+            ("replied", Whole),
+            ("reposted", Whole),
+        ],
+
+        Table::Opinions => &[
+            ("run", Whole),
+            ("hours", Real),
+            ("group", Text),
+            ("accounts", Whole),
+            ("mean", Real),
+            ("sd", Real),
+            ("against", Whole),
+            ("in_favour", Whole),
+        ],
+        Table::Decisions => &[
+            ("run", Whole),
+            ("decision", Whole),
+            ("seconds", Real),
+            ("account", Text),
+            ("by", Text),
+            ("action", Text),
+            ("author", Text),
+            ("about", Text),
+            ("topic", Text),
+            ("text", Text),
+        ],
+        Table::Answers => &[
+            ("run", Whole),
+            ("survey", Text),
+            ("hours", Real),
+            ("account", Text),
+            ("group", Text),
+            ("question", Text),
+            ("by", Text),
+            ("status", Text),
+            ("answer", Text),
+            ("value", Real),
+        ],
+        Table::Summary => &[
+            ("condition", Whole),
+            ("about", Text),
+            ("measure", Text),
+            ("n", Whole),
+            ("mean", Real),
+            ("sd", Real),
+            ("low", Real),
+            ("high", Real),
+        ],
+        Table::Differences => &[
+            ("condition", Whole),
+            ("against", Whole),
+            ("about", Text),
+            ("measure", Text),
+            ("n", Whole),
+            ("mean", Real),
+            ("sd", Real),
+            ("low", Real),
+            ("high", Real),
+            ("p", Real),
+        ],
+    }
+}

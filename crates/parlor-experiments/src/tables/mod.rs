@@ -1,0 +1,284 @@
+//! The results as tables: one observation a row, one variable a column, and the number of the run in each, by
+//! which they are joined.
+
+mod columns;
+mod rows;
+
+use crate::comparison::Comparison;
+use crate::outcome::RunOutcome;
+use crate::plan::{Study, text_of};
+use crate::statistics::MeanEstimate;
+use serde_json::Value;
+
+/// A table of the results.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Table {
+    /// One row a run: its settings and totals.
+    Runs,
+    /// One row a post that was followed: what became of it in the end.
+    Posts,
+    /// One row a post and measurement: how far it was.
+    Spread,
+    /// One row a post, measurement and depth: how many were there.
+    Levels,
+    /// One row an account.
+    Accounts,
+    /// One row for everything that happened to the posts that were followed, and for every new follow.
+    Events,
+    /// One row a group and topic: what its members were shown.
+    Diet,
+    /// One row a measurement and group: its opinions.
+    Opinions,
+    /// One row for everything that a language model or a person did.
+    Decisions,
+    /// One row an answer to a question of a survey.
+    Answers,
+    /// One row a condition and measure: its mean over the repetitions, with an interval.
+    Summary,
+    /// One row two conditions and a measure: how they differ, repetition by repetition.
+    Differences,
+}
+
+/// What a column holds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Holds {
+    /// Whole numbers.
+    Whole,
+    /// Numbers with fractions.
+    Real,
+    /// Texts.
+    Text,
+}
+
+/// A column.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Column {
+    /// Its heading.
+    pub name: String,
+    /// What it holds.
+    pub holds: Holds,
+}
+
+/// What stands in a row and column.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Cell<'a> {
+    /// Nothing.
+    Empty,
+    /// A whole number.
+    Whole(i64),
+    /// A number with a fraction.
+    Real(f64),
+    /// A text.
+    Text(&'a str),
+}
+
+/// A run that is over, and where it belongs.
+#[derive(Debug, Clone, Copy)]
+pub struct FinishedRun<'a> {
+    /// The study.
+    pub study: &'a Study,
+    /// Its number, from 1.
+    pub number: u32,
+    /// Under which condition, a place in the study's.
+    pub condition: usize,
+    /// Which repetition, from 0.
+    pub repeat: u32,
+    /// What came of it.
+    pub outcome: &'a RunOutcome,
+}
+
+/// Takes one row after the other.
+pub type Take<'t, E> = dyn FnMut(&[Cell<'_>]) -> Result<(), E> + 't;
+
+impl Table {
+    /// All of them.
+    pub const ALL: [Self; 12] = [
+        Self::Runs,
+        Self::Posts,
+        Self::Spread,
+        Self::Levels,
+        Self::Accounts,
+        Self::Events,
+        Self::Diet,
+        Self::Opinions,
+        Self::Decisions,
+        Self::Answers,
+        Self::Summary,
+        Self::Differences,
+    ];
+
+    /// What its file is called.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Runs => "runs",
+            Self::Posts => "posts",
+            Self::Spread => "spread",
+            Self::Levels => "levels",
+            Self::Accounts => "accounts",
+            Self::Events => "events",
+            Self::Diet => "diet",
+            Self::Opinions => "opinions",
+            Self::Decisions => "decisions",
+            Self::Answers => "answers",
+            Self::Summary => "summary",
+            Self::Differences => "differences",
+        }
+    }
+
+    /// Its columns. Those of the runs have the settings that are tried, each under its path.
+    #[must_use]
+    pub fn columns(self, study: &Study) -> Vec<Column> {
+        let column = |(name, holds): &(&str, Holds)| Column {
+            name: (*name).to_owned(),
+            holds: *holds,
+        };
+        let mut all: Vec<Column> = columns::fixed(self).iter().map(column).collect();
+        if let Some(behind) = columns::behind_settings(self) {
+            let swept = study.swept.iter().enumerate();
+            all.extend(swept.map(|(place, path)| column(&(path, holds(study, place)))));
+            all.extend(behind.iter().map(column));
+        }
+        all
+    }
+
+    /// Whether a study has anything for it.
+    #[must_use]
+    pub fn is_of(self, study: &Study) -> bool {
+        match self {
+            Self::Opinions => study.any(|plan| plan.behaviour.opinion.is_some()),
+            Self::Decisions => {
+                study.any(|plan| !plan.thinking.who.is_nobody() || plan.participants.is_some())
+            }
+            Self::Answers => study.any(|plan| !plan.surveys.is_empty()),
+            Self::Differences => study.conditions.len() > 1,
+            _ => true,
+        }
+    }
+
+    /// Gives the rows of a run to `take`, in order.
+    ///
+    /// # Errors
+    /// What `take` fails with.
+    pub fn rows<E>(self, run: &FinishedRun<'_>, take: &mut Take<'_, E>) -> Result<(), E> {
+        match self {
+            Self::Runs => run.total(take),
+            Self::Posts => run.posts(take),
+            Self::Spread => run.spread(take),
+            Self::Levels => run.levels(take),
+            Self::Accounts => run.accounts(take),
+            Self::Events => run.events(take),
+            Self::Diet => run.diet(take),
+            Self::Opinions => run.opinions(take),
+            Self::Decisions => run.decisions(take),
+            Self::Answers => run.answers(take),
+            Self::Summary | Self::Differences => Ok(()),
+        }
+    }
+
+    /// Gives the rows that are about all runs together to `take`, in order.
+    ///
+    /// # Errors
+    /// What `take` fails with.
+    pub fn closing_rows<E>(
+        self,
+        study: &Study,
+        comparison: &Comparison,
+        take: &mut Take<'_, E>,
+    ) -> Result<(), E> {
+        let figures = |estimate: &MeanEstimate| {
+            let (low, high) = estimate.interval.unzip();
+            let reals = [Some(estimate.mean), estimate.sd, low, high];
+            [
+                &[whole(estimate.n)][..],
+                &reals.map(|real| real.map_or(Cell::Empty, Cell::Real)),
+            ]
+            .concat()
+        };
+        if self == Self::Summary {
+            for (condition, measure, estimate) in comparison.means() {
+                let start = [
+                    whole(condition + 1),
+                    Cell::Text(&measure.about),
+                    Cell::Text(&measure.name),
+                ];
+                with_settings(
+                    study,
+                    condition,
+                    &[&start[..], &figures(&estimate)].concat(),
+                    &[],
+                    take,
+                )?;
+            }
+        } else if self == Self::Differences {
+            for one in comparison.differences(study) {
+                let (about, name) = (
+                    Cell::Text(&one.measure.about),
+                    Cell::Text(&one.measure.name),
+                );
+                let start = [
+                    whole(one.condition + 1),
+                    whole(one.against + 1),
+                    about,
+                    name,
+                ];
+                let p = one.estimate.p().map_or(Cell::Empty, Cell::Real);
+                with_settings(
+                    study,
+                    one.condition,
+                    &[&start[..], &figures(&one.estimate), &[p]].concat(),
+                    &[],
+                    take,
+                )?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Gives `take` a row that has the settings of a condition between these cells.
+fn with_settings<E>(
+    study: &Study,
+    condition: usize,
+    before: &[Cell<'_>],
+    behind: &[Cell<'_>],
+    take: &mut Take<'_, E>,
+) -> Result<(), E> {
+    let values = &study.conditions[condition].values;
+    let texts: Vec<String> = values.iter().map(text_of).collect();
+    let settings = values
+        .iter()
+        .enumerate()
+        .map(|(place, value)| match holds(study, place) {
+            Holds::Whole => whole(value.as_i64().unwrap_or_default()),
+            Holds::Real => Cell::Real(value.as_f64().unwrap_or_default()),
+            Holds::Text => Cell::Text(&texts[place]),
+        });
+    take(&[before, &settings.collect::<Vec<_>>(), behind].concat())
+}
+
+/// What the values of a setting are in common.
+fn holds(study: &Study, place: usize) -> Holds {
+    let values = || study.conditions.iter().map(|one| &one.values[place]);
+    if values().all(Value::is_i64) {
+        Holds::Whole
+    } else if values().all(Value::is_number) {
+        Holds::Real
+    } else {
+        Holds::Text
+    }
+}
+
+fn whole(number: impl TryInto<i64>) -> Cell<'static> {
+    Cell::Whole(number.try_into().unwrap_or(i64::MAX))
+}
+
+#[expect(clippy::cast_precision_loss, reason = "at most a year of milliseconds")]
+fn seconds(at_ms: u64) -> f64 {
+    at_ms as f64 / 1_000.0
+}
+
+fn hours(at_ms: u64) -> Cell<'static> {
+    Cell::Real(seconds(at_ms) / 3_600.0)
+}

@@ -1,0 +1,155 @@
+//! People of one's own, out of files as programs and spreadsheets write them.
+
+use crate::{rows, run};
+use parlor_experiments::tables::Table;
+use parlor_experiments::{Study, load};
+
+const PEOPLE: &str = "name,persona,group,interests,activity\n\
+                      ann,\"Bakes, and talks.\",old town,health=0.5; sport=-0.25,2\n\
+                      bo,Says little.,new,sport,0\n\
+                      zoë,Asks.,new,health=1,0.5\n";
+const FOLLOWS: &str = "source,target\nbo,ann\nzoë,ann\nann,zoë\n";
+const BESIDE: &str = "[follows]\nfile = \"follows.csv\"\n";
+
+fn loaded(people: &[u8], follows: &str, rest: &str) -> Result<Study, String> {
+    let source = format!("[experiment]\nname = \"x\"\n[population]\nfile = \"people.csv\"\n{rest}");
+    let read = |file: &str| {
+        Ok(if file == "people.csv" {
+            people
+        } else {
+            follows.as_bytes()
+        }
+        .to_vec())
+    };
+    load(&source, "dir/x.toml", &read).map_err(|problems| problems.to_string())
+}
+
+fn results(study: &Study) -> Vec<Vec<String>> {
+    let outcome = run(study, 0);
+    [Table::Accounts, Table::Diet]
+        .map(|table| rows(study, 0, &outcome, table))
+        .concat()
+}
+
+#[test]
+fn profiles_say_who_the_accounts_are() {
+    let rows = results(&loaded(PEOPLE.as_bytes(), FOLLOWS, BESIDE).unwrap());
+    assert_eq!(rows[0][1..5], ["ann", "old town", "1", "2"]);
+    assert_eq!(rows[1][1..5], ["bo", "new", "1", "0"]);
+    // Whose activity is 0 posts and sees nothing.
+    assert_eq!(rows[1][7..10], ["0", "0", "0"]);
+    assert_ne!(rows[0][7], "0");
+}
+
+#[test]
+fn every_form_of_the_same_profiles_gives_the_same_results() {
+    let clean = results(&loaded(PEOPLE.as_bytes(), FOLLOWS, BESIDE).unwrap());
+    let excel = "sep=;\r\nOur panel;;;;\r\n\r\n Activity ;NAME;Group;Persona;Interests\r\n2;ann;old town;x;\"health=0,5; sport=-0,25\"\r\n;;;;\r\n\
+                 0;bo;new;y;sport\r\n0,5;zoë;NEW;z;health:1\r\n";
+    let latin: Vec<u8> = excel.chars().map(|c| u8::try_from(c).unwrap()).collect();
+    let columns = "name\tgroup\tinterests.health\tinterests.sport\tactivity\nann\told town\t0.5\t-0.25\t2\nbo\tnew\t\t0.8\t0\nzoë\tnew\t1\tNA\t0.5\n";
+    let objects = [
+        r#"{"name": "ann", "group": "old town", "interests": {"health": 0.5, "sport": -0.25}, "activity": 2}"#,
+        r#"{"age": NaN, "activity": 0, "name": "bo", "group": "new", "interests": ["sport"]}"#,
+        r#"{"name": "zoë", "group": "new", "interests": "health=1", "activity": "0.5"}"#,
+    ];
+    let (lines, list) = (
+        format!("# Our panel\n{}", objects.join("\n\n")),
+        format!("\u{feff}[\n{}\n]", objects.join(",\n")),
+    );
+    let spaced = PEOPLE.replace("ann,", "ann, ");
+    for form in [
+        excel.as_bytes(),
+        &latin,
+        columns.as_bytes(),
+        lines.as_bytes(),
+        list.as_bytes(),
+        spaced.as_bytes(),
+    ] {
+        let study = loaded(form, FOLLOWS, BESIDE).unwrap();
+        assert_eq!(results(&study), clean, "{}", String::from_utf8_lossy(form));
+    }
+}
+
+#[test]
+fn the_profiles_of_oasis_are_read_with_their_follows() {
+    let twitter = ",user_id,name,username,following_agentid_list,previous_tweets,user_char,description\n\
+                   0,901,Ann,ann1,[],[],Bakes.,x\n1,902,Ann,ann2,\"[0, 2]\",['hello'],Asks.,y\n2,903,Cy,cy,[0],[],Reads.,z\n";
+    let rows = results(&loaded(twitter.as_bytes(), "", "").unwrap());
+    assert_eq!(rows[0][1..5], ["ann1", "everybody", "0", "2"]);
+    assert_eq!(rows[1][1..5], ["ann2", "everybody", "2", "0"]);
+    // A network beside them may go by their ids.
+    let rows = results(&loaded(twitter.as_bytes(), "source,target\n901,903\n", BESIDE).unwrap());
+    assert_eq!(rows[2][1..5], ["cy", "everybody", "0", "1"]);
+    let reddit = r#"[{"realname": "Ann Lee", "username": "ann", "bio": "x", "persona": "Bakes.", "age": 40, "interested_topics": ["Culture & Society"]},
+                     {"realname": "Bo Li", "username": "bo", "bio": "y", "persona": "Asks.", "age": 19, "interested_topics": ["Economics"]}]"#;
+    let study = loaded(reddit.as_bytes(), "ann,bo\n", BESIDE).unwrap();
+    assert_eq!(
+        study.conditions[0].experiment.topics,
+        ["Culture & Society", "Economics"]
+    );
+}
+
+#[test]
+fn everything_that_is_wrong_with_profiles_is_told_at_once_with_line_and_remedy() {
+    let people = format!(
+        "{PEOPLE}\nANN,x,new,sport,1\n,x,new,sport,1\ncy,x,,sport,1\ndee,x,nwe,sport,1\ned,x,new,sport=2,often\nfay,,new,sport,1\ngus,a, b,new,sport,1\n"
+    );
+    let rest = format!(
+        "{BESIDE}[thinking]\nshare = 1\n[[groups]]\nname = \"old-town\"\n[[groups]]\nname = \"new\"\n"
+    );
+    let told = loaded(people.as_bytes(), &format!("{FOLLOWS}\nbo,anne\n"), &rest).unwrap_err();
+    for expected in [
+        "dir/follows.csv:6:1: 'anne' has no profile in 'people.csv' (did you mean 'ann'?)",
+        "dir/people.csv:6:1: 'ANN' is there twice, first in line 2 (give each",
+        "dir/people.csv:7:1: this profile has no name (write one",
+        "dir/people.csv:8:1: 'cy' has no group (write one",
+        "dir/people.csv:9:1: there is no group 'nwe' (",
+        "dir/people.csv:10:1: 'often' is no activity (write a number from 0 to 100)",
+        "dir/people.csv:10:1: '2' is no interest (write a number from -1 to 1)",
+        "dir/people.csv:11:1: 'fay' has no persona (write one",
+        "dir/people.csv:12:1: this line has 6 cells under 5 headings (put quotes",
+    ] {
+        assert!(told.contains(expected), "{expected}\n{told}");
+    }
+}
+
+#[test]
+fn a_gap_that_the_group_fills_is_a_note() {
+    let study = loaded(
+        PEOPLE.replace("sport,0", "sport,").as_bytes(),
+        FOLLOWS,
+        BESIDE,
+    )
+    .unwrap();
+    assert_eq!(
+        study.notes,
+        ["dir/people.csv:3: 'bo' has no activity (fill it in, or that of their group holds)"]
+    );
+}
+
+#[test]
+fn a_file_that_is_no_list_of_profiles_says_why() {
+    for (people, wrong) in [
+        ("", "people.csv:1:1: the file is empty"),
+        (
+            "ann,Bakes.\nbo,Asks.\n",
+            "people.csv:1:1: nothing says what the accounts are called",
+        ),
+        (
+            "{\"name\": \"ann\"}\n{\"name\": bo}\n",
+            "people.csv:2:1: this is no JSON object",
+        ),
+        (
+            "name,persona,group\nann,\"Bakes,x\nbo,Asks,y\n",
+            "people.csv:2:1: quotes begin here",
+        ),
+        (
+            "name,persona\nann,Bakes\nbo,\"Asks\ncy,Reads\n",
+            "people.csv:3:1: quotes begin here",
+        ),
+    ] {
+        let told = loaded(people.as_bytes(), FOLLOWS, BESIDE).unwrap_err();
+        assert!(told.contains(wrong), "{told}");
+    }
+}

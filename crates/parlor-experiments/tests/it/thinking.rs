@@ -1,0 +1,103 @@
+//! Accounts for which somebody else decides, in one crowd with those who follow the rules; surveys.
+
+use crate::{RUMOUR, study};
+use parlor_experiments::questions::{
+    AccountKind, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed, Respondents,
+};
+use parlor_experiments::{CrowdEventKind, RunOutcome};
+use std::cell::Cell;
+
+/// Passes on, twice over, whatever has words; says whether it remembers a post; stops after so many batches.
+struct Parrot(Cell<u32>);
+
+impl Respondents for Parrot {
+    fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
+        self.0.set(self.0.get().checked_sub(1)?);
+        let answer = |question: &CrowdQuestion| match &question.task {
+            CrowdTask::Read { posts, .. } => {
+                let worded = (0..posts.len()).filter(|post| posts[*post].text.is_some());
+                let repost = |post| ReaderAction {
+                    post,
+                    deed: ReaderDeed::Repost,
+                    text: String::new(),
+                };
+                CrowdAnswer::Actions(
+                    worded
+                        .flat_map(|post| [repost(post), repost(post)])
+                        .collect(),
+                )
+            }
+            CrowdTask::Write(_) => CrowdAnswer::Words(String::new()),
+            CrowdTask::Answer(..) => CrowdAnswer::Words(question.portrait.seen.len().to_string()),
+        };
+        Some(questions.iter().map(answer).collect())
+    }
+}
+
+fn run(rest: &str, batches: u32) -> RunOutcome {
+    let study = study(&format!(
+        "{RUMOUR}text = \"Hear!\"\n[thinking]\nshare = 0.05\n{rest}"
+    ));
+    study.conditions[0]
+        .experiment
+        .run(study.seed_of(0), &Parrot(Cell::new(batches)))
+        .unwrap()
+}
+
+#[test]
+fn who_thinks_does_what_was_decided_once_and_ten_minutes_later() {
+    let outcome = run("", u32::MAX);
+    let thinks = |account: u32| outcome.kinds[account as usize] == AccountKind::Model;
+    assert_eq!((0..2_000).filter(|account| thinks(*account)).count(), 100);
+    let of_thinkers = |kind, later_ms: u64| {
+        let events = outcome
+            .events
+            .iter()
+            .filter(|event| event.kind == kind && event.account.is_some_and(thinks));
+        let acts = events.map(|event| (event.account, event.at_ms + later_ms));
+        acts.filter(|(_, at_ms)| *at_ms < 24 * 3_600_000)
+            .collect::<Vec<_>>()
+    };
+    let reposts = of_thinkers(CrowdEventKind::Repost, 0);
+    assert!(reposts.len() > 20);
+    assert_eq!(reposts, of_thinkers(CrowdEventKind::Saw, 600_000));
+    let sharers = outcome.posts[0].cascade.sharers();
+    assert!(
+        sharers
+            .iter()
+            .any(|one| !thinks(one.account) && thinks(sharers[one.parent as usize].account))
+    );
+}
+
+#[test]
+fn a_survey_asks_the_same_sample_each_time_and_changes_nothing() {
+    let survey = "[[survey]]\nname = \"s\"\nat = [\"1h\", \"24h\"]\nsample = 30\n\
+                  questions = [{ name = \"asked\", text = \"?\", scale = [0, 1] }, { name = \"known\", state = \"saw\", post = \"rumour\" }]\n";
+    let outcome = run(survey, u32::MAX);
+    assert_eq!(outcome.events, run("", u32::MAX).events);
+    assert_eq!(outcome.answers.len(), 2 * 30 * 2);
+    let (first, last) = outcome.answers.split_at(60);
+    assert!(
+        first
+            .iter()
+            .zip(last)
+            .all(|(one, other)| one.account == other.account)
+    );
+    assert!(
+        outcome
+            .answers
+            .chunks(2)
+            .all(|pair| pair[0].value == pair[1].value)
+    );
+    let know = |answers: &[parlor_experiments::SurveyAnswer]| {
+        answers.iter().filter_map(|one| one.value).sum::<f64>()
+    };
+    assert!(know(first) < know(last));
+}
+
+#[test]
+fn a_run_that_is_stopped_has_what_happened_until_then() {
+    let (whole, part) = (run("", u32::MAX), run("", 20));
+    assert!(part.is_stopped && !whole.is_stopped && part.ended_ms < whole.ended_ms);
+    assert!(!part.events.is_empty() && whole.events.starts_with(&part.events));
+}

@@ -1,0 +1,88 @@
+//! What calls come to, and how much they may.
+
+use clap::Args;
+use parlor_experiments::Study;
+use std::ops::{AddAssign, SubAssign};
+
+/// Caps on what language models are asked. They count the replies that the results have already, too.
+#[derive(Debug, Clone, Copy, Default, Args)]
+pub(crate) struct CapArgs {
+    /// Stop before the results hold more replies of a model than these [default: as the file says]
+    #[arg(long, value_name = "N")]
+    max_calls: Option<u64>,
+    /// Stop before these have more tokens, read and written
+    #[arg(long, value_name = "N")]
+    max_tokens: Option<u64>,
+    /// Stop before they cost more, in the money of the prices
+    #[arg(long, value_name = "MONEY", value_parser = money)]
+    pub(super) max_cost: Option<f64>,
+}
+
+fn money(text: &str) -> Result<f64, &'static str> {
+    let money = text
+        .parse()
+        .ok()
+        .filter(|money: &f64| money.is_finite() && *money >= 0.0);
+    money.ok_or("write a number such as 2.50")
+}
+
+impl CapArgs {
+    /// These, and where a flag is not given the lowest that the file has.
+    pub(super) fn or_those_of(self, study: &Study) -> Self {
+        let all = || study.conditions.iter().map(|one| &one.experiment.thinking);
+        Self {
+            max_calls: self
+                .max_calls
+                .or(all().filter_map(|one| one.calls_max).min()),
+            max_tokens: self
+                .max_tokens
+                .or(all().filter_map(|one| one.tokens_max).min()),
+            max_cost: self
+                .max_cost
+                .or(all().filter_map(|one| one.cost_max).reduce(f64::min)),
+        }
+    }
+
+    /// Which cap so much would pass, and how it is raised.
+    pub(crate) fn broken_by(&self, whole: ModelSpending) -> Option<String> {
+        let calls = self.max_calls.filter(|max| whole.calls > *max);
+        let tokens = self
+            .max_tokens
+            .filter(|max| whole.tokens_in + whole.tokens_out > *max);
+        let cost = self.max_cost.filter(|max| whole.cost > *max);
+        let (cap, what) = (calls.map(|max| (format!("{max} calls"), "calls")))
+            .or(tokens.map(|max| (format!("{max} tokens"), "tokens")))
+            .or(cost.map(|max| (format!("{max} in money"), "cost")))?;
+        Some(format!(
+            "the cap of {cap} is reached (raise it by --max-{what}, or '{what}_max' under [thinking])"
+        ))
+    }
+}
+
+/// What some calls come to.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(crate) struct ModelSpending {
+    pub(crate) calls: u64,
+    pub(crate) tokens_in: u64,
+    pub(crate) tokens_out: u64,
+    /// 0 where there is no price.
+    pub(crate) cost: f64,
+}
+
+impl AddAssign for ModelSpending {
+    fn add_assign(&mut self, more: Self) {
+        self.calls += more.calls;
+        self.tokens_in = self.tokens_in.saturating_add(more.tokens_in);
+        self.tokens_out = self.tokens_out.saturating_add(more.tokens_out);
+        self.cost += more.cost;
+    }
+}
+
+impl SubAssign for ModelSpending {
+    fn sub_assign(&mut self, less: Self) {
+        self.calls -= less.calls;
+        self.tokens_in -= less.tokens_in;
+        self.tokens_out -= less.tokens_out;
+        self.cost -= less.cost;
+    }
+}

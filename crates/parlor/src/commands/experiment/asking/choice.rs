@@ -1,0 +1,200 @@
+//! Which language model answers under each condition, at what price and within which caps.
+
+use super::caps::{CapArgs, ModelSpending};
+use super::journal::{PERSON, ReplyJournal, ReplyKey};
+use super::prompt::CrowdPrompt;
+use crate::args::SettingsArgs;
+use crate::config::Config;
+use crate::server::models;
+use anyhow::{Context, bail, ensure};
+use parlor_dialect::llm::model::Model;
+use parlor_dialect::llm::{ModelRefusal, ModelSpec, Models};
+use parlor_experiments::questions::CrowdQuestion;
+use parlor_experiments::{Experiment, Study, ThinkingPrice};
+use parlor_model::SystemClock;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+const NO_MODEL: &str = "this experiment asks a language model, and none is named: give --llm (such as --llm ollama:llama3.2), \
+                        write model = \"..\" under [thinking], or set GEMINI_API_KEY";
+
+/// The model of a condition.
+pub(crate) struct ChosenModel {
+    /// Without its address; empty where there is none.
+    pub(super) name: String,
+    /// Or why it can't be asked, which matters only once a reply is missing.
+    pub(super) client: Result<Arc<dyn Model>, String>,
+    pub(super) temperature: Option<f64>,
+    is_asked: bool,
+    price: Option<ThinkingPrice>,
+    setting: String,
+}
+
+impl ChosenModel {
+    fn none(plan: &Experiment) -> Self {
+        Self {
+            name: String::new(),
+            client: Err(NO_MODEL.to_owned()),
+            temperature: plan.thinking.temperature,
+            is_asked: plan.asks_model(),
+            price: plan.thinking.price,
+            setting: plan.thinking.setting.clone(),
+        }
+    }
+
+    /// What one call comes to.
+    pub(crate) fn spending(&self, tokens_in: u64, tokens_out: u64) -> ModelSpending {
+        priced(
+            ModelSpending {
+                calls: 1,
+                tokens_in,
+                tokens_out,
+                cost: 0.0,
+            },
+            self.price.as_ref(),
+        )
+    }
+}
+
+#[expect(clippy::cast_precision_loss, reason = "tokens are far below 2^52")]
+fn priced(spending: ModelSpending, price: Option<&ThinkingPrice>) -> ModelSpending {
+    let cost = |price: &ThinkingPrice| {
+        (spending.tokens_in as f64 * price.read + spending.tokens_out as f64 * price.written) / 1e6
+    };
+    ModelSpending {
+        cost: price.map_or(0.0, cost),
+        ..spending
+    }
+}
+
+/// The models of a study.
+pub(crate) struct StudyModels {
+    /// One for each condition.
+    models: Vec<ChosenModel>,
+    /// Those of the settings.
+    prices: BTreeMap<String, ThinkingPrice>,
+    pub(crate) caps: CapArgs,
+    pub(super) concurrency_max: usize,
+}
+
+impl StudyModels {
+    /// `--llm` goes before the file, and that before the settings, which are read only where a model is asked.
+    pub(crate) fn of(study: &Study, flags: &SettingsArgs, caps: CapArgs) -> anyhow::Result<Self> {
+        let plans = study.conditions.iter().map(|one| &one.experiment);
+        let mut choice = Self {
+            models: plans.clone().map(ChosenModel::none).collect(),
+            prices: BTreeMap::new(),
+            caps: caps.or_those_of(study),
+            concurrency_max: 1,
+        };
+        if !study.any(Experiment::asks_model) {
+            return Ok(choice);
+        }
+        let is_swept = study.swept.iter().any(|path| path == "thinking.model");
+        ensure!(
+            !is_swept || flags.llm.is_none(),
+            "[sweep] tries models, and --llm would put one in the place of all: leave it out"
+        );
+        let config = Config::load(flags)?;
+        let default = models::spec(&config.settings, &config.keys()?)?;
+        let clients =
+            models::unmetered(&config, Arc::new(SystemClock)).map_err(|error| format!("{error:#}"));
+        for (name, price) in config.settings.spending_rules()?.prices {
+            let (read, written) = (price.read, price.written);
+            choice.prices.insert(name, ThinkingPrice { read, written });
+        }
+        choice.concurrency_max = config.settings.llm_concurrency_max.max(1);
+        for (model, plan) in choice.models.iter_mut().zip(plans) {
+            let own = plan
+                .thinking
+                .model
+                .as_deref()
+                .filter(|_| flags.llm.is_none() && !models::is_off(&config.settings));
+            let spec = own
+                .map_or(Ok(default.clone()), str::parse)
+                .context("'model' under [thinking]")?;
+            if let Some(named) = spec.named() {
+                model.name = named.name();
+                model.price = model.price.or(choice.prices.get(&model.name).copied());
+                model.client = clients
+                    .as_ref()
+                    .map_err(Clone::clone)
+                    .and_then(|clients| client(clients, own, &spec));
+            }
+        }
+        Ok(choice)
+    }
+
+    fn asked(&self) -> impl Iterator<Item = &ChosenModel> {
+        self.models.iter().filter(|model| model.is_asked)
+    }
+
+    /// Sees that there is a model, that a cap in money can hold, and if `will_ask` that the model can be asked.
+    pub(crate) fn check(&self, will_ask: bool) -> anyhow::Result<()> {
+        for model in self.asked() {
+            if let Some(why) = model
+                .client
+                .as_ref()
+                .err()
+                .filter(|_| will_ask || model.name.is_empty())
+            {
+                bail!("{why}");
+            }
+            ensure!(
+                self.caps.max_cost.is_none() || model.price.is_some(),
+                "there is a cap in money, and {} has no price: write price = {{ in = 0.1, out = 0.4 }} (for a million tokens) under [thinking]",
+                model.name
+            );
+        }
+        Ok(())
+    }
+
+    /// The models that are asked, each once.
+    pub(crate) fn names(&self) -> Vec<String> {
+        let names: std::collections::BTreeSet<_> =
+            self.asked().map(|model| model.name.clone()).collect();
+        names.into_iter().filter(|name| !name.is_empty()).collect()
+    }
+
+    pub(crate) fn is_priced(&self) -> bool {
+        self.asked().all(|model| model.price.is_some())
+    }
+
+    /// What the replies among the results came to.
+    pub(crate) fn spent(&self, journal: &ReplyJournal) -> ModelSpending {
+        let mut whole = ModelSpending::default();
+        for (name, spending) in &journal.spent {
+            let own = self
+                .asked()
+                .find(|model| model.name == *name)
+                .and_then(|model| model.price.as_ref());
+            whole += priced(*spending, own.or(self.prices.get(name)));
+        }
+        whole
+    }
+
+    /// A question in words, for whom they are, and by which key the reply is kept.
+    pub(crate) fn put(
+        &self,
+        condition: usize,
+        question: &CrowdQuestion,
+    ) -> (&ChosenModel, CrowdPrompt, ReplyKey) {
+        let model = &self.models[condition];
+        let prompt = CrowdPrompt::of(question, &model.setting);
+        let key = match question.seat {
+            Some(_) => ReplyKey::of(PERSON, None, &prompt),
+            None => ReplyKey::of(&model.name, model.temperature, &prompt),
+        };
+        (model, prompt, key)
+    }
+}
+
+/// A key is sent only to an address that whoever runs the experiment has named, not to one that a file names.
+fn client(clients: &Models, own: Option<&str>, spec: &ModelSpec) -> Result<Arc<dyn Model>, String> {
+    if let Some(Err(ModelRefusal::Endpoint(address))) = own.map(|own| clients.named(own)) {
+        return Err(format!(
+            "an experiment's file may not name the address {address}: give the model by --llm, or list the address in the setting llm_endpoints if you trust the file"
+        ));
+    }
+    clients.bare(spec).map_err(|error| error.to_string())
+}

@@ -1,0 +1,294 @@
+//! Replies, kept by what was asked: `replies.jsonl` among the results. Each is written as it comes, so a process that
+//! is killed loses only those that are under way.
+
+use super::caps::ModelSpending;
+use super::prompt::CrowdPrompt;
+use anyhow::{Context, bail, ensure};
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, HashMap};
+use std::fs::{File, TryLockError};
+use std::io::{BufRead, BufReader, BufWriter, Write};
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+
+pub(crate) const REPLIES: &str = "replies.jsonl";
+/// Where `--force` puts the replies that were there: they were paid for.
+const SET_ASIDE: &str = "replies.before.jsonl";
+/// What stands for the model where a person replied.
+pub(super) const PERSON: &str = "person";
+
+/// The first half of the SHA-256 of all that a reply depends on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct ReplyKey(u128);
+
+impl ReplyKey {
+    pub(super) fn of(model: &str, temperature: Option<f64>, prompt: &CrowdPrompt) -> Self {
+        let temperature = temperature.map(|it| it.to_string()).unwrap_or_default();
+        let mut hash = Sha256::new();
+        for part in [
+            model,
+            &temperature,
+            &prompt.system,
+            &prompt.user,
+            &prompt.schema,
+        ] {
+            hash.update(part);
+            hash.update([0]);
+        }
+        Self(
+            hash.finalize()[..16]
+                .iter()
+                .fold(0, |key, byte| key << 8 | u128::from(*byte)),
+        )
+    }
+}
+
+/// A line of the file.
+#[derive(Serialize, Deserialize)]
+pub(super) struct KeptReply<'a> {
+    key: Cow<'a, str>,
+    model: Cow<'a, str>,
+    system: Cow<'a, str>,
+    prompt: Cow<'a, str>,
+    reply: Cow<'a, str>,
+    tokens_in: u64,
+    tokens_out: u64,
+}
+
+impl<'a> KeptReply<'a> {
+    pub(super) fn new(
+        key: ReplyKey,
+        model: &'a str,
+        prompt: &'a CrowdPrompt,
+        reply: &'a str,
+        spending: ModelSpending,
+    ) -> Self {
+        Self {
+            key: format!("{:032x}", key.0).into(),
+            model: model.into(),
+            system: prompt.system.as_str().into(),
+            prompt: prompt.user.as_str().into(),
+            reply: reply.into(),
+            tokens_in: spending.tokens_in,
+            tokens_out: spending.tokens_out,
+        }
+    }
+}
+
+/// A reply, and where its line is in its file.
+struct JournalEntry {
+    reply: String,
+    start: u64,
+    length: usize,
+}
+
+/// A file of replies, as far as it has whole lines.
+struct JournalFile {
+    path: PathBuf,
+    file: File,
+    end: u64,
+    entries: HashMap<ReplyKey, JournalEntry>,
+}
+
+impl JournalFile {
+    /// Gives each line to `count`, too. One that can't be read is passed over, and so is asked again.
+    fn read(
+        path: PathBuf,
+        file: File,
+        count: &mut dyn FnMut(&KeptReply<'_>),
+    ) -> anyhow::Result<Self> {
+        let (mut lines, mut line) = (BufReader::new(&file), Vec::new());
+        let (mut entries, mut end, mut damaged) = (HashMap::new(), 0, 0);
+        while lines
+            .read_until(b'\n', &mut line)
+            .with_context(|| format!("'{}' can't be read", path.display()))?
+            > 0
+            && line.ends_with(b"\n")
+        {
+            let kept = serde_json::from_slice::<KeptReply<'_>>(&line).ok();
+            match kept.and_then(|kept| Some((u128::from_str_radix(&kept.key, 16).ok()?, kept))) {
+                Some((key, kept)) => {
+                    count(&kept);
+                    entries.insert(
+                        ReplyKey(key),
+                        JournalEntry {
+                            reply: kept.reply.into_owned(),
+                            start: end,
+                            length: line.len(),
+                        },
+                    );
+                }
+                None => damaged += 1,
+            }
+            end += line.len() as u64;
+            line.clear();
+        }
+        ensure!(
+            damaged == 0 || !entries.is_empty(),
+            "'{}' holds no replies: name the {REPLIES} of an experiment's results",
+            path.display()
+        );
+        if damaged > 0 {
+            eprintln!(
+                "note: {}: {damaged} lines can't be read and are left out",
+                path.display()
+            );
+        }
+        Ok(Self {
+            path,
+            file,
+            end,
+            entries,
+        })
+    }
+
+    fn line(&self, entry: &JournalEntry) -> std::io::Result<Vec<u8>> {
+        let mut line = vec![0; entry.length];
+        self.file.read_exact_at(&mut line, entry.start)?;
+        Ok(line)
+    }
+
+    fn append(&mut self, key: ReplyKey, reply: &str, line: &[u8]) -> anyhow::Result<()> {
+        let written = self.file.write_all_at(line, self.end);
+        written.with_context(|| format!("'{}' can't be written", self.path.display()))?;
+        self.entries.insert(
+            key,
+            JournalEntry {
+                reply: reply.to_owned(),
+                start: self.end,
+                length: line.len(),
+            },
+        );
+        self.end += line.len() as u64;
+        Ok(())
+    }
+}
+
+/// The replies of the results, and those borrowed from others.
+#[derive(Default)]
+pub(crate) struct ReplyJournal {
+    own: Option<JournalFile>,
+    borrowed: Option<JournalFile>,
+    /// By model, what the results' replies came to when they were read; without money.
+    pub(super) spent: BTreeMap<String, ModelSpending>,
+}
+
+impl ReplyJournal {
+    /// From now on replies are kept in this directory, by this process alone. With `anew` those that are there are set aside.
+    pub(crate) fn keep_in(&mut self, dir: &Path, anew: bool) -> anyhow::Result<()> {
+        let path = dir.join(REPLIES);
+        let mut file = locked(&path)?;
+        if anew && file.metadata()?.len() > 0 {
+            std::fs::rename(&path, dir.join(SET_ASIDE))?;
+            file = locked(&path)?;
+        }
+        self.read_own(path, file)?;
+        // Half a line, of a process that was killed.
+        self.own
+            .iter()
+            .try_for_each(|own| own.file.set_len(own.end))?;
+        Ok(())
+    }
+
+    /// Reads the replies of a directory, if it has any, and leaves them as they are.
+    pub(crate) fn look_into(&mut self, dir: &Path) -> anyhow::Result<()> {
+        let path = dir.join(REPLIES);
+        File::open(&path).map_or(Ok(()), |file| self.read_own(path, file))
+    }
+
+    fn read_own(&mut self, path: PathBuf, file: File) -> anyhow::Result<()> {
+        let own = JournalFile::read(path, file, &mut |kept| {
+            if kept.model != PERSON {
+                let spending = ModelSpending {
+                    calls: 1,
+                    tokens_in: kept.tokens_in,
+                    tokens_out: kept.tokens_out,
+                    cost: 0.0,
+                };
+                *self.spent.entry(kept.model.to_string()).or_default() += spending;
+            }
+        });
+        self.own = Some(own?);
+        Ok(())
+    }
+
+    /// Reads the replies of other results: their file, or their directory.
+    pub(crate) fn borrow(&mut self, path: &Path) -> anyhow::Result<()> {
+        let path = if path.is_dir() {
+            path.join(REPLIES)
+        } else {
+            path.to_path_buf()
+        };
+        let file = File::open(&path)
+            .with_context(|| format!("--replies: '{}' can't be read", path.display()))?;
+        self.borrowed = Some(JournalFile::read(path, file, &mut |_| {})?);
+        Ok(())
+    }
+
+    pub(crate) fn get(&self, key: &ReplyKey) -> Option<&str> {
+        let mut files = self.own.iter().chain(&self.borrowed);
+        files
+            .find_map(|file| file.entries.get(key))
+            .map(|entry| entry.reply.as_str())
+    }
+
+    /// A reply for use: one that is borrowed is kept with the results from now on.
+    pub(super) fn take(&mut self, key: &ReplyKey) -> anyhow::Result<Option<String>> {
+        if let (Some(own), Some(other)) = (&mut self.own, &self.borrowed)
+            && let Some(entry) = other.entries.get(key)
+            && !own.entries.contains_key(key)
+        {
+            own.append(*key, &entry.reply, &other.line(entry)?)?;
+        }
+        Ok(self.get(key).map(str::to_owned))
+    }
+
+    pub(super) fn add(&mut self, key: ReplyKey, kept: &KeptReply<'_>) -> anyhow::Result<()> {
+        let mut line = serde_json::to_vec(kept)?;
+        line.push(b'\n');
+        self.own
+            .as_mut()
+            .context("there is no file for replies")?
+            .append(key, &kept.reply, &line)
+    }
+
+    /// Writes the file anew in the order of its keys, so that it is the same in whichever order the replies came.
+    /// Nothing is kept after this.
+    pub(super) fn sort(&mut self) -> anyhow::Result<()> {
+        let Some(own) = self.own.take() else {
+            return Ok(());
+        };
+        let mut entries: Vec<_> = own.entries.iter().collect();
+        entries.sort_unstable_by_key(|(key, _)| **key);
+        let next = own.path.with_extension("sorting");
+        let write = || {
+            let mut out = BufWriter::new(File::create(&next)?);
+            entries
+                .iter()
+                .try_for_each(|(_, entry)| out.write_all(&own.line(entry)?))?;
+            out.into_inner()?.sync_all()?;
+            std::fs::rename(&next, &own.path)
+        };
+        write().with_context(|| format!("'{}' can't be written", next.display()))
+    }
+}
+
+fn locked(path: &Path) -> anyhow::Result<File> {
+    let file = File::options()
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .open(path);
+    let file = file.with_context(|| format!("'{}' can't be written", path.display()))?;
+    match file.try_lock() {
+        Err(TryLockError::WouldBlock) => bail!(
+            "another experiment writes to '{}': wait for it, or choose another --out",
+            path.display()
+        ),
+        // Some network file systems have no locks.
+        Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
+    }
+}

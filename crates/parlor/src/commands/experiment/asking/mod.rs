@@ -1,0 +1,291 @@
+//! Answers for the accounts that don't follow the rules.
+//!
+//! ```text
+//! question ──▶ prompt ──▶ key ──▶ kept? ──no──▶ within the caps? ──▶ model (or page) ──▶ kept ──▶ reply ──▶ answer
+//! ```
+
+mod caps;
+mod choice;
+mod journal;
+pub(super) mod prompt;
+pub(super) mod reply;
+
+pub(super) use caps::{CapArgs, ModelSpending};
+pub(super) use choice::StudyModels;
+pub(super) use journal::{REPLIES, ReplyJournal, ReplyKey};
+
+use super::page::ParticipantPage;
+use super::runs::StudyRespondents;
+use super::stop::{StopReason, StopSignal};
+use choice::ChosenModel;
+use futures::{StreamExt, stream};
+use journal::{KeptReply, PERSON};
+use parking_lot::Mutex;
+use parlor_dialect::llm::model::{ModelError, ModelFault};
+use parlor_experiments::grouped;
+use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
+use prompt::CrowdPrompt;
+use serde_json::{Value, json};
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::runtime::Handle;
+use tokio::sync::{Notify, Semaphore};
+
+/// How often a call waits for a provider that asks for fewer, beyond the client's own attempts.
+const PATIENCE: u32 = 10;
+/// How long, where the provider doesn't say, and at most.
+const PAUSE: Duration = Duration::from_secs(15);
+const PAUSE_MAX: Duration = Duration::from_secs(120);
+
+/// What is known of calls; under one lock, so that nothing is asked twice and no cap is passed.
+struct CallBooks {
+    journal: ReplyJournal,
+    under_way: HashSet<ReplyKey>,
+    /// What the calls that are under way may come to.
+    reserved: ModelSpending,
+    /// By this process.
+    asked: ModelSpending,
+    reused: u64,
+}
+
+/// What to do about a question.
+enum CallVerdict {
+    Kept(String),
+    Ask,
+    /// Until another call has ended.
+    Wait,
+    Stop,
+}
+
+/// Answers by kept replies, language models and people.
+pub(super) struct Answering {
+    pub(super) choice: StudyModels,
+    pub(super) stop: StopSignal,
+    page: Option<Arc<ParticipantPage>>,
+    /// What the replies cost that were there at the start.
+    earlier: ModelSpending,
+    books: Mutex<CallBooks>,
+    call_ended: Notify,
+    slots: Semaphore,
+    runtime: Handle,
+}
+
+impl StudyRespondents for Answering {
+    fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
+        let some = |of_people: bool, at_once: usize| {
+            let some = questions
+                .iter()
+                .enumerate()
+                .filter(move |(_, one)| one.seat.is_some() == of_people);
+            let asked = stream::iter(some)
+                .map(move |(place, one)| async move { (place, self.reply(condition, one).await) });
+            asked.buffer_unordered(at_once)
+        };
+        // Every call is waited for, also after a stop: it is paid, and is to be kept.
+        let both = stream::select(
+            some(false, self.choice.concurrency_max),
+            some(true, questions.len().max(1)),
+        );
+        let mut replies: Vec<_> = self.runtime.block_on(both.collect());
+        replies.sort_unstable_by_key(|(place, _)| *place);
+        let read =
+            |(place, text): (usize, Option<String>)| Some(reply::read(&questions[place], &text?));
+        replies.into_iter().map(read).collect()
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.stop.reason().is_some()
+    }
+}
+
+impl Answering {
+    pub(super) fn new(
+        choice: StudyModels,
+        journal: ReplyJournal,
+        page: Option<Arc<ParticipantPage>>,
+        stop: StopSignal,
+    ) -> Self {
+        Self {
+            earlier: choice.spent(&journal),
+            books: Mutex::new(CallBooks {
+                journal,
+                under_way: HashSet::new(),
+                reserved: ModelSpending::default(),
+                asked: ModelSpending::default(),
+                reused: 0,
+            }),
+            call_ended: Notify::new(),
+            slots: Semaphore::new(choice.concurrency_max),
+            runtime: Handle::current(),
+            choice,
+            stop,
+            page,
+        }
+    }
+
+    /// The answer that a kept reply gives.
+    pub(super) fn kept(&self, condition: usize, question: &CrowdQuestion) -> Option<CrowdAnswer> {
+        let (_, _, key) = self.choice.put(condition, question);
+        self.books
+            .lock()
+            .journal
+            .get(&key)
+            .map(|text| reply::read(question, text))
+    }
+
+    /// The reply to a question; `None` after a stop.
+    async fn reply(&self, condition: usize, question: &CrowdQuestion) -> Option<String> {
+        let (model, prompt, key) = self.choice.put(condition, question);
+        if question.seat.is_some() && self.page.is_none() {
+            // Nobody speaks for a person.
+            return Some(
+                self.books
+                    .lock()
+                    .journal
+                    .get(&key)
+                    .unwrap_or_default()
+                    .to_owned(),
+            );
+        }
+        let most = match question.seat {
+            Some(_) => ModelSpending::default(),
+            None => model.spending(prompt.tokens_in(), prompt.tokens_out_max.into()),
+        };
+        loop {
+            let call_ended = self.call_ended.notified();
+            match self.verdict(key, most) {
+                CallVerdict::Kept(text) => return Some(text),
+                CallVerdict::Ask => break,
+                CallVerdict::Wait => call_ended.await,
+                CallVerdict::Stop => return None,
+            }
+        }
+        let (name, got) = match self.page.as_ref().filter(|_| question.seat.is_some()) {
+            Some(page) => (
+                PERSON,
+                page.ask(question, &self.stop)
+                    .await
+                    .map(|text| (text, ModelSpending::default())),
+            ),
+            None => (model.name.as_str(), self.call(model, &prompt).await),
+        };
+        let mut books = self.books.lock();
+        books.under_way.remove(&key);
+        books.reserved -= most;
+        self.call_ended.notify_waiters();
+        let (text, spending) = got?;
+        books.asked += spending;
+        if let Err(error) = books
+            .journal
+            .add(key, &KeptReply::new(key, name, &prompt, &text, spending))
+        {
+            self.stop.give(StopReason::Failure(format!("{error:#}")));
+        }
+        Some(text)
+    }
+
+    fn verdict(&self, key: ReplyKey, most: ModelSpending) -> CallVerdict {
+        let mut books = self.books.lock();
+        match books.journal.take(&key) {
+            Ok(Some(text)) => {
+                books.reused += 1;
+                return CallVerdict::Kept(text);
+            }
+            Ok(None) => {}
+            Err(error) => self.stop.give(StopReason::Failure(format!("{error:#}"))),
+        }
+        if self.is_stopped() {
+            return CallVerdict::Stop;
+        }
+        let mut whole = self.earlier;
+        for part in [books.asked, books.reserved, most] {
+            whole += part;
+        }
+        match self.choice.caps.broken_by(whole).filter(|_| most.calls > 0) {
+            _ if books.under_way.contains(&key) => CallVerdict::Wait,
+            // They will mostly cost less than is reserved for them.
+            Some(_) if books.reserved.calls > 0 => CallVerdict::Wait,
+            Some(cap) => {
+                self.stop.give(StopReason::Cap(cap));
+                CallVerdict::Stop
+            }
+            None => {
+                books.under_way.insert(key);
+                books.reserved += most;
+                CallVerdict::Ask
+            }
+        }
+    }
+
+    /// A reply, and what it cost. One that is withheld or empty is an empty reply; any other failure stops everything.
+    async fn call(
+        &self,
+        model: &ChosenModel,
+        prompt: &CrowdPrompt,
+    ) -> Option<(String, ModelSpending)> {
+        let fail = |why: String| self.stop.give(StopReason::Failure(why));
+        let client = model
+            .client
+            .as_ref()
+            .map_err(|why| fail(why.clone()))
+            .ok()?;
+        let (_slot, request) = (
+            self.slots.acquire().await.ok()?,
+            prompt.request(model.temperature),
+        );
+        let mut waits = 0;
+        while !self.is_stopped() {
+            match client.complete(&request, None).await {
+                Ok(done) => {
+                    return Some((done.text, model.spending(done.tokens_in, done.tokens_out)));
+                }
+                Err(ModelError {
+                    kind: ModelFault::Refused | ModelFault::Garbage,
+                    ..
+                }) => {
+                    return Some((String::new(), model.spending(prompt.tokens_in(), 0)));
+                }
+                Err(error) if error.kind == ModelFault::RateLimited && waits < PATIENCE => {
+                    waits += 1;
+                    let pause = error.retry_after.unwrap_or(PAUSE).min(PAUSE_MAX);
+                    let _ = tokio::time::timeout(pause, self.stop.given()).await;
+                }
+                Err(error) => fail(error.message),
+            }
+        }
+        None
+    }
+
+    /// Tells the participants that it is over, and puts the replies in order.
+    pub(super) async fn close(&self) -> anyhow::Result<()> {
+        if let Some(page) = &self.page {
+            page.close().await;
+        }
+        self.books.lock().journal.sort()
+    }
+
+    /// What this process asked for, as JSON.
+    pub(super) fn asked(&self) -> Value {
+        let CallBooks { asked, reused, .. } = *self.books.lock();
+        let cost = self.choice.is_priced().then_some(asked.cost);
+        json!({ "calls": asked.calls, "tokens_in": asked.tokens_in, "tokens_out": asked.tokens_out, "cost": cost, "kept": reused })
+    }
+
+    /// The same in a line, where a model takes part.
+    pub(super) fn in_words(&self) -> Option<String> {
+        let CallBooks { asked, reused, .. } = *self.books.lock();
+        let names = Some(self.choice.names().join(", ")).filter(|names| !names.is_empty())?;
+        let [calls, read, written, reused] =
+            [asked.calls, asked.tokens_in, asked.tokens_out, reused]
+                .map(|count| grouped(usize::try_from(count).unwrap_or(usize::MAX)));
+        let cost = if self.choice.is_priced() {
+            format!(", money {:.4}", asked.cost)
+        } else {
+            String::new()
+        };
+        Some(format!(
+            "{names}: {calls} calls, {read} tokens in, {written} out{cost}; {reused} times a kept reply was used"
+        ))
+    }
+}

@@ -1,0 +1,255 @@
+//! The answer that a reply holds. Models wrap and vary the form that they are asked for; what is beyond doubt is
+//! taken, and nothing is guessed.
+
+use parlor_experiments::questions::{
+    AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
+};
+use parlor_model::text::{is_invisible, shorten};
+use serde_json::{Value, json};
+
+/// Longest post, reply or answer, in characters.
+pub(crate) const TEXT_CHARS_MAX: usize = 1_000;
+/// Places at which JSON is looked for in a reply.
+const STARTS_MAX: usize = 8;
+/// What models call doing nothing.
+const NOTHING: [&str; 6] = ["ignore", "nothing", "none", "skip", "do_nothing", "scroll"];
+
+/// The reply of whoever does this with the posts at these places.
+pub(crate) fn of_actions<'t>(
+    actions: impl Iterator<Item = (usize, ReaderDeed, &'t str)>,
+) -> String {
+    let actions = actions
+        .map(|(post, deed, text)| json!({ "post": post + 1, "do": deed.name(), "text": text }));
+    json!({ "actions": actions.collect::<Vec<_>>() }).to_string()
+}
+
+/// The reply of whoever posts or answers this.
+pub(crate) fn of_words(task: &CrowdTask, text: &str) -> String {
+    let key = if matches!(task, CrowdTask::Write(_)) {
+        "text"
+    } else {
+        "answer"
+    };
+    json!({ key: text }).to_string()
+}
+
+/// An empty reply of a person is none.
+pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
+    if reply.is_empty() && question.seat.is_some() {
+        return CrowdAnswer::Absent;
+    }
+    let reply = reply
+        .rsplit_once("</think>")
+        .map_or(reply, |(_, rest)| rest)
+        .trim();
+    let answer = match &question.task {
+        CrowdTask::Read {
+            posts, may_follow, ..
+        } => actions(reply, posts.len(), *may_follow).map(CrowdAnswer::Actions),
+        CrowdTask::Write(_) => words(reply).map(CrowdAnswer::Words),
+        CrowdTask::Answer(_, form) => words(reply)
+            .and_then(|words| in_form(&words, form))
+            .map(CrowdAnswer::Words),
+    };
+    answer.unwrap_or(CrowdAnswer::Unreadable)
+}
+
+/// The first JSON value that begins with one of `opens` and that `fits`.
+fn json_in(reply: &str, opens: &[char], fits: impl Fn(&Value) -> bool) -> Option<Value> {
+    let mut starts = reply.match_indices(opens).take(STARTS_MAX);
+    starts.find_map(|(at, _)| {
+        serde_json::Deserializer::from_str(&reply[at..])
+            .into_iter()
+            .next()?
+            .ok()
+            .filter(&fits)
+    })
+}
+
+fn field<'v>(object: &'v Value, names: &[&str]) -> Option<&'v Value> {
+    names.iter().find_map(|name| object.get(name))
+}
+
+fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<Vec<ReaderAction>> {
+    // An action by itself is not taken out of a list that breaks off: the others would be lost without a word.
+    let fits = |value: &Value| match value.as_array() {
+        Some(list) => list.iter().all(Value::is_object),
+        None => value.get("actions").is_some() || reply.matches('{').count() == 1,
+    };
+    let value = json_in(reply, &['{', '['], fits)?;
+    let listed = value.get("actions").unwrap_or(&value);
+    let listed = listed
+        .as_array()
+        .map_or(std::slice::from_ref(listed), Vec::as_slice);
+    let deed_of = |entry: &Value| {
+        Some(
+            field(entry, &["do", "action"])?
+                .as_str()?
+                .trim()
+                .to_lowercase(),
+        )
+    };
+    let meant: Vec<_> = listed
+        .iter()
+        .filter(|entry| deed_of(entry).is_none_or(|deed| !NOTHING.contains(&deed.as_str())))
+        .collect();
+    let action = |entry: &&Value| {
+        let number = field(entry, &["post", "post_id", "number"])?;
+        let number = number
+            .as_u64()
+            .or_else(|| number.as_str()?.trim().parse().ok())?;
+        let name = deed_of(entry)?;
+        let name = match name.as_str() {
+            "share" | "retweet" => "repost",
+            "comment" => "reply",
+            name => name,
+        };
+        Some(ReaderAction {
+            post: usize::try_from(number)
+                .ok()?
+                .checked_sub(1)
+                .filter(|post| *post < posts)?,
+            deed: *ReaderDeed::offered(may_follow)
+                .iter()
+                .find(|deed| deed.name() == name)?,
+            text: tidy(
+                field(entry, &["text", "content"])
+                    .and_then(Value::as_str)
+                    .unwrap_or_default(),
+            ),
+        })
+    };
+    let actions: Vec<_> = meant.iter().filter_map(action).collect();
+    (meant.is_empty() || !actions.is_empty()).then_some(actions)
+}
+
+/// The words of a reply: out of its JSON, or all of it where it is prose.
+fn words(reply: &str) -> Option<String> {
+    let Some(object) = json_in(reply, &['{'], |_| true) else {
+        let is_prose = !reply.is_empty()
+            && !reply.contains("{\"")
+            && !reply.starts_with(['{', '`'])
+            && !reply.starts_with("<think>");
+        return is_prose.then(|| tidy(reply.trim_matches('"')));
+    };
+    match field(&object, &["answer", "text", "content", "post"])? {
+        Value::String(text) => Some(tidy(text)),
+        Value::Number(number) => Some(number.to_string()),
+        Value::Bool(is_so) => Some(if *is_so { "yes" } else { "no" }.to_owned()),
+        _ => None,
+    }
+}
+
+/// An answer as its form has it: an option as it is spelt, a whole number within the scale.
+fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
+    // "Yes, I do" and "4 (rather so)" say it before their first sign.
+    let plain = |text: &str| {
+        text.trim_matches(|c: char| !c.is_alphanumeric())
+            .to_lowercase()
+    };
+    let start = words
+        .split([',', '!', ';', ':', '(', '/'])
+        .next()
+        .unwrap_or_default();
+    let start = start
+        .split(". ")
+        .next()
+        .unwrap_or_default()
+        .trim()
+        .trim_end_matches('.');
+    match form {
+        AnswerForm::Free => Some(words.to_owned()).filter(|words| !words.is_empty()),
+        AnswerForm::Options(options) => {
+            let like = |said: &str| {
+                let mut like = options.iter().filter(|option| plain(option) == plain(said));
+                like.next().filter(|_| like.next().is_none())
+            };
+            options
+                .iter()
+                .find(|option| tidy(option) == words)
+                .or_else(|| like(words))
+                .or_else(|| like(start))
+                .cloned()
+        }
+        AnswerForm::Scale(least, most) => {
+            let number: i32 = start.trim_end_matches(".0").parse().ok()?;
+            (*least..=*most)
+                .contains(&number)
+                .then(|| number.to_string())
+        }
+    }
+}
+
+/// One line, without what a terminal would obey.
+fn tidy(text: &str) -> String {
+    let words = text.split(|c: char| c.is_whitespace() || c.is_control() || is_invisible(c));
+    shorten(
+        &words
+            .filter(|word| !word.is_empty())
+            .collect::<Vec<_>>()
+            .join(" "),
+        TEXT_CHARS_MAX,
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn actions_are_found_however_they_are_wrapped() {
+        let like = Some(vec![ReaderAction {
+            post: 1,
+            deed: ReaderDeed::Like,
+            text: String::new(),
+        }]);
+        for (reply, expected) in [
+            (r#"{"actions":[{"post":2,"do":"like","text":""}]}"#, &like),
+            (
+                "Post [2] it is:\n```json\n[{\"post\":\"2\",\"action\":\"Like\"}]\n```",
+                &like,
+            ),
+            (
+                r#"{"actions":[{"post":2,"do":"like"},{"post":9,"do":"like"},{"post":1,"do":"re"#,
+                &None,
+            ),
+            (
+                r#"{"actions":[{"post":2,"do":"like"},{"post":9,"do":"like"}]}"#,
+                &like,
+            ),
+            (r#"{"actions":[]}"#, &Some(Vec::new())),
+            (
+                r#"{"actions":[{"post":1,"do":"ignore"}]}"#,
+                &Some(Vec::new()),
+            ),
+            (r#"{"actions":[{"post":0,"do":"like"}]}"#, &None),
+            (r#"{"actions":[{"post":1,"do":"follow"}]}"#, &None),
+            ("I like it.", &None),
+        ] {
+            assert_eq!(&actions(reply, 3, false), expected, "{reply}");
+        }
+    }
+
+    #[test]
+    fn an_answer_is_taken_only_where_it_is_beyond_doubt() {
+        let options = AnswerForm::Options(vec![
+            "yes".to_owned(),
+            "no".to_owned(),
+            "no idea".to_owned(),
+        ]);
+        let scale = AnswerForm::Scale(-2, 2);
+        for (reply, form, expected) in [
+            (r#"{"answer":"No idea."}"#, &options, Some("no idea")),
+            ("Yes, I do.", &options, Some("yes")),
+            ("yes and no", &options, None),
+            (r#"{"answer":-2}"#, &scale, Some("-2")),
+            ("1 (rather so)", &scale, Some("1")),
+            ("1.5", &scale, None),
+            ("3", &scale, None),
+            (r#"{"answer":"cut o"#, &AnswerForm::Free, None),
+        ] {
+            let answer = words(reply).and_then(|words| in_form(&words, form));
+            assert_eq!(answer.as_deref(), expected, "{reply}");
+        }
+    }
+}

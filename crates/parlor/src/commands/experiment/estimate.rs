@@ -1,0 +1,163 @@
+//! What an experiment would cost. It is run in full, with the rules standing in for the model, and every prompt
+//! that would be sent is counted.
+
+use super::asking::{ModelSpending, ReplyJournal, ReplyKey, StudyModels, reply};
+use super::runs::{self, RunOptions, StudyRespondents};
+use crate::output::say;
+use parking_lot::Mutex;
+use parlor_dialect::llm::tokens::estimate;
+use parlor_engine::mechanics::feed::Reaction;
+use parlor_experiments::questions::{
+    AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderDeed,
+};
+use parlor_experiments::{Study, grouped};
+use std::collections::HashSet;
+use std::sync::Arc;
+
+/// As long as what models write when they are asked for a short post.
+const STAND_IN_TEXT: &str = "Some words stand here for a post or a reply, about as many as somebody would write on a busy day.";
+
+#[derive(Default)]
+struct CallForecast {
+    seen: HashSet<ReplyKey>,
+    /// With replies as long as the stand-in's, and as long as they may be.
+    likely: ModelSpending,
+    most: ModelSpending,
+    kept: u64,
+    for_people: u64,
+}
+
+struct StandIn {
+    choice: StudyModels,
+    journal: ReplyJournal,
+    forecast: Mutex<CallForecast>,
+}
+
+impl StudyRespondents for StandIn {
+    fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
+        let one = |question: &CrowdQuestion| {
+            let (model, prompt, key) = self.choice.put(condition, question);
+            let kept = self.journal.get(&key);
+            let text = kept.map_or_else(|| by_rules(&question.task), str::to_owned);
+            let mut forecast = self.forecast.lock();
+            match (forecast.seen.insert(key), kept, question.seat) {
+                (false, ..) => {}
+                (true, Some(_), _) => forecast.kept += 1,
+                (true, None, Some(_)) => forecast.for_people += 1,
+                (true, None, None) => {
+                    forecast.likely += model.spending(prompt.tokens_in(), estimate(&text) as u64);
+                    forecast.most +=
+                        model.spending(prompt.tokens_in(), prompt.tokens_out_max.into());
+                }
+            }
+            reply::read(question, &text)
+        };
+        Some(questions.iter().map(one).collect())
+    }
+
+    fn is_stopped(&self) -> bool {
+        false
+    }
+}
+
+/// The reply of somebody who does as the rules do.
+fn by_rules(task: &CrowdTask) -> String {
+    match task {
+        CrowdTask::Read { by_rules, .. } => {
+            reply::of_actions(by_rules.iter().enumerate().filter_map(|(post, reaction)| {
+                match reaction {
+                    Reaction::Ignore => None,
+                    Reaction::Like => Some((post, ReaderDeed::Like, "")),
+                    Reaction::Reply => Some((post, ReaderDeed::Reply, STAND_IN_TEXT)),
+                    Reaction::Repost => Some((post, ReaderDeed::Repost, "")),
+                }
+            }))
+        }
+        CrowdTask::Write(_) | CrowdTask::Answer(_, AnswerForm::Free) => {
+            reply::of_words(task, STAND_IN_TEXT)
+        }
+        CrowdTask::Answer(_, AnswerForm::Options(options)) => reply::of_words(task, &options[0]),
+        CrowdTask::Answer(_, AnswerForm::Scale(least, _)) => {
+            reply::of_words(task, &least.to_string())
+        }
+    }
+}
+
+pub(super) async fn print(
+    study: &Arc<Study>,
+    choice: StudyModels,
+    journal: ReplyJournal,
+    options: RunOptions,
+    as_json: bool,
+) -> anyhow::Result<()> {
+    let stand_in = Arc::new(StandIn {
+        choice,
+        journal,
+        forecast: Mutex::default(),
+    });
+    if study.any(|plan| plan.asks_model() || plan.participants.is_some()) {
+        runs::all(study, stand_in.clone(), options, &mut |_| Ok(())).await?;
+    }
+    let (choice, forecast) = (&stand_in.choice, stand_in.forecast.lock());
+    let CallForecast {
+        likely,
+        most,
+        kept,
+        for_people,
+        ..
+    } = *forecast;
+    let is_priced = choice.is_priced() || likely.calls == 0;
+    let mut whole = choice.spent(&stand_in.journal);
+    whole += likely;
+    let cap = choice.caps.broken_by(whole);
+    if as_json {
+        let estimate = serde_json::json!({
+            "experiment": study.name,
+            "runs": runs::count(study),
+            "models": choice.names(),
+            "calls": likely.calls,
+            "tokens_in": likely.tokens_in,
+            "tokens_out": likely.tokens_out,
+            "tokens_out_max": most.tokens_out,
+            "cost": is_priced.then_some(likely.cost),
+            "cost_max": is_priced.then_some(most.cost),
+            "kept": kept,
+            "questions_to_people": for_people,
+            "stops": cap,
+        });
+        return say(&estimate.to_string());
+    }
+    let count = |count: u64| grouped(usize::try_from(count).unwrap_or(usize::MAX));
+    let money = if is_priced {
+        format!(
+            "{:.4}, at most {:.4} with the longest replies",
+            likely.cost, most.cost
+        )
+    } else {
+        "unknown: write price = { in = 0.1, out = 0.4 } (for a million tokens) under [thinking]"
+            .to_owned()
+    };
+    let lines = [
+        Some(format!(
+            "{}: an estimate for {} runs; nothing was asked",
+            study.name,
+            runs::count(study)
+        )),
+        Some(format!("calls       {}", count(likely.calls))),
+        Some(format!(
+            "tokens in   {} ({} a call)",
+            count(likely.tokens_in),
+            likely.tokens_in / likely.calls.max(1)
+        )),
+        Some(format!(
+            "tokens out  {}, at most {}",
+            count(likely.tokens_out),
+            count(most.tokens_out)
+        )),
+        Some(format!("money       {money}")),
+        (kept > 0).then(|| format!("besides, {} replies are kept and cost nothing", count(kept))),
+        (for_people > 0).then(|| format!("participants are asked {} times", count(for_people))),
+        cap.map(|cap| format!("it would stop early: {cap}")),
+    ];
+    lines.iter().flatten().try_for_each(|line| say(line))
+}

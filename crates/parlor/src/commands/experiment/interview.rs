@@ -1,0 +1,279 @@
+//! `parlor experiment interview`: a run is made again from its kept replies, up to a moment, and some of its accounts
+//! are asked something.
+
+use super::asking::{Answering, CapArgs, ReplyJournal, StudyModels};
+use super::runs::{self, StudyRespondents};
+use super::sheet::as_text;
+use super::stop::StopSignal;
+use super::{manifest, read};
+use crate::ExitStatus;
+use crate::args::SettingsArgs;
+use crate::output::say;
+use anyhow::{Context, anyhow, bail, ensure};
+use clap::Args;
+use parlor_experiments::questions::{
+    AccountSample, AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, Respondents, Survey,
+    SurveyQuestion,
+};
+use parlor_experiments::{Experiment, SurveyAnswer, millis};
+use serde_json::{Value, json};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// The table among the results to which every interview is added.
+const INTERVIEWS: &str = "interviews.csv";
+const COLUMNS: [&str; 8] = [
+    "run", "hours", "account", "question", "by", "status", "answer", "value",
+];
+/// Longest question, in characters.
+const QUESTION_CHARS_MAX: usize = 600;
+
+#[derive(Debug, Args)]
+pub(crate) struct InterviewArgs {
+    /// The experiment's file
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+    /// What is asked; each question by itself
+    #[arg(value_name = "QUESTION", required = true, num_args = 1..=100)]
+    questions: Vec<String>,
+    /// Whom to ask
+    #[arg(
+        long,
+        value_name = "NAMES",
+        value_delimiter = ',',
+        required_unless_present = "sample"
+    )]
+    who: Vec<String>,
+    /// Or: so many accounts, drawn by the dice
+    #[arg(long, value_name = "N", conflicts_with = "who", value_parser = clap::value_parser!(u32).range(1..))]
+    sample: Option<u32>,
+    /// When: 30m, 12h, 2d [default: at the end]
+    #[arg(long, value_name = "TIME")]
+    at: Option<String>,
+    /// In which run, as the results number them
+    #[arg(long, value_name = "N", default_value_t = 1)]
+    run: u32,
+    /// The answers to choose from [default: free words]
+    #[arg(long, value_name = "A,B", value_delimiter = ',')]
+    options: Vec<String>,
+    /// The ends of a scale of whole numbers
+    #[arg(
+        long,
+        value_name = "1,5",
+        value_delimiter = ',',
+        allow_hyphen_values = true
+    )]
+    scale: Vec<i32>,
+    /// Where the results of the experiment are [default: its name]
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+    #[command(flatten)]
+    caps: CapArgs,
+    /// Print the answers as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+impl InterviewArgs {
+    fn survey(&self, plan: &Experiment) -> anyhow::Result<Survey> {
+        let at_ms = match &self.at {
+            Some(at) => millis(at)
+                .with_context(|| format!("--at: '{at}' is no time: write 90s, 30m, 12h or 2d"))?,
+            None => plan.length_ms,
+        };
+        ensure!(
+            at_ms <= plan.length_ms,
+            "--at: the experiment is over after {} hours: write an earlier time",
+            plan.length_ms / 3_600_000
+        );
+        let named = self.who.iter().map(|name| {
+            plan.account_named(name.trim()).with_context(|| {
+                format!(
+                    "--who: there is no account '{name}': write a name such as '{}'",
+                    plan.name_of(0)
+                )
+            })
+        });
+        let form = AnswerForm::new(&self.options, &self.scale)
+            .map_err(|(message, help)| anyhow!("{message}: {help}"))?;
+        let fits = |text: &String| (1..=QUESTION_CHARS_MAX).contains(&text.trim().chars().count());
+        ensure!(
+            self.questions.iter().all(fits),
+            "a question has 1 to {QUESTION_CHARS_MAX} characters"
+        );
+        let question = |text: &String| SurveyQuestion {
+            name: String::new(),
+            text: text.clone(),
+            form: form.clone(),
+            state: None,
+        };
+        Ok(Survey {
+            name: "interview".to_owned(),
+            at_ms: vec![at_ms],
+            who: AccountSample {
+                named: named.collect::<Result<_, _>>()?,
+                count: self.sample,
+                ..AccountSample::default()
+            },
+            only_thinking: false,
+            questions: self.questions.iter().map(question).collect(),
+        })
+    }
+}
+
+/// Gives the run the replies that it had, and asks only the interview's questions.
+struct Interviewer {
+    answering: Arc<Answering>,
+    condition: usize,
+    /// The run came to a decision that was never made.
+    has_strayed: AtomicBool,
+}
+
+impl Respondents for Interviewer {
+    fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
+        if questions
+            .iter()
+            .all(|question| matches!(question.task, CrowdTask::Answer(..)))
+        {
+            return self.answering.answer(self.condition, questions);
+        }
+        let kept: Option<_> = questions
+            .iter()
+            .map(|question| self.answering.kept(self.condition, question))
+            .collect();
+        self.has_strayed.store(kept.is_none(), Ordering::Relaxed);
+        kept
+    }
+
+    fn measured(&self) -> bool {
+        !self.answering.is_stopped()
+    }
+}
+
+pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::Result<ExitStatus> {
+    let mut study = match read::load(&args.file)? {
+        Ok((study, _)) => study,
+        Err(problems) => {
+            eprintln!("{problems}");
+            return Ok(ExitStatus::FoundProblems);
+        }
+    };
+    let out = args
+        .out
+        .clone()
+        .unwrap_or_else(|| PathBuf::from(study.name.as_str()));
+    ensure!(
+        out.is_dir(),
+        "there are no results in '{}': run the experiment first, or say where they are with --out",
+        out.display()
+    );
+    let (seed, repeats, models) = manifest::terms_of(&out);
+    study.seed = flags.seed.or(seed).unwrap_or(study.seed);
+    study.repeats = repeats.unwrap_or(study.repeats);
+    let count = runs::count(&study);
+    ensure!(
+        (1..=count).contains(&args.run),
+        "--run: there are runs 1 to {count}"
+    );
+    let (condition, repeat) = runs::place_of(&study, args.run - 1);
+    let plan = &mut study.conditions[condition].experiment;
+    (plan.surveys, plan.ends_with_survey) = (vec![args.survey(plan)?], true);
+    let (plan, seed) = (Arc::new(plan.clone()), study.seed_of(repeat));
+    let choice = StudyModels::of(&study, flags, args.caps)?;
+    choice.check(false)?;
+    let mut journal = ReplyJournal::default();
+    journal.keep_in(&out, false)?;
+    let answering = Arc::new(Answering::new(
+        choice,
+        journal,
+        None,
+        StopSignal::with_signals()?,
+    ));
+    let interviewer = Interviewer {
+        answering: answering.clone(),
+        condition,
+        has_strayed: AtomicBool::new(false),
+    };
+    let own = Arc::clone(&plan);
+    let ran = tokio::task::spawn_blocking(move || {
+        (
+            own.run(seed, &interviewer),
+            interviewer.has_strayed.into_inner(),
+        )
+    });
+    let (outcome, has_strayed) = ran.await?;
+    answering.close().await?;
+    if has_strayed {
+        let models = Some(models.join(", ")).filter(|models| !models.is_empty());
+        let models = models
+            .map(|models| format!(" ({models})"))
+            .unwrap_or_default();
+        bail!(
+            "the replies in '{}' don't lead run {} to this moment: use the file and the model{models} that made them, or go on with 'parlor experiment run --resume' first",
+            out.display(),
+            args.run
+        );
+    }
+    let rows: Vec<_> = outcome?
+        .answers
+        .iter()
+        .map(|answer| row(args, &plan, answer))
+        .collect();
+    append(&out.join(INTERVIEWS), &rows)?;
+    print(args, &rows)?;
+    answering.stop.status("ask again")
+}
+
+fn row(args: &InterviewArgs, plan: &Experiment, answer: &SurveyAnswer) -> Value {
+    #[expect(clippy::cast_precision_loss, reason = "at most a year")]
+    let hours = answer.at_ms as f64 / 3_600_000.0;
+    json!({
+        "run": args.run,
+        "hours": hours,
+        "account": plan.name_of(answer.account),
+        "question": args.questions[answer.question],
+        "by": answer.by,
+        "status": answer.status,
+        "answer": answer.text,
+        "value": answer.value,
+    })
+}
+
+fn append(path: &Path, rows: &[Value]) -> anyhow::Result<()> {
+    let file = std::fs::File::options()
+        .create(true)
+        .append(true)
+        .open(path);
+    let file = file.with_context(|| format!("'{}' can't be written", path.display()))?;
+    let is_new = file.metadata()?.len() == 0;
+    let mut table = csv::Writer::from_writer(file);
+    if is_new {
+        table.write_record(COLUMNS)?;
+    }
+    for row in rows {
+        table.write_record(COLUMNS.map(|column| match &row[column] {
+            Value::String(text) => as_text(text).into_owned(),
+            Value::Null => String::new(),
+            number => number.to_string(),
+        }))?;
+    }
+    Ok(table.flush()?)
+}
+
+fn print(args: &InterviewArgs, rows: &[Value]) -> anyhow::Result<()> {
+    if args.json {
+        return say(&json!(rows).to_string());
+    }
+    for question in &args.questions {
+        say(question)?;
+        for row in rows.iter().filter(|row| row["question"] == **question) {
+            let text = |column: &str| row[column].as_str().unwrap_or_default();
+            match text("status") {
+                "answered" => say(&format!("  {}: {}", text("account"), text("answer")))?,
+                status => say(&format!("  {} ({status})", text("account")))?,
+            }
+        }
+    }
+    Ok(())
+}

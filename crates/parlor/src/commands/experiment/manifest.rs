@@ -1,0 +1,84 @@
+//! What was run, so that somebody else can run it again.
+
+use super::asking::Answering;
+use super::export::{COPY, FileDigest, MANIFEST};
+use super::read::Inputs;
+use super::runs;
+use anyhow::Context;
+use parlor_experiments::Study;
+use parlor_experiments::tables::Table;
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+use std::path::Path;
+
+#[derive(Serialize)]
+pub(super) struct Manifest<'a> {
+    parlor: &'static str,
+    /// The experiment's file, and those that it names.
+    inputs: Vec<FileDigest>,
+    runs: u32,
+    /// Why it ended before its time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stopped: Option<String>,
+    /// The language models that answered.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    models: Vec<String>,
+    /// Everything that was in force, defaults too.
+    study: &'a Study,
+    results: Vec<FileDigest>,
+    /// Of each table what each column holds, which CSV does not say.
+    columns: Map<String, Value>,
+}
+
+impl<'a> Manifest<'a> {
+    pub(super) fn new(
+        study: &'a Study,
+        inputs: &Inputs,
+        results: Vec<FileDigest>,
+        answering: &Answering,
+    ) -> Self {
+        let columns = Table::ALL
+            .into_iter()
+            .filter(|table| table.is_of(study))
+            .map(|table| {
+                let columns = table
+                    .columns(study)
+                    .into_iter()
+                    .map(|column| (column.name, json!(column.holds)));
+                (table.name().to_owned(), Value::Object(columns.collect()))
+            });
+        Self {
+            parlor: env!("CARGO_PKG_VERSION"),
+            inputs: inputs
+                .iter()
+                .map(|(file, bytes)| FileDigest::of(file, bytes))
+                .collect(),
+            runs: runs::count(study),
+            stopped: answering.stop.reason().map(ToString::to_string),
+            models: answering.choice.names(),
+            study,
+            results,
+            columns: columns.collect(),
+        }
+    }
+
+    /// Writes it, and a copy of the experiment's file.
+    pub(super) fn write(&self, out: &Path, inputs: &Inputs) -> anyhow::Result<()> {
+        let text = serde_json::to_string_pretty(self)? + "\n";
+        if let Some((_, source)) = inputs.first() {
+            std::fs::write(out.join(COPY), source)?;
+        }
+        std::fs::write(out.join(MANIFEST), text).context("the manifest can't be written")
+    }
+}
+
+/// The seed, the repetitions and the models of the results in a directory, as far as a manifest is there.
+pub(super) fn terms_of(out: &Path) -> (Option<u64>, Option<u32>, Vec<String>) {
+    let bytes = std::fs::read(out.join(MANIFEST)).unwrap_or_default();
+    let manifest: Value = serde_json::from_slice(&bytes).unwrap_or_default();
+    let repeats = manifest["study"]["repeats"]
+        .as_u64()
+        .and_then(|repeats| u32::try_from(repeats).ok());
+    let models = serde_json::from_value(manifest["models"].clone()).unwrap_or_default();
+    (manifest["study"]["seed"].as_u64(), repeats, models)
+}

@@ -1,0 +1,167 @@
+//! A question as a form without any script, and the reply that a filled-in form is.
+
+use crate::commands::experiment::asking::prompt::{clock, stance};
+use crate::commands::experiment::asking::reply::{self, TEXT_CHARS_MAX};
+use parlor_experiments::questions::{
+    AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderDeed, ShownPost,
+};
+use quick_xml::escape::escape;
+use std::collections::HashMap;
+
+/// A longer scale is a field for a number.
+const BUTTONS_MAX: i64 = 11;
+const STYLE: &str = "body{font:17px/1.5 system-ui,sans-serif;max-width:36rem;margin:1.5rem auto;padding:0 1rem;overflow-wrap:anywhere}\
+fieldset{border:1px solid #bbb;border-radius:.5rem;margin:1rem 0;min-width:0}label{display:inline-block;margin:.2rem 1rem .2rem 0}\
+label.wide,textarea,input[type=text]{display:block;width:100%;box-sizing:border-box;font:inherit}button{font:inherit;padding:.5rem 1.5rem}";
+
+fn document(head: &str, body: &str) -> String {
+    format!(
+        "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\
+         <meta name=\"color-scheme\" content=\"light dark\">{head}<title>An experiment</title><style>{STYLE}</style></head><body><main>{body}</main></body></html>\n"
+    )
+}
+
+/// A page with nothing to do.
+pub(super) fn notice(text: &str, refreshes: bool) -> String {
+    let head = if refreshes {
+        "<meta http-equiv=\"refresh\" content=\"1\">"
+    } else {
+        ""
+    };
+    document(head, &format!("<h1>An experiment</h1><p>{text}</p>"))
+}
+
+pub(super) fn question(question: &CrowdQuestion, number: u64, complaint: Option<&str>) -> String {
+    let who = &question.portrait;
+    let fields = match &question.task {
+        CrowdTask::Read {
+            posts, may_follow, ..
+        } => posts
+            .iter()
+            .enumerate()
+            .map(|(place, one)| post(place, one, *may_follow))
+            .collect(),
+        CrowdTask::Write(topic) => {
+            let about = if topic.is_empty() {
+                String::new()
+            } else {
+                format!(" about {}", escape(topic))
+            };
+            area(&format!("Write a post{about}, or leave this empty."), "")
+        }
+        CrowdTask::Answer(text, AnswerForm::Free) => area(&escape(text), " required"),
+        CrowdTask::Answer(text, AnswerForm::Options(options)) => {
+            choice(text, options.iter().cloned())
+        }
+        CrowdTask::Answer(text, AnswerForm::Scale(least, most))
+            if i64::from(*most) - i64::from(*least) < BUTTONS_MAX =>
+        {
+            choice(text, (*least..=*most).map(|point| point.to_string()))
+        }
+        CrowdTask::Answer(text, AnswerForm::Scale(least, most)) => format!(
+            "<p><label>{} ({least} to {most}) <input type=\"number\" name=\"text\" min=\"{least}\" max=\"{most}\" required></label></p>",
+            escape(text)
+        ),
+    };
+    let complaint = complaint
+        .map(|text| format!("<p role=\"alert\"><b>{text}</b></p>"))
+        .unwrap_or_default();
+    let body = format!(
+        "<h1>You are {}</h1><p>{}</p><p>It is {}.</p>{complaint}<form method=\"post\"><input type=\"hidden\" name=\"question\" value=\"{number}\">\
+         {fields}<button>Go on</button></form>",
+        escape(&who.name),
+        escape(&who.persona),
+        clock(question.at_ms)
+    );
+    document("", &body)
+}
+
+fn area(label: &str, required: &str) -> String {
+    format!(
+        "<p><label class=\"wide\">{label}<textarea name=\"text\" rows=\"4\" maxlength=\"{TEXT_CHARS_MAX}\"{required}></textarea></label></p>"
+    )
+}
+
+fn choice(text: &str, options: impl Iterator<Item = String>) -> String {
+    let button = |option: String| {
+        format!(
+            "<label><input type=\"radio\" name=\"text\" value=\"{0}\" required> {0}</label>",
+            escape(&option)
+        )
+    };
+    format!(
+        "<fieldset><legend>{}</legend>{}</fieldset>",
+        escape(text),
+        options.map(button).collect::<String>()
+    )
+}
+
+fn post(place: usize, post: &ShownPost, may_follow: bool) -> String {
+    let via = post
+        .via
+        .as_ref()
+        .map(|via| format!(", reposted by {}", escape(via)))
+        .unwrap_or_default();
+    let about = if post.topic.is_empty() {
+        String::new()
+    } else {
+        format!(" about {}", escape(&post.topic))
+    };
+    let leaning = post
+        .stance
+        .map(|it| format!(", {}", stance(it)))
+        .unwrap_or_default();
+    let text = post
+        .text
+        .as_deref()
+        .map_or(format!("<i>a post{about}{leaning}</i>"), |text| {
+            escape(text).into_owned()
+        });
+    let deeds = ReaderDeed::offered(may_follow)
+        .iter()
+        .filter(|deed| **deed != ReaderDeed::Reply);
+    let boxes: String = deeds
+        .map(|deed| {
+            format!(
+                "<label><input type=\"checkbox\" name=\"{0}-{place}\"> {0}</label>",
+                deed.name()
+            )
+        })
+        .collect();
+    format!(
+        "<fieldset><legend><b>{}</b>{via}</legend><p>{text}</p>{boxes}<label class=\"wide\">reply\
+         <input type=\"text\" name=\"reply-{place}\" maxlength=\"{TEXT_CHARS_MAX}\"></label></fieldset>",
+        escape(&post.author)
+    )
+}
+
+/// What a filled-in form says, as a model would reply it; `None` where it is no answer to the question.
+pub(super) fn reply(question: &CrowdQuestion, fields: &HashMap<String, String>) -> Option<String> {
+    let filled = |name: &str| {
+        fields
+            .get(name)
+            .map(|text| text.trim())
+            .filter(|text| !text.is_empty())
+    };
+    let text = match &question.task {
+        CrowdTask::Read {
+            posts, may_follow, ..
+        } => {
+            let offered = (0..posts.len()).flat_map(|place| {
+                ReaderDeed::offered(*may_follow)
+                    .iter()
+                    .map(move |deed| (place, *deed))
+            });
+            reply::of_actions(offered.filter_map(|(place, deed)| {
+                let text = filled(&format!("{}-{place}", deed.name()))?;
+                Some((
+                    place,
+                    deed,
+                    if deed == ReaderDeed::Reply { text } else { "" },
+                ))
+            }))
+        }
+        task => reply::of_words(task, filled("text").unwrap_or_default()),
+    };
+    (reply::read(question, &text) != CrowdAnswer::Unreadable).then_some(text)
+}

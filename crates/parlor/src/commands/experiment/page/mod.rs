@@ -1,0 +1,223 @@
+//! The page on which people take part. Each has a link that nobody can guess, and sees one question at a time; the
+//! crowd waits for the answer.
+
+mod form;
+
+use super::stop::StopSignal;
+use crate::server::wiring::random_id;
+use anyhow::Context;
+use axum::Router;
+use axum::extract::{DefaultBodyLimit, Form, Path, State};
+use axum::http::{StatusCode, header};
+use axum::response::{Html, IntoResponse, Redirect, Response};
+use axum::routing::get;
+use parking_lot::Mutex;
+use parlor_experiments::questions::{CrowdQuestion, Participants};
+use std::collections::HashMap;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::{Notify, oneshot};
+
+/// How long a request waits for the next question before the page says that there is none.
+const HELD: Duration = Duration::from_secs(10);
+/// How long the page stays after the end, for those who are there to learn of it.
+const FAREWELL: Duration = Duration::from_secs(3);
+const FORM_BYTES_MAX: usize = 256 * 1024;
+
+struct OpenQuestion {
+    /// Tells a form of this question from one that was sent late or twice.
+    number: u64,
+    question: CrowdQuestion,
+    answered: oneshot::Sender<String>,
+}
+
+#[derive(Default)]
+struct SeatState {
+    open: Option<OpenQuestion>,
+    asked: u64,
+    /// They have had the page, and have not let a question pass since.
+    is_present: bool,
+    /// They let a question pass; nobody waits for them until they ask for the page again.
+    is_away: bool,
+    is_over: bool,
+}
+
+#[derive(Default)]
+struct ParticipantSeat {
+    state: Mutex<SeatState>,
+    changed: Notify,
+    /// Questions take turns, in the order in which they were asked.
+    turn: tokio::sync::Mutex<()>,
+}
+
+pub(super) struct ParticipantPage {
+    address: SocketAddr,
+    /// Each with the secret part of its link.
+    seats: Vec<(String, ParticipantSeat)>,
+    wait: Duration,
+}
+
+impl ParticipantPage {
+    /// Listens on loopback until the process ends.
+    pub(super) async fn serve(held: &Participants, port: u16) -> anyhow::Result<Arc<Self>> {
+        let listener = tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await;
+        let listener = listener.with_context(|| {
+            format!("the page for participants can't have port {port}: choose another with --port")
+        })?;
+        let page = Arc::new(Self {
+            address: listener.local_addr()?,
+            seats: (0..held.seats)
+                .map(|_| (random_id().simple().to_string(), ParticipantSeat::default()))
+                .collect(),
+            wait: Duration::from_millis(held.wait_ms),
+        });
+        let routes = Router::new()
+            .route("/{secret}", get(show).post(take))
+            .fallback(|| async { unknown() })
+            .layer(DefaultBodyLimit::max(FORM_BYTES_MAX))
+            .with_state(Arc::clone(&page));
+        tokio::spawn(async { axum::serve(listener, routes).await });
+        Ok(page)
+    }
+
+    pub(super) fn links(&self) -> impl Iterator<Item = String> {
+        self.seats
+            .iter()
+            .map(|(secret, _)| format!("http://{}/{secret}", self.address))
+    }
+
+    fn seat(&self, secret: &str) -> Option<&ParticipantSeat> {
+        self.seats
+            .iter()
+            .find(|(own, _)| own == secret)
+            .map(|(_, seat)| seat)
+    }
+
+    /// A person's reply, empty where none came in time; `None` after a stop.
+    pub(super) async fn ask(&self, question: &CrowdQuestion, stop: &StopSignal) -> Option<String> {
+        let (_, seat) = self.seats.get(question.seat?)?;
+        let _turn = seat.turn.lock().await;
+        if stop.reason().is_some() {
+            // Not an absence: that would be kept, and never asked again.
+            return None;
+        }
+        let (answered, answer) = oneshot::channel();
+        {
+            let mut state = seat.state.lock();
+            if state.is_away {
+                return Some(String::new());
+            }
+            state.asked += 1;
+            state.open = Some(OpenQuestion {
+                number: state.asked,
+                question: question.clone(),
+                answered,
+            });
+        }
+        seat.changed.notify_waiters();
+        let reply = tokio::select! {
+            biased;
+            reply = tokio::time::timeout(self.wait, answer) => Some(reply.ok().and_then(Result::ok).unwrap_or_default()),
+            () = stop.given() => None,
+        };
+        let mut state = seat.state.lock();
+        if state.open.take().is_some() {
+            (state.is_away, state.is_present) = (true, false);
+        }
+        reply
+    }
+
+    /// Tells those who are there that it is over.
+    pub(super) async fn close(&self) {
+        let mut is_watched = false;
+        for (_, seat) in &self.seats {
+            let mut state = seat.state.lock();
+            state.is_over = true;
+            is_watched |= state.is_present;
+            seat.changed.notify_waiters();
+        }
+        if is_watched {
+            tokio::time::sleep(FAREWELL).await;
+        }
+    }
+}
+
+fn html(status: StatusCode, page: String) -> Response {
+    let headers = [
+        (
+            header::CONTENT_SECURITY_POLICY,
+            "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'",
+        ),
+        (header::CACHE_CONTROL, "no-store"),
+        (header::REFERRER_POLICY, "no-referrer"),
+    ];
+    (status, headers, Html(page)).into_response()
+}
+
+fn unknown() -> Response {
+    html(
+        StatusCode::NOT_FOUND,
+        form::notice(
+            "This link is not known. Ask whoever runs the experiment for yours.",
+            false,
+        ),
+    )
+}
+
+async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<String>) -> Response {
+    let Some(seat) = page.seat(&secret) else {
+        return unknown();
+    };
+    let now = || {
+        let mut state = seat.state.lock();
+        (state.is_away, state.is_present) = (false, true);
+        match &state.open {
+            Some(open) => Some(form::question(&open.question, open.number, None)),
+            None => state
+                .is_over
+                .then(|| form::notice("The experiment is over. Thank you for taking part.", false)),
+        }
+    };
+    let changed = seat.changed.notified();
+    if now().is_none() {
+        let _ = tokio::time::timeout(HELD, changed).await;
+    }
+    html(
+        StatusCode::OK,
+        now().unwrap_or_else(|| {
+            form::notice(
+                "The others are still at it. This page goes on by itself.",
+                true,
+            )
+        }),
+    )
+}
+
+async fn take(
+    State(page): State<Arc<ParticipantPage>>,
+    Path(secret): Path<String>,
+    Form(fields): Form<HashMap<String, String>>,
+) -> Response {
+    let Some(seat) = page.seat(&secret) else {
+        return unknown();
+    };
+    let mut state = seat.state.lock();
+    let number = fields
+        .get("question")
+        .and_then(|number| number.parse().ok());
+    if let Some(open) = state.open.take_if(|open| Some(open.number) == number) {
+        let Some(reply) = form::reply(&open.question, &fields) else {
+            let again = form::question(
+                &open.question,
+                open.number,
+                Some("Please give an answer of the kind that is asked for."),
+            );
+            state.open = Some(open);
+            return html(StatusCode::UNPROCESSABLE_ENTITY, again);
+        };
+        let _ = open.answered.send(reply);
+    }
+    // Relative, so that it holds behind a proxy.
+    Redirect::to(&secret).into_response()
+}

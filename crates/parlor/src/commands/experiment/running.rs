@@ -1,0 +1,221 @@
+//! `parlor experiment run`.
+
+use super::asking::{Answering, CapArgs, ReplyJournal, StudyModels};
+use super::estimate;
+use super::export::{Export, REPORT, ResultFormat, make_room};
+use super::manifest::Manifest;
+use super::page::ParticipantPage;
+use super::read::{self, Inputs};
+use super::runs::{self, RunOptions};
+use super::stop::StopSignal;
+use super::summary::{self, RunWarnings};
+use crate::ExitStatus;
+use crate::args::SettingsArgs;
+use crate::output::say;
+use clap::Args;
+use parlor_experiments::{Comparison, Study};
+use std::num::NonZeroUsize;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Instant;
+
+#[derive(Debug, Args)]
+pub(crate) struct ExperimentArgs {
+    /// The experiment's file
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+    /// Where the results go, a new directory [default: the experiment's name]
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+    /// Replace results that are there, and ask a model anew
+    #[arg(long)]
+    force: bool,
+    /// Replace results that are there, and ask only what has no reply among them yet
+    #[arg(long, conflicts_with = "force")]
+    resume: bool,
+    /// Print the calls, tokens and money that it would take; ask and write nothing
+    #[arg(long)]
+    estimate: bool,
+    /// Use the replies in this file, too: the replies.jsonl of other results
+    #[arg(long, value_name = "FILE")]
+    replies: Option<PathBuf>,
+    #[command(flatten)]
+    caps: CapArgs,
+    /// The port of the page for participants, on 127.0.0.1 [default: a free one]
+    #[arg(long, value_name = "PORT")]
+    port: Option<u16>,
+    /// Forms of the results
+    #[arg(
+        long,
+        value_name = "FORMS",
+        value_enum,
+        value_delimiter = ',',
+        default_values = ["csv", "graphml", "html"]
+    )]
+    format: Vec<ResultFormat>,
+    /// Write the graphs of the first N runs
+    #[arg(long, value_name = "N", default_value_t = 1)]
+    graphs: u32,
+    /// How often each combination of settings is run [default: as the file says]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
+    repeats: Option<u32>,
+    /// How many runs go on at a time [default: one for each processor]
+    #[arg(long, value_name = "N")]
+    threads: Option<NonZeroUsize>,
+    /// Print no bar; the last line is the summary as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+impl ExperimentArgs {
+    /// With --json standard output has nothing but the summary.
+    fn tell(&self, line: &str) -> anyhow::Result<()> {
+        if self.json {
+            eprintln!("{line}");
+            return Ok(());
+        }
+        say(line)
+    }
+
+    fn options(&self) -> RunOptions {
+        let threads = self
+            .threads
+            .or_else(|| std::thread::available_parallelism().ok());
+        RunOptions {
+            threads: threads.map_or(1, NonZeroUsize::get),
+            has_bar: !self.json,
+        }
+    }
+}
+
+pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::Result<ExitStatus> {
+    let begun = Instant::now();
+    let (mut study, inputs) = match read::load(&args.file)? {
+        Ok(found) => found,
+        Err(problems) => {
+            eprintln!("{problems}");
+            return Ok(ExitStatus::FoundProblems);
+        }
+    };
+    study.seed = flags.seed.unwrap_or(study.seed);
+    study.repeats = args.repeats.unwrap_or(study.repeats);
+    let out = args
+        .out
+        .clone()
+        .unwrap_or_else(|| PathBuf::from(study.name.as_str()));
+    read::tell_notes(&args.file, &study);
+    read::summaries(&study)
+        .iter()
+        .try_for_each(|line| args.tell(line))?;
+    let study = Arc::new(study);
+    let choice = StudyModels::of(&study, flags, args.caps)?;
+    if args.estimate {
+        let mut journal = ReplyJournal::default();
+        if args.resume {
+            journal.look_into(&out)?;
+        }
+        args.replies
+            .iter()
+            .try_for_each(|file| journal.borrow(file))?;
+        estimate::print(&study, choice, journal, args.options(), args.json).await?;
+        return Ok(ExitStatus::Well);
+    }
+    let answering = begin(&study, &out, choice, args).await?;
+    let (comparison, warnings) = write(&study, &inputs, &out, &answering, args).await?;
+    let seconds = begun.elapsed().as_secs_f64();
+    if args.json {
+        let summary = serde_json::json!({
+            "experiment": study.name,
+            "runs": runs::count(&study),
+            "seconds": (seconds * 1_000.0).round() / 1_000.0,
+            "out": out,
+            "posts": summary::posts(&study, &comparison),
+            "differences": summary::differences(&study, &comparison),
+            "asked": answering.asked(),
+            "stopped": answering.stop.reason().map(|reason| reason.to_string()),
+        });
+        say(&summary.to_string())?;
+    } else {
+        let lines = summary::lines(&study, &comparison, seconds);
+        lines
+            .iter()
+            .chain(&answering.in_words())
+            .try_for_each(|line| say(line))?;
+        let report = args
+            .format
+            .contains(&ResultFormat::Html)
+            .then(|| format!("; open {}", out.join(REPORT).display()));
+        say(&format!(
+            "results in {}{}",
+            out.display(),
+            report.unwrap_or_default()
+        ))?;
+    }
+    warnings
+        .iter()
+        .for_each(|warning| eprintln!("warning: {warning}"));
+    answering.stop.status("go on with --resume")
+}
+
+/// Makes ready all that may fail before anything is asked, and before any results are taken away.
+async fn begin(
+    study: &Study,
+    out: &Path,
+    choice: StudyModels,
+    args: &ExperimentArgs,
+) -> anyhow::Result<Arc<Answering>> {
+    // Whoever has all replies needs no key.
+    choice.check(!args.resume && args.replies.is_none())?;
+    let mut journal = ReplyJournal::default();
+    args.replies
+        .iter()
+        .try_for_each(|file| journal.borrow(file))?;
+    let held = study.conditions[0].experiment.participants.as_ref();
+    let page = match held {
+        Some(held) => Some(ParticipantPage::serve(held, args.port.unwrap_or(0)).await?),
+        None => None,
+    };
+    make_room(out, args.force, args.resume)?;
+    if held.is_some() || study.any(|plan| plan.asks_model()) {
+        journal.keep_in(out, args.force)?;
+    }
+    for (number, link) in (1..).zip(page.iter().flat_map(|page| page.links())) {
+        args.tell(&format!("participant {number}: {link}"))?;
+    }
+    Ok(Arc::new(Answering::new(
+        choice,
+        journal,
+        page,
+        StopSignal::with_signals()?,
+    )))
+}
+
+/// Runs everything and writes the results; gives what came of it, and warnings.
+async fn write(
+    study: &Arc<Study>,
+    inputs: &Inputs,
+    out: &Path,
+    answering: &Arc<Answering>,
+    args: &ExperimentArgs,
+) -> anyhow::Result<(Comparison, Vec<String>)> {
+    let mut export = Export::create(out, study, &args.format, args.graphs)?;
+    let (mut comparison, mut warnings) = (Comparison::default(), RunWarnings::default());
+    let mut options = args.options();
+    if study.any(|plan| plan.participants.is_some()) {
+        // A person lives through one run after the other.
+        options.threads = 1;
+    }
+    let ended = runs::all(study, answering.clone(), options, &mut |run| {
+        comparison.add(run);
+        warnings.add(run);
+        export.add(run)
+    })
+    .await;
+    answering.close().await?;
+    ended?;
+    let warnings = warnings.lines(study);
+    export.report(study, &comparison, &answering.choice.names(), &warnings)?;
+    let results = export.close(study, &comparison)?;
+    Manifest::new(study, inputs, results, answering).write(out, inputs)?;
+    Ok((comparison, warnings))
+}

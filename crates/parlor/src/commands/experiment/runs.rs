@@ -1,0 +1,103 @@
+//! All runs of a study, some at a time.
+
+use super::progress::ExperimentProgress;
+use crate::commands::bar::DRAWN_EVERY;
+use futures::{StreamExt, stream};
+use parlor_experiments::Study;
+use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion, Respondents};
+use parlor_experiments::tables::FinishedRun;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use tokio::time::MissedTickBehavior;
+
+/// Answers the questions of all runs. It is called on their threads, and may block.
+pub(super) trait StudyRespondents: Send + Sync {
+    /// As [`Respondents::answer`], for a run under this condition.
+    fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>>;
+
+    /// Whether runs are to end, and no more to begin.
+    fn is_stopped(&self) -> bool;
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct RunOptions {
+    /// How many go on at a time.
+    pub(super) threads: usize,
+    pub(super) has_bar: bool,
+}
+
+/// The respondents as one run sees them.
+struct RunRespondents {
+    all: Arc<dyn StudyRespondents>,
+    condition: usize,
+    measured: Arc<AtomicU64>,
+}
+
+impl Respondents for RunRespondents {
+    fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
+        self.all.answer(self.condition, questions)
+    }
+
+    fn measured(&self) -> bool {
+        self.measured.fetch_add(1, Ordering::Relaxed);
+        !self.all.is_stopped()
+    }
+}
+
+pub(super) fn count(study: &Study) -> u32 {
+    u32::try_from(study.conditions.len())
+        .unwrap_or(u32::MAX)
+        .saturating_mul(study.repeats)
+}
+
+/// Which condition and which repetition a run is (all from 0).
+pub(super) fn place_of(study: &Study, number: u32) -> (usize, u32) {
+    let repeats = study.repeats.max(1);
+    ((number / repeats) as usize, number % repeats)
+}
+
+/// Runs everything and gives it to `take` in order: on any number of threads the results are the same.
+pub(super) async fn all(
+    study: &Arc<Study>,
+    respondents: Arc<dyn StudyRespondents>,
+    options: RunOptions,
+    take: &mut dyn FnMut(&FinishedRun<'_>) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let measured = Arc::new(AtomicU64::new(0));
+    let bar = ExperimentProgress::new(study, options.has_bar);
+    let one = |number: u32| {
+        let (study, (condition, repeat)) = (Arc::clone(study), place_of(study, number));
+        let respondents = RunRespondents {
+            all: Arc::clone(&respondents),
+            condition,
+            measured: Arc::clone(&measured),
+        };
+        tokio::task::spawn_blocking(move || {
+            let experiment = &study.conditions[condition].experiment;
+            (number, experiment.run(study.seed_of(repeat), &respondents))
+        })
+    };
+    let numbers = (0..count(study)).take_while(|_| !respondents.is_stopped());
+    let mut runs = stream::iter(numbers).map(one).buffered(options.threads);
+    let mut ticks = tokio::time::interval(DRAWN_EVERY);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+    loop {
+        let next = tokio::select! {
+            next = runs.next() => next,
+            _ = ticks.tick() => {
+                bar.draw(measured.load(Ordering::Relaxed));
+                continue;
+            }
+        };
+        let Some(done) = next else { return Ok(()) };
+        let (number, outcome) = done?;
+        let (condition, repeat) = place_of(study, number);
+        take(&FinishedRun {
+            study,
+            number: number + 1,
+            condition,
+            repeat,
+            outcome: &outcome?,
+        })?;
+    }
+}
