@@ -138,6 +138,8 @@ def wheel(package: Path, base: Path) -> None:
     system.run(*pip, "install", "--no-index", f"/tmp/{package.name}")
     with system.serving("/opt/venv/bin/parlor", "up", login=Login(variables={"HOME": "/root"})):
         pass
+    (system.root / "tmp/empty.toml").write_text('[experiment]\nname = "empty"\n')
+    system.run("/opt/venv/bin/python", "-c", "import parlor; assert parlor.estimate('/tmp/empty.toml')['calls'] == 0")
     system.run(*pip, "uninstall", "--yes", "parlor")
     system.demand("uninstalling takes the command away", not system.has("/opt/venv/bin/parlor"))
 

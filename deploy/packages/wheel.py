@@ -1,4 +1,4 @@
-"""The Python wheel, which brings the command."""
+"""The Python wheel, which brings the command and the package that runs experiments with it."""
 
 import base64
 import hashlib
@@ -7,17 +7,20 @@ import time as clock
 import zipfile
 
 import licences
-from contents import File, from_disk
+from contents import ROOT, File, from_disk
 from program import Program
 
 METADATA = """\
 Metadata-Version: 2.4
 Name: parlor
 Version: {version}
-Summary: A server for worlds of AI characters: the command parlor
+Summary: A server for worlds of AI characters: the command parlor, and its experiments from Python
 License-Expression: MIT OR Apache-2.0
 {licences}
 Requires-Python: >=3.7
+Provides-Extra: experiments
+Requires-Dist: pandas; extra == "experiments"
+Requires-Dist: matplotlib; extra == "experiments"
 """
 
 
@@ -27,6 +30,7 @@ def wheel(program: Program, version: str, time: int, level: int) -> tuple[str, b
     metadata = METADATA.format(version=version, licences="\n".join(f"License-File: {name}" for name in licences.NAMES))
     files = [
         from_disk(f"parlor-{version}.data/scripts/parlor", program.file, 0o755),
+        *(from_disk(f"parlor/{name}", ROOT / "python/parlor" / name) for name in ("__init__.py", "py.typed")),
         *(File(f"{about}/licenses/{file.path}", file.content) for file in licences.files(program)),
         File(f"{about}/METADATA", metadata.encode()),
         File(f"{about}/WHEEL", f"Wheel-Version: 1.0\nGenerator: parlor\nRoot-Is-Purelib: false\nTag: {tag}\n".encode()),
