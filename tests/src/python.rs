@@ -30,6 +30,7 @@ pub fn python_with(packages: &[&str]) -> PathBuf {
         "pip",
         "install",
         "--quiet",
+        "--no-compile",
         "--disable-pip-version-check",
     ];
     run(&python, &[&install[..], packages].concat(), &dir);

@@ -1,5 +1,9 @@
 //! Results of experiments, read by the programs with which people study networks.
 
+mod pages;
+mod participants;
+mod thinking;
+
 use parlor_blackbox::{Ended, command, ended, python_with};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -55,6 +59,8 @@ for name, post in posts.items():
     assert author == post["author"]
     depths = dict(nx.shortest_path_length(tree, author))
     assert depths == nx.get_node_attributes(tree, "depth")
+    saw = {row["account"] for row in rows("events") if (row["event"], row["about"]) == ("saw", name)}
+    assert len(saw) == int(post["reached"]) and set(tree) - saw == {author}
     breadths = Counter(depths.values())
     assert int(post["scale"]) == len(tree) > 10, len(tree)
     assert int(post["depth"]) == max(depths.values()) >= 2
@@ -111,11 +117,11 @@ async fn networkx_finds_the_same_scale_depth_and_breadth_rc9() {
 /// Both forms hold the same rows in the same order, and Parquet knows what is a number.
 const BOTH: &str = r#"
 import duckdb
-for table in ["runs", "posts", "spread", "levels", "accounts", "events", "diet"]:
+for table in ["runs", "posts", "spread", "levels", "accounts", "events", "diet", "summary", "differences"]:
     typed = duckdb.sql(f"from '{table}.parquet'")
     kinds = {name: str(kind) for name, kind in zip(typed.columns, typed.types)}
     assert set(kinds.values()) <= {"BIGINT", "DOUBLE", "VARCHAR"}, kinds
-    assert kinds["run"] == "BIGINT", kinds
+    assert kinds[typed.columns[0]] == "BIGINT", kinds
     # Read by the types that the Parquet file gives, so that a text in a column of numbers is an error.
     plain = duckdb.read_csv(f"{table}.csv", header=True, dtype=kinds)
     assert plain.columns == typed.columns, table
@@ -131,7 +137,6 @@ async fn parquet_holds_what_csv_holds() {
     assert_eq!(python(&results, BOTH).await, "the same\n");
 }
 
-/// The other script on the page needs pandas, which is too much to install for a test.
 #[tokio::test]
 async fn the_page_shows_how_to_read_graphs() {
     let page = fs::read_to_string(root().join("docs/experiments.md")).unwrap();

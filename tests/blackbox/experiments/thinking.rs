@@ -1,0 +1,296 @@
+//! Crowds in which a language model decides for some, with a model that counts what it is asked.
+
+use super::{parlor, root};
+use parlor_blackbox::{Ended, command, until};
+use parlor_dialect::llm::Provider;
+use parlor_dialect::testkit::{Asked, FAKE_KEY, FakeProvider, Fault};
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::process::Stdio;
+use std::time::Duration;
+use tempfile::TempDir;
+
+/// Calls that are under way at most.
+const AT_ONCE: usize = 4;
+
+/// The example's town in a directory, with a model of its own.
+struct ThinkingTown {
+    dir: TempDir,
+    model: FakeProvider,
+    llm: String,
+}
+
+/// Depends on nothing but the question.
+fn reply(asked: &Asked) -> String {
+    let number = asked.user.bytes().map(usize::from).sum::<usize>();
+    let reply = if asked.user.contains("Your timeline") {
+        let deed = ["repost", "repost", "reply"][number % 3];
+        json!({ "actions": [{ "post": 1, "do": deed, "text": "=1+1" }] })
+    } else if asked.user.contains("whole number") {
+        json!({ "answer": number % 5 + 1 })
+    } else {
+        json!({ "text": format!("Words, {number} of them.") })
+    };
+    reply.to_string()
+}
+
+impl ThinkingTown {
+    async fn new() -> Self {
+        let (dir, model) = (tempfile::tempdir().unwrap(), FakeProvider::start().await);
+        for file in ["town.toml", "town-people.csv", "town-follows.csv"] {
+            fs::copy(
+                root().join("examples/experiments").join(file),
+                dir.path().join(file),
+            )
+            .unwrap();
+        }
+        fs::write(
+            dir.path().join("parlor.toml"),
+            format!("llm_concurrency_max = {AT_ONCE}\n"),
+        )
+        .unwrap();
+        fs::write(
+            dir.path().join(".env"),
+            format!("OPENAI_API_KEY={FAKE_KEY}\n"),
+        )
+        .unwrap();
+        model.reply_with(reply);
+        let llm = format!("--llm=openai:mock@{}", model.url(Provider::OpenAi));
+        Self { dir, model, llm }
+    }
+
+    fn args<'a>(&'a self, more: &[&'a str]) -> Vec<&'a str> {
+        [
+            &["experiment", "run", "town.toml", "--json", &self.llm],
+            more,
+        ]
+        .concat()
+    }
+
+    async fn run(&self, more: &[&str]) -> Ended {
+        parlor(self.dir.path(), &self.args(more)).await
+    }
+
+    async fn summary(&self, more: &[&str]) -> Value {
+        self.run(more).await.json_lines().remove(0)
+    }
+
+    fn change(&self, file: &str, from: &str, to: &str) {
+        let (path, text) = (self.dir.path().join(file), self.text(file));
+        assert!(text.contains(from), "{from}");
+        fs::write(path, text.replace(from, to)).unwrap();
+    }
+
+    fn text(&self, file: &str) -> String {
+        fs::read_to_string(self.dir.path().join(file)).unwrap()
+    }
+
+    fn results(&self, out: &str) -> BTreeMap<String, String> {
+        let names = fs::read_dir(self.dir.path().join(out))
+            .unwrap()
+            .map(|entry| entry.unwrap().file_name().into_string().unwrap());
+        names
+            .map(|name| (name.clone(), self.text(&format!("{out}/{name}"))))
+            .collect()
+    }
+
+    fn asked_again(&self) -> usize {
+        let asked = self.model.requests();
+        asked.len()
+            - asked
+                .iter()
+                .map(|one| (&one.system, &one.user))
+                .collect::<BTreeSet<_>>()
+                .len()
+    }
+
+    /// Begins a run, and sends it a signal once the model has been asked 50 times more.
+    async fn interrupt(&self, signal: Signal, more: &[&str]) -> Option<i32> {
+        let before = self.model.count();
+        self.model.set_latency(Duration::from_millis(40));
+        let mut parlor = command(self.dir.path());
+        let mut child = parlor
+            .args(self.args(more))
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .spawn()
+            .unwrap();
+        until("the model is asked", || async {
+            self.model.count() >= before + 50
+        })
+        .await;
+        kill_process(Pid::from_child(&child), signal).unwrap();
+        self.model.set_latency(Duration::ZERO);
+        tokio::task::spawn_blocking(move || child.wait().unwrap().code())
+            .await
+            .unwrap()
+    }
+}
+
+#[tokio::test]
+async fn a_run_that_is_stopped_or_killed_goes_on_to_the_same_bytes_without_asking_again() {
+    let town = ThinkingTown::new().await;
+    town.change("town.toml", "repeats = 3", "repeats = 8");
+    assert_eq!(town.interrupt(Signal::TERM, &[]).await, Some(1));
+    assert!(town.text("town/manifest.json").contains("interrupted"));
+    assert_eq!(town.interrupt(Signal::KILL, &["--resume"]).await, None);
+    let torn = town.text("town/replies.jsonl") + "{\"key\":\"00";
+    fs::write(town.dir.path().join("town/replies.jsonl"), torn).unwrap();
+    town.summary(&["--resume"]).await;
+    // Only what was under way when it was killed.
+    assert!(town.asked_again() <= AT_ONCE, "{}", town.asked_again());
+    town.summary(&["--out=whole", "--threads=1"]).await;
+    assert!(town.results("town") == town.results("whole"));
+    assert!(town.text("town/decisions.csv").contains(",'=1+1\n"));
+}
+
+#[tokio::test]
+async fn a_changed_intervention_asks_only_what_changed() {
+    let town = ThinkingTown::new().await;
+    let first = town.summary(&[]).await["asked"]["calls"].as_u64().unwrap();
+    assert_eq!(town.summary(&["--resume"]).await["asked"]["calls"], 0);
+    assert_eq!(
+        town.summary(&["--out=other", "--replies=town"]).await["asked"]["calls"],
+        0
+    );
+    assert!(town.results("town") == town.results("other"));
+    town.change("town.toml", "passed_on = 3", "passed_on = 1");
+    let again = town.summary(&["--resume"]).await["asked"]["calls"]
+        .as_u64()
+        .unwrap();
+    assert!(again > 0 && again < first / 2, "{again} of {first}");
+    assert_eq!((town.model.count(), town.asked_again()), (first + again, 0));
+}
+
+#[tokio::test]
+async fn an_estimate_asks_nothing_and_is_near_what_a_run_takes() {
+    let town = ThinkingTown::new().await;
+    let estimate = town.summary(&["--estimate"]).await;
+    assert_eq!(town.model.count(), 0);
+    assert!(!town.dir.path().join("town").exists());
+    let number = |key: &str| estimate[key].as_f64().unwrap();
+    assert!(
+        (number("cost") - (number("tokens_in") * 0.1 + number("tokens_out") * 0.4) / 1e6).abs()
+            < 1e-9
+    );
+    let calls = town.summary(&[]).await["asked"]["calls"].as_f64().unwrap();
+    assert!(
+        (0.7..1.4).contains(&(number("calls") / calls)),
+        "{estimate} {calls}"
+    );
+    assert_eq!(town.summary(&["--estimate", "--resume"]).await["calls"], 0);
+}
+
+#[tokio::test]
+async fn a_cap_ends_a_run_in_order_and_holds_over_a_resume() {
+    let town = ThinkingTown::new().await;
+    for more in [&["--max-calls=40"][..], &["--max-calls=40", "--resume"]] {
+        let ended = town.run(more).await;
+        assert_eq!(
+            (ended.code, town.model.count()),
+            (Some(1), 40),
+            "{}",
+            ended.err
+        );
+        assert!(
+            ended.err.contains("the cap of 40 calls is reached") && ended.err.contains("--resume")
+        );
+        assert!(town.text("town/manifest.json").contains("\"stopped\""));
+        assert!(town.text("town/answers.csv").lines().count() > 16);
+    }
+    let spent = || {
+        let replies = town.text("town/replies.jsonl");
+        let replies = replies
+            .lines()
+            .map(|line| serde_json::from_str::<Value>(line).unwrap());
+        let cost = |one: Value| {
+            one["tokens_in"].as_f64().unwrap() * 1e-7 + one["tokens_out"].as_f64().unwrap() * 4e-7
+        };
+        replies.map(cost).sum::<f64>()
+    };
+    // Room for some calls, of which the longest costs 0.00028.
+    let (before, cap) = (spent(), spent() + 0.0004);
+    let ended = town.run(&[&format!("--max-cost={cap}"), "--resume"]).await;
+    assert_eq!(ended.code, Some(1));
+    assert!(before < spent() && spent() <= cap, "{before} {}", spent());
+    assert_eq!(town.summary(&["--resume"]).await["stopped"], Value::Null);
+    assert_eq!(town.asked_again(), 0);
+}
+
+#[tokio::test]
+async fn a_model_that_fails_stops_the_run_and_one_that_babbles_is_told_of() {
+    let town = ThinkingTown::new().await;
+    town.model.fail_where(|_| Some(Fault::Status(401)));
+    let ended = town.run(&[]).await;
+    assert!(
+        ended.code == Some(2) && ended.err.contains("--resume"),
+        "{}",
+        ended.err
+    );
+    town.model.fail_where(|_| None);
+    town.model.reply_with(|_| "{ well".to_owned());
+    let ended = town.run(&["--resume"]).await;
+    assert!(
+        ended.code == Some(0) && ended.err.contains("replies could not be read"),
+        "{}",
+        ended.err
+    );
+}
+
+#[tokio::test]
+async fn bad_profiles_are_told_before_anything_is_asked() {
+    let town = ThinkingTown::new().await;
+    town.change("town-people.csv", "bruno,", "ada,");
+    let ended = town.run(&[]).await;
+    assert_eq!((ended.code, town.model.count()), (Some(1), 0));
+    assert!(
+        ended
+            .err
+            .contains("town-people.csv:3:1: 'ada' is there twice"),
+        "{}",
+        ended.err
+    );
+    assert!(
+        ended
+            .err
+            .contains("town-follows.csv:7:1: 'bruno' has no profile"),
+        "{}",
+        ended.err
+    );
+}
+
+#[tokio::test]
+async fn an_interview_asks_its_question_of_somebody_as_they_were_then() {
+    let town = ThinkingTown::new().await;
+    town.summary(&["--seed=3"]).await;
+    for (at, has_heard) in [("--at=30m", false), ("--at=12h", true)] {
+        let before = town.model.count();
+        let args = [
+            "experiment",
+            "interview",
+            "town.toml",
+            &town.llm,
+            "--who=Carla",
+            "--run=2",
+            at,
+            "What is new?",
+        ];
+        let printed = parlor(town.dir.path(), &args).await.well();
+        assert!(
+            printed.starts_with("What is new?\n  carla: Words, "),
+            "{printed}"
+        );
+        let asked = town.model.requests().pop().unwrap();
+        assert_eq!(town.model.count(), before + 1);
+        assert!(asked.system.contains("Mother of twins"));
+        assert_eq!(
+            asked.user.contains("makes you forget names"),
+            has_heard,
+            "{}",
+            asked.user
+        );
+    }
+    assert_eq!(town.text("town/interviews.csv").lines().count(), 3);
+}
