@@ -410,6 +410,7 @@ fn the_page_about_trouble_names_lines_that_there_are() {
         .collect();
     let program = concat!(
         include_str!("../../crates/parlor/src/commands/doctor.rs"),
+        include_str!("../../crates/parlor/src/commands/doctor/disk.rs"),
         include_str!("../../crates/parlor/src/commands/doctor/models.rs"),
         include_str!("../../crates/parlor/src/commands/doctor/people.rs"),
         include_str!("../../crates/parlor/src/commands/doctor/roles.rs"),

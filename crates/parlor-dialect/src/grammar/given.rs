@@ -1,5 +1,6 @@
 //! Symbols that the prompt provides. Their words are data: they are never parsed.
 
+use super::Grammar;
 use super::words::telling_word;
 use parlor_model::Name;
 use parlor_model::dice::Roll;
@@ -64,12 +65,12 @@ impl PromptSymbol {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Facts<'a> {
     prompt: &'a Prompt,
-    cast: &'a [Name],
+    grammar: &'a Grammar,
 }
 
 impl<'a> Facts<'a> {
-    pub(super) fn new(prompt: &'a Prompt, cast: &'a [Name]) -> Self {
-        Self { prompt, cast }
+    pub(super) fn new(prompt: &'a Prompt, grammar: &'a Grammar) -> Self {
+        Self { prompt, grammar }
     }
 
     /// The words of a provided symbol, if the prompt has any.
@@ -105,13 +106,13 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// A telling word of something that the other one said before.
+    /// A telling word of something that the other one said before. What grieves them is not played with.
     pub(super) fn before(&self) -> Option<String> {
         let (last, earlier) = self.prompt.memory.split_last()?;
         let now = self.keyword();
         earlier
             .iter()
-            .filter(|line| line.from == last.from)
+            .filter(|line| line.from == last.from && !self.grammar.tells_of_grief(&line.text))
             .filter_map(|line| telling_word(&line.text, &self.names()))
             .find(|word| Some(word) != now.as_ref())
     }
@@ -160,7 +161,7 @@ impl<'a> Facts<'a> {
 
     fn mentioned(&self) -> Option<&'a str> {
         self.prompt.memory.iter().rev().find_map(|line| {
-            let named = self.cast.iter().map(Name::as_str).find(|name| {
+            let named = self.grammar.cast.iter().map(Name::as_str).find(|name| {
                 self.is_other(name)
                     && super::words::words(&line.text).any(|word| word.text == *name)
             });
@@ -182,7 +183,7 @@ impl<'a> Facts<'a> {
             .to
             .iter()
             .chain(&self.prompt.present)
-            .chain(self.cast);
+            .chain(&self.grammar.cast);
         let heard = self.prompt.memory.iter().map(|line| line.from.as_str());
         std::iter::once(self.prompt.speaker.name.as_str())
             .chain(here.map(Name::as_str))

@@ -20,7 +20,8 @@
 //! words in the last sentence), because anger is answered first; yet before it, four times in ten,
 //! comes `grudge`: something that the one spoken to said in anger some time ago comes to mind.
 //! Behind them come `kind` (praise or affection), `question` (ends with `?`), `shout` (ends with
-//! `!`) and `before` (the other one has said something earlier to come back to).
+//! `!`) and `before` (the other one has said something earlier to come back to, which a line
+//! with words of `cue:grief` is not).
 //!
 //! # Provided symbols
 //! `#me#`, `#you#`, `#topic#`, `#heard#` (the line, shortened), `#keyword#` (its most telling word),
@@ -78,6 +79,9 @@ const BUILT_IN_CUES: [(&str, Feature); 6] = [
     ("shout", Feature::Shout),
     ("before", Feature::Before),
 ];
+
+/// The cue of lines that nobody comes back to.
+const GRIEF: &str = "grief";
 
 #[derive(Debug, Clone, Copy)]
 enum Feature {
@@ -166,7 +170,7 @@ impl Grammar {
     /// A line for a prompt; `None` when the grammar has nowhere to begin.
     #[must_use]
     pub fn line(&self, prompt: &Prompt) -> Option<String> {
-        let facts = Facts::new(prompt, &self.cast);
+        let facts = Facts::new(prompt, self);
         let origin = self.origin(prompt, &facts)?;
         let mut roll = prompt.dice.roll("dialect.grammar");
         let mut line = self.roll_line(origin, facts, &mut roll);
@@ -336,6 +340,11 @@ impl Grammar {
     fn cue(&self, name: &str) -> Option<CueId> {
         let at = self.cue_names.iter().position(|cue| cue == name)?;
         u16::try_from(at).ok().map(CueId)
+    }
+
+    fn tells_of_grief(&self, line: &str) -> bool {
+        self.cue(GRIEF)
+            .is_some_and(|grief| self.cue_index.find(line).cues.contains(&grief))
     }
 
     fn cue_names(&self) -> impl Iterator<Item = &str> {

@@ -121,6 +121,17 @@ fn feelings_questions_and_shouts_are_cues() {
 }
 
 #[test]
+fn nobody_comes_back_to_what_grieves_the_other() {
+    let grammar = grammar(json!({"origin": "-", "cue:grief": ["died"],
+        "reply:grief": "Sorry.", "reply:before": "#before#"}));
+    let mut prompt = reply("No.");
+    prompt.memory.insert(0, line("Ross", "My mother died.", 0.0));
+    assert_eq!(grammar.line(&prompt).unwrap(), "-");
+    prompt.memory.insert(1, line("Ross", "The pigeons are back.", 0.0));
+    assert_eq!(grammar.line(&prompt).unwrap(), "pigeons");
+}
+
+#[test]
 fn a_conversation_opens_gossips_comments_and_closes_with_rules_of_its_own() {
     let grammar = grammar(json!({"open": "open", "reply": "reply", "last": "last",
         "gossip": "#who#: #quote#", "aside@joey": "aside to #you#"}));

@@ -74,6 +74,9 @@ pub(crate) async fn restore(
         .iter()
         .map(|name| worlds::load(name))
         .collect::<anyhow::Result<Vec<_>>>()?;
+    if let Some(file) = file.filter(|file| !file.is_file()) {
+        bail!("there is no file '{}'", file.display());
+    }
     // No server may use the store meanwhile. One that is empty and elsewhere is not that of the data directory's server.
     let is_apart = file.is_some() && !replace && resolve::sqlite(&config.settings)?.is_none();
     let _lock = if is_apart {
@@ -82,9 +85,6 @@ pub(crate) async fn restore(
         wiring::lock(&config.settings)?
     };
     if let Some(file) = file {
-        if !file.is_file() {
-            bail!("there is no file '{}'", file.display());
-        }
         match resolve::sqlite(&config.settings)? {
             Some(options) => to_sqlite(&options, file, replace)?,
             None if check_file(file).is_ok() => bail!(
