@@ -125,9 +125,13 @@ fn nobody_comes_back_to_what_grieves_the_other() {
     let grammar = grammar(json!({"origin": "-", "cue:grief": ["died"],
         "reply:grief": "Sorry.", "reply:before": "#before#"}));
     let mut prompt = reply("No.");
-    prompt.memory.insert(0, line("Ross", "My mother died.", 0.0));
+    prompt
+        .memory
+        .insert(0, line("Ross", "My mother died.", 0.0));
     assert_eq!(grammar.line(&prompt).unwrap(), "-");
-    prompt.memory.insert(1, line("Ross", "The pigeons are back.", 0.0));
+    prompt
+        .memory
+        .insert(1, line("Ross", "The pigeons are back.", 0.0));
     assert_eq!(grammar.line(&prompt).unwrap(), "pigeons");
 }
 

@@ -26,7 +26,7 @@ describe('what got around', () => {
   });
 
   it('is searched for by the longest words of a line', () => {
-    expect(searchWordsOf('Oh, I do so like a meatball sandwich, don’t you? A big one!')).toBe('Oh like meatball sandwich don you big one');
+    expect(searchWordsOf('Oh, I do so like a meatball sandwich, don’t you? A big one!')).toBe('Oh like meatball sandwich don’t you big one');
     expect(searchWordsOf('…!')).toBe('');
   });
 });

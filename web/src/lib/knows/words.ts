@@ -5,7 +5,8 @@ const CHARS_MAX = 200;
 
 /** The longest words of a line, in their order: they tell it best from others. Empty where it has none. */
 export function searchWordsOf(text: string): string {
-  const words = [...new Set(text.match(/[\p{L}\p{M}\p{N}]+/gu) ?? [])];
+  // Cut at blanks alone: to the server "weren't" and "3.50" are one word each.
+  const words = [...new Set(text.match(/[\p{L}\p{M}\p{N}](?:\S*[\p{L}\p{M}\p{N}])?/gu) ?? [])];
   const longest = new Set(words.toSorted((a, b) => b.length - a.length).slice(0, WORDS_MAX));
   return [...words.filter((word) => longest.has(word)).join(' ')].slice(0, CHARS_MAX).join('');
 }
