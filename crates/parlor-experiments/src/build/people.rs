@@ -170,16 +170,20 @@ impl Builder<'_> {
             return;
         }
         let lacks = accounts.iter().filter(|own| {
-            let group = own
-                .group
-                .map(|group| &experiment.groups[roster.groups[group]]);
-            own.persona.is_empty() && group.is_none_or(|group| group.persona.is_empty())
+            // Who names no group may be drawn into any.
+            let groups = own.group.map_or(&experiment.groups[..], |group| {
+                std::slice::from_ref(&experiment.groups[roster.groups[group]])
+            });
+            own.persona.is_empty() && groups.iter().any(|group| group.persona.is_empty())
         });
         let mut findings = lacks.map(|own| {
-            let help = "write one, or give their group a 'persona' in [[groups]]";
+            let help = match own.group {
+                Some(_) => "write one, or give their group a 'persona' in [[groups]]",
+                None => "write one, or add [[groups]], each with a 'name' and a 'persona'",
+            };
             LineFinding::new(own.line, format!("'{}' has no persona", own.name), help)
         });
-        if experiment.asks_model() {
+        if experiment.asks_model() && !roster.profiles.may_lack_personas {
             self.files.blame(file, findings.collect());
         } else if let Some(first) = findings.next() {
             self.files

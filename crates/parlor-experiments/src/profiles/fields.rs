@@ -67,6 +67,8 @@ pub(super) struct ProfileLayout {
     pub(super) topics: Vec<(usize, String)>,
     /// All that count, from left to right.
     pub(super) used: Vec<usize>,
+    /// As in OASIS's Twitter profiles.
+    pub(super) has_self_descriptions: bool,
     personas: Vec<usize>,
     facts: Vec<(usize, &'static str)>,
     fields: [Option<usize>; 6],
@@ -88,6 +90,7 @@ impl ProfileLayout {
                 .filter_map(|(column, heading)| Some((column, topic_of(heading)?)))
                 .collect(),
             used: Vec::new(),
+            has_self_descriptions: column("userchar").is_some(),
             personas: PERSONAS.into_iter().filter_map(column).collect(),
             facts: FACTS
                 .into_iter()

@@ -74,6 +74,8 @@ pub struct Profiles {
     /// Who follows whom, where the profiles say so.
     pub(crate) follows: Option<Arc<EdgeList>>,
     pub(crate) notes: Vec<LineFinding>,
+    /// Its personas are what people wrote about themselves, and some wrote nothing.
+    pub(crate) may_lack_personas: bool,
     alias_headings: Vec<String>,
     /// The headings that count, and those that don't.
     used: Vec<String>,
@@ -166,6 +168,7 @@ impl ProfileReader {
     fn read(&mut self, layout: &ProfileLayout, table: records::ProfileTable) {
         let heading = |column: &usize| table.headings[*column].clone();
         self.profiles.alias_headings = layout.aliases.iter().map(heading).collect();
+        self.profiles.may_lack_personas = layout.has_self_descriptions;
         self.profiles.used = layout.used.iter().map(heading).collect();
         let unused = (0..table.headings.len()).filter(|column| !layout.used.contains(column));
         self.profiles.unused = unused

@@ -115,6 +115,27 @@ fn everything_that_is_wrong_with_profiles_is_told_at_once_with_line_and_remedy()
 }
 
 #[test]
+fn a_missing_persona_has_a_remedy_without_groups_and_is_usual_in_profiles_of_oasis() {
+    let (people, thinking) = (
+        b"name,persona\nann,Bakes.\nbo,\n",
+        "[thinking]\nshare = 1\n",
+    );
+    let told = loaded(people, "", thinking).unwrap_err();
+    assert!(
+        told.contains("'bo' has no persona (write one, or add [[groups]]"),
+        "{told}"
+    );
+    let mended = format!("{thinking}[[groups]]\nname = \"all\"\npersona = \"Reads.\"\n");
+    loaded(people, "", &mended).unwrap();
+    let study = loaded(b"username,user_char\nann,Bakes.\nbo,\n", "", thinking).unwrap();
+    assert!(
+        study.notes[0].contains("'bo' has no persona"),
+        "{:?}",
+        study.notes
+    );
+}
+
+#[test]
 fn a_gap_that_the_group_fills_is_a_note() {
     let study = loaded(
         PEOPLE.replace("sport,0", "sport,").as_bytes(),
