@@ -118,7 +118,7 @@ fn everything_that_is_wrong_with_profiles_is_told_at_once_with_line_and_remedy()
 fn a_missing_persona_has_a_remedy_without_groups_and_is_usual_in_profiles_of_oasis() {
     let (people, thinking) = (
         b"name,persona\nann,Bakes.\nbo,\n",
-        "[thinking]\nshare = 1\n",
+        "[follows]\ndegree = 1\nkind = \"random\"\n[thinking]\nshare = 1\n",
     );
     let told = loaded(people, "", thinking).unwrap_err();
     assert!(
