@@ -5,7 +5,7 @@
   import type { House } from '../lib/house.svelte';
   import { steady, tree } from '../lib/tree';
   import Listen from './Listen.svelte';
-  import JoinIn from './rooms/JoinIn.svelte';
+  import JoinIn from './talks/JoinIn.svelte';
 
   let { house }: { house: House } = $props();
 

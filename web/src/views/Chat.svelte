@@ -11,10 +11,10 @@
   import { to } from '../lib/route';
   import { worlds } from '../lib/worlds.svelte';
   import Cast from '../parts/Cast.svelte';
-  import Gallery from '../parts/chat/Gallery.svelte';
-  import Room from '../parts/chat/Room.svelte';
-  import SignIn from '../parts/chat/SignIn.svelte';
-  import Talks from '../parts/chat/Talks.svelte';
+  import Gallery from '../parts/talks/Gallery.svelte';
+  import Room from '../parts/talks/Room.svelte';
+  import SignIn from '../parts/you/SignIn.svelte';
+  import Talks from '../parts/talks/TalkList.svelte';
   import Notice from '../parts/Notice.svelte';
 
   const RETRY_MS = 3_000;
@@ -220,7 +220,7 @@
 {/if}
 
 {#if makes}
-  {#await import('../parts/chat/MakeSheet.svelte') then { default: MakeSheet }}
+  {#await import('../parts/you/CharacterSheet.svelte') then { default: MakeSheet }}
     <MakeSheet {house} onclose={() => (makes = false)} />
   {/await}
 {/if}
@@ -232,7 +232,7 @@
 {/if}
 
 {#if doomed}
-  {#await import('../parts/chat/Confirm.svelte') then { default: Confirm }}
+  {#await import('../parts/Confirm.svelte') then { default: Confirm }}
     {#if doomed}<Confirm title={doomed.title} text={doomed.text} asks={doomed.asks} drop={doomed.drop} onclose={() => (doomed = null)} />{/if}
   {/await}
 {/if}

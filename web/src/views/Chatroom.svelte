@@ -5,8 +5,8 @@
   import Play from '@lucide/svelte/icons/play';
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
   import { tick, untrack } from 'svelte';
-  import { denOf, type Den, type Talk } from '../lib/chatroom/den.svelte';
-  import { Playback } from '../lib/chatroom/playback.svelte';
+  import { companionsOf, type Companions, type Talk } from '../lib/companions/companions.svelte';
+  import { Playback } from '../lib/companions/playback.svelte';
   import { clock } from '../lib/clock.svelte';
   import { ago, fullTime, names, plural } from '../lib/format';
   import { hasCompanions } from '../lib/front';
@@ -18,24 +18,24 @@
   import { theme } from '../lib/theme.svelte';
   import { unread } from '../lib/unread.svelte';
   import { worlds } from '../lib/worlds.svelte';
-  import Choose from '../parts/chatroom/Choose.svelte';
-  import Critter from '../parts/chatroom/Critter.svelte';
-  import Feelings from '../parts/chatroom/Feelings.svelte';
-  import Nook from '../parts/chatroom/Nook.svelte';
-  import Past from '../parts/chatroom/Past.svelte';
-  import Runaways from '../parts/chatroom/Runaways.svelte';
-  import Script from '../parts/chatroom/Script.svelte';
-  import Team from '../parts/chatroom/Team.svelte';
-  import Upshot from '../parts/chatroom/Upshot.svelte';
-  import SignIn from '../parts/chat/SignIn.svelte';
+  import Choose from '../parts/companions/Choose.svelte';
+  import Avatar from '../parts/companions/Avatar.svelte';
+  import Feelings from '../parts/companions/Feelings.svelte';
+  import Scene from '../parts/companions/Scene.svelte';
+  import Past from '../parts/companions/Past.svelte';
+  import Runaways from '../parts/companions/Runaways.svelte';
+  import Script from '../parts/companions/Script.svelte';
+  import Team from '../parts/companions/Team.svelte';
+  import Upshot from '../parts/companions/Upshot.svelte';
+  import SignIn from '../parts/you/SignIn.svelte';
   import Notice from '../parts/Notice.svelte';
-  import JoinIn from '../parts/rooms/JoinIn.svelte';
+  import JoinIn from '../parts/talks/JoinIn.svelte';
 
   const RETRY_MS = 3_000;
   const FRESH_MS = 60_000;
 
   const world = $derived(router.query.get('world'));
-  let den = $state.raw<Den | null>(null);
+  let owned = $state.raw<Companions | null>(null);
   let playback = $state.raw<Playback | null>(null);
   let log: HTMLElement | undefined = $state();
   let loadedAt = 0;
@@ -45,11 +45,11 @@
   /** Whether a world of this server has companions; null until it is known. */
   const isAny = $derived(worlds.all?.some(hasCompanions) ?? null);
   const talk = $derived(playback?.talk ?? null);
-  const newest = $derived(den?.talks[0] ?? null);
-  const past = $derived(den?.talks.slice(1) ?? []);
-  const nobody = $derived(den?.moods?.companions.length === 0 && den.runaways.length === 0);
+  const newest = $derived(owned?.talks[0] ?? null);
+  const past = $derived(owned?.talks.slice(1) ?? []);
+  const nobody = $derived(owned?.moods?.companions.length === 0 && owned.runaways.length === 0);
   /** Nobody is there who could talk with somebody. */
-  const lonely = $derived((den?.moods?.companions.length ?? 0) < 2);
+  const lonely = $derived((owned?.moods?.companions.length ?? 0) < 2);
   const openings: Record<string, string> = {
     absence: 'They missed you, and talked about',
     rare_event: 'Something rare happened:',
@@ -64,8 +64,8 @@
   });
   $effect(() => {
     if (me.account === null || !isAny) return;
-    const entered = denOf(me.account.id, world);
-    den = entered;
+    const entered = companionsOf(me.account.id, world);
+    owned = entered;
     untrack(() => void refresh(entered));
     return () => {
       untrack(() => playback)?.leave();
@@ -80,15 +80,15 @@
   $effect(() => {
     const count = unread.count;
     const again = (): void => {
-      if (!document.hidden && den && Date.now() - loadedAt > FRESH_MS) void refresh(den);
+      if (!document.hidden && owned && Date.now() - loadedAt > FRESH_MS) void refresh(owned);
     };
     if (count > 0) untrack(again);
     document.addEventListener('visibilitychange', again);
     return () => document.removeEventListener('visibilitychange', again);
   });
   $effect(() => {
-    if (me.error === null && (den === null || den.error === null)) return;
-    const timer = setInterval(() => void (me.ready ? den?.load() : me.load()), RETRY_MS);
+    if (me.error === null && (owned === null || owned.error === null)) return;
+    const timer = setInterval(() => void (me.ready ? owned?.load() : me.load()), RETRY_MS);
     return () => clearInterval(timer);
   });
   // The last line stays in sight.
@@ -99,7 +99,7 @@
     void tick().then(() => log?.scrollTo({ top: log.scrollHeight, behavior: theme.calm ? 'auto' : 'smooth' }));
   });
 
-  async function refresh(of: Den): Promise<void> {
+  async function refresh(of: Companions): Promise<void> {
     loadedAt = Date.now();
     await of.load();
   }
@@ -107,7 +107,7 @@
   /** Puts a conversation on the stage. */
   function stage(wanted: Talk): void {
     playback?.leave();
-    playback = new Playback(wanted, () => void den?.read(wanted));
+    playback = new Playback(wanted, () => void owned?.read(wanted));
     // Whoever wants no movement has all of it at once, and plays it if they like.
     played = !theme.calm;
     if (theme.calm) playback.skip();
@@ -129,7 +129,7 @@
 
 {#snippet three()}
   <span class="three">
-    <Critter character="one" creature="one" mood="happy" size="min(7rem, 24vw)" /><Critter character="two" creature="two" mood="neutral" size="min(9rem, 30vw)" /><Critter character="three" creature="three" mood="unhappy" size="min(7rem, 24vw)" />
+    <Avatar character="one" creature="one" mood="happy" size="min(7rem, 24vw)" /><Avatar character="two" creature="two" mood="neutral" size="min(9rem, 30vw)" /><Avatar character="three" creature="three" mood="unhappy" size="min(7rem, 24vw)" />
   </span>
 {/snippet}
 
@@ -139,7 +139,7 @@
   {:else}
     <p class="soft wait" role="status">One moment …</p>
   {/if}
-{:else if isAny === false || den?.closed}
+{:else if isAny === false || owned?.closed}
   <Notice
     level={1}
     title="Nobody nests here"
@@ -154,12 +154,12 @@
     note="Only you hear yours."
     picture={three}
   />
-{:else if den?.error && !den.ready}
-  <Notice level={1} urgent title="The nest is out of reach" text={den.error} action="Try again" onaction={() => den?.load()} />
-{:else if !den?.ready}
+{:else if owned?.error && !owned.ready}
+  <Notice level={1} urgent title="The nest is out of reach" text={owned.error} action="Try again" onaction={() => owned?.load()} />
+{:else if !owned?.ready}
   <p class="soft wait" role="status">Listening at the door …</p>
 {:else}
-  <div class="nest" class:alone={nobody && den.notices.length === 0}>
+  <div class="nest" class:alone={nobody && owned.notices.length === 0}>
     <header class="head">
       <div>
         <h1 use:heading>While you were away</h1>
@@ -167,15 +167,15 @@
           {#if nobody}Your nest is empty{me.address}.{:else if unread.count > 1}{unread.count >= 100 ? '100 or more' : unread.count} conversations you have not heard{me.address}.{:else if newest}They last talked {ago(newest.createdAt, clock.now)}{me.address}.{:else}They have not talked yet{me.address}.{/if}
         </p>
       </div>
-      <p class="purse figure"><Coins size={20} aria-hidden="true" />{plural(den.moods?.coins ?? 0, 'coin')}</p>
+      <p class="purse figure"><Coins size={20} aria-hidden="true" />{plural(owned.moods?.coins ?? 0, 'coin')}</p>
     </header>
 
     <div class="main">
-      {#if lonely}<Choose {den} />{/if}
+      {#if lonely}<Choose {owned} />{/if}
       {#if playback && talk}
         <section class="stage" id="stage" aria-labelledby="stage-title">
           {#key playback}
-            <Nook {playback} />
+            <Scene {playback} />
           {/key}
           <div class="bar">
             <div class="titles">
@@ -216,26 +216,26 @@
       {:else if !lonely}
         <section class="stage none" aria-labelledby="stage-title">
           {@render three()}
-          <h2 id="stage-title">{den.settling ? 'They are moving in' : 'Nothing was said yet'}</h2>
+          <h2 id="stage-title">{owned.settling ? 'They are moving in' : 'Nothing was said yet'}</h2>
           <p class="soft" role="status">
-            {#if den.settling}Somebody carries a lamp, somebody knows better where it goes …{:else}They talk twice a day, and only when nobody watches. Come back later.{/if}
+            {#if owned.settling}Somebody carries a lamp, somebody knows better where it goes …{:else}They talk twice a day, and only when nobody watches. Come back later.{/if}
           </p>
         </section>
       {/if}
-      {#if !nobody || past.length > 0}<Past talks={past} onopen={(one) => void den?.read(one)} onplay={again} />{/if}
+      {#if !nobody || past.length > 0}<Past talks={past} onopen={(one) => void owned?.read(one)} onplay={again} />{/if}
     </div>
 
-    {#if !nobody || den.notices.length > 0}<aside class="beside" aria-label="Your companions">
+    {#if !nobody || owned.notices.length > 0}<aside class="beside" aria-label="Your companions">
       {#if !nobody}
-        <Runaways {den} />
-        <Team {den} />
-        <Feelings {den} />
+        <Runaways {owned} />
+        <Team {owned} />
+        <Feelings {owned} />
       {/if}
-      {#if den.notices.length > 0}
+      {#if owned.notices.length > 0}
         <section class="news" aria-labelledby="news-title">
           <h2 id="news-title">What happened</h2>
           <ul class="items">
-            {#each den.notices as notice (notice.id)}
+            {#each owned.notices as notice (notice.id)}
               <li><p>{notice.text}</p><time class="soft small" datetime={notice.createdAt} title={fullTime(notice.createdAt)}>{ago(notice.createdAt, clock.now)}</time></li>
             {/each}
           </ul>
@@ -360,7 +360,7 @@
     align-items: end;
     margin-bottom: var(--s3);
   }
-  .three > :global(.critter + .critter) {
+  .three > :global(.avatar + .avatar) {
     margin-left: -0.75rem;
   }
   .news {

@@ -17,7 +17,7 @@
   import Face from '../parts/Face.svelte';
   import Line from '../parts/Line.svelte';
   import Notice from '../parts/Notice.svelte';
-  import JoinIn from '../parts/rooms/JoinIn.svelte';
+  import JoinIn from '../parts/talks/JoinIn.svelte';
 
   const id = $derived(router.route.view === 'conversation' ? router.route.id : '');
   let talk = $state.raw<Talk | null>(null);

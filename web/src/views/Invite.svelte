@@ -2,10 +2,10 @@
   import { untrack } from 'svelte';
   import { describe, isPassing, Refusal } from '../lib/api/client';
   import { me } from '../lib/me.svelte';
-  import { rooms } from '../lib/rooms/api';
+  import { rooms } from '../lib/talks/rooms';
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
-  import SignInFirst from '../parts/chat/SignInFirst.svelte';
+  import SignInFirst from '../parts/you/SignInFirst.svelte';
   import Notice from '../parts/Notice.svelte';
 
   const code = $derived(router.route.view === 'invite' ? router.route.code : null);

@@ -6,7 +6,7 @@
   import { RoomTalk } from '../lib/rooms/talk.svelte';
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
-  import SignInFirst from '../parts/chat/SignInFirst.svelte';
+  import SignInFirst from '../parts/you/SignInFirst.svelte';
   import Notice from '../parts/Notice.svelte';
   import RoomTable from '../parts/rooms/RoomTable.svelte';
 

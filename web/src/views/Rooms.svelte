@@ -1,14 +1,14 @@
 <script lang="ts">
   import { heading } from '../lib/heading';
   import { feed } from '../lib/live/feed.svelte';
-  import { joinTargetOf } from '../lib/rooms/joining';
+  import { joinTargetOf } from '../lib/talks/begin';
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
   import { worlds } from '../lib/worlds.svelte';
-  import SignInFirst from '../parts/chat/SignInFirst.svelte';
+  import SignInFirst from '../parts/you/SignInFirst.svelte';
   import Notice from '../parts/Notice.svelte';
-  import Joining from '../parts/rooms/Joining.svelte';
-  import NewRoom from '../parts/rooms/NewRoom.svelte';
+  import Joining from '../parts/talks/Joining.svelte';
+  import NewRoom from '../parts/talks/seats/NewTable.svelte';
   import RoomList from '../parts/rooms/RoomList.svelte';
 
   const LEAD = 'Bring characters to one table, and invite people by a link. Everybody knows only what they were there to hear.';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { readCard } from './card';
+import { readCard } from '../you/card';
 import { parse, type ChatLine } from './frames';
 import { Lines } from './lines';
-import { linked } from './links';
+import { linked } from '../talks/links';
 import { Tray } from './tray';
 
 const line = (id: string, role: 'user' | 'ai' = 'ai'): ChatLine => ({ id, role, text: id, at: 'now', fallback: false });

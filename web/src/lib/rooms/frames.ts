@@ -1,6 +1,6 @@
 // What goes over the WebSocket of a room.
 
-import type { Member, RoomLine } from './api';
+import type { Member, RoomLine } from '../talks/rooms';
 
 export type RoomFrame =
   | { type: 'connection' | 'presence'; members: Member[] }

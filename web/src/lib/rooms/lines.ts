@@ -1,6 +1,6 @@
 // The order of a room's lines, and who heard them.
 
-import type { Member, RoomLine } from './api';
+import type { Member, RoomLine } from '../talks/rooms';
 
 /** Both together by their order, each line once. */
 export function merged(lines: readonly RoomLine[], more: readonly RoomLine[]): RoomLine[] {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Member, RoomLine } from './api';
-import { joinPath, joinTargetOf, press, takePress } from './joining';
+import type { Member, RoomLine } from '../talks/rooms';
+import { joinPath, joinTargetOf, press, takePress } from '../talks/begin';
 import { audienceOf, merged } from './lines';
 
 const members: Member[] = ['Ann', 'Bob', 'Ines', 'Wren'].map((name, at) => ({ seat: at + 1, name, role: 'user', character: null, companion: null, present: true }));

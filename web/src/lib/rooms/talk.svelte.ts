@@ -3,7 +3,7 @@
 import { isPassing, Refusal } from '../api/client';
 import { CLOSED, REFUSALS } from '../chat/frames';
 import { uuid } from '../uuid';
-import { LINES_PAGE, type Member, ORDER_MAX, type Room, type RoomLine, rooms } from './api';
+import { LINES_PAGE, type Member, ORDER_MAX, type Room, type RoomLine, rooms } from '../talks/rooms';
 import { RoomConnection } from './connection';
 import type { RoomFrame, SentFrame } from './frames';
 import { merged } from './lines';

@@ -2,9 +2,9 @@
   import Download from '@lucide/svelte/icons/download';
   import type { Account } from '../../lib/me.svelte';
   import Sheet from '../Sheet.svelte';
-  import NameForm from './NameForm.svelte';
-  import PasswordForm from './PasswordForm.svelte';
-  import SignIns from './SignIns.svelte';
+  import NameForm from '../you/NameForm.svelte';
+  import PasswordForm from '../you/PasswordForm.svelte';
+  import SignIns from '../you/SignIns.svelte';
 
   interface Props {
     account: Account;

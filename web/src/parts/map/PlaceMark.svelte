@@ -4,7 +4,7 @@
   import type { Place } from '../../lib/map/places';
   import type { Guest } from '../../lib/map/travels.svelte';
   import Face from '../Face.svelte';
-  import JoinIn from '../rooms/JoinIn.svelte';
+  import JoinIn from '../talks/JoinIn.svelte';
   import Landmark from './Landmark.svelte';
 
   interface Props {

@@ -4,7 +4,7 @@
   import Ear from '@lucide/svelte/icons/ear';
   import { names } from '../../lib/format';
   import type { RoomTalk } from '../../lib/rooms/talk.svelte';
-  import Composer from '../chat/Composer.svelte';
+  import Composer from '../talks/Composer.svelte';
 
   let { talk, onsay }: { talk: RoomTalk; onsay: () => void } = $props();
 

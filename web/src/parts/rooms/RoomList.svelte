@@ -2,10 +2,10 @@
   import { describe } from '../../lib/api/client';
   import { clock } from '../../lib/clock.svelte';
   import { ago, fullTime } from '../../lib/format';
-  import { rooms, type Room } from '../../lib/rooms/api';
+  import { rooms, type Room } from '../../lib/talks/rooms';
   import { to } from '../../lib/route';
   import Names from '../Names.svelte';
-  import MemberFace from './MemberFace.svelte';
+  import MemberFace from '../talks/MemberFace.svelte';
 
   const FACES_MAX = 3;
 

@@ -2,14 +2,14 @@
   import { describe } from '../../lib/api/client';
   import { clock } from '../../lib/clock.svelte';
   import { fullTime, moment } from '../../lib/format';
-  import { ORDER_MAX, rooms, type Member, type Room } from '../../lib/rooms/api';
+  import { ORDER_MAX, rooms, type Member, type Room } from '../../lib/talks/rooms';
   import { audienceOf } from '../../lib/rooms/lines';
   import type { RoomTalk } from '../../lib/rooms/talk.svelte';
   import { worlds } from '../../lib/worlds.svelte';
-  import HelpNote from '../chat/HelpNote.svelte';
-  import Log from '../chat/Log.svelte';
+  import HelpNote from '../talks/HelpNote.svelte';
+  import Log from '../talks/Log.svelte';
   import Names from '../Names.svelte';
-  import RoomLine from './RoomLine.svelte';
+  import RoomLine from '../talks/Line.svelte';
 
   let { talk, room }: { talk: RoomTalk; room: Room } = $props();
 

@@ -4,13 +4,13 @@
   import { MediaQuery } from 'svelte/reactivity';
   import { names } from '../../lib/format';
   import { heading } from '../../lib/heading';
-  import type { Room } from '../../lib/rooms/api';
+  import type { Room } from '../../lib/talks/rooms';
   import type { RoomTalk } from '../../lib/rooms/talk.svelte';
   import { to } from '../../lib/route';
   import Sheet from '../Sheet.svelte';
   import RoomComposer from './RoomComposer.svelte';
   import RoomLog from './RoomLog.svelte';
-  import RoomPanel from './RoomPanel.svelte';
+  import RoomPanel from '../talks/seats/SeatsPanel.svelte';
 
   let { talk, room }: { talk: RoomTalk; room: Room } = $props();
 

@@ -1,0 +1,179 @@
+// What somebody's companions said, how they feel, and who ran away. Asked for when it is wanted: nothing
+// stays open for it.
+
+import { ask, client, describe, Refusal } from '../api/client';
+import type { components } from '../api/schema';
+import { me } from '../me.svelte';
+import { unread } from '../unread.svelte';
+import { uuid } from '../uuid';
+
+type Schemas = components['schemas'];
+export type Talk = Schemas['Talk'];
+export type TalkPerson = Schemas['TalkPerson'];
+export type TalkLine = Schemas['TalkLine'];
+export type Creature = Schemas['Creature'];
+export type Moods = Schemas['Moods'];
+export type Mood = Schemas['Mood'];
+export type Runaway = Schemas['Runaway'];
+export type Recovered = Schemas['Recovered'];
+export type Notice = Schemas['Notification'];
+export type Candidate = Schemas['Candidate'];
+
+/** The one on the stage, and ten of before. */
+const TALKS = 11;
+const NOTICES = 4;
+/** Newcomers talk soon after they moved in, where the day has room for it: so long is looked for that. */
+const FIRST_TALK_MS_MAX = 15_000;
+const LOOK_EVERY_MS = 1_000;
+
+/** What somebody saw last stays as long as the page: who comes back to the view need not wait. */
+let kept: { account: string; owned: Companions } | null = null;
+
+export function companionsOf(account: string, world: string | null): Companions {
+  if (kept?.account !== account || kept.owned.world !== world) kept = { account, owned: new Companions(world) };
+  return kept.owned;
+}
+
+export class Companions {
+  talks = $state.raw<readonly Talk[]>([]);
+  runaways = $state.raw<readonly Runaway[]>([]);
+  moods = $state.raw<Moods | null>(null);
+  notices = $state.raw<readonly Notice[]>([]);
+  ready = $state(false);
+  error = $state<string | null>(null);
+  /** No world of this server has companions. */
+  closed = $state(false);
+  /** What came of the last attempt. */
+  outcome = $state.raw<Recovered | null>(null);
+
+  /** Somebody has just moved in, and may be talking already. */
+  settling = $state(false);
+  /** The team, by its places. */
+  team = $derived(
+    (this.moods?.companions ?? [])
+      .filter(({ teamSlot }) => teamSlot !== null)
+      .sort((a, b) => (a.teamSlot ?? 0) - (b.teamSlot ?? 0)),
+  );
+
+  /** Keys of attempts that nobody has answered yet: asked again, they are not made twice. */
+  #keys = new Map<string, string>();
+
+  constructor(readonly world: string | null) {}
+
+  get #query(): { world?: string } {
+    return this.world === null ? {} : { world: this.world };
+  }
+
+  async load(): Promise<void> {
+    const query = this.#query;
+    try {
+      const [talks, runaways, moods, notices] = await Promise.all([
+        ask(client.GET('/api/chatroom/conversations', { params: { query: { ...query, limit: TALKS } } })),
+        ask(client.GET('/api/chatroom/runaways', { params: { query } })),
+        ask(client.GET('/api/chatroom/moods', { params: { query } })),
+        ask(client.GET('/api/notifications', { params: { query: { limit: NOTICES } } })),
+      ]);
+      this.talks = talks.items;
+      this.runaways = runaways.items;
+      this.moods = moods;
+      this.notices = notices.items;
+      this.error = null;
+      this.ready = true;
+    } catch (error) {
+      this.#failed(error);
+    }
+  }
+
+  /** It was heard to its end. */
+  async read(talk: Talk): Promise<void> {
+    if (talk.readAt) return;
+    const at = new Date().toISOString();
+    this.talks = this.talks.map((one) => (one.id === talk.id ? { ...one, readAt: at } : one));
+    try {
+      const left = await ask(
+        client.POST('/api/chatroom/mark-read/{id}', { params: { path: { id: talk.id }, query: this.#query } }),
+      );
+      unread.count = left.unread;
+    } catch (error) {
+      this.talks = this.talks.map((one) => (one.id === talk.id ? { ...one, readAt: null } : one));
+      if (error instanceof Refusal && error.status === 401) me.forget();
+    }
+  }
+
+  /** An attempt; a {@link Refusal} where it could not be made. */
+  async recover(runaway: Runaway): Promise<Recovered> {
+    const creatureId = runaway.creatureId;
+    const key = this.#keys.get(creatureId) ?? uuid();
+    this.#keys.set(creatureId, key);
+    try {
+      const made = await ask(
+        client.POST('/api/chatroom/recover/{creatureId}', {
+          params: { path: { creatureId }, header: { 'Idempotency-Key': key }, query: this.#query },
+        }),
+      );
+      this.#keys.delete(creatureId);
+      this.outcome = made;
+      await this.load();
+      return made;
+    } catch (error) {
+      // Only what was not answered may have been made.
+      if (error instanceof Refusal && error.status !== 0 && error.status < 500) this.#keys.delete(creatureId);
+      throw error;
+    }
+  }
+
+  /** Who could be the first companion. */
+  async candidates(): Promise<readonly Candidate[]> {
+    return (await ask(client.GET('/api/chatroom/companions', { params: { query: this.#query } }))).items;
+  }
+
+  /** Lets somebody move in, and others with them. */
+  async choose({ character }: Candidate): Promise<void> {
+    this.moods = await ask(
+      client.POST('/api/chatroom/companions', { params: { query: this.#query }, body: { character } }),
+    );
+    this.settling = true;
+    void this.#settle();
+  }
+
+  async #settle(): Promise<void> {
+    const end = Date.now() + FIRST_TALK_MS_MAX;
+    const before = this.talks[0]?.id;
+    while (Date.now() < end && this.talks[0]?.id === before) {
+      await new Promise((done) => setTimeout(done, LOOK_EVERY_MS));
+      await this.load();
+    }
+    this.settling = false;
+  }
+
+  /** Puts a companion into the team, or takes it out. */
+  async toggleTeam(creature: Creature): Promise<void> {
+    const others = this.team.filter(({ creatureId }) => creatureId !== creature.creatureId);
+    const members = others.length < this.team.length ? others : [...others, creature];
+    this.moods = await ask(
+      client.PUT('/api/chatroom/team', {
+        params: { query: this.#query },
+        body: { members: members.map(({ creatureId }) => creatureId) },
+      }),
+    );
+  }
+
+  async meditate(creature: Creature): Promise<void> {
+    const changed = await ask(
+      client.POST('/api/chatroom/meditate/{creatureId}', {
+        params: { path: { creatureId: creature.creatureId }, query: this.#query },
+      }),
+    );
+    if (!this.moods) return;
+    const companions = this.moods.companions.map((one) =>
+      one.creatureId === changed.creatureId ? { ...changed, trend: one.trend } : one,
+    );
+    this.moods = { ...this.moods, companions };
+  }
+
+  #failed(error: unknown): void {
+    if (error instanceof Refusal && error.status === 401) me.forget();
+    else if (error instanceof Refusal && error.code === 'no_companions') this.closed = true;
+    else this.error = describe(error);
+  }
+}

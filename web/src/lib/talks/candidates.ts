@@ -1,0 +1,26 @@
+// Whom a person can bring to a room of a world.
+
+import { ask, client, type World } from '../api/client';
+import { askCompanions } from '../chat/house.svelte';
+import { hasChat, hasCompanions } from '../front';
+import type { Likeness } from './rooms';
+
+export interface Candidate extends Likeness {
+  /** What the server is given for them: a slug or an id. */
+  key: string;
+}
+
+export async function askCandidates(world: World): Promise<Candidate[]> {
+  if (hasCompanions(world)) {
+    const { companions } = await ask(client.GET('/api/chatroom/moods', { params: { query: { world: world.name } } }));
+    return companions.map(({ creatureId, character, name }) => ({ key: creatureId, name, role: 'ai', character, companion: creatureId }));
+  }
+  if (hasChat(world)) {
+    const all = await askCompanions();
+    return all.filter((one) => one.world === world.name).map(({ id, slug, name }) => ({ key: id, name, role: 'ai', character: slug }));
+  }
+  const { items } = await ask(client.GET('/api/worlds/{world}/characters', { params: { path: { world: world.name } } }));
+  return items.map(({ slug, name }) => ({ key: slug, name, role: 'ai', character: slug }));
+}
+
+export const isSame = (a: Likeness, b: Likeness): boolean => (a.companion ?? a.character) === (b.companion ?? b.character);

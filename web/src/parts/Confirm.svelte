@@ -1,0 +1,102 @@
+<script lang="ts">
+  import { AlertDialog } from 'bits-ui';
+  import { describe } from '../lib/api/client';
+
+  interface Props {
+    title: string;
+    text: string;
+    /** Asks for the person's password, which `drop` is given. */
+    asks?: boolean | undefined;
+    /** What the button says, where nothing is deleted. */
+    verb?: string;
+    drop: (password: string) => Promise<void>;
+    onclose: () => void;
+  }
+  let { title, text, asks = false, verb = 'Delete', drop, onclose }: Props = $props();
+  let password = $state('');
+  let busy = $state(false);
+  let failure = $state<string | null>(null);
+
+  async function go(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    busy = true;
+    failure = null;
+    try {
+      await drop(password);
+      onclose();
+    } catch (error) {
+      failure = describe(error);
+    } finally {
+      busy = false;
+    }
+  }
+</script>
+
+<AlertDialog.Root open onOpenChange={(open) => !open && onclose()}>
+  <AlertDialog.Portal>
+    <AlertDialog.Overlay class="confirm-overlay" />
+    <AlertDialog.Content class="confirm">
+      <AlertDialog.Title level={2} class="confirm-title">{title}</AlertDialog.Title>
+      <AlertDialog.Description class="soft">{text}</AlertDialog.Description>
+      <form onsubmit={go}>
+        {#if asks}
+          <div>
+            <label class="label" for="confirm-password">Your password</label>
+            <input id="confirm-password" class="field" type="password" required maxlength="256" autocomplete="current-password" bind:value={password} />
+          </div>
+        {/if}
+        {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+        <div class="buttons">
+          <AlertDialog.Cancel class="button">{verb === 'Delete' ? 'Keep it' : 'Cancel'}</AlertDialog.Cancel>
+          <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : verb}</button>
+        </div>
+      </form>
+    </AlertDialog.Content>
+  </AlertDialog.Portal>
+</AlertDialog.Root>
+
+<style>
+  :global {
+    .confirm-overlay {
+      position: fixed;
+      inset: 0;
+      z-index: 32;
+      background: #06100c80;
+    }
+    .confirm {
+      position: fixed;
+      left: 50%;
+      top: 50%;
+      z-index: 33;
+      translate: -50% -50%;
+      display: grid;
+      grid-template-columns: minmax(0, 1fr);
+      gap: var(--s3);
+      width: min(26rem, calc(100vw - 2rem));
+      padding: var(--s5);
+      background: var(--panel);
+      border: 1px solid var(--line);
+      border-top: 4px solid var(--velvet);
+      border-radius: var(--round-m);
+      box-shadow: var(--shadow);
+      outline: none;
+    }
+    .confirm-title {
+      font-size: var(--text-l);
+      overflow-wrap: anywhere;
+    }
+  }
+  form {
+    display: grid;
+    gap: var(--s3);
+  }
+  .buttons {
+    display: flex;
+    justify-content: flex-end;
+    gap: var(--s2);
+    margin-top: var(--s2);
+  }
+  .failure {
+    color: var(--velvet);
+  }
+</style>

@@ -1,0 +1,132 @@
+<script lang="ts">
+  import Play from '@lucide/svelte/icons/play';
+  import type { Talk } from '../../lib/companions/companions.svelte';
+  import { clock } from '../../lib/clock.svelte';
+  import { ago, fullTime, names, plural } from '../../lib/format';
+  import Avatar from './Avatar.svelte';
+  import Script from './Script.svelte';
+  import Upshot from './Upshot.svelte';
+
+  interface Props {
+    talks: readonly Talk[];
+    onopen: (talk: Talk) => void;
+    onplay: (talk: Talk) => void;
+  }
+  let { talks, onopen, onplay }: Props = $props();
+</script>
+
+<section class="past" aria-labelledby="past-title">
+  <h2 id="past-title">What they said before</h2>
+  {#if talks.length === 0}
+    <p class="soft">Nothing yet. This is where their conversations are kept.</p>
+  {/if}
+  <ul class="talks">
+    {#each talks as talk (talk.id)}
+      <li>
+        <details ontoggle={(event) => event.currentTarget.open && onopen(talk)}>
+          <summary>
+            <span class="faces">{#each talk.participants as person (person.creatureId)}<Avatar character={person.character} creature={person.creatureId} mood={person.moodAfter} size="2.25rem" />{/each}</span>
+            <span class="about two-lines">{talk.topic}</span>
+            <span class="soft small">
+              {#if !talk.readAt}<b class="new">new</b>{/if}
+              <span>{names(talk.participants.map(({ name }) => name))}</span>
+              <span>{talk.conflict ? 'fell out' : 'got on'}</span>
+              <time datetime={talk.createdAt} title={fullTime(talk.createdAt)}>{ago(talk.createdAt, clock.now)}</time>
+            </span>
+          </summary>
+          <div class="inside">
+            <Script people={talk.participants} lines={talk.messages} over />
+            <Upshot {talk} />
+            <button type="button" class="button small" onclick={() => onplay(talk)}>
+              <Play size={16} aria-hidden="true" /> Play its {plural(talk.messages.length, 'line')} again
+            </button>
+          </div>
+        </details>
+      </li>
+    {/each}
+  </ul>
+</section>
+
+<style>
+  .past {
+    padding: var(--s5) clamp(var(--s3), 2vw, var(--s5));
+  }
+  h2 {
+    margin-bottom: var(--s3);
+    font-size: var(--text-l);
+  }
+  .talks {
+    display: grid;
+    gap: var(--s2);
+  }
+  .talks > li {
+    list-style: none;
+    background: var(--panel);
+    border: 1px solid var(--line);
+    border-radius: var(--round-m);
+  }
+  summary {
+    display: grid;
+    grid-template-columns: 8.5rem minmax(0, 1fr);
+    gap: 0 var(--s4);
+    align-items: center;
+    padding: var(--s2) var(--s4);
+    border-radius: var(--round-m);
+    cursor: pointer;
+    list-style: none;
+  }
+  summary::-webkit-details-marker {
+    display: none;
+  }
+  summary:hover .about {
+    text-decoration: underline;
+    text-decoration-color: var(--line-strong);
+    text-underline-offset: 0.2em;
+  }
+  .faces {
+    grid-row: 1 / span 2;
+    display: flex;
+  }
+  .faces > :global(.avatar + .avatar) {
+    margin-left: -0.625rem;
+  }
+  .about {
+    font-weight: 500;
+    align-self: end;
+  }
+  .about::first-letter {
+    text-transform: uppercase;
+  }
+  .small {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 var(--s3);
+    font-size: var(--text-s);
+  }
+  .new {
+    padding-inline: var(--s2);
+    border-radius: var(--round-full);
+    background: var(--action);
+    color: var(--action-ink);
+    font-weight: 600;
+  }
+  .inside {
+    display: grid;
+    gap: var(--s4);
+    justify-items: stretch;
+    padding: var(--s4);
+    border-top: 1px solid var(--line);
+  }
+  .inside > .button {
+    justify-self: start;
+  }
+  @media (max-width: 34rem) {
+    summary {
+      grid-template-columns: minmax(0, 1fr);
+      padding-block: var(--s3);
+    }
+    .faces {
+      grid-row: auto;
+    }
+  }
+</style>

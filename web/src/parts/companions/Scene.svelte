@@ -1,0 +1,272 @@
+<script lang="ts">
+  import type { Playback } from '../../lib/companions/playback.svelte';
+  import { plural } from '../../lib/format';
+  import Avatar from './Avatar.svelte';
+  import MoodMark from './MoodMark.svelte';
+
+  let { playback }: { playback: Playback } = $props();
+
+  const NIGHT_FROM_HOUR = 17;
+  const NIGHT_TO_HOUR = 5;
+  const talk = $derived(playback.talk);
+  const hour = $derived(new Date(talk.createdAt).getHours());
+  const night = $derived(hour >= NIGHT_FROM_HOUR || hour < NIGHT_TO_HOUR);
+</script>
+
+<!-- Their room: a round window, a lamp, a rug, and whoever talks. -->
+<div class="scene" class:night>
+  <svg class="room" viewBox="0 0 900 300" preserveAspectRatio="xMidYMax slice" aria-hidden="true" focusable="false">
+    <rect class="wall" x="-900" y="-600" width="2700" height="900" />
+    <rect class="floor" x="-900" y="226" width="2700" height="90" />
+    <rect class="skirting" x="-900" y="218" width="2700" height="8" />
+    <circle class="frame" cx="450" cy="100" r="70" />
+    <circle class="sky" cx="450" cy="100" r="61" />
+    {#if night}
+      <path class="moon" d="M470 66a30 30 0 1 0 14 44a25 25 0 0 1-14-44Z" />
+      <g class="stars"><circle cx="415" cy="70" r="2" /><circle cx="426" cy="104" r="1.6" /><circle cx="492" cy="72" r="1.8" /><circle cx="405" cy="96" r="1.4" /></g>
+    {:else}
+      <circle class="sun" cx="474" cy="74" r="18" />
+      <path class="cloud" d="M404 112c0-12 16-14 20-6c6-10 24-6 22 8c8 2 6 12-2 12h-34c-10 0-12-10-6-14Z" />
+    {/if}
+    <path class="hill" d="M393 121q28-22 60-4t54-8a61 61 0 0 1-114 12Z" />
+    <path class="bars" d="M450 39V161M389 100H511" />
+    <path class="shelf" d="M120 120H300M640 120H790" />
+    <g class="things">
+      <path class="book1" d="M140 118V82h14v36ZM172 118V88h12v30Z" /><path class="book2" d="M156 118V76h14v42Z" />
+      <path class="pot" d="M236 118l-5-22h28l-5 22Z" /><path class="leaf" d="M245 96c-18-8-18-24-14-32c12 6 16 18 14 32ZM246 96c14-6 22-18 18-30c-12 4-20 16-18 30Z" />
+      <path class="jar" d="M662 118V90q0-6 6-6h20q6 0 6 6v28Z" /><path class="book2" d="M716 118l8-38 13 3-8 35Z" /><path class="book1" d="M742 118V86h12v32Z" />
+    </g>
+    <path class="bunting" d="M-60 18Q160 70 372 24M528 24Q740 70 960 18" />
+    <ellipse class="rug" cx="450" cy="272" rx="400" ry="26" /><ellipse class="rug-in" cx="450" cy="272" rx="350" ry="18" />
+  </svg>
+  <ul class="people n{talk.participants.length}">
+    {#each talk.participants as person (person.creatureId)}
+      {@const mood = playback.done ? person.moodAfter : person.moodBefore}
+      {@const talks = playback.speaker === person.name}
+      {@const types = playback.typing === person.name}
+      <li class:talks class:types class:moved={playback.done && person.moodAfter !== person.moodBefore}>
+        <span class="over" aria-hidden="true">
+          {#if types}<span class="typing"><i></i><i></i><i></i></span>{/if}
+        </span>
+        <Avatar character={person.character} creature={person.creatureId} {mood} {talks} size="var(--side)" />
+        <span class="plate"><span class="name">{person.name}</span><MoodMark {mood} /></span>
+      </li>
+    {/each}
+  </ul>
+  {#if talk.coins > 0 && playback.done}
+    <p class="found">They found {plural(talk.coins, 'coin')}</p>
+  {/if}
+</div>
+
+<style>
+  .scene {
+    position: relative;
+    display: grid;
+    align-items: end;
+    min-height: clamp(15rem, 30vw, 27rem);
+    overflow: hidden;
+    container-type: inline-size;
+  }
+  .room {
+    position: absolute;
+    inset: 0;
+    width: 100%;
+    height: 100%;
+  }
+  .wall {
+    fill: light-dark(#e6d9c3, #23362d);
+  }
+  .floor {
+    fill: light-dark(#c59f6f, #3a2a1d);
+  }
+  .skirting {
+    fill: light-dark(#f5ecda, #1a2a22);
+  }
+  .frame {
+    fill: light-dark(#b98524, #8a6a2c);
+  }
+  .sky {
+    fill: light-dark(#bfe3f2, #6fa8c4);
+  }
+  .night .sky {
+    fill: #1c2f57;
+  }
+  .sun {
+    fill: #f6c945;
+  }
+  .moon,
+  .stars {
+    fill: #f5e7b5;
+  }
+  .cloud {
+    fill: #fff;
+  }
+  .hill {
+    fill: light-dark(#7fae6d, #4d7d5a);
+  }
+  .night .hill {
+    fill: #24483c;
+  }
+  .bars {
+    stroke: light-dark(#b98524, #8a6a2c);
+    stroke-width: 5;
+  }
+  .shelf {
+    stroke: light-dark(#8c6238, #5b4630);
+    stroke-width: 6;
+    stroke-linecap: round;
+  }
+  .book1 {
+    fill: light-dark(#9c1f2e, #8d4046);
+  }
+  .book2 {
+    fill: light-dark(#1b5a8c, #3d6a8f);
+  }
+  .pot {
+    fill: light-dark(#c2693f, #8f5335);
+  }
+  .leaf {
+    fill: light-dark(#4d8b57, #4d8b57);
+  }
+  .jar {
+    fill: light-dark(#9cc4b5, #4f7a6c);
+  }
+  .bunting {
+    fill: none;
+    stroke: light-dark(#9c1f2e, #d97b74);
+    stroke-width: 3;
+    stroke-dasharray: 14 10;
+  }
+  .rug {
+    fill: light-dark(#9c1f2e, #6b2630);
+  }
+  .rug-in {
+    fill: none;
+    stroke: light-dark(#f0cf8d, #d9a441);
+    stroke-width: 2;
+    stroke-dasharray: 8 8;
+  }
+  .people {
+    position: relative;
+    display: flex;
+    justify-content: center;
+    align-items: end;
+    gap: clamp(0.25rem, 2cqi, 2.5rem);
+    padding: var(--s4) var(--s2) var(--s4);
+    --side: clamp(3.5rem, 15cqi, 9rem);
+  }
+  .people.n4 {
+    --side: clamp(3.25rem, 14cqi, 8.5rem);
+  }
+  .people.n5 {
+    --side: clamp(3rem, 13cqi, 8rem);
+    gap: clamp(0.125rem, 1cqi, 1.5rem);
+  }
+  .people.n5 li:nth-child(even),
+  .people.n4 li:nth-child(even) {
+    margin-bottom: clamp(0rem, 3cqi, 1.75rem);
+  }
+  li {
+    display: grid;
+    justify-items: center;
+    min-width: 0;
+    list-style: none;
+  }
+  li > :global(.avatar) {
+    transition: transform var(--calm) var(--ease);
+    filter: drop-shadow(0 6px 5px #0004);
+  }
+  li.talks > :global(.avatar) {
+    animation: hop 420ms var(--ease) 2;
+  }
+  li.moved > :global(.avatar) {
+    animation: hop 520ms var(--ease);
+  }
+  @keyframes hop {
+    40% {
+      transform: translateY(-12%) scale(1.03, 0.98);
+    }
+  }
+  .over {
+    display: grid;
+    align-items: end;
+    justify-items: center;
+    height: 2rem;
+    margin-bottom: var(--s1);
+  }
+  .typing {
+    display: flex;
+    gap: 4px;
+    padding: 8px 10px;
+    border-radius: 14px 14px 14px 3px;
+    background: var(--paper);
+    box-shadow: var(--shadow);
+  }
+  .typing i {
+    width: 7px;
+    height: 7px;
+    border-radius: 50%;
+    background: #6d6552;
+    animation: nod 0.8s var(--ease) infinite alternate;
+  }
+  .typing i:nth-child(2) {
+    animation-delay: 140ms;
+  }
+  .typing i:nth-child(3) {
+    animation-delay: 280ms;
+  }
+  @keyframes nod {
+    from {
+      transform: translateY(2px);
+      opacity: 0.35;
+    }
+    to {
+      transform: translateY(-2px);
+    }
+  }
+  .plate {
+    display: grid;
+    justify-items: center;
+    max-width: 100%;
+    margin-top: var(--s1);
+    padding: 2px var(--s2);
+    border-radius: var(--round-s);
+    background: var(--panel);
+    border: 1px solid var(--line);
+    font-size: clamp(0.75rem, 2cqi, 1rem);
+    line-height: 1.3;
+  }
+  li.talks .plate {
+    border-color: var(--brass-bright);
+    box-shadow: 0 0 0 2px var(--brass-bright);
+  }
+  .name {
+    max-width: 100%;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+    font-weight: 600;
+  }
+  @container (max-width: 34rem) {
+    .n4 .plate,
+    .n5 .plate {
+      padding-inline: var(--s1);
+    }
+    .n4 .plate :global(.mood),
+    .n5 .plate :global(.mood) {
+      font-size: 0;
+      gap: 0;
+    }
+  }
+  .found {
+    position: absolute;
+    top: var(--s4);
+    right: var(--s4);
+    padding: var(--s1) var(--s3);
+    border-radius: var(--round-full);
+    background: #f6c945;
+    color: #2b1d00;
+    font-weight: 600;
+    box-shadow: var(--shadow);
+  }
+</style>

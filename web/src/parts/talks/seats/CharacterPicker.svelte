@@ -1,0 +1,118 @@
+<script lang="ts">
+  import { describe, type World } from '../../../lib/api/client';
+  import { plural } from '../../../lib/format';
+  import { hasCompanions } from '../../../lib/front';
+  import type { Member } from '../../../lib/talks/rooms';
+  import { askCandidates, isSame, type Candidate } from '../../../lib/talks/candidates';
+  import { to } from '../../../lib/route';
+  import MemberFace from '../MemberFace.svelte';
+
+  interface Props {
+    world: World;
+    legend: string;
+    /** Those who have a seat already. */
+    seated?: readonly Member[];
+    /** Keys of those who are chosen. */
+    chosen: readonly string[];
+  }
+  let { world, legend, seated = [], chosen = $bindable() }: Props = $props();
+
+  /** Of a larger cast the others are found by name. */
+  const SHOWN_MAX = 12;
+
+  const id = $props.id();
+  let all = $state.raw<readonly Candidate[] | null>(null);
+  let failure = $state<string | null>(null);
+  let typed = $state('');
+
+  const free = $derived(all?.filter((one) => !seated.some((member) => isSame(member, one))) ?? []);
+  const found = $derived(free.filter(({ name }) => name.toLocaleLowerCase().includes(typed.trim().toLocaleLowerCase())));
+  const first = $derived(found.slice(0, SHOWN_MAX));
+  // Whoever is chosen stays in sight, whatever is searched for next.
+  const shown = $derived([...first, ...free.filter((one) => chosen.includes(one.key) && !first.includes(one))]);
+  const others = $derived(found.filter((one) => !shown.includes(one)).length);
+
+  $effect(() => void load());
+
+  async function load(): Promise<void> {
+    failure = null;
+    try {
+      all = await askCandidates(world);
+    } catch (error) {
+      failure = describe(error);
+    }
+  }
+
+  function toggle(key: string): void {
+    chosen = chosen.includes(key) ? chosen.filter((other) => other !== key) : [...chosen, key];
+  }
+</script>
+
+<fieldset>
+  <legend class="label">{legend}</legend>
+  {#if failure}
+    <p role="alert">{failure} <button type="button" class="button small" onclick={load}>Try again</button></p>
+  {:else if all === null}
+    <p class="soft" role="status">One moment …</p>
+  {:else if all.length === 0 && hasCompanions(world)}
+    <p class="soft">You have no companions yet. <a href={to.chatroom(world.name)}>Choose your first one</a>.</p>
+  {:else if free.length === 0}
+    <p class="soft">There is nobody else to bring.</p>
+  {:else}
+    {#if free.length > SHOWN_MAX}
+      <label class="hidden-text" for={id}>Find a character by name</label>
+      <input {id} class="field" type="search" autocomplete="off" placeholder="Find by name" bind:value={typed} onkeydown={(event) => event.key === 'Enter' && event.preventDefault()} />
+    {/if}
+    <div class="faces">
+      {#each shown as who (who.key)}
+        {@const { key, name } = who}
+        <label class="pick" title={name}>
+          <input type="checkbox" checked={chosen.includes(key)} onchange={() => toggle(key)} />
+          <MemberFace world={world.name} {who} size="3rem" />
+          <span class="name two-lines">{name}</span>
+        </label>
+      {/each}
+    </div>
+    <p class="soft more" role="status">{found.length === 0 ? 'Nobody has that name.' : others > 0 ? `And ${plural(others, 'other')}: find them by name.` : ''}</p>
+  {/if}
+</fieldset>
+
+<style>
+  .faces {
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(5.5rem, 1fr));
+    gap: var(--s2);
+    margin-top: var(--s2);
+  }
+  .pick {
+    position: relative;
+    display: grid;
+    justify-items: center;
+    align-content: start;
+    gap: var(--s1);
+    padding: var(--s2);
+    border: 1px solid var(--line);
+    border-radius: var(--round-m);
+    font-size: var(--text-s);
+    line-height: 1.2;
+    text-align: center;
+    cursor: pointer;
+  }
+  .pick:hover {
+    background: color-mix(in srgb, var(--ink) 6%, transparent);
+  }
+  .pick:has(:checked) {
+    border-color: var(--brass);
+    background: color-mix(in srgb, var(--brass) 14%, transparent);
+  }
+  .pick input {
+    position: absolute;
+    top: var(--s1);
+    left: var(--s1);
+    accent-color: var(--action);
+  }
+  .more {
+    margin-top: var(--s1);
+    font-size: var(--text-s);
+  }
+</style>

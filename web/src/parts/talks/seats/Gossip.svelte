@@ -1,0 +1,93 @@
+<script lang="ts">
+  import { describe } from '../../../lib/api/client';
+  import { clock } from '../../../lib/clock.svelte';
+  import { fullTime, moment } from '../../../lib/format';
+  import { rooms, type RoomLine } from '../../../lib/talks/rooms';
+  import Names from '../../Names.svelte';
+
+  interface Props {
+    /** Its id. */
+    room: string;
+    /** The order of the room's latest line: something may have been passed on since. */
+    latest: number;
+  }
+  let { room, latest }: Props = $props();
+
+  /** No frame tells of gossip, so it is asked for: this often while the room talks, and while it is quiet. */
+  const BUSY_MS = 2_000;
+  const QUIET_MS = 15_000;
+
+  let lines = $state.raw<readonly RoomLine[] | null>(null);
+  let failure = $state<string | null>(null);
+
+  $effect(() => {
+    let asked = { latest: -1, atMs: 0 };
+    const look = (): void => {
+      if (document.hidden || (asked.latest === latest && Date.now() - asked.atMs < QUIET_MS)) return;
+      asked = { latest, atMs: Date.now() };
+      void load();
+    };
+    const [first, timer] = [setTimeout(look), setInterval(look, BUSY_MS)];
+    return () => {
+      clearTimeout(first);
+      clearInterval(timer);
+    };
+  });
+
+  async function load(): Promise<void> {
+    try {
+      lines = (await rooms.gossip(room)).toReversed();
+      failure = null;
+    } catch (error) {
+      failure = describe(error);
+    }
+  }
+</script>
+
+{#if lines === null}
+  <p class="soft">{failure ?? 'One moment …'}</p>
+{:else if lines.length === 0}
+  <p class="soft">Nobody has passed on what you said, so far. Whispers are never passed on.</p>
+{:else}
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <ol class="gossip" aria-label="What was passed on, the latest first" tabindex="0">
+    {#each lines as line (line.id)}
+      <li>
+        <p>
+          <b class="from">{line.from}</b> told <Names names={line.to} />
+          <time class="soft figure" datetime={line.timestamp} title={fullTime(line.timestamp)}>{moment(line.timestamp, clock.now)}</time>
+        </p>
+        <p class="speech">{line.content}</p>
+      </li>
+    {/each}
+  </ol>
+{/if}
+
+<style>
+  p {
+    font-size: var(--text-s);
+  }
+  .gossip {
+    display: grid;
+    gap: var(--s3);
+    max-height: 22rem;
+    overflow-y: auto;
+    scrollbar-width: thin;
+    scrollbar-color: var(--line-strong) transparent;
+  }
+  li {
+    padding-left: var(--s3);
+    border-left: 2px dotted var(--velvet);
+  }
+  b {
+    font-weight: 600;
+  }
+  time {
+    font-size: var(--text-xs);
+  }
+  .speech {
+    font-size: var(--text-m);
+    font-style: italic;
+    line-height: 1.3;
+  }
+</style>

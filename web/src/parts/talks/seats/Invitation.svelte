@@ -1,0 +1,82 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { describe } from '../../../lib/api/client';
+  import { invitationLinks, rooms } from '../../../lib/talks/rooms';
+
+  interface Props {
+    /** Its id. */
+    room: string;
+    /** The room has an invitation that works. */
+    isOut: boolean;
+    onchange: (isOut: boolean) => void;
+  }
+  let { room, isOut, onchange }: Props = $props();
+
+  let link = $state(untrack(() => (isOut ? invitationLinks.get(room) : undefined)));
+  let field: HTMLInputElement | undefined = $state();
+  let renewer: HTMLElement | undefined = $state();
+  let outcome = $state<string | null>(null);
+  let failure = $state<string | null>(null);
+
+  const standing = $derived.by(() => {
+    if (link) return 'Whoever opens it and signs in has a seat, and hears what is said from then on.';
+    return isOut ? 'A link is out. It can’t be shown again; a new one takes its place.' : 'No link is out: nobody new can come in.';
+  });
+
+  async function change(request: (room: string) => Promise<unknown>, done: string): Promise<void> {
+    outcome = failure = null;
+    try {
+      await request(room);
+      link = invitationLinks.get(room);
+      outcome = done;
+      onchange(link !== undefined);
+      renewer?.focus();
+    } catch (error) {
+      failure = describe(error);
+    }
+  }
+
+  async function copy(): Promise<void> {
+    try {
+      await navigator.clipboard.writeText(link ?? '');
+      outcome = 'Copied. Whoever opens it and signs in has a seat.';
+    } catch {
+      // Only a page on this machine or over TLS may use the clipboard.
+      field?.select();
+      outcome = 'The link is selected: copy it from there.';
+    }
+  }
+</script>
+
+{#if link}
+  <div class="row">
+    <input class="field" readonly aria-label="Invitation link" value={link} bind:this={field} onfocus={() => field?.select()} />
+    <button type="button" class="button primary" onclick={copy}>Copy</button>
+  </div>
+{/if}
+<p class="soft" role="status">{outcome ?? standing}</p>
+{#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+<div class="row">
+  <button type="button" class="button small" bind:this={renewer} onclick={() => change(rooms.renewInvitation, 'This is the new link. Earlier ones no longer work.')}>
+    Make a new link
+  </button>
+  {#if isOut}
+    <button type="button" class="button small" onclick={() => change(rooms.revokeInvitation, 'The link no longer works. Whoever has a seat keeps it.')}>Revoke it</button>
+  {/if}
+</div>
+
+<style>
+  .row {
+    display: flex;
+    gap: var(--s2);
+  }
+  .field {
+    min-width: 0;
+  }
+  p {
+    font-size: var(--text-s);
+  }
+  .failure {
+    color: var(--velvet);
+  }
+</style>

@@ -1,0 +1,103 @@
+<script lang="ts">
+  import { rooms, type Member, type Room } from '../../../lib/talks/rooms';
+  import type { RoomTalk } from '../../../lib/rooms/talk.svelte';
+  import { to } from '../../../lib/route';
+  import { router } from '../../../lib/router.svelte';
+  import Confirm from '../../Confirm.svelte';
+  import BringCharacters from './BringCharacters.svelte';
+  import Gossip from './Gossip.svelte';
+  import Invitation from './Invitation.svelte';
+  import Seats from './Seats.svelte';
+
+  interface Props {
+    talk: RoomTalk;
+    room: Room;
+    /** Of its headings. */
+    level: 2 | 3;
+  }
+  let { talk, room, level }: Props = $props();
+
+  /** What can't be undone, and is asked about first. */
+  let question = $state.raw<{ title: string; text: string; verb: string; drop: () => Promise<void> } | null>(null);
+
+  const present = $derived(room.members.filter((member) => member.present));
+  const away = $derived(room.members.filter((member) => !member.present));
+
+  function remove({ seat, name, role }: Member): void {
+    question = {
+      title: `Remove ${name}?`,
+      text: role === 'user' ? 'They lose their seat, and need a newer invitation to come back. What they said stays.' : 'They lose their seat. What they said stays.',
+      verb: 'Remove',
+      drop: () => rooms.removeMember(room.id, seat),
+    };
+  }
+
+  function quit(): void {
+    const { id, you, is_owner } = room;
+    const drop = async (): Promise<void> => {
+      await (is_owner ? rooms.delete(id) : rooms.removeMember(id, you));
+      router.go(to.rooms(), { replace: true });
+    };
+    question = is_owner
+      ? { title: 'Delete this room?', text: 'Everything said in it goes, for everybody and for good.', verb: 'Delete', drop }
+      : { title: 'Leave this room for good?', text: 'You give up your seat and can’t read here any more. What you said stays.', verb: 'Leave', drop };
+  }
+</script>
+
+{#snippet title(text: string)}
+  <svelte:element this={`h${level}`} class="title">{text}</svelte:element>
+{/snippet}
+
+<div class="panel">
+  <section>
+    {@render title('At the table')}
+    <Seats {talk} label="At the table" members={present} onremove={room.is_owner ? remove : undefined} />
+    {#if away.length > 0}
+      {@render title('Away')}
+      <Seats {talk} label="Away" members={away} onremove={room.is_owner ? remove : undefined} />
+    {/if}
+    {#if room.is_owner}<BringCharacters {room} />{/if}
+  </section>
+  {#if room.joined_in}
+    <section>
+      {@render title('Behind your back')}
+      <Gossip room={room.id} latest={talk.lines.at(-1)?.order ?? 0} />
+    </section>
+  {/if}
+  {#if room.is_owner}
+    <section>
+      {@render title('Invite people')}
+      <Invitation room={room.id} isOut={room.has_invitation} onchange={(isOut) => (talk.room = { ...room, has_invitation: isOut })} />
+    </section>
+  {/if}
+  <section>
+    <button type="button" class="quit" onclick={quit}>{room.is_owner ? 'Delete this room' : 'Leave this room for good'}</button>
+  </section>
+</div>
+
+{#if question}<Confirm {...question} onclose={() => (question = null)} />{/if}
+
+<style>
+  .panel,
+  section {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s2);
+  }
+  section + section {
+    margin-top: var(--s2);
+    padding-top: var(--s4);
+    border-top: 1px solid var(--line);
+  }
+  .title {
+    font-size: var(--text-m);
+  }
+  .quit {
+    justify-self: start;
+    min-height: 2rem;
+    color: var(--velvet);
+    font-size: var(--text-s);
+    text-decoration: underline;
+    text-underline-offset: 0.2em;
+  }
+</style>
