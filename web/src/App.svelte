@@ -11,14 +11,14 @@
   import { to } from './lib/route';
   import { unread } from './lib/unread.svelte';
   import { worlds } from './lib/worlds.svelte';
-  import Entrance from './parts/Entrance.svelte';
-  import LiveMark from './parts/LiveMark.svelte';
+  import LiveMark from './parts/shell/LiveMark.svelte';
   import Notice from './parts/Notice.svelte';
-  import SchemeButton from './parts/SchemeButton.svelte';
-  import House from './views/House.svelte';
+  import SchemeButton from './parts/shell/SchemeButton.svelte';
+  import { talkViews } from './views/talks';
+  import House from './views/World.svelte';
 
   // The first view is in the first file; the others come when they are asked for.
-  const later: Record<string, () => Promise<{ default: Component }>> = {
+  const later: Partial<Record<string, () => Promise<{ default: Component }>>> = {
     conversations: () => import('./views/Conversations.svelte'),
     conversation: () => import('./views/Conversation.svelte'),
     map: () => import('./views/Map.svelte'),
@@ -26,11 +26,8 @@
     feed: () => import('./views/Feed.svelte'),
     knows: () => import('./views/Knows.svelte'),
     bonds: () => import('./views/Bonds.svelte'),
-    rooms: () => import('./views/Rooms.svelte'),
-    room: () => import('./views/Room.svelte'),
-    invite: () => import('./views/Invite.svelte'),
     chatroom: () => import('./views/Chatroom.svelte'),
-    chat: () => import('./views/Chat.svelte'),
+    ...talkViews,
     ops: () => import('./views/Operations.svelte'),
   };
   const places = [
@@ -90,7 +87,7 @@
 </header>
 
 {#snippet shown()}
-  {#if view === 'house'}
+  {#if view === 'world' || view === 'home'}
     <House />
   {:else if later[view]}
     {#if loaded?.view !== view}
@@ -117,11 +114,7 @@
 {/snippet}
 
 <main id="main" tabindex="-1">
-  {#if 'world' in router.route}
-    <Entrance route={router.route}>{@render shown()}</Entrance>
-  {:else}
-    {@render shown()}
-  {/if}
+  {@render shown()}
 </main>
 
 <p class="hidden-text" role="status" aria-live="polite">{announcer.text}</p>

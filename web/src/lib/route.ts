@@ -1,85 +1,101 @@
 // Which view a path names. Pages have addresses of their own, so that they can be passed on.
 
+/** What stands behind a world's name in an address. */
+const WORLD_PAGES = ['people', 'past', 'about', 'map', 'bots', 'knows', 'bonds'] as const;
+/** Addresses of one word. */
+const SINGLE_PAGES = ['worlds', 'conversations', 'talks', 'you', 'search', 'rooms', 'chatroom', 'ops'] as const;
+
+type Each<View> = View extends string ? { view: View } : never;
+
 export type Route =
-  | { view: 'house'; world: string | null }
-  | { view: 'conversations' }
-  | { view: 'conversation'; id: string }
-  | { view: 'map'; world: string }
-  | { view: 'bots'; world: string }
+  | Each<'home' | 'missing' | (typeof SINGLE_PAGES)[number]>
+  | (Each<'world' | (typeof WORLD_PAGES)[number]> & { world: string })
+  | { view: 'character'; world: string; slug: string }
   | { view: 'feed'; world: string; name: string | null }
-  | { view: 'knows'; world: string }
-  | { view: 'bonds'; world: string }
-  | { view: 'rooms' }
+  | { view: 'conversation'; id: string }
   | { view: 'room'; id: string }
   | { view: 'invite'; code: string }
-  | { view: 'chat'; character: string | null; session: string | null }
-  | { view: 'chatroom' }
-  | { view: 'ops' }
-  | { view: 'missing' };
+  | { view: 'chat'; character: string | null; session: string | null };
 
-/** An address inside a world; null: of the one that is shown where none is named. */
-export type WorldRoute = Extract<Route, { world: string | null }>;
+export type View = Route['view'];
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
+const MISSING: Route = { view: 'missing' };
 
-function decoded(part: string): string | null {
+function partsOf(path: string): string[] | null {
   try {
-    return decodeURIComponent(part);
+    return path.split('/').filter((part) => part !== '').map(decodeURIComponent);
   } catch {
     return null;
   }
 }
 
+function inWorld(world: string, [page, name, ...more]: readonly string[]): Route {
+  if (page === undefined) return { view: 'world', world };
+  if (more.length > 0) return MISSING;
+  if (page === 'feed') return { view: 'feed', world, name: name ?? null };
+  if (name !== undefined) return page === 'people' ? { view: 'character', world, slug: name } : MISSING;
+  const view = WORLD_PAGES.find((one) => one === page);
+  return view ? { view, world } : MISSING;
+}
+
 export function match(path: string): Route {
-  const parts = path.split('/').filter((part) => part !== '').map(decoded);
-  const [first, second, third, fourth] = parts;
-  if (parts.length === 0) return { view: 'house', world: null };
-  if (first === 'worlds' && parts.length === 2 && second) return { view: 'house', world: second };
-  if (first === 'worlds' && parts.length === 3 && second && (third === 'map' || third === 'bots' || third === 'knows' || third === 'bonds')) {
-    return { view: third, world: second };
+  const parts = partsOf(path);
+  if (parts === null) return MISSING;
+  const [first, second, ...rest] = parts;
+  if (first === undefined) return { view: 'home' };
+  if (first === 'chat' && rest.length <= 1 && parts.slice(1).every((part) => UUID.test(part))) {
+    return { view: 'chat', character: second ?? null, session: rest[0] ?? null };
   }
-  if (first === 'worlds' && parts.length === 3 && second && third === 'feed') return { view: 'feed', world: second, name: null };
-  if (first === 'worlds' && parts.length === 4 && second && third === 'feed' && fourth) {
-    return { view: 'feed', world: second, name: fourth };
+  if (second === undefined) {
+    const view = SINGLE_PAGES.find((one) => one === first);
+    return view ? { view } : MISSING;
   }
-  if (first === 'conversations' && parts.length === 1) return { view: 'conversations' };
-  if (first === 'conversations' && parts.length === 2 && second && UUID.test(second)) {
-    return { view: 'conversation', id: second };
-  }
-  if (first === 'chat' && parts.length === 1) return { view: 'chat', character: null, session: null };
-  if (first === 'chat' && parts.length <= 3 && second && UUID.test(second) && (third === undefined || (third && UUID.test(third)))) {
-    return { view: 'chat', character: second, session: third ?? null };
-  }
-  if (first === 'chatroom' && parts.length === 1) return { view: 'chatroom' };
-  if (first === 'rooms' && parts.length === 1) return { view: 'rooms' };
-  if (first === 'rooms' && parts.length === 2 && second && UUID.test(second)) return { view: 'room', id: second };
-  if (first === 'invite' && parts.length === 2 && second) return { view: 'invite', code: second };
-  if (first === 'ops' && parts.length === 1) return { view: 'ops' };
-  return { view: 'missing' };
+  if (first === 'worlds') return inWorld(second, rest);
+  if (rest.length > 0) return MISSING;
+  if (first === 'invite') return { view: 'invite', code: second };
+  if (first === 'conversations' && UUID.test(second)) return { view: 'conversation', id: second };
+  if (first === 'rooms' && UUID.test(second)) return { view: 'room', id: second };
+  return MISSING;
+}
+
+const part = encodeURIComponent;
+const worldPath = (world: string): string => `/worlds/${part(world)}`;
+
+/** A path with a query of those values that are not empty. */
+export function withQuery(path: string, query: Record<string, string>): string {
+  const text = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== '')).toString();
+  return text === '' ? path : `${path}?${text}`;
 }
 
 /** Paths of the views. */
 export const to = {
-  house: (world: string | null): string => (world === null ? '/' : `/worlds/${encodeURIComponent(world)}`),
-  map: (world: string): string => `/worlds/${encodeURIComponent(world)}/map`,
-  bots: (world: string): string => `/worlds/${encodeURIComponent(world)}/bots`,
-  feed: (world: string, name: string | null = null): string =>
-    `/worlds/${encodeURIComponent(world)}/feed${name === null ? '' : `/${encodeURIComponent(name)}`}`,
-  knows: (world: string, q = ''): string => `/worlds/${encodeURIComponent(world)}/knows${q === '' ? '' : `?${new URLSearchParams({ q })}`}`,
-  bonds: (world: string): string => `/worlds/${encodeURIComponent(world)}/bonds`,
+  home: (): string => '/',
+  house: (world: string | null): string => (world === null ? '/' : worldPath(world)),
+  worlds: (): string => '/worlds',
+  world: worldPath,
+  people: (world: string): string => `${worldPath(world)}/people`,
+  character: (world: string, slug: string): string => `${worldPath(world)}/people/${part(slug)}`,
+  past: (world: string, query: Record<string, string> = {}): string => withQuery(`${worldPath(world)}/past`, query),
+  about: (world: string): string => `${worldPath(world)}/about`,
+  map: (world: string): string => `${worldPath(world)}/map`,
+  bots: (world: string): string => `${worldPath(world)}/bots`,
+  feed: (world: string, name: string | null = null): string => `${worldPath(world)}/feed${name === null ? '' : `/${part(name)}`}`,
+  knows: (world: string, q = ''): string => withQuery(`${worldPath(world)}/knows`, { q }),
+  bonds: (world: string): string => `${worldPath(world)}/bonds`,
   conversations: (): string => '/conversations',
-  conversationsOf: (world: string, participant: string): string =>
-    `/conversations?${new URLSearchParams({ world, participant })}`,
-  conversation: (id: string): string => `/conversations/${encodeURIComponent(id)}`,
-  message: (conversation: string, id: string): string =>
-    `/conversations/${encodeURIComponent(conversation)}#m-${encodeURIComponent(id)}`,
+  conversationsOf: (world: string, participant: string): string => withQuery(`${worldPath(world)}/past`, { participant }),
+  conversation: (id: string): string => `/conversations/${part(id)}`,
+  message: (conversation: string, id: string): string => `/conversations/${part(conversation)}#m-${part(id)}`,
+  talks: (): string => '/talks',
+  you: (): string => '/you',
+  search: (q = ''): string => withQuery('/search', { q }),
   chat: (): string => '/chat',
   chatWith: (character: string, session: string | null = null): string =>
-    `/chat/${encodeURIComponent(character)}${session === null ? '' : `/${encodeURIComponent(session)}`}`,
-  chatroom: (world: string | null = null): string =>
-    `/chatroom${world === null ? '' : `?${new URLSearchParams({ world })}`}`,
+    `/chat/${part(character)}${session === null ? '' : `/${part(session)}`}`,
+  chatroom: (world: string | null = null): string => withQuery('/chatroom', { world: world ?? '' }),
   rooms: (): string => '/rooms',
-  room: (id: string): string => `/rooms/${encodeURIComponent(id)}`,
+  room: (id: string): string => `/rooms/${part(id)}`,
   ops: (): string => '/ops',
-  inbox: (name: string): string => `/ops?${new URLSearchParams({ inbox: name })}`,
+  inbox: (name: string): string => withQuery('/ops', { inbox: name }),
 };

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import addresses from './addresses.json';
 import type { Conversation, Message } from './api/client';
 import { initials, tint } from './avatars';
-import { asJsonLines, asMarkdown } from './export';
+import { asJsonLines, asMarkdown } from './conversations/export';
 import { ago, count, duration, moodWord, names, perSecond, plural } from './format';
-import { legs } from './legs';
+import { legs } from './conversations/legs';
 import { match, to } from './route';
-import { marked } from './snippet';
-import { steady, tree } from './tree';
+import { marked } from './conversations/snippet';
+import { steady, tree } from './conversations/tree';
 
 const NOON = Date.parse('2026-01-31T12:00:00Z');
 
@@ -89,8 +89,8 @@ describe('figures and times', () => {
 describe('addresses', () => {
   it('name views and back', () => {
     const id = '5b0e2f3c-6b1e-5c53-9d0b-0d7c1a2f9f10';
-    expect(match('/')).toEqual({ view: 'house', world: null });
-    expect(match(to.house('a b/c'))).toEqual({ view: 'house', world: 'a b/c' });
+    expect(match('/')).toEqual({ view: 'home' });
+    expect(match(to.world('a b/c'))).toEqual({ view: 'world', world: 'a b/c' });
     expect(match(to.conversation(id))).toEqual({ view: 'conversation', id });
     expect(match('/ops/')).toEqual({ view: 'ops' });
   });

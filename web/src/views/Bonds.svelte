@@ -9,7 +9,7 @@
   import { router } from '../lib/router.svelte';
   import BondsOverTime from '../parts/bonds/BondsOverTime.svelte';
   import Notice from '../parts/Notice.svelte';
-  import WorldHead from '../parts/WorldHead.svelte';
+  import WorldHead from '../parts/world/WorldHead.svelte';
 
   const EVERY: readonly Every[] = ['week', 'day', 'hour'];
 

@@ -2,13 +2,13 @@
   import Search from '@lucide/svelte/icons/search';
   import { untrack } from 'svelte';
   import { count, perSecond, plural } from '../lib/format';
-  import { Directory, PAGE } from '../lib/directory.svelte';
+  import { Directory, PAGE } from '../lib/bots/directory.svelte';
   import { heading } from '../lib/heading';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
   import { worlds } from '../lib/worlds.svelte';
-  import Guests from '../parts/Guests.svelte';
-  import Listen from '../parts/Listen.svelte';
+  import Guests from '../parts/bots/BotTable.svelte';
+  import Listen from '../parts/conversations/Listen.svelte';
   import Notice from '../parts/Notice.svelte';
   import Spark from '../parts/Spark.svelte';
 

@@ -4,23 +4,23 @@
   import { tick, untrack } from 'svelte';
   import { ask, client, describe, type Message } from '../lib/api/client';
   import { casts } from '../lib/casts.svelte';
-  import { asJsonLines, asMarkdown, download } from '../lib/export';
+  import { asJsonLines, asMarkdown, download } from '../lib/conversations/export';
   import { heading } from '../lib/heading';
   import { feed } from '../lib/live/feed.svelte';
   import { fullTime, names, plural } from '../lib/format';
   import { offerPictures } from '../lib/pictures';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
-  import { Talk } from '../lib/talk.svelte';
+  import { LiveConversation } from '../lib/conversations/conversation.svelte';
   import { worlds } from '../lib/worlds.svelte';
-  import ConversationRow from '../parts/ConversationRow.svelte';
+  import ConversationRow from '../parts/conversations/ConversationRow.svelte';
   import Face from '../parts/Face.svelte';
-  import Line from '../parts/Line.svelte';
+  import Line from '../parts/conversations/Line.svelte';
   import Notice from '../parts/Notice.svelte';
   import JoinIn from '../parts/talks/JoinIn.svelte';
 
   const id = $derived(router.route.view === 'conversation' ? router.route.id : '');
-  let talk = $state.raw<Talk | null>(null);
+  let talk = $state.raw<LiveConversation | null>(null);
   let opened = $state.raw<Message | null>(null);
   let failure = $state<string | null>(null);
   let follows = $state(true);
@@ -34,7 +34,7 @@
   offerPictures((name) => (conversation ? casts.picture(conversation.world, name) : null));
 
   $effect(() => {
-    const entered = new Talk(id);
+    const entered = new LiveConversation(id);
     talk = entered;
     return () => entered.leave();
   });
@@ -151,7 +151,7 @@
 
 {#if opened}
   {@const message = opened}
-  {#await import('../parts/PacketSheet.svelte') then { default: PacketSheet }}
+  {#await import('../parts/conversations/PacketSheet.svelte') then { default: PacketSheet }}
     <PacketSheet {message} world={conversation?.world} onclose={() => (opened = null)} />
   {/await}
 {/if}

@@ -8,11 +8,11 @@
   import { heading } from '../lib/heading';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
-  import { tree } from '../lib/tree';
+  import { tree } from '../lib/conversations/tree';
   import { worlds } from '../lib/worlds.svelte';
-  import ConversationRow from '../parts/ConversationRow.svelte';
+  import ConversationRow from '../parts/conversations/ConversationRow.svelte';
   import Notice from '../parts/Notice.svelte';
-  import Snippet from '../parts/Snippet.svelte';
+  import Snippet from '../parts/conversations/Snippet.svelte';
 
   type Page = { what: 'list'; items: Conversation[] } | { what: 'found'; items: Found[] };
 

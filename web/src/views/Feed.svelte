@@ -5,11 +5,11 @@
   import { heading } from '../lib/heading';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
-  import { PAGE, Square, type Which } from '../lib/square.svelte';
+  import { PAGE, FeedPosts, type Which } from '../lib/feed/posts.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import Face from '../parts/Face.svelte';
   import Notice from '../parts/Notice.svelte';
-  import PostCard from '../parts/PostCard.svelte';
+  import PostCard from '../parts/feed/PostCard.svelte';
 
   /** Who has scrolled so far reads, and is not to be carried along. */
   const TOP_PX = 160;
@@ -25,7 +25,7 @@
   const at = $derived(place?.world ?? '');
   const by = $derived(tabs.find(({ by }) => by === router.query.get('by'))?.by ?? '');
   const world = $derived(worlds.all?.find((world) => world.name === at) ?? null);
-  let square = $state.raw<Square | null>(null);
+  let square = $state.raw<FeedPosts | null>(null);
   let scrolled = $state(false);
   let pointed = $state(false);
   let inside = $state(false);
@@ -36,7 +36,7 @@
   $effect(() => {
     if (at === '') return;
     const which: Which = name === null ? { what: 'all' } : { what: by === '' ? 'feed' : by, name };
-    const entered = new Square(at, which);
+    const entered = new FeedPosts(at, which);
     square = entered;
     return () => entered.leave();
   });

@@ -11,7 +11,7 @@
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
   import Findings from '../parts/knows/Findings.svelte';
-  import WorldHead from '../parts/WorldHead.svelte';
+  import WorldHead from '../parts/world/WorldHead.svelte';
 
   const world = $derived(router.route.view === 'knows' ? router.route.world : '');
   const q = $derived(router.query.get('q')?.trim() ?? '');

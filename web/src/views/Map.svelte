@@ -13,7 +13,7 @@
   import { offerPictures } from '../lib/pictures';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
-  import type { Size } from '../lib/stage/geometry';
+  import type { Size } from '../lib/geometry';
   import { theme } from '../lib/theme.svelte';
   import Ground from '../parts/map/Ground.svelte';
   import OwlPost from '../parts/map/OwlPost.svelte';
@@ -21,8 +21,8 @@
   import Walk from '../parts/map/Walk.svelte';
   import Notice from '../parts/Notice.svelte';
   import WorldChoice from '../parts/WorldChoice.svelte';
-  import Pace from '../parts/Pace.svelte';
-  import PauseButton from '../parts/PauseButton.svelte';
+  import Pace from '../parts/world/Pace.svelte';
+  import PauseButton from '../parts/world/PauseButton.svelte';
 
   /** Places that are drawn; a map of more is nothing but names. */
   const PLACES_MAX = 40;

@@ -1,15 +1,15 @@
 <script lang="ts">
   import { describe } from '../lib/api/client';
-  import { Desk } from '../lib/desk.svelte';
+  import { OperationsState } from '../lib/operations/operations.svelte';
   import { count, perSecond, plural } from '../lib/format';
   import { heading } from '../lib/heading';
   import { router } from '../lib/router.svelte';
-  import DeadLetters from '../parts/DeadLetters.svelte';
-  import Inboxes from '../parts/Inboxes.svelte';
-  import Roles from '../parts/Roles.svelte';
-  import Usage from '../parts/Usage.svelte';
+  import DeadLetters from '../parts/operations/DeadLetters.svelte';
+  import Inboxes from '../parts/operations/Inboxes.svelte';
+  import Roles from '../parts/operations/Roles.svelte';
+  import Usage from '../parts/operations/Usage.svelte';
 
-  const desk = new Desk();
+  const desk = new OperationsState();
   document.title = 'Operations · Parlor';
   $effect(() => {
     desk.open();

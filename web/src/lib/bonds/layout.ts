@@ -2,7 +2,7 @@
 // anybody. The same bonds give the same places.
 
 import { forceCollide, forceLink, forceManyBody, forceSimulation, forceX, forceY } from 'd3-force';
-import type { Point, Size } from '../stage/geometry';
+import type { Point, Size } from '../geometry';
 import type { Edge } from './graph';
 
 /** The side of the square that a face with its name takes, in pixels. */

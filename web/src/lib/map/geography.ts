@@ -1,7 +1,7 @@
 // Where the places of a world lie on its map. Nobody says so in a world's file: the map is drawn from
 // the names, always the same for the same names and sheet.
 
-import type { Point, Size } from '../stage/geometry';
+import type { Point, Size } from '../geometry';
 
 export interface Site extends Point {
   slug: string;

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { softLine, type Geography } from '../../lib/map/geography';
-  import type { Size } from '../../lib/stage/geometry';
+  import type { Size } from '../../lib/geometry';
 
   let { geography, sheet }: { geography: Geography; sheet: Size } = $props();
 

@@ -1,0 +1,77 @@
+// Who is in a world to which bots come, looked at anew while somebody looks at the page. Of a large directory
+// only one part is asked for, so that a hundred thousand bots cost no more than fifty.
+
+import { describe, type Conversation } from '../api/client';
+import { questions, type Stats } from '../api/questions';
+import { meet, type Guest } from './crowd';
+
+const EVERY_MS = 2_000;
+/** Rows of a page. */
+export const PAGE = 50;
+/** Conversations beside them. */
+const TALKS = 12;
+/** How many are asked for: feeds, where nobody talks with anybody, are among them. */
+const TALKS_ASKED = 50;
+/** How many were there at each look: five minutes. */
+const HISTORY = 150;
+
+export class Directory {
+  guests = $state.raw<readonly Guest[] | null>(null);
+  talks = $state.raw<readonly Conversation[] | null>(null);
+  stats = $state.raw<Stats | null>(null);
+  /** How many bots there are in all. */
+  count = $state<number | null>(null);
+  /** The last name of this page, if there are more. */
+  next = $state<string | null>(null);
+  population = $state.raw<readonly number[]>([]);
+  error = $state<string | null>(null);
+
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #name = '';
+  #after = '';
+  #turn = 0;
+
+  constructor(readonly world: string) {}
+
+  /** Shows those whose names begin with `name`, after `after`; again and again until {@link leave}. */
+  look(name: string, after: string): void {
+    if (name !== this.#name || after !== this.#after) this.guests = null;
+    this.#name = name;
+    this.#after = after;
+    void this.#round();
+  }
+
+  leave(): void {
+    this.#turn += 1;
+    clearTimeout(this.#timer);
+  }
+
+  async #round(): Promise<void> {
+    clearTimeout(this.#timer);
+    this.#turn += 1;
+    const mine = this.#turn;
+    if (!document.hidden) {
+      const { world } = this;
+      const wish = { world, name: this.#name, cursor: this.#after, limit: PAGE };
+      try {
+        const [bots, talks, stats] = await Promise.all([
+          questions.directory(wish),
+          questions.conversations({ world, status: 'ACTIVE', limit: TALKS_ASKED }),
+          questions.stats(world),
+        ]);
+        if (mine !== this.#turn) return;
+        this.guests = meet(this.guests ?? [], bots.items, bots.nextCursor !== null, Date.now());
+        this.next = bots.nextCursor;
+        this.count = bots.count;
+        this.population = [...this.population, bots.count].slice(-HISTORY);
+        this.talks = talks.items.filter(({ kind }) => kind !== 'feed').slice(0, TALKS);
+        this.stats = stats;
+        this.error = null;
+      } catch (error) {
+        if (mine !== this.#turn) return;
+        this.error = describe(error);
+      }
+    }
+    this.#timer = setTimeout(() => void this.#round(), EVERY_MS);
+  }
+}

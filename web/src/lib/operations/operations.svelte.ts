@@ -1,0 +1,128 @@
+// The figures of the operations page, asked for while somebody looks at it.
+
+import { describe, Refusal, type World } from '../api/client';
+import { questions, type Inbox, type RoleProcess, type Stats } from '../api/questions';
+import { mayEnter } from '../front';
+import { worlds } from '../worlds.svelte';
+
+const EVERY_MS = 2_000;
+/** Points of a course: five minutes. */
+const HISTORY = 150;
+/** Inboxes that are asked for; the others are found by their names. */
+const INBOXES_MAX = 200;
+
+interface Errors {
+  inboxes: string | null;
+  roles: string | null;
+}
+
+/** How an inbox was of late, oldest first. */
+export interface Course {
+  /** Messages that waited or were in work. */
+  depth: readonly number[];
+  published: readonly number[];
+  delivered: readonly number[];
+}
+
+export const STILL: Course = { depth: [], published: [], delivered: [] };
+
+export class OperationsState {
+  inboxes = $state.raw<readonly Inbox[] | null>(null);
+  /** There are more inboxes than these. */
+  more = $state(false);
+  roles = $state.raw<readonly RoleProcess[] | null>(null);
+  stats = $state.raw<Stats | null>(null);
+  history = $state.raw<ReadonlyMap<string, Course>>(new Map());
+  errors = $state.raw<Errors>({ inboxes: null, roles: null });
+  lost = $state<string | null>(null);
+  at = $state<number | null>(null);
+  readonly everySeconds = EVERY_MS / 1_000;
+
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #open = false;
+  #wish = { world: '', name: '' };
+
+  get worlds(): readonly World[] {
+    return worlds.all?.filter(mayEnter) ?? [];
+  }
+
+  open(): void {
+    this.#open = true;
+    void this.#round();
+  }
+
+  close(): void {
+    this.#open = false;
+    clearTimeout(this.#timer);
+  }
+
+  /** Shows only the inboxes of this world in whose names `name` is; an empty text asks for nothing. */
+  narrow(world: string, name: string): void {
+    if (world === this.#wish.world && name === this.#wish.name) return;
+    this.#wish = { world, name };
+    void this.#askInboxes();
+  }
+
+  async setRole(id: string, wish: 'stop' | 'start'): Promise<void> {
+    await questions.setRole(id, wish);
+    await this.#askRoles();
+  }
+
+  async #round(): Promise<void> {
+    clearTimeout(this.#timer);
+    if (!document.hidden) {
+      if (worlds.all === null) void worlds.load();
+      await Promise.all([this.#askInboxes(), this.#askRoles(), this.#askStats()]);
+      this.at = Date.now();
+    }
+    if (this.#open) this.#timer = setTimeout(() => void this.#round(), EVERY_MS);
+  }
+
+  async #askInboxes(): Promise<void> {
+    const wish = this.#wish;
+    try {
+      const { items, nextCursor } = await questions.inboxes({ ...wish, limit: INBOXES_MAX });
+      if (wish !== this.#wish) return;
+      this.inboxes = items;
+      this.more = nextCursor !== null;
+      this.#remember(items);
+      this.errors = { ...this.errors, inboxes: null };
+      this.lost = null;
+    } catch (error) {
+      if (wish === this.#wish) this.#failed('inboxes', error);
+    }
+  }
+
+  async #askRoles(): Promise<void> {
+    try {
+      this.roles = (await questions.roles()).items;
+      this.errors = { ...this.errors, roles: null };
+    } catch (error) {
+      this.#failed('roles', error);
+    }
+  }
+
+  async #askStats(): Promise<void> {
+    this.stats = await questions.stats().catch(() => this.stats);
+  }
+
+  #failed(what: keyof Errors, error: unknown): void {
+    const text = describe(error);
+    this.errors = { ...this.errors, [what]: text };
+    if (error instanceof Refusal && error.code === 'offline') this.lost = text;
+  }
+
+  #remember(inboxes: readonly Inbox[]): void {
+    const history = new Map<string, Course>();
+    const add = (before: readonly number[], value: number): readonly number[] => [...before, value].slice(-HISTORY);
+    for (const inbox of inboxes) {
+      const { depth, published, delivered } = this.history.get(inbox.name) ?? STILL;
+      history.set(inbox.name, {
+        depth: add(depth, inbox.ready + inbox.unacked),
+        published: add(published, inbox.publishedPerSecond),
+        delivered: add(delivered, inbox.deliveredPerSecond),
+      });
+    }
+    this.history = history;
+  }
+}

@@ -1,0 +1,116 @@
+<script lang="ts">
+  import type { Message } from '../../lib/api/client';
+  import { fullTime, names, timeOfDay } from '../../lib/format';
+  import { noteKind } from '../../lib/table/director';
+  import Face from '../Face.svelte';
+
+  interface Props {
+    message: Message;
+    onmessage?: (message: Message) => void;
+    marked?: boolean;
+  }
+  let { message, onmessage, marked = false }: Props = $props();
+
+  const kind = $derived(noteKind(message));
+  const whom = $derived(
+    kind === 'aside' ? 'aside' : `${kind === 'whisper' ? 'whispers to' : 'to'} ${names(message.to)}`,
+  );
+</script>
+
+<li class="line {kind}" class:marked id="m-{message.id}">
+  <Face name={message.from} size="2rem" />
+  <div class="said">
+    <p class="who">
+      <span class="from">{message.from}</span>
+      <span class="soft whom">{whom}</span>
+      <button
+        type="button"
+        class="when soft figure"
+        title="{fullTime(message.createdAt)}. Look at its envelope"
+        aria-label="{timeOfDay(message.createdAt)}, look at the envelope of what {message.from} said"
+        onclick={() => onmessage?.(message)}
+      >
+        {timeOfDay(message.createdAt)}
+      </button>
+    </p>
+    <p class="speech words">{message.text}</p>
+    {#if message.heardFrom.length > 0}<p class="note soft">heard from {names(message.heardFrom)}</p>{/if}
+    {#if message.fallback}<p class="note soft">spoken by the stand-in for a language model</p>{/if}
+  </div>
+</li>
+
+<style>
+  .line {
+    display: grid;
+    grid-template-columns: 2rem minmax(0, 1fr);
+    gap: var(--s3);
+    padding-block: var(--s2);
+    scroll-margin: 6rem;
+    contain: layout style;
+  }
+  .who {
+    display: flex;
+    align-items: baseline;
+    gap: var(--s2);
+    font-size: var(--text-s);
+    min-width: 0;
+  }
+  .from {
+    font-weight: 600;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+    max-width: 60%;
+  }
+  .whom {
+    flex: 1;
+    min-width: 0;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .when {
+    flex: none;
+    min-height: 1.5rem;
+    font-size: var(--text-xs);
+    border-radius: var(--round-s);
+    text-decoration: underline transparent;
+    text-underline-offset: 0.2em;
+  }
+  .line:hover .when,
+  .when:focus-visible {
+    text-decoration-color: currentColor;
+    color: var(--ink);
+  }
+  .words {
+    font-size: var(--text-m);
+    line-height: 1.38;
+    white-space: pre-wrap;
+    text-wrap: pretty;
+  }
+  .note {
+    font-size: var(--text-xs);
+  }
+  .whisper .said {
+    border-left: 2px dotted var(--velvet);
+    padding-left: var(--s3);
+  }
+  .whisper .words,
+  .aside .words {
+    font-style: italic;
+  }
+  .whisper .whom {
+    color: var(--velvet);
+  }
+  .aside .whom {
+    color: var(--porcelain);
+  }
+  .aside .said {
+    border-left: 2px solid var(--porcelain);
+    padding-left: var(--s3);
+  }
+  .marked {
+    background: color-mix(in srgb, var(--brass) 14%, transparent);
+    box-shadow: 0 0 0 var(--s2) color-mix(in srgb, var(--brass) 14%, transparent);
+  }
+</style>

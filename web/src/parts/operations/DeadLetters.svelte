@@ -1,0 +1,151 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { describe, type World } from '../../lib/api/client';
+  import { questions, type DeadLetter } from '../../lib/api/questions';
+  import { clock } from '../../lib/clock.svelte';
+  import { ago, fullTime, plural } from '../../lib/format';
+
+  let { worlds }: { worlds: readonly World[] } = $props();
+
+  const SHOWN_MAX = 50;
+  /** Characters of a letter that are shown. */
+  const BODY_MAX = 4_000;
+  let letters = $state.raw<readonly DeadLetter[] | null>(null);
+  let failure = $state<string | null>(null);
+  let busy = $state(false);
+  /** What is asked for a second time before it is done: it can't be taken back. */
+  let sure = $state<string | null>(null);
+
+  /** How often it is looked for letters that have come since. */
+  const EVERY_MS = 4_000;
+  let more = $state(false);
+  const asked = $derived(worlds.map(({ name }) => name).join('\n'));
+  const mine = $derived(new Set(worlds.filter(({ mayOperate }) => mayOperate).map(({ name }) => name)));
+
+  $effect(() => {
+    if (asked === '') return;
+    untrack(() => void load());
+    const timer = setInterval(() => !document.hidden && !busy && void load(), EVERY_MS);
+    return () => clearInterval(timer);
+  });
+
+  async function load(): Promise<void> {
+    try {
+      const lists = await Promise.all(worlds.map(({ name }) => questions.deadLetters(name)));
+      letters = lists.flatMap((list) => list.items);
+      more = lists.some((list) => list.nextCursor !== null);
+      failure = null;
+    } catch (error) {
+      failure = describe(error);
+    }
+  }
+
+  async function settle(wish: 'replay' | 'drop', world: string, ids: string[] | 'all'): Promise<void> {
+    const what = `${world} ${ids}`;
+    if (wish === 'drop' && sure !== what) {
+      sure = what;
+      return;
+    }
+    sure = null;
+    busy = true;
+    try {
+      await questions.settleDeadLetters(wish, world, ids);
+      await load();
+    } catch (error) {
+      failure = describe(error);
+    } finally {
+      busy = false;
+    }
+  }
+</script>
+
+<section aria-labelledby="dead">
+  <h2 id="dead">Dead letters {#if letters}<span class="soft figure">{letters.length}{more ? ' and more' : ''}</span>{/if}</h2>
+  {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+  {#if letters === null}
+    <p class="soft">{failure ? 'The list can’t be had.' : 'Asking …'}</p>
+  {:else if letters.length === 0}
+    <p class="soft">None: every event could be carried out.</p>
+  {:else}
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <div class="wide" tabindex="0" role="group" aria-label="Table of dead letters">
+      <table>
+        <thead>
+          <tr><th scope="col">World</th><th scope="col">Inbox</th><th scope="col">Why</th><th scope="col"><span class="hidden-text">What one can do</span></th></tr>
+        </thead>
+        <tbody>
+          {#each letters.slice(0, SHOWN_MAX) as letter (letter.id)}
+            <tr>
+              <td>{letter.world}</td>
+              <td>{letter.inbox}</td>
+              <td class="why">
+                {letter.reason}
+                <span class="soft at"><time datetime={letter.at} title={fullTime(letter.at)}>{ago(letter.at, clock.now)}</time></span>
+                {#if letter.body}
+                  <details>
+                    <summary>What it says</summary>
+                    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+                    <pre tabindex="0">{letter.body.slice(0, BODY_MAX)}{letter.body.length > BODY_MAX ? ' …' : ''}</pre>
+                  </details>
+                {/if}
+              </td>
+              <td class="num">
+                {#if mine.has(letter.world)}
+                  <button type="button" class="button small" disabled={busy} aria-label="Replay the letter to {letter.inbox}" onclick={() => settle('replay', letter.world, [letter.id])}>Replay</button>
+                  <button type="button" class="button small" disabled={busy} aria-label="{sure === `${letter.world} ${letter.id}` ? 'Really drop' : 'Drop'} the letter to {letter.inbox}" onclick={() => settle('drop', letter.world, [letter.id])}>
+                    {sure === `${letter.world} ${letter.id}` ? 'Really drop it' : 'Drop'}
+                  </button>
+                {/if}
+              </td>
+            </tr>
+          {/each}
+        </tbody>
+      </table>
+    </div>
+    {#if letters.length > SHOWN_MAX}<p class="soft">and {plural(letters.length - SHOWN_MAX, 'other')}</p>{/if}
+    <p class="all">
+      {#each [...new Set(letters.map((letter) => letter.world))].filter((world) => mine.has(world)) as world (world)}
+        <button type="button" class="button small" disabled={busy} onclick={() => settle('replay', world, 'all')}>Replay all of {world}</button>
+        <button type="button" class="button small" disabled={busy} onclick={() => settle('drop', world, 'all')}>
+          {sure === `${world} all` ? `Really drop all of ${world}` : `Drop all of ${world}`}
+        </button>
+      {/each}
+    </p>
+  {/if}
+</section>
+
+<style>
+  .why {
+    overflow-wrap: anywhere;
+  }
+  .at {
+    margin-left: var(--s2);
+    white-space: nowrap;
+  }
+  summary {
+    width: max-content;
+    cursor: pointer;
+    color: var(--ink-soft);
+  }
+  pre {
+    margin: var(--s2) 0 0;
+    padding: var(--s2) var(--s3);
+    max-height: 14rem;
+    overflow: auto;
+    font-family: var(--mono);
+    font-size: 0.8125rem;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+    background: var(--panel-deep);
+    border: 1px solid var(--line);
+  }
+  .all {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s2);
+    margin-top: var(--s3);
+  }
+  .failure {
+    color: var(--velvet);
+  }
+</style>

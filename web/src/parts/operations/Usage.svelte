@@ -1,0 +1,85 @@
+<script lang="ts">
+  import { describe } from '../../lib/api/client';
+  import { questions, type UsageReport } from '../../lib/api/questions';
+  import { count, duration } from '../../lib/format';
+
+  const DAYS = 7;
+  const ROWS_MAX = 100;
+  let report = $state.raw<UsageReport | null>(null);
+  let failure = $state<string | null>(null);
+  /** Budgets that limit something. */
+  const budgets = $derived(
+    report?.budgets.filter(({ calls, tokens }) => calls.max !== null || tokens.max !== null) ?? [],
+  );
+  const rows = $derived(report?.items.slice(0, ROWS_MAX) ?? []);
+
+  const EVERY_MS = 15_000;
+
+  function load(): void {
+    questions.usage(DAYS).then(
+      (found) => ((report = found), (failure = null)),
+      (error) => (failure = describe(error)),
+    );
+  }
+  $effect(() => {
+    load();
+    const timer = setInterval(() => !document.hidden && load(), EVERY_MS);
+    return () => clearInterval(timer);
+  });
+
+  const latency = (ms: number | null): string => (ms === null ? '–' : duration(ms * 1_000));
+  const left = (share: { left: number | null }): string => (share.left === null ? 'no limit' : count(share.left));
+</script>
+
+<section aria-labelledby="usage">
+  <h2 id="usage">Language models, last seven days</h2>
+  {#if report === null}
+    <p class="soft">{failure ? `Not to be had: ${failure}` : 'Asking …'}</p>
+  {:else}
+    {#if rows.length === 0}
+      <p class="soft">No model was asked: scripted dialects speak for everybody.</p>
+    {:else}
+      <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+      <div class="wide" tabindex="0" role="group" aria-label="Table of calls">
+        <table>
+          <thead>
+            <tr>
+              <th scope="col">Day</th><th scope="col">World</th><th scope="col">Model</th>
+              <th scope="col" class="num">Calls</th><th scope="col" class="num">Tokens in</th><th scope="col" class="num">Tokens out</th>
+              <th scope="col" class="num">Half within</th><th scope="col" class="num">99 of 100 within</th>
+              <th scope="col" class="num">Failed</th><th scope="col" class="num">Fallbacks</th>
+            </tr>
+          </thead>
+          <tbody>
+            {#each rows as row (`${row.day} ${row.world} ${row.model}`)}
+              <tr>
+                <td class="figure">{row.day}</td><td>{row.world}</td><td>{row.model}</td>
+                <td class="num">{count(row.calls)}</td><td class="num">{count(row.tokensIn)}</td><td class="num">{count(row.tokensOut)}</td>
+                <td class="num">{latency(row.latencyMs.p50)}</td><td class="num">{latency(row.latencyMs.p99)}</td>
+                <td class="num">{count(row.failed)}</td><td class="num">{count(row.fallbacks)}</td>
+              </tr>
+            {/each}
+          </tbody>
+        </table>
+      </div>
+    {/if}
+    {#if budgets.length > 0}
+      <h3>Left of today’s budgets</h3>
+      <table>
+        <thead><tr><th scope="col">World</th><th scope="col" class="num">Calls</th><th scope="col" class="num">Tokens</th></tr></thead>
+        <tbody>
+          {#each budgets as budget (budget.world)}
+            <tr><td>{budget.world}</td><td class="num">{left(budget.calls)}</td><td class="num">{left(budget.tokens)}</td></tr>
+          {/each}
+        </tbody>
+      </table>
+    {/if}
+  {/if}
+</section>
+
+<style>
+  h3 {
+    font-size: var(--text-m);
+    margin: var(--s4) 0 var(--s2);
+  }
+</style>

@@ -1,0 +1,67 @@
+<script lang="ts">
+  import { feed } from '../../lib/live/feed.svelte';
+  import { timeOfDay } from '../../lib/format';
+
+  const said = $derived.by(() => {
+    switch (feed.state) {
+      case 'live':
+        return 'Live';
+      case 'lost':
+        return feed.lostAt === null
+          ? 'Not live, trying again'
+          : `Not live since ${timeOfDay(new Date(feed.lostAt).toISOString())}`;
+      case 'connecting':
+        return 'Connecting';
+      case 'asleep':
+        return 'Asleep';
+      default:
+        return '';
+    }
+  });
+</script>
+
+<!-- Told by words and shape, not by colour alone; a screen reader hears of changes. -->
+<p class="mark {feed.state}" role="status">
+  {#if said}<span class="dot" aria-hidden="true"></span><span class="said">{said}</span>{/if}
+</p>
+
+<style>
+  .mark {
+    display: flex;
+    align-items: center;
+    gap: var(--s2);
+    min-width: 4.5rem;
+    font-size: var(--text-s);
+    color: var(--ink-soft);
+    white-space: nowrap;
+  }
+  .dot {
+    width: 0.625rem;
+    height: 0.625rem;
+    border: 2px solid currentColor;
+    border-radius: 50%;
+  }
+  .live .dot {
+    color: var(--good);
+    background: currentColor;
+  }
+  .lost {
+    padding: 2px var(--s3);
+    border-radius: var(--round-s);
+    background: var(--velvet-soft);
+    color: var(--velvet);
+    font-weight: 500;
+  }
+  .lost .dot {
+    border-radius: 0;
+    rotate: 45deg;
+  }
+  @media (max-width: 46rem) {
+    .mark:not(.lost) .said {
+      font-size: var(--text-xs);
+    }
+    .mark {
+      min-width: 0;
+    }
+  }
+</style>

@@ -1,0 +1,23 @@
+<script lang="ts">
+  import Moon from '@lucide/svelte/icons/moon';
+  import Sun from '@lucide/svelte/icons/sun';
+  import SunMoon from '@lucide/svelte/icons/sun-moon';
+  import { theme } from '../../lib/theme.svelte';
+
+  const looks = {
+    system: { Icon: SunMoon, name: 'as the system' },
+    light: { Icon: Sun, name: 'by day' },
+    dark: { Icon: Moon, name: 'by night' },
+  };
+  const look = $derived(looks[theme.scheme]);
+</script>
+
+<button
+  type="button"
+  class="icon-button"
+  aria-label="Light: {look.name}. Change"
+  title="Light: {look.name}"
+  onclick={() => theme.next()}
+>
+  <look.Icon size={20} strokeWidth={1.75} aria-hidden="true" />
+</button>

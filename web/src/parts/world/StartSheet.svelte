@@ -1,0 +1,69 @@
+<script lang="ts">
+  import { ask, client, describe } from '../../lib/api/client';
+  import type { LiveWorld } from '../../lib/world/world.svelte';
+  import { uuid } from '../../lib/uuid';
+  import Choice from './Choice.svelte';
+  import Sheet from '../Sheet.svelte';
+
+  let { house, onclose }: { house: LiveWorld; onclose: () => void } = $props();
+
+  let from = $state('');
+  let to = $state('');
+  let topic = $state('');
+  let message = $state('');
+  let busy = $state(false);
+  let failure = $state<string | null>(null);
+  // The same wish sent twice, by a double click or after a cut, starts one conversation.
+  const key = uuid();
+  let attempt = 0;
+
+  async function start(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    busy = true;
+    failure = null;
+    const given = (text: string): string | null => text.trim() || null;
+    const body = { from: given(from), to: given(to), topic: given(topic), message: given(message) };
+    try {
+      await ask(
+        client.POST('/api/worlds/{world}/conversations', {
+          params: { path: { world: house.name }, header: { 'Idempotency-Key': `${key}-${attempt}` } },
+          body,
+        }),
+      );
+      onclose();
+    } catch (error) {
+      failure = describe(error);
+      attempt += 1;
+    } finally {
+      busy = false;
+    }
+  }
+</script>
+
+<Sheet title="Start a conversation" about="What you leave open the dice choose." {onclose}>
+  <form onsubmit={start}>
+    <Choice legend="Who begins" name="from" cast={house.cast} not={to} bind:chosen={from} />
+    <Choice legend="With whom" name="to" cast={house.cast} not={from} bind:chosen={to} />
+    <div>
+      <label class="label" for="topic">About what</label>
+      <input id="topic" class="field" maxlength="300" autocomplete="off" placeholder="Anything" bind:value={topic} />
+    </div>
+    <div>
+      <label class="label" for="message">First line, in their mouth</label>
+      <textarea id="message" class="field speech" rows="3" maxlength="2000" placeholder="They find their own words" bind:value={message}></textarea>
+    </div>
+    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+    {#if house.world?.paused}<p class="soft">The world is paused: they will begin when it goes on.</p>{/if}
+    <button type="submit" class="button primary" disabled={busy}>{busy ? 'Starting …' : 'Start'}</button>
+  </form>
+</Sheet>
+
+<style>
+  form {
+    display: grid;
+    gap: var(--s5);
+  }
+  .failure {
+    color: var(--velvet);
+  }
+</style>
