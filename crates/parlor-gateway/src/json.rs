@@ -170,7 +170,7 @@ pub struct Message {
 #[schema(example = json!({
     "name": "friends", "title": "Central Perk", "about": "Friends who can't let a remark go.",
     "access": "open", "paused": false, "pace": "1s", "characters": ["ross", "rachel"],
-    "mechanics": ["exchange_limit", "gossip"],
+    "mechanics": ["exchange_limit", "gossip"], "stage": "table", "guests": true, "talk": "room",
     "routing": {
         "inbox": "character", "exchange": {"name": "friends-exchange", "type": "direct"},
         "queue": "q-{Name}", "key": "{Name}", "answers": null
@@ -197,6 +197,13 @@ pub struct World {
     pub mechanics: Vec<String>,
     /// Signed-in people may make rooms in it, and join in.
     pub rooms: bool,
+    /// How the page draws it.
+    pub stage: Stage,
+    /// The first lines of a talk need no account: see `POST /guests`.
+    pub guests: bool,
+    /// How one talks with a character of it; null where one can't.
+    #[schema(required = true)]
+    pub talk: Option<TalkKind>,
     /// Its names on the bus.
     pub routing: Routing,
     /// `GET` paths that start a conversation.
@@ -208,6 +215,56 @@ pub struct World {
     /// The caller may pause it, set its pace and close its conversations.
     #[serde(rename = "mayOperate")]
     pub may_operate: bool,
+}
+
+/// How the page draws a world: a table, a map, the nest of companions, a street of posts, a wall of portraits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "described together")]
+pub enum Stage {
+    Table,
+    Map,
+    Nest,
+    Street,
+    Wall,
+}
+
+impl Stage {
+    /// The one that the world's file names, or else the one that fits its mechanics.
+    fn of(world: &model::World) -> Self {
+        use model::world::Stage as Named;
+        let has = |mechanic| world.mechanics.contains_key(mechanic);
+        match world.visiting.stage {
+            Some(Named::Table) => Self::Table,
+            Some(Named::Map) => Self::Map,
+            Some(Named::Nest) => Self::Nest,
+            Some(Named::Street) => Self::Street,
+            Some(Named::Wall) => Self::Wall,
+            None if has("travel") => Self::Map,
+            None if has("group") => Self::Nest,
+            None if has("feed") => Self::Street,
+            None if world.has_chat() => Self::Wall,
+            None => Self::Table,
+        }
+    }
+}
+
+/// How people talk with characters: `chat` (`/me/sessions`) or `room` (`/me/rooms`).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+#[expect(missing_docs, reason = "described together")]
+pub enum TalkKind {
+    Chat,
+    Room,
+}
+
+impl TalkKind {
+    pub(crate) fn of(world: &model::World) -> Option<Self> {
+        if world.has_chat() {
+            return Some(Self::Chat);
+        }
+        matches!(Rooms::of(world), Ok(Some(_))).then_some(Self::Room)
+    }
 }
 
 /// A world's names on the bus.
@@ -488,6 +545,9 @@ impl World {
                 .map(|c| c.address().to_string())
                 .collect(),
             mechanics: world.mechanics.keys().cloned().collect(),
+            stage: Stage::of(world),
+            guests: world.visiting.guests,
+            talk: TalkKind::of(world),
             rooms: matches!(Rooms::of(world), Ok(Some(_))),
             routing: Routing {
                 inbox: routing.inbox,

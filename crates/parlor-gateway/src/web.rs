@@ -38,15 +38,23 @@ const NEVER: [&str; 6] = [
 ];
 /// The addresses at which the page shows something, as `web/src/lib/route.ts` reads them. `{id}` is a UUID, any
 /// other name in braces stands for whatever is there.
-const VIEWS: [&str; 18] = [
+const VIEWS: [&str; 26] = [
     "/",
+    "/worlds",
     "/worlds/{world}",
+    "/worlds/{world}/people",
+    "/worlds/{world}/people/{slug}",
+    "/worlds/{world}/past",
+    "/worlds/{world}/about",
     "/worlds/{world}/map",
     "/worlds/{world}/bots",
     "/worlds/{world}/feed",
     "/worlds/{world}/feed/{name}",
     "/worlds/{world}/knows",
     "/worlds/{world}/bonds",
+    "/search",
+    "/talks",
+    "/you",
     "/rooms",
     "/rooms/{id}",
     "/invite/{code}",
@@ -238,6 +246,10 @@ struct PageAsset {
 }
 
 static TABLE: LazyLock<HashMap<String, PageAsset>> = LazyLock::new(|| {
+    #[cfg(debug_assertions)]
+    if let Some(directory) = std::env::var_os("PARLOR_WEB_DIR") {
+        return read_directory(directory.as_ref()).expect("PARLOR_WEB_DIR names a built page");
+    }
     let mut folders = vec![&BUILT];
     let mut entries = HashMap::new();
     while let Some(folder) = folders.pop() {
@@ -249,6 +261,26 @@ static TABLE: LazyLock<HashMap<String, PageAsset>> = LazyLock::new(|| {
     }
     entries
 });
+
+/// A page that was built after the binary, for who works on it.
+#[cfg(debug_assertions)]
+fn read_directory(root: &std::path::Path) -> std::io::Result<HashMap<String, PageAsset>> {
+    let mut folders = vec![String::new()];
+    let mut entries = HashMap::new();
+    while let Some(folder) = folders.pop() {
+        for entry in std::fs::read_dir(root.join(folder.trim_start_matches('/')))? {
+            let entry = entry?;
+            let path = format!("{folder}/{}", entry.file_name().display());
+            if entry.file_type()?.is_dir() {
+                folders.push(path);
+            } else {
+                let bytes = std::fs::read(entry.path())?.leak();
+                entries.insert(path.clone(), PageAsset::new(path, bytes));
+            }
+        }
+    }
+    Ok(entries)
+}
 
 impl PageAsset {
     fn new(path: String, plain: &'static [u8]) -> Self {
@@ -292,6 +324,8 @@ fn content_type(path: &str) -> &'static str {
         "js" => "text/javascript; charset=utf-8",
         "css" => "text/css; charset=utf-8",
         "svg" => "image/svg+xml",
+        "png" => "image/png",
+        "jpg" => "image/jpeg",
         "woff2" => "font/woff2",
         "json" => "application/json",
         "txt" => "text/plain; charset=utf-8",

@@ -33,6 +33,7 @@ pub(crate) fn world(names: &[&str], mechanics: serde_json::Value) -> Arc<World> 
 pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Arc<World> {
     let dialect = DialectSpec::new(DialectKind::Gibberish);
     Arc::new(World::new(WorldParts {
+        visiting: parlor_model::world::Visiting::default(),
         name: Slug::new("toy").unwrap(),
         title: "Toy".into(),
         about: String::new(),

@@ -72,6 +72,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         ..Character::new(Slug::of_name(name).unwrap(), name)
     };
     Arc::new(World::new(WorldParts {
+        visiting: parlor_model::world::Visiting::default(),
         name: slug(name),
         title: "Central Perk".to_owned(),
         about: "Friends who can't let a remark go.".to_owned(),

@@ -5,6 +5,7 @@ mod cast;
 mod crisis;
 mod dialects;
 mod document;
+mod faces;
 mod findings;
 mod form;
 mod meaning;

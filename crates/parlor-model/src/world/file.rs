@@ -4,7 +4,9 @@
 //! Everything has a default, also what the schema requires: a file is checked against the schema
 //! first, and what is wrong in it is left out, so that the rest can be read and checked as well.
 
-use super::{Access, DialectKind, ExchangeKind, InboxKind, Llm, Topic, TriggerStart};
+use super::{
+    Access, DialectKind, ExchangeKind, InboxKind, Llm, Stage, Topic, TriggerStart, WhenWatched,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -83,6 +85,16 @@ pub struct WorldTable {
     pub seed: Option<u64>,
     /// Who may enter: "open" (anybody who reaches the server) or "session" (a signed-in person).
     pub access: Access,
+    /// Whether somebody without an account may say their first ten lines to the characters.
+    pub guests: bool,
+    /// How the page draws the world: "table", "map", "nest", "street" (of posts) or "wall" (of portraits).
+    /// Default: what fits its mechanics.
+    #[schemars(with = "Stage")]
+    pub stage: Option<Stage>,
+    /// A directory with pictures of the cast, each named by a slug (ross.svg; or .png, .jpg, .webp) and at most
+    /// 1 MiB: a path relative to this file, inside its directory. Who has none there gets a drawn one.
+    #[schemars(with = "String", length(min = 1, max = 1000))]
+    pub faces: Option<String>,
     /// Pause between lines: "0", "30ms", "1s", "2.5s" or "1m", at most a day. Default: what the
     /// server is set to.
     #[schemars(with = "String")]
@@ -96,6 +108,9 @@ pub struct TriggerTable {
     /// "http" (on request), "always" (a new conversation whenever none is going on) or "cron" (at
     /// the times of [schedule]).
     pub start: TriggerStart,
+    /// While somebody looks and nobody talks: "scripted" (a conversation begins, for which no language model is
+    /// asked), "model" (one begins as on request) or "replay" (the last one is shown again).
+    pub when_watched: WhenWatched,
     /// Extra paths that start a conversation (where characters travel: a run) when they are opened,
     /// each beginning with a slash ("/start-convo-bro").
     #[schemars(length(max = 20))]

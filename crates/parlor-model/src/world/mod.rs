@@ -13,6 +13,7 @@ mod remarks;
 mod route;
 mod schedule;
 mod taken;
+mod visiting;
 
 pub use file::{OnFailure, PeopleMemory, Style};
 pub use llm::Llm;
@@ -21,6 +22,7 @@ pub use place::Place;
 pub use route::{Binding, ExchangeKind, InboxKind, Routing, Template, TemplateError, Topology};
 pub use schedule::{DEFAULT_BATCH, Schedule};
 pub use taken::{Objection, TakenNames};
+pub use visiting::{Face, Stage, Visiting, WhenWatched};
 
 use crate::card::{Card, Visibility};
 use crate::crisis::CrisisHelp;
@@ -46,6 +48,8 @@ pub struct World {
     pub seed: Option<u64>,
     /// Who may enter.
     pub access: Access,
+    /// What it is like for somebody who comes by.
+    pub visiting: Visiting,
     /// Pause between lines; `None` = whatever the server is set to.
     pub pace: Option<Pace>,
     /// What starts a conversation.
@@ -336,6 +340,8 @@ pub struct WorldParts {
     pub seed: Option<u64>,
     /// See [`World::access`].
     pub access: Access,
+    /// See [`World::visiting`].
+    pub visiting: Visiting,
     /// See [`World::pace`].
     pub pace: Option<Pace>,
     /// See [`World::trigger`].
@@ -379,6 +385,7 @@ impl World {
             about: parts.about,
             seed: parts.seed,
             access: parts.access,
+            visiting: parts.visiting,
             pace: parts.pace,
             trigger: parts.trigger,
             schedule: parts.schedule,

@@ -36,12 +36,13 @@ const UNSET: [&str; 6] = [
     "deliveries_at",
 ];
 /// Variables of ours that are no settings.
-const NOT_SETTINGS: [&str; 5] = [
+const NOT_SETTINGS: [&str; 6] = [
     "PARLOR_API_KEY",
     "PARLOR_CONFIG",
     "PARLOR_INSTALL_TOOLS",
     "PARLOR_TOKEN",
     "PARLOR_URL",
+    "PARLOR_WEB_DIR",
 ];
 /// Prefixes of variables that the project's tests and scripts use.
 const NOT_SETTINGS_PREFIX: [&str; 2] = ["PARLOR_TEST_", "PARLOR_SERVICES_"];

@@ -4,17 +4,18 @@
 use super::cast::{self, CheckedCast};
 use super::document::Document;
 use super::findings::{Diagnosis, Findings, list, nearest, shorten};
-use super::{Vocabulary, crisis, dialects, places, routes};
+use super::{Vocabulary, crisis, dialects, faces, places, routes};
 use crate::json_schema::escape;
 use crate::name::Slug;
 use crate::world::file::{LlmTable, ScheduleTable, WorldFile};
 use crate::world::{
     Access, DialectKind, DialectSpec, InvalidPace, Llm, Memory, Pace, Schedule, Topic, Trigger,
-    TriggerStart, World, WorldParts,
+    TriggerStart, Visiting, World, WorldParts,
 };
 use chrono::NaiveDate;
 use serde_json::Value;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// What the checks look things up in.
 pub(super) struct CheckContext<'a> {
@@ -51,6 +52,8 @@ impl CheckContext<'_> {
         let topics = self.topics(&file.topics, findings);
         self.model(file.llm.model.as_deref(), "/llm/model", findings);
         let crisis = crisis::check(self, &file.crisis, findings);
+        let faces = file.world.faces.as_deref();
+        let faces = faces::find(self, faces, &mut cast.characters, findings);
         let name = name?;
         Some(World::new(WorldParts {
             title: file.world.title.unwrap_or_else(|| name.to_string()),
@@ -58,6 +61,12 @@ impl CheckContext<'_> {
             about: file.world.about,
             seed: file.world.seed,
             access: file.world.access,
+            visiting: Visiting {
+                stage: file.world.stage,
+                guests: file.world.guests,
+                when_watched: file.trigger.when_watched,
+                faces: Arc::new(faces),
+            },
             pace,
             trigger: Trigger {
                 start: file.trigger.start,

@@ -1,0 +1,61 @@
+//! Finds the pictures of the cast in the directory that `[world] faces` names.
+
+use super::dialects::is_inside;
+use super::findings::{Findings, shorten};
+use super::meaning::CheckContext;
+use crate::name::Slug;
+use crate::world::{Character, Face};
+use std::collections::BTreeMap;
+
+/// Most that the faces of a world have together, in bytes.
+const FACES_BYTES_MAX: usize = 64 << 20;
+
+/// The faces that are there. It is no mistake to have none: the page draws one then.
+pub(super) fn find(
+    meaning: &CheckContext<'_>,
+    directory: Option<&str>,
+    cast: &mut [Character],
+    findings: &mut Findings,
+) -> BTreeMap<Slug, Face> {
+    let mut faces = BTreeMap::new();
+    let Some(directory) = directory.map(|name| name.trim_end_matches('/')) else {
+        return faces;
+    };
+    let at = meaning.at("/world/faces");
+    if !is_inside(directory) {
+        let name = shorten(directory);
+        findings.add(at, || {
+            (
+                format!("'{name}' is not inside the directory of this file"),
+                "write a relative path without '..', with / between its parts".to_owned(),
+            )
+        });
+        return faces;
+    }
+    let mut total_bytes = 0;
+    for character in cast {
+        let found = Face::EXTENSIONS.iter().find_map(|extension| {
+            let path = format!("{directory}/{}.{extension}", character.slug);
+            (meaning.read)(&path).ok().map(|bytes| (path, bytes))
+        });
+        let Some((path, bytes)) = found else {
+            continue;
+        };
+        total_bytes += bytes.len();
+        if total_bytes > FACES_BYTES_MAX {
+            let most = FACES_BYTES_MAX >> 20;
+            findings.add(at, || {
+                format!("the faces have more than {most} MiB together")
+            });
+            break;
+        }
+        match Face::new(bytes) {
+            Ok(face) => {
+                character.picture = true;
+                faces.insert(character.slug.clone(), face);
+            }
+            Err(reason) => findings.add(at, || format!("'{}' {reason}", shorten(&path))),
+        }
+    }
+    faces
+}

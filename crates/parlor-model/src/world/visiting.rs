@@ -1,0 +1,91 @@
+//! What a world is like for somebody who comes by: its stage, its faces, and what they may do without an account.
+
+use crate::card::Media;
+use crate::name::Slug;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+
+/// What a world is like for somebody who comes by.
+#[derive(Debug, Clone, Default)]
+pub struct Visiting {
+    /// The stage that its file names; `None`: the one that fits its mechanics.
+    pub stage: Option<Stage>,
+    /// Whether the first lines of a talk need no account.
+    pub guests: bool,
+    /// What happens while somebody looks and nobody talks.
+    pub when_watched: WhenWatched,
+    /// Pictures of the cast, by slug.
+    pub faces: Arc<BTreeMap<Slug, Face>>,
+}
+
+/// How the page draws a world.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum Stage {
+    /// Everybody sits around a table.
+    Table,
+    /// Places, and the ways between them.
+    Map,
+    /// The home of somebody's companions.
+    Nest,
+    /// A street of posts.
+    Street,
+    /// A wall of portraits.
+    Wall,
+}
+
+/// What happens while somebody looks at a world in which nobody talks.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum WhenWatched {
+    /// A conversation begins for which no language model is asked.
+    #[default]
+    Scripted,
+    /// A conversation begins as on request, with a language model where there is one.
+    Model,
+    /// Nothing begins; the last conversation is shown again.
+    Replay,
+}
+
+/// The picture of a character of a world file. Unlike that of a card it may be a drawing (SVG).
+#[derive(Clone, PartialEq, Eq)]
+pub struct Face {
+    /// As `image/svg+xml`.
+    pub media_type: &'static str,
+    /// The file.
+    pub bytes: Vec<u8>,
+}
+
+impl Face {
+    /// What the names of such files end in; of several that are there the first counts.
+    pub const EXTENSIONS: [&str; 4] = ["svg", "png", "jpg", "webp"];
+    /// The largest file, in bytes.
+    pub const BYTES_MAX: usize = 1 << 20;
+
+    /// The picture in a file.
+    ///
+    /// # Errors
+    /// Why it is none, as the end of the sentence "the file ..".
+    pub fn new(bytes: Vec<u8>) -> Result<Self, String> {
+        if bytes.len() > Self::BYTES_MAX {
+            return Err(format!("has more than {} MiB", Self::BYTES_MAX >> 20));
+        }
+        let media_type = match Media::of(&bytes) {
+            Some(media) => media.as_str(),
+            None if std::str::from_utf8(&bytes).is_ok_and(|text| text.contains("<svg")) => {
+                "image/svg+xml"
+            }
+            None => return Err("is no SVG, PNG, JPEG or WebP".to_owned()),
+        };
+        Ok(Self { media_type, bytes })
+    }
+}
+
+impl fmt::Debug for Face {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} of {} bytes", self.media_type, self.bytes.len())
+    }
+}
