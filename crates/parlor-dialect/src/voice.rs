@@ -5,7 +5,7 @@ use crate::llm::dialect::LlmDialect;
 use async_trait::async_trait;
 use parlor_model::nameless::said_to;
 use parlor_model::text::tidy;
-use parlor_model::{Character, Prompt};
+use parlor_model::{Character, ConversationId, Prompt};
 use parlor_ports::dialect::{ChatModel, Dialect, Utterance};
 use parlor_ports::error::{PortError, PortResult};
 use std::sync::Arc;
@@ -95,12 +95,15 @@ impl ScriptedDialect {
         }
     }
 
-    /// True where somebody else has the words: no model is named for the speaker, or what is scripted does not
-    /// fit what a person has told.
+    /// True where somebody else has the words: no model is named for the speaker or may be asked for the
+    /// conversation, or what is scripted does not fit what a person has told.
     fn is_silent(&self, prompt: &Prompt) -> bool {
         match &self.first {
             First::Scripted(_) => prompt.crisis.is_told(),
-            First::Llm(llm) => !llm.speaks_for(&prompt.speaker),
+            First::Llm(llm) => {
+                !llm.speaks_for(&prompt.speaker)
+                    || prompt.conversation.is_some_and(ConversationId::is_scripted)
+            }
         }
     }
 

@@ -24,6 +24,8 @@ pub struct OpeningRequest {
     pub topic: Option<String>,
     /// The first line.
     pub message: Option<String>,
+    /// No language model is asked for it, nor for the gossip that comes of it.
+    pub scripted: bool,
 }
 
 /// A conversation about to be opened.
@@ -76,7 +78,7 @@ impl Engine {
             return Err(OpeningError::EmptyMessage);
         }
         let conversation = Conversation {
-            id: ConversationId::derive(key, self.world().name.as_str()),
+            id: ConversationId::derive(key, self.world().name.as_str()).scripted_if(wish.scripted),
             world: self.world().name.clone(),
             kind: ConversationKind::Duet,
             parent_id: None,

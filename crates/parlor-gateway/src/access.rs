@@ -263,6 +263,14 @@ impl Viewer {
         self.may_enter(world) || (self.account().is_some() && world.routing.answers.is_some())
     }
 
+    /// True where they may look at a world's characters one by one: guests and strangers only where it is open or
+    /// allows guests.
+    pub(crate) fn may_meet_cast(&self, world: &World) -> bool {
+        let has_account =
+            matches!(&self.who, Identity::Person { person, .. } if !person.username.is_guest());
+        has_account || world.visiting.guests || self.may_enter(world)
+    }
+
     /// What is wrong with the token that they show, if they show one that is not good.
     pub(crate) fn bad_token(&self) -> Option<&Problem> {
         match &self.who {

@@ -1,6 +1,6 @@
 //! The gateway: options in, router out.
 
-use crate::api::accounts::{me, sign_in};
+use crate::api::accounts::{guests, me, sign_in};
 use crate::api::bots::{directory, programs};
 use crate::api::chat::{self, check_ins, memories, sessions, talk};
 use crate::api::companions::{self, team};
@@ -8,9 +8,10 @@ use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
 use crate::api::operations::{dead_letters, health, inboxes, inspect, roles, stats, usage};
 use crate::api::{
-    bonds, catalogue, characters, compat, conversations, events, feeds, knows, lists, messages,
-    rooms, search, travel, v1, worlds,
+    bonds, catalogue, characters, compat, conversations, events, feeds, knows, lists, look,
+    messages, profile, rooms, search, travel, v1, worlds,
 };
+use crate::auth::forget_silent_guests;
 use crate::docs;
 use crate::live::LiveView;
 use crate::middleware::cors::Origins;
@@ -65,6 +66,7 @@ impl Gateway {
         let characters = characters(&app);
         let room_endpoint = ws::room::router(app.clone());
         let watch = me::watch_router(app.clone());
+        let page = options.web.then(|| app.clone());
         let router = Router::from(api().with_state(app).merge(health::router(vitals)));
         // One for all worlds.
         let prefix = worlds.first().map(|world| world.routing.prefix.clone());
@@ -72,12 +74,13 @@ impl Gateway {
         let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());
         let router = router
             .merge(people)
+            .merge(guests::in_gateway(&options))
             .merge(watch)
             .merge(characters)
             .merge(docs::router(&document, &prefix))
             .merge(chat_endpoint)
             .merge(room_endpoint)
-            .fallback_service(beneath(triggers, options.web));
+            .fallback_service(beneath(triggers, page));
         let origins = Origins::new(&options.allowed_origins);
         let chats = layered(
             chats,
@@ -105,10 +108,17 @@ impl Gateway {
         &self.document
     }
 
-    /// The router. Spawns the task behind the live events, which ends with the options' shutdown;
+    /// The router. Spawns the tasks behind the live events and the clearing away of guests, which end with the options' shutdown;
     /// so it must be called in a Tokio runtime.
     pub fn router(self) -> Router {
         tokio::spawn(self.live.tail(self.options.shutdown.clone()));
+        let forgetting = forget_silent_guests(self.options.clone());
+        tokio::spawn(
+            self.options
+                .shutdown
+                .clone()
+                .run_until_cancelled_owned(forgetting),
+        );
         self.router
     }
 }
@@ -188,6 +198,7 @@ pub fn document(worlds: &[Arc<World>]) -> OpenApi {
     document.merge(chat::characters::router().into_openapi());
     document.merge(talk::router().into_openapi());
     document.merge(sign_in::router().into_openapi());
+    document.merge(guests::router().into_openapi());
     document.merge(health::routes().into_openapi());
     let aliases: BTreeSet<_> = worlds.iter().flat_map(|w| &w.trigger.aliases).collect();
     openapi::complete(&mut document, aliases.into_iter());
@@ -202,6 +213,9 @@ fn api() -> OpenApiRouter<AppState> {
         .merge(messages::router())
         .merge(search::router())
         .merge(characters::router())
+        .merge(profile::router())
+        .merge(look::router())
+        .merge(chat::search::router())
         .merge(catalogue::router())
         .merge(me::router())
         .merge(sessions::router())
@@ -227,14 +241,13 @@ fn api() -> OpenApiRouter<AppState> {
 }
 
 /// What answers where no route does: the aliases of the worlds, and the web page if it is shown.
-fn beneath(triggers: Aliases, web: bool) -> Router {
+fn beneath(triggers: Aliases, page: Option<AppState>) -> Router {
     let router = Router::new()
         .fallback(alias_or_nothing)
         .with_state(triggers);
-    if web {
-        router.layer(from_fn(page_beneath))
-    } else {
-        router
+    match page {
+        Some(app) => router.layer(from_fn_with_state(app, page_beneath)),
+        None => router,
     }
 }
 

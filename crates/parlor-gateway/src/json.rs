@@ -301,7 +301,7 @@ pub struct Exchange {
 #[schema(example = json!({
     "slug": "ross", "name": "Ross", "persona": "A palaeontologist who corrects people.",
     "traits": {"openness": 0.6}, "likes": ["science"], "catchphrases": ["We were on a break!"],
-    "dialect": "banter", "present": true
+    "about": "A palaeontologist who corrects people.", "id": null, "dialect": "banter", "present": true
 }))]
 pub struct Character {
     /// For URLs.
@@ -311,6 +311,12 @@ pub struct Character {
     /// Who they are; null in a world for signed-in people, and for a character whom somebody else made.
     #[schema(required = true)]
     pub persona: Option<String>,
+    /// Who they are, for visitors.
+    #[schema(required = true)]
+    pub about: Option<String>,
+    /// By which `/me/sessions` finds them; null in a world without chats.
+    #[schema(required = true)]
+    pub id: Option<Uuid>,
     /// Big Five traits, each 0 to 1.
     pub traits: BTreeMap<String, f64>,
     /// What they like to talk about.
@@ -575,7 +581,23 @@ impl Character {
         present: bool,
     ) -> Self {
         let may_read = viewer.may_read_persona(world, character);
+        // Whoever chooses a companion reads it.
+        let is_kind =
+            world.mechanics.contains_key("group") && character.origin == model::Origin::World;
+        let about = [
+            Some(&character.about),
+            (may_read || is_kind).then_some(&character.persona),
+        ];
+        let about = about
+            .into_iter()
+            .flatten()
+            .map(|text| text.trim())
+            .find(|text| !text.is_empty());
         Self {
+            about: about.map(str::to_owned),
+            id: world
+                .has_chat()
+                .then(|| model::session::character_id(&world.name, &character.slug)),
             slug: character.address().to_string(),
             name: character.name.to_string(),
             persona: may_read.then(|| character.persona.clone()),

@@ -62,7 +62,11 @@ pub fn role_router(options: RoleListener) -> Router {
     };
     let mut router = Router::from(health::router(vitals));
     if let Some(service) = options.sign_in {
-        router = router.merge(Router::from(sign_in::router().with_state(service)));
+        router = router.merge(Router::from(
+            sign_in::router()
+                .merge(crate::api::accounts::guests::router())
+                .with_state(service),
+        ));
     }
     if let Some(chat_endpoint) = options.chat_endpoint {
         router = router.merge(chat_router(chat_endpoint));

@@ -207,6 +207,12 @@ impl From<ChatError> for Problem {
             ChatError::UnknownLine(_) => Self::not_found("unknown_line", detail),
             ChatError::Impossible(_) => Self::refused("impossible", detail),
             ChatError::NoAccount => Self::new(StatusCode::UNAUTHORIZED, "invalid_token", detail),
+            ChatError::GuestLinesSpent => {
+                Self::new(StatusCode::FORBIDDEN, "guest_lines_spent", detail)
+            }
+            ChatError::AccountRequired => {
+                Self::new(StatusCode::FORBIDDEN, "account_required", detail)
+            }
             ChatError::Full(_) => later("full", 5),
             ChatError::TooFast(wait) => later("too_fast", wait.as_secs()),
             ChatError::Port(error) => error.into(),
@@ -222,7 +228,7 @@ impl From<RoomError> for Problem {
             RoomError::UnknownInvitation => (StatusCode::NOT_FOUND, "unknown_invitation"),
             RoomError::UnknownMember(_) => (StatusCode::NOT_FOUND, "unknown_member"),
             RoomError::NoRooms(_) => (StatusCode::NOT_FOUND, "no_rooms_here"),
-            RoomError::NotOwner => (StatusCode::FORBIDDEN, "not_owner"),
+            RoomError::NotOwner | RoomError::NotTheirLine => (StatusCode::FORBIDDEN, "not_owner"),
             RoomError::Full(_) => (StatusCode::CONFLICT, "room_full"),
             RoomError::TooManyRooms => (StatusCode::CONFLICT, "too_many_rooms"),
             RoomError::Chat(error) => return error.into(),

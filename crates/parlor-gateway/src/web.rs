@@ -6,9 +6,12 @@
 //! reads the address, to everybody who does not ask for JSON; any other address is 404, which the page tells
 //! browsers, and anything under `/api` never gives it.
 
+mod preview;
+
 use crate::middleware::observe::{PAGE_ROUTE, RouteLabel};
+use crate::state::AppState;
 use axum::body::Body;
-use axum::extract::Request;
+use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
@@ -78,7 +81,11 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
      worker-src 'self'; trusted-types svelte-trusted-html parlor-worker";
 
 /// Answers with the page, or a file of it, where nothing else is at that path.
-pub(crate) async fn page_beneath(request: Request, next: Next) -> Response {
+pub(crate) async fn page_beneath(
+    State(app): State<AppState>,
+    request: Request,
+    next: Next,
+) -> Response {
     let wanted = AssetRequest::of(&request);
     let response = next.run(request).await;
     let taken = response.status() != StatusCode::NOT_FOUND
@@ -86,7 +93,10 @@ pub(crate) async fn page_beneath(request: Request, next: Next) -> Response {
     if taken {
         return response;
     }
-    let Some((mut found, route)) = wanted.and_then(AssetRequest::answer) else {
+    let Some(wanted) = wanted else {
+        return response;
+    };
+    let Some((mut found, route)) = wanted.answer(&app).await else {
         return response;
     };
     found.extensions_mut().insert(RouteLabel(route));
@@ -96,6 +106,8 @@ pub(crate) async fn page_beneath(request: Request, next: Next) -> Response {
 /// What a browser asks for.
 struct AssetRequest {
     path: String,
+    /// Scheme and host by which the server was asked.
+    origin: String,
     is_head: bool,
     /// The page shows something there.
     is_view: bool,
@@ -121,6 +133,7 @@ impl AssetRequest {
         let is_browser = holds(headers, &header::ACCEPT, |kind| kind == "text/html");
         Some(Self {
             path: path.to_owned(),
+            origin: preview::origin(headers),
             is_head,
             is_view,
             takes_page: is_browser || is_view && !holds(headers, &header::ACCEPT, is_json),
@@ -129,7 +142,7 @@ impl AssetRequest {
         })
     }
 
-    fn answer(mut self) -> Option<(Response, &'static str)> {
+    async fn answer(mut self, app: &AppState) -> Option<(Response, &'static str)> {
         if self.path != PAGE
             && let Some(entry) = TABLE.get(self.path.as_str())
         {
@@ -142,7 +155,11 @@ impl AssetRequest {
         if !self.is_view {
             self.if_none_match = None;
         }
-        let mut response = self.file(TABLE.get(PAGE)?);
+        let page = std::str::from_utf8(&TABLE.get(PAGE)?.plain).ok()?;
+        let page = preview::of(app, &self.path)
+            .await
+            .written_into(page, &self.origin);
+        let mut response = self.file(&PageAsset::new(PAGE.to_owned(), page.into()));
         if !self.is_view {
             *response.status_mut() = StatusCode::NOT_FOUND;
         }
@@ -239,7 +256,7 @@ fn varies(file: &str) -> &'static str {
 struct PageAsset {
     /// As browsers ask for it, with a slash before it.
     path: String,
-    plain: &'static [u8],
+    plain: Bytes,
     tag: HeaderValue,
     /// Made when it is first asked for; `None` where it would be no smaller, as with fonts.
     gzipped: OnceLock<Option<Bytes>>,
@@ -256,7 +273,7 @@ static TABLE: LazyLock<HashMap<String, PageAsset>> = LazyLock::new(|| {
         folders.extend(folder.dirs());
         for file in folder.files() {
             let path = format!("/{}", file.path().display());
-            entries.insert(path.clone(), PageAsset::new(path, file.contents()));
+            entries.insert(path.clone(), PageAsset::new(path, file.contents().into()));
         }
     }
     entries
@@ -274,7 +291,7 @@ fn read_directory(root: &std::path::Path) -> std::io::Result<HashMap<String, Pag
             if entry.file_type()?.is_dir() {
                 folders.push(path);
             } else {
-                let bytes = std::fs::read(entry.path())?.leak();
+                let bytes = std::fs::read(entry.path())?.into();
                 entries.insert(path.clone(), PageAsset::new(path, bytes));
             }
         }
@@ -283,8 +300,8 @@ fn read_directory(root: &std::path::Path) -> std::io::Result<HashMap<String, Pag
 }
 
 impl PageAsset {
-    fn new(path: String, plain: &'static [u8]) -> Self {
-        let digest = Sha256::digest(plain);
+    fn new(path: String, plain: Bytes) -> Self {
+        let digest = Sha256::digest(&plain);
         let tag: String = digest[..8]
             .iter()
             .map(|byte| format!("{byte:02x}"))
@@ -302,11 +319,11 @@ impl PageAsset {
     /// What is sent, and the name of its encoding where it has one.
     fn encoded(&self, accepts_gzip: bool) -> (Bytes, Option<&'static str>) {
         let gzipped = accepts_gzip
-            .then(|| self.gzipped.get_or_init(|| gzip(self.plain)).clone())
+            .then(|| self.gzipped.get_or_init(|| gzip(&self.plain)).clone())
             .flatten();
         match gzipped {
             Some(bytes) => (bytes, Some("gzip")),
-            None => (Bytes::from_static(self.plain), None),
+            None => (self.plain.clone(), None),
         }
     }
 }
@@ -366,11 +383,11 @@ mod tests {
 
     #[test]
     fn a_file_is_sent_compressed_where_that_is_accepted_and_smaller() {
-        let text = PageAsset::new("/assets/a.js".into(), &[b'a'; 1000]);
+        let text = PageAsset::new("/assets/a.js".into(), vec![b'a'; 1000].into());
         assert_eq!(text.encoded(true).1, Some("gzip"));
         assert!(text.encoded(true).0.len() < 1000);
         assert_eq!(text.encoded(false).1, None);
-        let dense = PageAsset::new("/assets/a.woff2".into(), b"wOF2");
+        let dense = PageAsset::new("/assets/a.woff2".into(), "wOF2".into());
         assert_eq!(dense.encoded(true).1, None);
         assert_eq!(dense.encoded(true).0, b"wOF2"[..]);
     }

@@ -60,6 +60,33 @@ impl Username {
     }
 }
 
+/// What the username of a guest begins with; the id of the account follows.
+const GUEST_PREFIX: &str = "guest+";
+
+impl Username {
+    /// That of a guest, which nobody can choose.
+    #[must_use]
+    pub fn of_guest(id: AccountId) -> Self {
+        Self(format!("{GUEST_PREFIX}{}", id.0.simple()))
+    }
+
+    /// True for that of a guest.
+    #[must_use]
+    pub fn is_guest(&self) -> bool {
+        is_guest(&self.0)
+    }
+}
+
+/// True for the username of a guest. So nobody else's lines wait for a look at the store.
+#[must_use]
+pub fn is_guest(username: &str) -> bool {
+    username
+        .split_at_checked(GUEST_PREFIX.len())
+        .is_some_and(|(prefix, id)| {
+            prefix.eq_ignore_ascii_case(GUEST_PREFIX) && id.parse::<uuid::fmt::Simple>().is_ok()
+        })
+}
+
 impl PartialEq for Username {
     fn eq(&self, other: &Self) -> bool {
         self.0.eq_ignore_ascii_case(&other.0)

@@ -71,6 +71,28 @@ uuid_id! {
     EventId
 }
 
+/// Bytes 6 to 8 of a scripted conversation's id: version 8 (custom), and 24 bits that chance does not hit.
+const SCRIPTED_MARK: [u8; 3] = [0x85, 0xc2, 0x9d];
+
+impl ConversationId {
+    /// The id for a conversation in which no language model is asked. Every envelope and prompt has the id, so
+    /// every process knows, also after a restart.
+    #[must_use]
+    pub fn scripted_if(self, is_scripted: bool) -> Self {
+        let mut bytes = self.0.into_bytes();
+        if is_scripted {
+            bytes[6..9].copy_from_slice(&SCRIPTED_MARK);
+        }
+        Self(Uuid::from_bytes(bytes))
+    }
+
+    /// True where no language model is asked for the conversation.
+    #[must_use]
+    pub fn is_scripted(self) -> bool {
+        self.0.as_bytes()[6..9] == SCRIPTED_MARK
+    }
+}
+
 /// What `Uuid::new_v5` gives, by an implementation that uses the processor's own instructions where it has
 /// them: each line takes two.
 fn derived(cause: Uuid, part: &str) -> Uuid {

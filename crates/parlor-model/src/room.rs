@@ -5,7 +5,9 @@
 
 use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
+use crate::line_changes::{LineChanges, LineEdit};
 use crate::name::{Name, Slug};
+use crate::session::SessionLine;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -63,6 +65,10 @@ pub struct RoomState {
     pub bonds: BTreeMap<SeatNumber, BTreeMap<SeatNumber, f64>>,
     /// Somebody is sad, or has spoken of a crisis: up to the line of this order characters only answer.
     pub gentle_until: u32,
+    /// How often a line was changed.
+    pub changes: u32,
+    /// The lines of the latest of these changes, oldest first: other processes find by them what to tell.
+    pub changed: Vec<MessageId>,
 }
 
 /// A character as rooms know them.
@@ -130,6 +136,9 @@ pub struct RoomTurn {
     pub due_at: DateTime<Utc>,
     /// The process that finds its words.
     pub host: Uuid,
+    /// The line of which it becomes another version, in place of being one of its own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rewrites: Option<MessageId>,
 }
 
 /// Why a character speaks.
@@ -171,6 +180,37 @@ pub struct RoomLine {
     pub account: Option<Uuid>,
     /// When it was said.
     pub at: DateTime<Utc>,
+    /// What has been done to it since.
+    #[serde(default, skip_serializing_if = "LineChanges::is_none")]
+    pub changes: LineChanges,
+}
+
+impl RoomLine {
+    /// The line after a change, as [`SessionLine::edited`] makes it.
+    #[must_use]
+    pub fn edited(&self, edit: &LineEdit) -> Option<Self> {
+        let words = SessionLine {
+            id: self.id,
+            order: self.order,
+            role: self.role,
+            text: self.text.clone(),
+            fallback: self.fallback,
+            at: self.at,
+            changes: self.changes.clone(),
+        };
+        let SessionLine {
+            text,
+            fallback,
+            changes,
+            ..
+        } = words.edited(edit)?;
+        Some(Self {
+            text,
+            fallback,
+            changes,
+            ..self.clone()
+        })
+    }
 }
 
 /// A line with the names of its seats.

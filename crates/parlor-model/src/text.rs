@@ -73,6 +73,22 @@ pub fn shorten(text: &str, chars_max: usize) -> String {
     )
 }
 
+/// A text as it is compared in a search: in lower case, and without accents.
+#[must_use]
+pub fn searchable(text: &str) -> String {
+    use unicode_normalization::UnicodeNormalization;
+    if text.is_ascii() {
+        return text.to_ascii_lowercase();
+    }
+    let letters = text.nfkd().filter(|c| !('\u{300}'..='\u{36f}').contains(c));
+    let plain = letters.flat_map(char::to_lowercase).map(|c| match c {
+        'ς' => 'σ',
+        '’' => '\'',
+        other => other,
+    });
+    plain.collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

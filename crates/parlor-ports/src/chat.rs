@@ -21,6 +21,14 @@ pub struct Visitor {
     pub name: Option<String>,
 }
 
+impl Visitor {
+    /// True where they were a guest when they came; they may have signed up since.
+    #[must_use]
+    pub fn is_guest(&self) -> bool {
+        parlor_model::account::is_guest(&self.username)
+    }
+}
+
 /// Which session somebody wants to join.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SessionChoice {
@@ -174,6 +182,12 @@ pub enum ChatError {
     /// Their account was deleted; a token may outlive it by some minutes.
     #[error("your account is gone")]
     NoAccount,
+    /// A guest has said all that guests may.
+    #[error("guests have only a few lines: make an account to go on, and this talk comes along")]
+    GuestLinesSpent,
+    /// That is not for guests.
+    #[error("this is not for guests: make an account, and your talks come along")]
+    AccountRequired,
     /// Too many at the same time; as a sentence.
     #[error("{0}")]
     Full(&'static str),

@@ -18,6 +18,8 @@ pub struct StartRequest {
     pub topic: Option<String>,
     /// The first line, said by `from`.
     pub message: Option<String>,
+    /// No language model is asked for it.
+    pub scripted: bool,
     /// Derives the ids of what is started: the same key starts one conversation, however often it
     /// is asked for. A random one where the caller has none.
     pub key: Uuid,

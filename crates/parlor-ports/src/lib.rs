@@ -30,6 +30,7 @@ pub mod directory;
 pub mod error;
 pub mod exemplar;
 pub mod feeds;
+pub mod guests;
 pub mod inspect;
 pub mod invitations;
 pub mod keys;

@@ -58,9 +58,10 @@ impl RoomLineFilter {
 /// Where rooms are kept. On disk when a change returns.
 #[async_trait]
 pub trait RoomStore: Send + Sync {
-    /// Writes a room, these of its members and these new lines in one transaction, if its revision is one more than
+    /// Writes a room, these of its members and these lines in one transaction, if its revision is one more than
     /// the stored one, or 1 for a new room. False, and nothing is written, where it is not, or where the room has a
-    /// line with one of these ids.
+    /// line with the id of a new one. A line with [`RoomLine::changes`] is not new: it takes the place of the one
+    /// with its id, whose words leave the files.
     ///
     /// # Errors
     /// Retryable when the store is away; then all or nothing was written.

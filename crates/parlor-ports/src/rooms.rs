@@ -5,7 +5,7 @@ use crate::error::PortError;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomCharacter, SeatNumber};
-use parlor_model::{AnswerState, ConversationId, MessageId, Name, Slug};
+use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId, Name, Slug};
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;
@@ -56,6 +56,28 @@ pub enum RoomCommand {
     RevokeInvitation,
 }
 
+/// What a member wants of a line that they heard.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum RoomLineCommand {
+    /// Another version of a character's line, or of the answer to a person's; a first one where it has none.
+    Regenerate,
+    /// This change.
+    Edit(LineEdit),
+    /// A room of their own with what they heard up to it.
+    Branch,
+}
+
+/// What came of a [`RoomLineCommand`].
+#[derive(Debug, Clone, PartialEq)]
+pub enum RoomLineResult {
+    /// A character is writing.
+    Writing,
+    /// The line is like this now.
+    Changed(Box<NamedRoomLine>),
+    /// The new room.
+    Branched(Arc<Room>),
+}
+
 /// A line that a person sends.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SentRoomLine {
@@ -87,6 +109,8 @@ pub struct RoomSlot {
     pub account: Uuid,
     /// Their seat.
     pub seat: SeatNumber,
+    /// They were a guest when they came.
+    pub is_guest: bool,
     /// Tells connections of one process apart.
     pub number: u64,
 }
@@ -96,6 +120,12 @@ pub struct RoomSlot {
 pub enum RoomUpdate {
     /// Somebody said this.
     Line(Arc<NamedRoomLine>),
+    /// A line is like this now.
+    Changed(Arc<NamedRoomLine>),
+    /// A character writes another version of this line.
+    Rewriting(MessageId),
+    /// A piece of that.
+    RewritePiece(MessageId, String),
     /// Somebody came or went: the room as it is now.
     Presence(Arc<Room>),
     /// A character is looking for words.
@@ -145,6 +175,11 @@ pub enum RoomError {
     /// That is for the owner.
     #[error("only who made the room may do that")]
     NotOwner,
+    /// The line is somebody else's.
+    #[error(
+        "only who said a line may change it; a character's, who was answered or who made the room"
+    )]
+    NotTheirLine,
     /// No seat is free; as a sentence.
     #[error("{0}")]
     Full(String),
@@ -199,6 +234,19 @@ pub trait RoomApi: Send + Sync {
         room: ConversationId,
         command: RoomCommand,
     ) -> Result<Arc<Room>, RoomError>;
+
+    /// Does something with a line: with their own, and with a character's that was said because of them or in a room
+    /// that they made. Anybody may branch off at a line that they heard.
+    ///
+    /// # Errors
+    /// [`RoomError`].
+    async fn command_line(
+        &self,
+        visitor: &Visitor,
+        room: ConversationId,
+        line: MessageId,
+        command: RoomLineCommand,
+    ) -> Result<RoomLineResult, RoomError>;
 
     /// Deletes a room; who is in it is shown out.
     ///

@@ -19,6 +19,7 @@ use crate::companions::{Companions, Generation};
 use crate::directory::Directory;
 use crate::error::PortResult;
 use crate::feeds::Feeds;
+use crate::guests::Guests;
 use crate::inspect::Inspection;
 use crate::invitations::Invitations;
 use crate::keys::ApiKeys;
@@ -453,6 +454,7 @@ pub trait Store:
     + Memories
     + CheckIns
     + Invitations
+    + Guests
     + Webhooks
     + Journeys
     + Directory
@@ -485,6 +487,7 @@ impl<T> Store for T where
         + Memories
         + CheckIns
         + Invitations
+        + Guests
         + Webhooks
         + Journeys
         + Directory

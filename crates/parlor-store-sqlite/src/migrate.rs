@@ -69,6 +69,7 @@ const ALL: &[(&str, &str)] = &[
         include_str!("../migrations/0035_lasting_talks.sql"),
     ),
     ("0036_rooms", include_str!("../migrations/0036_rooms.sql")),
+    ("0037_guests", include_str!("../migrations/0037_guests.sql")),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -321,6 +321,7 @@ impl Director for WorldDirector {
             to: character(engine, request.to.as_ref())?,
             topic: request.topic,
             message: request.message,
+            scripted: request.scripted,
         };
         let opened = engine
             .open(wish, request.key, self.runner.clock().now())

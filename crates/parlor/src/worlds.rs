@@ -133,6 +133,11 @@ pub(crate) fn bundled(file: &str) -> Option<&'static str> {
         .and_then(include_dir::File::contents_utf8)
 }
 
+/// True where this name stands for a world that comes with the program, not for a file.
+pub(crate) fn is_bundled(name: &str) -> bool {
+    !Path::new(name).is_file()
+}
+
 /// Names of the bundled worlds.
 pub(crate) fn bundled_names() -> Vec<&'static str> {
     BUNDLED

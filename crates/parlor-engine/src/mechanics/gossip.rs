@@ -109,7 +109,8 @@ fn side_thread(
 ) -> PlannedLine {
     let parent = &scene.conversation;
     let conversation = Conversation {
-        id: ConversationId::derive(scene.envelope.id.0, "gossip"),
+        id: ConversationId::derive(scene.envelope.id.0, "gossip")
+            .scripted_if(parent.id.is_scripted()),
         world: parent.world.clone(),
         kind: ConversationKind::Side,
         parent_id: Some(parent.id),

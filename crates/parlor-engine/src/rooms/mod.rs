@@ -4,6 +4,7 @@
 //! carries how many may still follow from it, so no loop can cost more.
 
 mod addressing;
+mod changes;
 mod gossip;
 mod seating;
 mod stake;
@@ -19,7 +20,7 @@ use crate::treatment::Treatment;
 use addressing::{Addressing, is_question};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
-use parlor_model::{Character, Dice, MessageId, SpeakerRole, World};
+use parlor_model::{Character, Dice, LineChanges, MessageId, SpeakerRole, World};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -103,6 +104,7 @@ impl RoomRules {
             passes_on: None,
             account: room.member(said.seat).and_then(|member| member.account),
             at: now,
+            changes: LineChanges::default(),
         };
         note(room, &line);
         let crisis = self.world.crisis.as_ref();
@@ -141,11 +143,12 @@ impl RoomRules {
         at_table.or_else(|| turns.find(is_gossip))
     }
 
-    /// Who would hear a turn's line now.
+    /// Who would hear a turn's line now; another version of a line is for all who heard that.
     #[must_use]
     pub fn audience(room: &Room, turn: &RoomTurn) -> Vec<SeatNumber> {
         let is_there = |seat: &SeatNumber| {
             turn.kind == RoomTurnKind::Gossip
+                || turn.rewrites.is_some()
                 || room.member(*seat).is_some_and(RoomMember::is_present)
         };
         turn.audience.iter().copied().filter(is_there).collect()
@@ -180,6 +183,7 @@ impl RoomRules {
             passes_on: is_gossip.then_some(turn.cause),
             account,
             at: now,
+            changes: LineChanges::default(),
         };
         note(room, &line);
         if is_gossip {
@@ -316,6 +320,7 @@ fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
         lines_left: 0,
         due_at: line.at,
         host,
+        rewrites: None,
     }
 }
 

@@ -26,7 +26,7 @@ use utoipa_axum::routes;
 use uuid::Uuid;
 
 /// A picture is only ever shown.
-const POLICY: &str = "default-src 'none'; sandbox";
+const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
@@ -275,8 +275,8 @@ fn casts_change(app: &AppState) -> Result<(), Problem> {
         ("slug" = String, Path, description = "Slug of the character.", example = "marla-quince"),
     ),
     responses(
-        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp")),
-            description = "The picture of their card."),
+        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
+            description = "The picture of their card, or their face beside the world's file."),
         (status = 304, description = "It is the one whose `ETag` the caller has."),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 403, description = "`not_admin`"),
@@ -288,8 +288,12 @@ async fn picture(
     Path((world, slug)): Path<(String, String)>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let world = app.enter(&viewer, &world)?;
+    let world = app.world(&world)?;
     let character = viewer.find(&world, &slug);
+    let has_face = character.is_some_and(|one| world.visiting.faces.contains_key(&one.slug));
+    if !has_face && !viewer.may_meet_cast(&world) {
+        return Err(viewer.kept_out(&world));
+    }
     let character = character.ok_or_else(|| unknown(&world, &slug))?;
     shown(&app, &world, character, &headers).await
 }
@@ -311,14 +315,16 @@ pub(super) async fn shown(
         None => None,
     };
     // What is kept has been looked at; bytes that are no picture are still never sent as one.
-    let shown = bytes.and_then(|bytes| Some((Media::of(&bytes)?, bytes)));
+    let face = world.visiting.faces.get(&character.slug);
+    let face = face.map(|face| (face.media_type, face.bytes.clone()));
+    let shown = face.or_else(|| bytes.and_then(|bytes| Some((Media::of(&bytes)?.as_str(), bytes))));
     let Some((media, bytes)) = shown else {
         return Err(Problem::not_found(
             "no_picture",
             format!("there is no picture of '{}'", character.address()),
         ));
     };
-    let mut answer = etag::answer(headers, media.as_str(), bytes);
+    let mut answer = etag::answer(headers, media, bytes);
     answer.headers_mut().insert(
         header::CONTENT_SECURITY_POLICY,
         HeaderValue::from_static(POLICY),

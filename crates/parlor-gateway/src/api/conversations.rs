@@ -104,6 +104,7 @@ async fn start(
                 to,
                 topic,
                 message,
+                scripted: false,
                 key,
             },
         )

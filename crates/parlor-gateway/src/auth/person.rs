@@ -9,6 +9,7 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header}
 use parlor_model::AccountId;
 use parlor_model::account::{AccountRole, Username};
 use parlor_ports::accounts::GrantKind;
+use parlor_ports::chat::ChatError;
 use parlor_ports::keys::KEY_SIGN;
 use uuid::Uuid;
 
@@ -31,6 +32,16 @@ pub struct Person {
     pub sign_in: Uuid,
     /// What characters may call them, where that is looked up: in a [`NamedPerson`], and by a cookie.
     pub name: Option<String>,
+}
+
+impl Person {
+    /// Refuses a guest what costs or shows something beyond their few lines.
+    pub(crate) fn require_account(&self) -> Result<(), Problem> {
+        match self.username.is_guest() {
+            true => Err(ChatError::AccountRequired.into()),
+            false => Ok(()),
+        }
+    }
 }
 
 /// Somebody who has signed in, with the name that they chose.

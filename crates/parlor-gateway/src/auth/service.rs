@@ -1,5 +1,9 @@
 //! Signs people up, in and out. Holds the private key: only the process that does it has one.
 
+mod guests;
+
+pub(crate) use guests::{forget_silent_guests, no_guests};
+
 use super::networks::{KnownNetworks, digest};
 use super::password::{Passwords, has_usual_length, objection};
 use super::secret::GrantToken;
@@ -71,6 +75,8 @@ pub(crate) struct SignUpRequest {
     pub(crate) invitation: String,
     /// They ask on the server's own machine, and by no proxy.
     pub(crate) is_here: bool,
+    /// The guest who they have been so far.
+    pub(crate) guest: Option<Account>,
 }
 
 /// What somebody who wants to sign in gives.
@@ -142,10 +148,17 @@ impl AuthService {
             address,
             invitation,
             is_here,
+            guest,
         } = newcomer;
         self.sign_up.check(&invitation)?;
         let username = Username::new(username)
             .map_err(|error| Problem::refused("invalid_username", error.to_string()))?;
+        if username.is_guest() {
+            return Err(Problem::refused(
+                "invalid_username",
+                "usernames of this form are for guests: choose another one",
+            ));
+        }
         let name = name.trim().to_owned();
         if !is_person_name(&name) {
             return Err(Problem::refused("invalid_name", NAME_RULE));
@@ -167,17 +180,19 @@ impl AuthService {
         }
         let hash = self.passwords.hash(password).await?;
         let account = Account {
-            id: AccountId((self.ids)()),
+            id: guest
+                .as_ref()
+                .map_or_else(|| AccountId((self.ids)()), |guest| guest.id),
             username,
             name,
             role: AccountRole::User,
             coins: 0,
-            created_at: now,
+            created_at: guest.as_ref().map_or(now, |guest| guest.created_at),
             last_login_at: None,
         };
         match self
             .sign_up
-            .create(&self.auth, &account, &hash, &invitation)
+            .create(&self.auth, (&account, guest.is_some()), &hash, &invitation)
             .await?
         {
             CreateResult::Created => Ok(account),

@@ -41,17 +41,21 @@ impl SignUp {
         }
     }
 
-    /// Makes the account. An invitation is used up only by an account that is made.
+    /// Makes the account, or a guest's a real one. An invitation is used up only by an account that is made.
     pub(super) async fn create(
         self,
         auth: &Auth,
-        account: &Account,
+        (account, is_guest): (&Account, bool),
         password: &PasswordHash,
         invitation: &str,
     ) -> Result<CreateResult, Problem> {
         let store = &auth.store;
+        let create = || match is_guest {
+            true => store.register_guest(account, password),
+            false => store.create_account(account, password),
+        };
         if self != Self::Invitation {
-            return Ok(store.create_account(account, password).await?);
+            return Ok(create().await?);
         }
         let code = invitations::digest(invitation);
         let expires_at = store
@@ -60,7 +64,7 @@ impl SignUp {
             .filter(|at| *at > account.created_at);
         let wrong = || uninvited("the invitation is wrong, used or expired: ask for a new one");
         let expires_at = expires_at.ok_or_else(wrong)?;
-        let made = store.create_account(account, password).await?;
+        let made = create().await?;
         if made == CreateResult::Taken {
             store.add_invitation(&code, expires_at).await?;
         }

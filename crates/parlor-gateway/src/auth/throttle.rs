@@ -49,6 +49,11 @@ const CROWD: ThrottleLimit = ThrottleLimit {
     free: 50,
     wait_max: TimeDelta::seconds(30),
 };
+/// Guests from one network: in the time that they are kept, it fills no more than half of their places.
+const GUESTS: ThrottleLimit = ThrottleLimit {
+    free: 200,
+    wait_max: TimeDelta::minutes(3),
+};
 /// People who sign up from one network: a school may have one.
 const NEWCOMERS: ThrottleLimit = ThrottleLimit {
     free: 500,
@@ -101,6 +106,7 @@ enum ThrottleKey {
     Network(IpAddr),
     Crowd(String),
     Newcomers(IpAddr),
+    Guests(IpAddr),
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -166,11 +172,22 @@ impl Throttle {
 
     /// Somebody wants to sign up. Gives how long they have to wait; `None`: not at all, and they are counted.
     pub(crate) fn newcomer(&self, address: IpAddr, now: DateTime<Utc>) -> Option<TimeDelta> {
-        let subject = ThrottleKey::Newcomers(network(address));
+        self.arrival(ThrottleKey::Newcomers(network(address)), &NEWCOMERS, now)
+    }
+
+    /// The same for somebody who wants to be a guest.
+    pub(crate) fn guest(&self, address: IpAddr, now: DateTime<Utc>) -> Option<TimeDelta> {
+        self.arrival(ThrottleKey::Guests(network(address)), &GUESTS, now)
+    }
+
+    fn arrival(
+        &self,
+        subject: ThrottleKey,
+        limit: &ThrottleLimit,
+        now: DateTime<Utc>,
+    ) -> Option<TimeDelta> {
         let mut tries = self.tries.lock();
-        let wait = tries
-            .get(&subject)
-            .and_then(|tries| tries.left(&NEWCOMERS, now));
+        let wait = tries.get(&subject).and_then(|tries| tries.left(limit, now));
         if wait.is_none() {
             count(&mut tries, subject, now);
         }

@@ -244,7 +244,9 @@ impl ChatEndpoint {
             | ChatError::UnknownLine(_)
             | ChatError::Impossible(_) => CloseReason::UNKNOWN,
             ChatError::CharacterLeft => CloseReason::LEFT,
-            ChatError::NoAccount => CloseReason::NOBODY,
+            ChatError::NoAccount | ChatError::GuestLinesSpent | ChatError::AccountRequired => {
+                CloseReason::NOBODY
+            }
             ChatError::Full(_) | ChatError::TooFast(_) => CloseReason::FULL,
             ChatError::Port(error) => CloseReason::of(&error),
         })?;
@@ -270,7 +272,9 @@ pub(crate) fn find(
 ) -> Option<(Arc<World>, Arc<Character>)> {
     let worlds = worlds.all();
     let is_meant = |one: &&Arc<World>| {
-        one.routing.answers.is_some() && world.is_none_or(|name| one.name.as_str() == name)
+        one.has_chat()
+            && viewer.may_meet_cast(one)
+            && world.is_none_or(|name| one.name.as_str() == name)
     };
     let found = worlds.iter().filter(is_meant).filter_map(|world| {
         let found = viewer.find(world, character)?;

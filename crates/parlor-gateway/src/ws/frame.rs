@@ -195,6 +195,8 @@ impl<'a> ServerFrame<'a> {
             ChatError::UnknownLine(_) => ("unknown_line", None),
             ChatError::Impossible(_) => ("impossible", None),
             ChatError::NoAccount => ("no_account", None),
+            ChatError::GuestLinesSpent => ("guest_lines_spent", None),
+            ChatError::AccountRequired => ("account_required", None),
             ChatError::Full(_) => ("full", Some(Duration::from_secs(5))),
             ChatError::TooFast(wait) => ("too_fast", Some(*wait)),
             ChatError::Port(error) if error.is_retryable() => {

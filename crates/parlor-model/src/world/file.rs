@@ -248,6 +248,9 @@ pub struct CharacterTable {
     /// Who they are, for a language model and for people.
     #[schemars(length(max = 20_000))]
     pub persona: String,
+    /// Who they are, for visitors. Default: the persona, where everybody may read that (access = "open").
+    #[schemars(length(max = 2000))]
+    pub about: String,
     /// What they say first, in place of the greeting of their card.
     #[schemars(length(max = 20_000))]
     pub greeting: String,

@@ -93,6 +93,9 @@ pub struct Character {
     pub name: Name,
     /// Who they are, for a language model and for people.
     pub persona: String,
+    /// Who they are, for visitors; may be empty.
+    #[serde(skip)]
+    pub about: String,
     /// Big Five traits, each 0..=1, by their usual names.
     pub traits: BTreeMap<String, f64>,
     /// What they like to talk about.
@@ -149,6 +152,7 @@ impl Character {
             address: None,
             name: name.into(),
             persona: String::new(),
+            about: String::new(),
             traits: BTreeMap::new(),
             likes: Vec::new(),
             dislikes: Vec::new(),

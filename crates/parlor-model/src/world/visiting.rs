@@ -38,7 +38,7 @@ pub enum Stage {
 }
 
 /// What happens while somebody looks at a world in which nobody talks.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum WhenWatched {
     /// A conversation begins for which no language model is asked.

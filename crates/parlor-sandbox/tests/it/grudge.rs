@@ -86,6 +86,7 @@ impl House {
     async fn talk(&self, from: &str, to: &str, message: &str) -> Vec<Prompt> {
         let world = self.runner.worlds().all()[0].clone();
         let wish = OpeningRequest {
+            scripted: false,
             from: world.find(from).cloned(),
             to: world.find(to).cloned(),
             topic: Some("nothing".to_owned()),

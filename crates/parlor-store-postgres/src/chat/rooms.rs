@@ -57,6 +57,7 @@ WITH made AS (
     INSERT INTO room_lines (room_id, line_order, id, account, line)
     SELECT room.id, (l ->> 'order')::bigint, (l ->> 'id')::uuid, (l ->> 'account')::uuid, l
     FROM room, jsonb_array_elements($9) l
+    ON CONFLICT (room_id, id) DO UPDATE SET line = excluded.line
 )
 SELECT id FROM room";
 const RENEW_HOST_SQL: &str = "
@@ -76,6 +77,7 @@ impl RoomStore for PostgresStore {
         members: &[&RoomMember],
         lines: &[RoomLine],
     ) -> PortResult<bool> {
+        let new = lines.iter().filter(|line| line.changes.is_none());
         let commit = sqlx::query(COMMIT_SQL)
             .bind(room.id.0)
             .bind(i64::from(room.revision))
@@ -86,7 +88,7 @@ impl RoomStore for PostgresStore {
             .bind(room.created_at)
             .bind(Json(members))
             .bind(Json(lines))
-            .bind(lines.iter().map(|line| line.id.0).collect::<Vec<_>>());
+            .bind(new.map(|line| line.id.0).collect::<Vec<_>>());
         self.changed("can't keep a room", commit).await
     }
 

@@ -4,6 +4,7 @@ pub(crate) mod accounts;
 pub(crate) mod belongings;
 pub(crate) mod catalogue;
 mod check_ins;
+mod guests;
 mod invitations;
 pub(crate) mod keys;
 mod memories;

@@ -45,7 +45,7 @@ const MAKE: &str = "INSERT INTO rooms (id, revision, updated_at, state, world, o
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7) ON CONFLICT (id) DO NOTHING RETURNING seq";
 const CHANGE: &str = "UPDATE rooms SET revision = ?2, updated_at = ?3, state = ?4 WHERE id = ?1 AND revision = ?2 - 1 RETURNING seq";
 const KEEP_MEMBER: &str = "INSERT INTO room_members VALUES (?1, ?2, ?3, ?4) ON CONFLICT (room, seat) DO UPDATE SET member = ?4";
-const ADD_LINE: &str = "INSERT INTO room_lines VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)";
+const ADD_LINE: &str = "INSERT INTO room_lines VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7) ON CONFLICT (room, id) DO UPDATE SET line = ?7";
 const LINE: &str =
     "SELECT line FROM room_lines WHERE room = (SELECT seq FROM rooms WHERE id = ?1) AND id = ?2";
 const REVISION: &str = "SELECT revision FROM rooms WHERE id = ?1";
@@ -68,8 +68,14 @@ impl RoomStore for SqliteStore {
             ..*room
         };
         let lines = lines.to_vec();
-        self.write("keep a room", move |tx| commit(tx.conn, &room, &lines))
-            .await
+        self.write("keep a room", move |tx| {
+            let is_kept = commit(tx.conn, &room, &lines)?;
+            if is_kept && lines.iter().any(|line| !line.changes.is_none()) {
+                tx.erase();
+            }
+            Ok(is_kept)
+        })
+        .await
     }
 
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
@@ -175,7 +181,7 @@ impl RoomStore for SqliteStore {
 
 /// `room` has only the members that have changed.
 fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
-    for new in lines {
+    for new in lines.iter().filter(|line| line.changes.is_none()) {
         if line(conn, room.id, new.id)?.is_some() {
             return Ok(false);
         }

@@ -25,6 +25,7 @@ mod check_ins;
 pub mod completion;
 pub mod dispatcher;
 mod events;
+pub(crate) mod guests;
 pub mod hub;
 mod pace;
 pub(crate) mod quota;

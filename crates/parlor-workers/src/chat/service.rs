@@ -4,6 +4,7 @@
 mod commands;
 
 use super::events::Asking;
+use super::guests;
 use super::hub::Hub;
 use super::quota::LineQuota;
 use super::writer::{MessageWriter, WriterHandle};
@@ -324,6 +325,9 @@ impl Chat for ChatService {
             .as_ref()
             .and_then(|world| partner(world, &join.character, join.visitor.account))
             .ok_or_else(|| ChatError::UnknownCharacter(join.character.to_string()))?;
+        if join.visitor.is_guest() && matches!(join.wish, SessionChoice::New(_)) {
+            guests::admit(&self.parts.runner, join.visitor.account, &join.world, None).await?;
+        }
         let (session, missed, waits) = match join.wish {
             SessionChoice::New(id) => {
                 let begun = self.begin(&join, me.address().clone(), id);
@@ -373,6 +377,10 @@ impl Chat for ChatService {
         line.tell = self.event(&world, &session, visitor, &line);
         if line.tell.is_none() {
             return Err(ChatError::CharacterLeft);
+        }
+        if visitor.is_guest() {
+            let spending = Some(guests::line(session.id, id));
+            guests::admit(&self.parts.runner, visitor.account, &world.name, spending).await?;
         }
         let watch = RootSpan::begin(&self.parts.runner);
         let is_traced = watch.wants(session.id.0);

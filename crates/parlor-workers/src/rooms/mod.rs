@@ -10,6 +10,7 @@
 //! them, and taken by a process to which somebody is connected ([`speaker`]). Any number of processes may hold a room
 //! ([`table`]); each finds the others' changes in the store ([`watch`]).
 
+mod lines;
 mod memory;
 mod prompt;
 mod service;

@@ -3,6 +3,7 @@
 use super::{RoomHost, memory};
 use crate::chat::completion::{PreparedAnswer, chat_model};
 use crate::step::WorldRuntime;
+use parlor_engine::companions::CompanionRules;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::card::lore;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
@@ -39,6 +40,7 @@ impl RoomHost {
         turn: &RoomTurn,
     ) -> PortResult<Option<PreparedAnswer>> {
         let cause = self.runner.store().room_line(room.id, turn.cause).await?;
+        let cause = cause.filter(|cause| !cause.changes.deleted);
         let Some(runtime) = self.runner.runtime(&room.world) else {
             return Ok(None);
         };
@@ -50,13 +52,29 @@ impl RoomHost {
             let prompt = context.gossip(&runtime);
             return Ok(Some(PreparedAnswer { runtime, prompt }));
         }
-        self.prepare_answer(runtime, &context).await.map(Some)
+        // Another version of a line is written from what was known when that was said.
+        let before = match turn.rewrites {
+            Some(line) => self
+                .runner
+                .store()
+                .room_line(room.id, line)
+                .await?
+                .map(|line| line.order),
+            None => Some(room.state.lines + 1),
+        };
+        let Some(before) = before else {
+            return Ok(None);
+        };
+        self.prepare_answer(runtime, &context, before)
+            .await
+            .map(Some)
     }
 
     async fn prepare_answer(
         &self,
         runtime: Arc<WorldRuntime>,
         context: &TurnContext<'_>,
+        before: u32,
     ) -> PortResult<PreparedAnswer> {
         let (room, turn, store) = (context.room, context.turn, self.runner.store());
         let world = runtime.engine.world().clone();
@@ -67,7 +85,10 @@ impl RoomHost {
             world.memory.window.max(SCRIPTED_LINES_MIN)
         };
         let mut heard = store
-            .room_lines(RoomLineFilter::latest_of(room.id, turn.speaker, limit))
+            .room_lines(RoomLineFilter {
+                before,
+                ..RoomLineFilter::latest_of(room.id, turn.speaker, limit)
+            })
             .await?;
         heard.retain(|line| line.id != turn.cause && context.is_own_memory(line));
         if !has_model {
@@ -78,7 +99,7 @@ impl RoomHost {
                     .all(|person| line.audience.contains(&person.seat))
             });
         }
-        let first = (room.state.lines / BLOCK_LINES).saturating_sub(2) * BLOCK_LINES;
+        let first = ((before - 1) / BLOCK_LINES).saturating_sub(2) * BLOCK_LINES;
         let is_history =
             |line: &RoomLine| line.passes_on.is_none() && (line.order > first || !has_model);
         let (mut history, mut past): (Vec<_>, Vec<_>) = heard.into_iter().partition(is_history);
@@ -132,9 +153,9 @@ impl<'a> TurnContext<'a> {
         context.is_own_memory(&context.cause).then_some(context)
     }
 
-    /// False for what somebody heard who had the character's slug before.
+    /// False for what is deleted, and what somebody heard who had the character's slug before.
     pub(super) fn is_own_memory(&self, line: &RoomLine) -> bool {
-        self.me.since.is_none_or(|since| since <= line.at)
+        !line.changes.deleted && self.me.since.is_none_or(|since| since <= line.at)
     }
 
     fn request(&self, history: &[RoomLine], has_model: bool) -> CompletionRequest {
@@ -196,12 +217,7 @@ impl<'a> TurnContext<'a> {
                 help.look_back(between.map(|line| (is_theirs(line.seat), line.text.as_str())))
             }
         };
-        if self
-            .speaker
-            .character
-            .as_ref()
-            .is_some_and(|me| me.companion.is_some())
-        {
+        if !matches!(CompanionRules::of(world), Ok(None)) {
             // The world's lines under this name are those of other people's companions.
             prompt.recalled.clear();
         }

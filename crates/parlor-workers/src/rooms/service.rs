@@ -2,18 +2,19 @@
 
 use super::table::RoomTable;
 use super::{RoomHost, RoomService, rules};
+use crate::chat::guests;
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules, SeatRefusal};
 use parlor_model::room::{
     MemberStanding, NamedRoomLine, Room, RoomLine, RoomMember, RoomState, SeatNumber,
 };
 use parlor_model::session::title_of;
-use parlor_model::{ConversationId, MessageId, Name, SpeakerRole};
+use parlor_model::{ConversationId, LineChanges, MessageId, Name, SpeakerRole};
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::{
     JoinedTalk, LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi, RoomCommand,
-    RoomConnection, RoomError, RoomSlot, SentRoomLine,
+    RoomConnection, RoomError, RoomLineCommand, RoomLineResult, RoomSlot, SentRoomLine,
 };
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
@@ -34,6 +35,9 @@ impl RoomApi for RoomService {
         let runtime = host.runtime(&new.world)?;
         let rules = rules(&runtime)?;
         host.may_have_another_room(owner.account).await?;
+        if owner.is_guest() {
+            guests::admit(&host.runner, owner.account, &new.world, None).await?;
+        }
         let (id, now) = (ConversationId((host.ids)()), host.runner.clock().now());
         let code = host.invitation_to(id);
         let names: Vec<_> = new
@@ -106,7 +110,14 @@ impl RoomApi for RoomService {
             .unwrap_or_default();
         let id = code.get(..Simple::LENGTH).and_then(|id| id.parse().ok());
         let has_space = host.may_have_another_room(account).await;
-        let seated = host.change_afresh(id.ok_or(RoomError::UnknownInvitation)?, |room| {
+        let id = id.ok_or(RoomError::UnknownInvitation)?;
+        if visitor.is_guest()
+            && let Some(room) = host.runner.store().room(id).await?
+            && room.state.invitation == Some(digest(code))
+        {
+            guests::admit(&host.runner, account, &room.world, None).await?;
+        }
+        let seated = host.change_afresh(id, |room| {
             if room.seat_of(account).is_some() {
                 return Ok(());
             }
@@ -141,6 +152,16 @@ impl RoomApi for RoomService {
             .await
     }
 
+    async fn command_line(
+        &self,
+        visitor: &Visitor,
+        room: ConversationId,
+        line: MessageId,
+        command: RoomLineCommand,
+    ) -> Result<RoomLineResult, RoomError> {
+        self.0.command_line(visitor, room, line, command).await
+    }
+
     async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), RoomError> {
         let table = self.0.table(room).await?;
         let locked = table.lock().await;
@@ -172,6 +193,13 @@ impl RoomApi for RoomService {
         host.quota.take(slot.account).await?;
         let table = host.table(slot.room).await?;
         let runtime = host.runtime(&table.room()?.world)?;
+        if slot.is_guest {
+            let (world, spending) = (
+                &runtime.engine.world().name,
+                guests::line(slot.room, line.id),
+            );
+            guests::admit(&host.runner, slot.account, world, Some(spending)).await?;
+        }
         let (rules, locked) = (rules(&runtime)?, table.lock().await);
         let say = locked.change(|room| {
             let seat = room.seat_of(slot.account).ok_or(RoomError::UnknownRoom)?;
@@ -327,6 +355,7 @@ impl RoomHost {
             room: id,
             account,
             seat,
+            is_guest: visitor.is_guest(),
             number,
         };
         let updates = locked.listen(slot);
@@ -390,7 +419,7 @@ impl RoomHost {
             .collect())
     }
 
-    async fn may_have_another_room(&self, account: Uuid) -> Result<(), RoomError> {
+    pub(super) async fn may_have_another_room(&self, account: Uuid) -> Result<(), RoomError> {
         self.quota.take(account).await?;
         let rooms = self
             .runner
@@ -464,6 +493,7 @@ fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomL
             passes_on: None,
             account: None,
             at,
+            changes: LineChanges::default(),
         });
     }
     lines

@@ -122,6 +122,26 @@ impl RoomHost {
         if let Some(state) = said.trouble {
             tell(state, false);
         }
+        if let Some(line) = turn.rewrites {
+            let how = (prepared.model().is_none(), said.fallback);
+            let locked = table.lock().await;
+            let settled = locked.change_line(line, |room, line| {
+                Ok(RoomRules::settle_rewrite(
+                    room, turn.id, line, &said.text, how,
+                ))
+            });
+            let is_changed = settled.await?.is_some();
+            let is_again = table
+                .room()?
+                .state
+                .turns
+                .iter()
+                .any(|other| other.rewrites == Some(line));
+            if !is_changed && !is_again {
+                tell(said.trouble.unwrap_or(AnswerState::Stopped), true);
+            }
+            return Ok(());
+        }
         let (rules, clock) = (rules(&prepared.runtime)?, self.runner.clock());
         let (locked, mut is_said) = (table.lock().await, false);
         let settled = locked.change(|room| {
@@ -159,7 +179,10 @@ async fn speak(
         let audience = table.room().map(|room| RoomRules::audience(&room, turn));
         table.tell(&audience.unwrap_or_default(), &update);
     };
-    tell(RoomUpdate::Typing(turn.speaker, name.clone()));
+    tell(match turn.rewrites {
+        Some(line) => RoomUpdate::Rewriting(line),
+        None => RoomUpdate::Typing(turn.speaker, name.clone()),
+    });
     if prepared.model().is_none() {
         return prepared.speak(None).await;
     }
@@ -173,10 +196,13 @@ async fn speak(
                     while let Ok(more) = found.try_recv() {
                         text.push_str(&more);
                     }
-                    tell(RoomUpdate::Piece {
-                        speaker: (turn.speaker, name.clone()),
-                        answers: turn.cause,
-                        text,
+                    tell(match turn.rewrites {
+                        Some(line) => RoomUpdate::RewritePiece(line, text),
+                        None => RoomUpdate::Piece {
+                            speaker: (turn.speaker, name.clone()),
+                            answers: turn.cause,
+                            text,
+                        },
                     });
                 }
                 Err(_) if std::mem::replace(&mut is_told_slow, true) => {}

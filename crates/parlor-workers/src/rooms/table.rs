@@ -1,8 +1,9 @@
 //! A room as one process holds it: its latest state, who is connected here, and the one way to change it.
 
 use parlor_engine::rooms::RoomRules;
-use parlor_model::ConversationId;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, SeatNumber};
+use parlor_model::{ConversationId, MessageId};
+use parlor_ports::chat::ChatError;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::{RoomError, RoomSlot, RoomUpdate};
 use parlor_ports::store::Store;
@@ -157,13 +158,38 @@ impl LockedTable<'_> {
                 return Ok(None);
             }
             self.refresh().await?;
-            if let Some(line) = line
+            if let Some(line) = line.filter(|line| line.changes.is_none())
                 && let Some(known) = store.room_line(room.id, line.id).await?
             {
                 return Ok(Some(known));
             }
         }
-        Err(PortError::retryable("a room can't be changed", "too many change it at once").into())
+        Err(busy())
+    }
+
+    /// As [`Self::change`], for a change that goes by a line as it is now. Gives the line that `change` gives.
+    pub(super) async fn change_line(
+        &self,
+        id: MessageId,
+        mut change: impl FnMut(&mut Room, &RoomLine) -> Result<Option<RoomLine>, RoomError> + Send,
+    ) -> Result<Option<RoomLine>, RoomError> {
+        for _ in 0..CHANGE_TRIES_MAX {
+            let seen = self.table.room()?.state.changes;
+            let line = self.table.store.room_line(self.table.id, id).await?;
+            let line = line.ok_or(ChatError::UnknownLine(id))?;
+            let mut outcome = None;
+            self.change(|room| {
+                outcome = (room.state.changes == seen)
+                    .then(|| change(room, &line))
+                    .transpose()?;
+                Ok(outcome.clone().flatten())
+            })
+            .await?;
+            if let Some(changed) = outcome {
+                return Ok(changed);
+            }
+        }
+        Err(busy())
     }
 
     /// Reads what others have done to the room, and tells those here.
@@ -183,6 +209,13 @@ impl LockedTable<'_> {
             let more = store.room_lines(filter).await?;
             filter.after = more.last().map_or(last, |line| line.order);
             lines.extend(more);
+        }
+        if let Some(state) = room.as_ref().map(|room| &room.state) {
+            let unseen = state.changes.saturating_sub(before.state.changes) as usize;
+            for changed in &state.changed[state.changed.len().saturating_sub(unseen)..] {
+                let line = store.room_line(id, *changed).await?;
+                lines.extend(line.filter(|line| line.order <= before.state.lines));
+            }
         }
         self.publish(&before, room, lines);
         Ok(())
@@ -212,11 +245,21 @@ impl LockedTable<'_> {
             }
             for line in lines {
                 let line = Arc::new(room.named(line));
-                table.tell(&line.line.audience, &RoomUpdate::Line(line.clone()));
+                let is_new = line.line.order > before.state.lines;
+                let update = if is_new {
+                    RoomUpdate::Line
+                } else {
+                    RoomUpdate::Changed
+                };
+                table.tell(&line.line.audience, &update(line.clone()));
             }
         }
         table.room.send_replace(room);
     }
+}
+
+fn busy() -> RoomError {
+    PortError::retryable("a room can't be changed", "too many change it at once").into()
 }
 
 /// What members see of each other.

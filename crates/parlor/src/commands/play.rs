@@ -26,6 +26,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     let world = files.world.clone();
     let seed = wiring::seed_of(&config.settings, &world);
     let wish = OpeningRequest {
+        scripted: false,
         from: character(&world, args.from.as_deref())?,
         to: character(&world, args.to.as_deref())?,
         topic: args.topic,

@@ -18,7 +18,7 @@ use figment::value::{Dict, Map, Value};
 use figment::{Figment, Metadata, Profile, Provider, Source};
 use parlor_dialect::llm::{ProviderKeys, SpendingRules, TokenPrice};
 use parlor_gateway::auth::{Issuer, SignUp};
-use parlor_model::world::Pace;
+use parlor_model::world::{Pace, WhenWatched};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -27,7 +27,9 @@ use std::path::{Path, PathBuf};
 /// The libraries of the buses report what the buses handle themselves.
 const LIBRARIES: &str = "lapin=off,rdkafka=off,librdkafka=off";
 /// Settings that may have no value.
-const UNSET: [&str; 6] = [
+const UNSET: [&str; 8] = [
+    "guests",
+    "when_watched",
     "pace",
     "seed",
     "auth_addr",
@@ -124,6 +126,12 @@ pub(crate) struct Settings {
     pub(crate) ops: Ops,
     /// Who may make an account for themselves.
     pub(crate) sign_up: SignUp,
+    /// Whether the first lines of a talk need no account; overrides the worlds' own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) guests: Option<bool>,
+    /// What happens while somebody looks at a quiet world; overrides the worlds' own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) when_watched: Option<WhenWatched>,
     /// Whose tokens are good besides the server's own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) issuer: Option<IssuerSettings>,
@@ -388,6 +396,8 @@ impl Settings {
             trusted_proxies: Vec::new(),
             ops: Ops::Loopback,
             sign_up: SignUp::Open,
+            guests: None,
+            when_watched: None,
             issuer: None,
             prices: BTreeMap::new(),
             web: true,

@@ -10,6 +10,7 @@ use anyhow::{Context, bail};
 use parlor_dialect::llm::{Models, UsageMeter};
 use parlor_dialect::registry::{self, BuildOptions};
 use parlor_engine::Engine;
+use parlor_gateway::auth::SignUp;
 use parlor_model::world::Pace;
 use parlor_model::{Clock, Slug, SystemClock, World};
 use parlor_ports::bus::Bus;
@@ -98,7 +99,7 @@ pub(crate) async fn assemble(
     for name in config.unknown_variables() {
         tracing::warn!(variable = %name, "is not a setting; `parlor config` lists them");
     }
-    let files = settings.bus_prefix.on(worlds::load_all(purpose.worlds)?);
+    let mut files = settings.bus_prefix.on(worlds::load_all(purpose.worlds)?);
     let metrics = telemetry::metrics()?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let lock = lock(&settings)?;
@@ -106,6 +107,15 @@ pub(crate) async fn assemble(
     migrate(&*store, purpose.no_migrate).await?;
     if !store.keeps_lines() {
         files.iter().try_for_each(|world| can_pass(world))?;
+    }
+    let is_old_store = store.predates_guests().await?;
+    for (world, name) in files.iter_mut().zip(purpose.worlds) {
+        // An upgrade brings new bundled worlds, and must not open the door by itself.
+        let may_invite = !(is_old_store && worlds::is_bundled(name));
+        let visiting = &mut Arc::make_mut(world).visiting;
+        visiting.guests = settings.sign_up == SignUp::Open
+            && settings.guests.unwrap_or(visiting.guests && may_invite);
+        visiting.when_watched = settings.when_watched.unwrap_or(visiting.when_watched);
     }
     let mut casts = Casts::of(files.clone());
     let mut worlds = files.clone();

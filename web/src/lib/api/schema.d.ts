@@ -137,7 +137,7 @@ export interface paths {
         };
         /**
          * One character
-         * @description The same as `GET /characters/id/{id}`.
+         * @description The same as `GET /characters/id/{id}`; in a world that has guests, also for who has not signed in.
          */
         get: operations["gallery_details"];
         put?: never;
@@ -292,6 +292,26 @@ export interface paths {
          *     that one. For administrators.
          */
         post: operations["generate"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/chatroom/mark-read": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Mark all conversations as read
+         * @description The latest hundred, which are those that count as unread.
+         */
+        post: operations["mark_all_read"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1110,6 +1130,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/worlds/{world}/characters/{slug}/profile": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A character's page
+         * @description For everybody, about every character whom they find in the cast. Mood, likes, places and lines are told from what
+         *     was said of late where the caller may listen; never from chats, rooms or somebody's companions.
+         */
+        get: operations["character_profile"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/worlds/{world}/conversations": {
         parameters: {
             query?: never;
@@ -1151,6 +1192,27 @@ export interface paths {
         get: operations["who_knows"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/look": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Look at a quiet world
+         * @description One conversation begins, however many look. No language model is asked for it, unless the world's `when_watched`
+         *     is `model`. Where characters travel and nobody has set out yet, a run begins instead.
+         */
+        post: operations["look"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1204,7 +1266,11 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get?: never;
+        /**
+         * What happened of late
+         * @description Moves of this run that have a scene, newest first: of the latest few of each of the first 200 characters.
+         */
+        get: operations["latest_moves"];
         put?: never;
         /**
          * Send somebody by hand
@@ -1334,6 +1400,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/guests": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Come in as a guest
+         * @description Sets a cookie as `POST /session` does. A guest may say ten lines in worlds that have `guests`; signing up or in with
+         *     the cookie keeps their talks. Whoever is signed in stays who they are.
+         */
+        post: operations["come_as_guest"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/health": {
         parameters: {
             query?: never;
@@ -1343,23 +1430,6 @@ export interface paths {
         };
         /** Is the process alive? */
         get: operations["health"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/knock": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Start a conversation between two whom the dice choose */
-        get: operations["trigger-knock"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1718,6 +1788,111 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/rooms/{id}/messages/{line}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Delete a line of a room
+         * @description Its words go for good, with the gossip that passed them on. Its place stays.
+         */
+        delete: operations["delete_room_line"];
+        options?: never;
+        head?: never;
+        /**
+         * Edit a line of a room, or choose one of its versions
+         * @description Your own, or a character's that was said because of you or in a room that you made. Who heard it is told.
+         */
+        patch: operations["change_room_line"];
+        trace?: never;
+    };
+    "/me/rooms/{id}/messages/{line}/branch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Begin a room of your own from this line
+         * @description With the same characters and what you heard up to the line, which is answered there if it is yours. Nobody else
+         *     has a seat in it.
+         */
+        post: operations["branch_room"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/rooms/{id}/messages/{line}/regenerate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Have a line of a room answered anew
+         * @description As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
+         */
+        post: operations["regenerate_room_line"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/rooms/{id}/stop": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stop the characters of a room
+         * @description They say no more until somebody speaks.
+         */
+        post: operations["stop_room"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/search": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Search your talks
+         * @description In your chats, and in what you heard in rooms in which you have a seat.
+         */
+        get: operations["search_own_talks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/sessions": {
         parameters: {
             query?: never;
@@ -2016,7 +2191,8 @@ export interface paths {
         put?: never;
         /**
          * Sign up
-         * @description Where very many have signed up from one address, each further one has to wait (`retry-after`).
+         * @description With the cookie of a guest, that guest becomes the account: their talks and the cookie stay.
+         *     Where very many have signed up from one address, each further one has to wait (`retry-after`).
          */
         post: operations["register"];
         delete?: never;
@@ -2057,7 +2233,7 @@ export interface paths {
         put?: never;
         /**
          * Sign in on the page
-         * @description Sets a cookie that no script can read (`HttpOnly`, `SameSite=Strict`).
+         * @description Sets a cookie that no script can read (`HttpOnly`, `SameSite=Strict`). A guest's talks come along.
          */
         post: operations["sign_in"];
         delete?: never;
@@ -2172,6 +2348,8 @@ export interface components {
              * @description When they signed up.
              */
             createdAt: string;
+            /** @description Only of a guest. */
+            guest?: components["schemas"]["Guest"];
             /**
              * Format: uuid
              * @description Stays the same for good.
@@ -2237,6 +2415,16 @@ export interface components {
             name?: string | null;
             /** @description Their id at the backend, 1 to 255 bytes. The same one always gives the same account. */
             user: string;
+        };
+        /** @description A line to quote. */
+        BestLine: {
+            /** Format: date-time */
+            at: string;
+            content: string;
+            /** Format: uuid */
+            conversationId: string;
+            /** Format: uuid */
+            id: string;
         };
         /** @description How two characters stand. */
         Bond: {
@@ -2533,15 +2721,24 @@ export interface components {
          *       "catchphrases": [
          *         "We were on a break!"
          *       ],
+         *       "about": "A palaeontologist who corrects people.",
+         *       "id": null,
          *       "dialect": "banter",
          *       "present": true
          *     }
          */
         Character: {
+            /** @description Who they are, for visitors. */
+            about: string | null;
             /** @description Sayings of theirs. */
             catchphrases: string[];
             /** @description The text generator that speaks for them. */
             dialect: string;
+            /**
+             * Format: uuid
+             * @description By which `/me/sessions` finds them; null in a world without chats.
+             */
+            id: string | null;
             /** @description What they like to talk about. */
             likes: string[];
             /** @description Display name. */
@@ -2584,6 +2781,27 @@ export interface components {
             mood: number;
             /** @description Its name. */
             name: string;
+        };
+        /** @description A character, and what the world has seen of them. */
+        CharacterProfile: {
+            /** @description Lines of theirs with feeling in them that can stand alone. */
+            bestLines: components["schemas"]["BestLine"][];
+            character: components["schemas"]["Character"];
+            /**
+             * Format: uuid
+             * @description By which `/me/sessions` finds them; null in a world without chats.
+             */
+            id: string | null;
+            /** @description How they stand to others, warmest first. */
+            likes: components["schemas"]["Liking"][];
+            /**
+             * Format: double
+             * @description -1 (furious) to 1 (delighted); null when nothing is known.
+             */
+            mood: number | null;
+            place: components["schemas"]["ProfilePlace"] | null;
+            /** @description Where they have been, latest first. */
+            places: components["schemas"]["VisitedPlace"][];
         };
         /** @description All of a person. */
         CheckInList: {
@@ -3143,6 +3361,38 @@ export interface components {
         FirstCompanion: {
             /** @description Slug of the character that it is a copy of. */
             character: string;
+            /** @description What it is called, in one line of at most 60 characters; left out: as the character. */
+            name?: string | null;
+        };
+        /** @description A line that you said or heard. */
+        FoundTalkLine: {
+            /** Format: date-time */
+            at: string;
+            /**
+             * Format: uuid
+             * @description With whom a chat is; null for a room.
+             */
+            characterId: string | null;
+            content: string;
+            kind: components["schemas"]["TalkKind"];
+            /** Format: uuid */
+            lineId: string;
+            /** Format: int32 */
+            order: number;
+            /**
+             * @description `user` or `ai`.
+             * @example ai
+             */
+            role: string;
+            /** @description Who said it. */
+            speaker: string;
+            /**
+             * Format: uuid
+             * @description Id of the session or room.
+             */
+            talkId: string;
+            /** @description Of the talk. */
+            title: string | null;
         };
         /** @description A character to talk with. */
         GalleryCharacter: {
@@ -3251,6 +3501,14 @@ export interface components {
             id: string;
             /** @description `program` (a refresh token) or `browser` (a cookie). */
             kind: string;
+        };
+        /** @description What a guest may still do. */
+        Guest: {
+            /**
+             * Format: int32
+             * @description Lines that they may still say, in all talks together.
+             */
+            linesLeft: number;
         };
         /** @description A header of a message. */
         Header: {
@@ -3458,6 +3716,18 @@ export interface components {
             /** @description Slug of the world. */
             world: string;
         };
+        /** @description The last line that somebody heard in a talk. */
+        LastWords: {
+            /** @description Its first 200 characters. */
+            content: string;
+            /** @description Who said it. */
+            from: string;
+            /**
+             * @description `user` or `ai`.
+             * @example ai
+             */
+            role: string;
+        };
         /** @description How long replies took, in milliseconds; null without replies. */
         LatencyMs: {
             /**
@@ -3475,6 +3745,22 @@ export interface components {
              * @description 99 of 100 were not slower, about.
              */
             p99: number | null;
+        };
+        /** @description How a character stands to another. */
+        Liking: {
+            /**
+             * Format: int32
+             * @description Lines between them that were looked at.
+             */
+            lines: number;
+            name: string;
+            /** @description Null for who has left. */
+            slug: string | null;
+            /**
+             * Format: double
+             * @description -1 (a grudge) to 1 (a friend).
+             */
+            warmth: number;
         };
         /**
          * @description How a line is to change: give one of the two.
@@ -3560,10 +3846,17 @@ export interface components {
         List_Character: {
             /** @description The items. */
             items: {
+                /** @description Who they are, for visitors. */
+                about: string | null;
                 /** @description Sayings of theirs. */
                 catchphrases: string[];
                 /** @description The text generator that speaks for them. */
                 dialect: string;
+                /**
+                 * Format: uuid
+                 * @description By which `/me/sessions` finds them; null in a world without chats.
+                 */
+                id: string | null;
                 /** @description What they like to talk about. */
                 likes: string[];
                 /** @description Display name. */
@@ -3779,6 +4072,67 @@ export interface components {
                 text: string;
                 /** @description To whom (display names). */
                 to: string[];
+            }[];
+            /** @description Gives the next part as `cursor`; null at the end. */
+            nextCursor: string | null;
+        };
+        /** @description A part of a list. */
+        List_Move: {
+            /** @description The items. */
+            items: {
+                /**
+                 * Format: date-time
+                 * @description When the other place received them.
+                 */
+                arrivedAt: string | null;
+                /**
+                 * Format: date-time
+                 * @description When they set out.
+                 */
+                at: string;
+                /** @description The place that they are bound for (display name), where `to` is only on the way there; else null. */
+                boundFor: string | null;
+                /** @description Who decided: `start`, `script`, `model` or `hand`. */
+                by: string;
+                /** @description Who goes (display names). Nobody at the start of a group. */
+                characters: string[];
+                /** @description What came of it. */
+                consequence: string;
+                /** @description From where (display name); null at the start of a group. */
+                from: string | null;
+                /** @description Slug of `from`. */
+                fromSlug: string | null;
+                /**
+                 * Format: uuid
+                 * @description Which of the groups of the run.
+                 */
+                group: string;
+                /**
+                 * Format: uuid
+                 * @description Its id.
+                 */
+                id: string;
+                /** @description The queue or topic that it is sent to. */
+                queue: string;
+                /**
+                 * Format: uuid
+                 * @description The run that it belongs to.
+                 */
+                run: string;
+                /** @description What happened where they set out: one sentence of at most 20 words. */
+                scene: string;
+                /** @description Their slugs, in the same order. */
+                slugs: string[];
+                /** @description `sent` (on the way) or `arrived`. */
+                state: string;
+                /** @description To where (display name). */
+                to: string;
+                /** @description Slug of `to`. */
+                toSlug: string;
+                /** @description Who took part in it (display names). */
+                tookPart: string[];
+                /** @description The world's slug. */
+                world: string;
             }[];
             /** @description Gives the next part as `cursor`; null at the end. */
             nextCursor: string | null;
@@ -4065,6 +4419,8 @@ export interface components {
                 aliases: string[];
                 /** @description Slugs of the cast, as far as the caller may find them. */
                 characters: string[];
+                /** @description The first lines of a talk need no account: see `POST /guests`. */
+                guests: boolean;
                 /** @description The caller may pause it, set its pace and close its conversations. */
                 mayOperate: boolean;
                 /** @description Names of the mechanics that are switched on. */
@@ -4084,6 +4440,9 @@ export interface components {
                 rooms: boolean;
                 /** @description Its names on the bus. */
                 routing: components["schemas"]["Routing"];
+                /** @description How the page draws it. */
+                stage: components["schemas"]["Stage"];
+                talk: components["schemas"]["TalkKind"] | null;
                 /** @description Its name for people. */
                 title: string;
             }[];
@@ -4672,6 +5031,11 @@ export interface components {
              */
             posts: number;
         };
+        /** @description A place. */
+        ProfilePlace: {
+            name: string;
+            slug: string;
+        };
         /**
          * @description Whether everything that is needed is there.
          * @example {
@@ -4843,8 +5207,12 @@ export interface components {
         };
         /** @description A line of a room. */
         RoomLineShape: {
+            /** @description Which of them `content` is, from 0. */
+            chosen?: number | null;
             /** @description The words. */
             content: string;
+            /** @description True where only its place is left. */
+            deleted?: boolean | null;
             /** @description Another dialect than the character's own has spoken. */
             fallback?: boolean;
             /** @description Who said it. */
@@ -4861,6 +5229,21 @@ export interface components {
              * @description Counts all lines of the room, also those that you did not hear.
              */
             order: number;
+            /**
+             * Format: uuid
+             * @description Of gossip, in its list: the line of yours that it goes back to.
+             */
+            origin?: string | null;
+            /**
+             * Format: uuid
+             * @description Of gossip: the line that it passes on.
+             */
+            passes_on?: string | null;
+            /**
+             * Format: int32
+             * @description How often it was changed; left out for a line as it was said.
+             */
+            revision?: number | null;
             /** @description `user` or `ai`. */
             role: string;
             /**
@@ -4875,6 +5258,8 @@ export interface components {
             timestamp: string;
             /** @description Who is addressed. */
             to: string[];
+            /** @description Its versions, oldest first, where it was answered anew. */
+            versions?: string[] | null;
             /** @description Only they heard it. */
             whisper: boolean;
         };
@@ -4935,7 +5320,7 @@ export interface components {
          *     }
          */
         RoomRequest: {
-            /** @description Slugs, ids or names; in a world of companions, ids or names of your own. */
+            /** @description Slugs, ids or names; in a world of companions your own come first. */
             characters?: string[] | null;
             /**
              * Format: uuid
@@ -4969,6 +5354,8 @@ export interface components {
             is_owner: boolean;
             /** @description Its owner joined in where characters talked, so what people say there may be passed on. */
             joined_in: boolean;
+            /** @description What you heard last; only in the list, of its first 50. */
+            last?: components["schemas"]["LastWords"];
             /** @description The path at which the page takes that invitation. */
             link?: string;
             /** @description Everybody who has a seat. */
@@ -5102,6 +5489,8 @@ export interface components {
              * @description Its id; `?session=` takes it up again.
              */
             id: string;
+            /** @description What was said last; only in lists. */
+            last?: components["schemas"]["LastWords"];
             /**
              * Format: int32
              * @description Lines said.
@@ -5139,6 +5528,19 @@ export interface components {
              * @description Spent today.
              */
             spent: number;
+        };
+        /** @description What there is to see. Both are null where something is going on, or nothing can. */
+        Sight: {
+            /**
+             * Format: uuid
+             * @description The conversation that has begun.
+             */
+            began: string | null;
+            /**
+             * Format: uuid
+             * @description The last good one, where none begins.
+             */
+            replay: string | null;
         };
         /** @description A signing in that lasts, among the others of its person. */
         SignIn: components["schemas"]["Grant"] & {
@@ -5186,6 +5588,11 @@ export interface components {
          * @enum {string}
          */
         SpeakerRole: "ai" | "user";
+        /**
+         * @description How the page draws a world: a table, a map, the nest of companions, a street of posts, a wall of portraits.
+         * @enum {string}
+         */
+        Stage: "table" | "map" | "nest" | "street" | "wall";
         /**
          * @description A wish for a conversation; what is left out is drawn by the world's dice.
          * @example {
@@ -5354,6 +5761,11 @@ export interface components {
             /** @description Slug of the world. */
             world: string;
         };
+        /**
+         * @description How people talk with characters: `chat` (`/me/sessions`) or `room` (`/me/rooms`).
+         * @enum {string}
+         */
+        TalkKind: "chat" | "room";
         /** @description A line of a conversation. */
         TalkLine: {
             /** @description Who said it. */
@@ -5398,6 +5810,13 @@ export interface components {
              * @description What it thinks of the topic, -1 (against) to 1 (for).
              */
             opinion: number;
+        };
+        /** @description Lines of your talks. */
+        TalkSearchResult: {
+            /** @description False where there may be more: ask with more words. */
+            complete: boolean;
+            /** @description Newest first. */
+            lines: components["schemas"]["FoundTalkLine"][];
         };
         /**
          * @description A team.
@@ -5519,6 +5938,17 @@ export interface components {
             /** @description The access token; that of `Authorization` where it is left out. */
             token?: string | null;
         };
+        /** @description A place to which a character went of late. */
+        VisitedPlace: {
+            /** Format: date-time */
+            lastAt: string;
+            name: string;
+            /** @description What happened when they last left it. */
+            scene: string | null;
+            slug: string;
+            /** Format: int32 */
+            visits: number;
+        };
         /**
          * @description Who a character is to be. What is left out of a change stays.
          * @example {
@@ -5638,6 +6068,9 @@ export interface components {
          *         "exchange_limit",
          *         "gossip"
          *       ],
+         *       "stage": "table",
+         *       "guests": true,
+         *       "talk": "room",
          *       "routing": {
          *         "inbox": "character",
          *         "exchange": {
@@ -5664,6 +6097,8 @@ export interface components {
             aliases: string[];
             /** @description Slugs of the cast, as far as the caller may find them. */
             characters: string[];
+            /** @description The first lines of a talk need no account: see `POST /guests`. */
+            guests: boolean;
             /** @description The caller may pause it, set its pace and close its conversations. */
             mayOperate: boolean;
             /** @description Names of the mechanics that are switched on. */
@@ -5683,6 +6118,9 @@ export interface components {
             rooms: boolean;
             /** @description Its names on the bus. */
             routing: components["schemas"]["Routing"];
+            /** @description How the page draws it. */
+            stage: components["schemas"]["Stage"];
+            talk: components["schemas"]["TalkKind"] | null;
             /** @description Its name for people. */
             title: string;
         };
@@ -6278,7 +6716,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `account_required`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -6651,6 +7089,7 @@ export interface operations {
                     "image/png": string;
                     "image/jpeg": string;
                     "image/webp": string;
+                    "image/svg+xml": string;
                 };
             };
             /** @description It is the one whose `ETag` the caller has. */
@@ -7066,15 +7505,6 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
-            401: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
             /** @description `unknown_world`, `no_companions` */
             404: {
                 headers: {
@@ -7156,7 +7586,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `account_required`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7203,6 +7633,15 @@ export interface operations {
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_name` */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -7486,6 +7925,92 @@ export interface operations {
             };
             /** @description `invalid_share` */
             422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    mark_all_read: {
+        parameters: {
+            query?: {
+                /** @description Slug of the world; the first with companions where it is left out. */
+                world?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description How many have come meanwhile. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Unread"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `sign_in_required`, `invalid_token` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `no_companions` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -9862,6 +10387,8 @@ export interface operations {
             query?: {
                 /** @description Only lines after this order. */
                 after?: number;
+                /** @description Only lines before this order; without `after`, the latest of them. */
+                before?: number;
                 /** @description 1 to 200; 50 where it is left out. */
                 limit?: number;
             };
@@ -11157,7 +11684,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description The picture of their card. */
+            /** @description The picture of their card, or their face beside the world's file. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -11166,6 +11693,7 @@ export interface operations {
                     "image/png": string;
                     "image/jpeg": string;
                     "image/webp": string;
+                    "image/svg+xml": string;
                 };
             };
             /** @description It is the one whose `ETag` the caller has. */
@@ -11194,6 +11722,73 @@ export interface operations {
                 };
             };
             /** @description `unknown_world`, `unknown_character`, `no_picture` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    character_profile: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example friends
+                 */
+                world: string;
+                /**
+                 * @description Slug, id or name of the character.
+                 * @example ross
+                 */
+                slug: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As they are now. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CharacterProfile"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_character` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -11555,6 +12150,77 @@ export interface operations {
             };
         };
     };
+    look: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example friends
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description What came of it. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Sight"];
+                };
+            };
+            /** @description `cross_site` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     world_messages: {
         parameters: {
             query?: {
@@ -11671,6 +12337,98 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["List_CharacterMood"];
+                };
+            };
+            /** @description `sign_in_required`, `invalid_token` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    latest_moves: {
+        parameters: {
+            query?: {
+                /** @description At most so many. */
+                limit?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example friends
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description There is no next part. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_Move"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
             /** @description `sign_in_required`, `invalid_token` */
@@ -12329,7 +13087,7 @@ export interface operations {
             };
         };
     };
-    health: {
+    come_as_guest: {
         parameters: {
             query?: never;
             header?: never;
@@ -12338,17 +13096,35 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description It is. */
+            /** @description They are signed in. */
             200: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Health"];
+                    "application/json": components["schemas"]["SignedIn"];
+                };
+            };
+            /** @description `no_guests`, `cross_site` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_many_tries` */
+            429: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -12376,7 +13152,7 @@ export interface operations {
             };
         };
     };
-    "trigger-knock": {
+    health: {
         parameters: {
             query?: never;
             header?: never;
@@ -12385,31 +13161,13 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description Started. */
-            202: {
+            /** @description It is. */
+            200: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Started"];
-                };
-            };
-            /** @description `sign_in_required` */
-            401: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
-                };
-            };
-            /** @description `cross_site` */
-            403: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/problem+json": components["schemas"]["Problem"];
+                    "application/json": components["schemas"]["Health"];
                 };
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
@@ -12965,7 +13723,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `account_required`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -13741,7 +14499,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf`, `not_admin` */
+            /** @description `account_required`, `cross_site`, `csrf`, `not_admin` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -13873,7 +14631,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `account_required`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -14822,6 +15580,605 @@ export interface operations {
             };
         };
     };
+    delete_room_line: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+                /** @description Id of the line. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is gone. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `sign_in_required`, `invalid_token` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_owner`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_room`, `unknown_line`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    change_room_line: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+                /** @description Id of the line. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["LineChange"];
+            };
+        };
+        responses: {
+            /** @description As it is now. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RoomLineShape"];
+                };
+            };
+            /** @description `invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `sign_in_required`, `invalid_token` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_owner`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_room`, `unknown_line`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_content`, `too_long`, `impossible` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    branch_room: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+                /** @description Id of the line. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The new room. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RoomShape"];
+                };
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `sign_in_required`, `invalid_token` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `guest_lines_spent`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_room`, `unknown_line`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_many_rooms` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    regenerate_room_line: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+                /** @description Id of the line. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The character is asked. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `sign_in_required`, `invalid_token` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_owner`, `guest_lines_spent`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_room`, `unknown_line`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `impossible` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    stop_room: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description They have stopped. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `sign_in_required`, `invalid_token` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_room`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    search_own_talks: {
+        parameters: {
+            query: {
+                /**
+                 * @description Words, or parts of words, that are all in a line; in any script, case and accents aside.
+                 * @example lamp
+                 */
+                q: string;
+                /** @description How many lines at most. */
+                limit?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As it is now. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TalkSearchResult"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `sign_in_required`, `invalid_token` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     my_sessions: {
         parameters: {
             query?: {
@@ -15303,6 +16660,8 @@ export interface operations {
             query?: {
                 /** @description Only lines after this order. */
                 after?: number;
+                /** @description Only lines before this order; without `after`, the latest of them. */
+                before?: number;
                 /** @description 1 to 200; 50 where it is left out. */
                 limit?: number;
             };
@@ -15433,7 +16792,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `guest_lines_spent`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -15780,7 +17139,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `guest_lines_spent`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -15892,7 +17251,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `guest_lines_spent`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -16031,7 +17390,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `guest_lines_spent`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;

@@ -2,7 +2,10 @@
 
 use chrono::{DateTime, Utc};
 use parlor_model::account;
+use parlor_ports::PortResult;
 use parlor_ports::accounts::{self, GrantKind, Payment};
+use parlor_ports::guests::GUEST_LINES_MAX;
+use parlor_ports::store::Store;
 use serde::Serialize;
 use utoipa::ToSchema;
 use uuid::Uuid;
@@ -31,6 +34,18 @@ pub(crate) struct Account {
     pub(crate) created_at: DateTime<Utc>,
     /// When they last signed in.
     pub(crate) last_login_at: Option<DateTime<Utc>>,
+    /// Only of a guest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub(crate) guest: Option<Guest>,
+}
+
+/// What a guest may still do.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Guest {
+    /// Lines that they may still say, in all talks together.
+    lines_left: u32,
 }
 
 impl Account {
@@ -46,7 +61,30 @@ impl Account {
             coins: account.coins,
             created_at: account.created_at,
             last_login_at: account.last_login_at,
+            guest: None,
         }
+    }
+
+    /// The same for somebody who may be a guest.
+    pub(crate) async fn with_guest(
+        store: &dyn Store,
+        account: account::Account,
+    ) -> PortResult<Self> {
+        let said = match account.username.is_guest() {
+            true => store.guest_lines(account.id).await?,
+            false => None,
+        };
+        let mut shown = Self::of(account);
+        if let Some(said) = said {
+            shown.name = shown
+                .chosen_name
+                .clone()
+                .unwrap_or_else(|| "Guest".to_owned());
+            shown.guest = Some(Guest {
+                lines_left: GUEST_LINES_MAX.saturating_sub(said),
+            });
+        }
+        Ok(shown)
     }
 }
 

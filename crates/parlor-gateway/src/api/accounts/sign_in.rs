@@ -74,6 +74,7 @@ impl KnownFields for Register {
 
 /// Sign up
 ///
+/// With the cookie of a guest, that guest becomes the account: their talks and the cookie stay.
 /// Where very many have signed up from one address, each further one has to wait (`retry-after`).
 #[utoipa::path(post, path = "/register", tag = "people",
     request_body(content = Register),
@@ -91,10 +92,13 @@ async fn register(
     State(service): State<AuthService>,
     origin: ClientAddress,
     here: FromHere,
+    headers: HeaderMap,
     FormOrJson(wish): FormOrJson<Register>,
 ) -> Result<Response, Problem> {
+    let guest = service.guest_on_page(&headers).await?;
     let name = if wish.name.is_empty() {
-        wish.username.clone()
+        let chosen = guest.as_ref().and_then(|guest| guest.called());
+        chosen.unwrap_or_else(|| wish.username.clone())
     } else {
         wish.name
     };
@@ -105,6 +109,7 @@ async fn register(
         address: origin.0,
         invitation: wish.invitation,
         is_here: here.0,
+        guest,
     };
     let account = service.register(newcomer).await?;
     tracing::info!(account = %account.id, "somebody signed up");
@@ -405,7 +410,7 @@ pub(crate) struct SignedIn {
 
 /// Sign in on the page
 ///
-/// Sets a cookie that no script can read (`HttpOnly`, `SameSite=Strict`).
+/// Sets a cookie that no script can read (`HttpOnly`, `SameSite=Strict`). A guest's talks come along.
 #[utoipa::path(post, path = "/session", tag = "people",
     request_body(content = PageSignIn),
     responses(
@@ -430,12 +435,25 @@ async fn sign_in(
     };
     let signed_in = service.sign_in(credentials, GrantKind::Cookie, &headers);
     let (account, token) = signed_in.await?;
+    if let Some(guest) = service.guest_on_page(&headers).await? {
+        service.hand_over(guest.id, &account).await?;
+    }
     if let PresentedCredential::Cookie(old) = PresentedCredential::in_headers(&headers) {
         // The browser forgets it.
         service.end(&old).await?;
     }
+    signed_in_now(&service, account, &token, &headers).await
+}
+
+/// Says who is signed in, and sets their cookie.
+pub(super) async fn signed_in_now(
+    service: &AuthService,
+    account: parlor_model::account::Account,
+    token: &GrantToken,
+    headers: &HeaderMap,
+) -> Result<Response, Problem> {
     let mut response = secret(Json(SignedIn {
-        account: Some(Account::of(account)),
+        account: Some(Account::with_guest(&*service.auth.store, account).await?),
         csrf: Some(token.csrf()),
         sign_up: service.sign_up,
     }));
@@ -443,7 +461,7 @@ async fn sign_in(
         &mut response,
         &token.reveal(),
         GRANT_LIFE.num_seconds(),
-        &headers,
+        headers,
     );
     Ok(response)
 }
@@ -460,11 +478,8 @@ async fn session(
         csrf: None,
         sign_up: service.sign_up,
     };
-    if let PresentedCredential::Cookie(cookie) = PresentedCredential::in_headers(&headers)
-        && let Some(Person { account, .. }) = service.auth.person_with(&cookie).await?
-        && let Some(account) = service.auth.store.account(account).await?
-    {
-        session.account = Some(Account::of(account));
+    if let Some((account, cookie)) = service.on_page(&headers).await? {
+        session.account = Some(Account::with_guest(&*service.auth.store, account).await?);
         session.csrf = Some(cookie.csrf());
     }
     Ok(secret(Json(session)))

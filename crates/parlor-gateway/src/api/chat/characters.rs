@@ -104,8 +104,12 @@ impl GalleryCharacter {
     /// The character as `person` sees them, who may.
     fn seen_by(person: &Person, world: &World, character: &Character) -> Self {
         let mine = Viewer::from(person.clone()).owns(character);
+        Self::of(world, character, person.name.as_deref(), mine)
+    }
+
+    fn of(world: &World, character: &Character, me: Option<&str>, mine: bool) -> Self {
         let card = character.card.as_ref();
-        let me = person.name.as_deref().unwrap_or(NAMELESS);
+        let me = me.unwrap_or(NAMELESS);
         let id = character_id(&world.name, &character.slug);
         let picture = character.picture.then(|| picture_of(id));
         Self {
@@ -200,8 +204,10 @@ fn shown(person: &Person, app: &AppState, query: &GalleryQuery) -> Result<Galler
         cast.map(move |character| (world, character))
     });
     let viewer = Viewer::from(person.clone());
-    let is_wanted = |(_, character): &(&Arc<World>, &Arc<Character>)| {
-        viewer.may_list(character) && (viewer.owns(character) || query.own != Some(true))
+    let is_wanted = |(world, character): &(&Arc<World>, &Arc<Character>)| {
+        viewer.may_meet_cast(world)
+            && viewer.may_list(character)
+            && (viewer.owns(character) || query.own != Some(true))
     };
     let mut items = Vec::new();
     let mut next = None;
@@ -240,7 +246,7 @@ async fn gallery_character(
 
 /// One character
 ///
-/// The same as `GET /characters/id/{id}`.
+/// The same as `GET /characters/id/{id}`; in a world that has guests, also for who has not signed in.
 #[utoipa::path(get, path = "/api/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
@@ -249,11 +255,31 @@ async fn gallery_character(
         (status = 404, description = "`unknown_character`"),
     ))]
 async fn gallery_details(
-    NamedPerson(person): NamedPerson,
+    person: Result<NamedPerson, Problem>,
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    seen(&person, &app, &id).map(|(_, _, seen)| Json(seen))
+    let person = person.map(|NamedPerson(person)| person);
+    seen_by_anybody(person, &app, &id).map(|(_, _, seen)| Json(seen))
+}
+
+/// As [`seen`]; somebody who has not signed in finds whom a guest would, so that a link shows where it leads.
+fn seen_by_anybody(
+    person: Result<Person, Problem>,
+    app: &AppState,
+    id: &str,
+) -> Result<Seen, Problem> {
+    let refusal = match person {
+        Ok(person) => return seen(&person, app, id),
+        Err(refusal) => refusal,
+    };
+    let found = find(&Viewer::from(None), &app.options.worlds, None, id);
+    let is_shown = |(world, _): &(Arc<World>, _)| {
+        world.visiting.guests && refusal.code() == "sign_in_required"
+    };
+    let (world, character) = found.filter(is_shown).ok_or(refusal)?;
+    let seen = GalleryCharacter::of(&world, &character, None, false);
+    Ok((world, character, seen))
 }
 
 type Seen = (Arc<World>, Arc<Character>, GalleryCharacter);
@@ -280,7 +306,7 @@ fn unknown(id: &str) -> Problem {
         (status = 201, body = GalleryCharacter),
         (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 403, description = "`account_required`, `cross_site`, `csrf`"),
         (status = 404, description = "`unknown_world`"),
         (status = 409, description = "`name_taken`, `catalogue_full`"),
         (status = 413, description = "`body_too_large`"),
@@ -292,6 +318,7 @@ async fn create_character(
     State(app): State<AppState>,
     JsonBody(wanted): JsonBody<Wanted>,
 ) -> Result<Response, Problem> {
+    person.require_account()?;
     wanted.check()?;
     if wanted.name.is_none() || wanted.system_prompt.is_none() {
         return Err(nameless());
@@ -499,19 +526,19 @@ async fn change_character(
 #[utoipa::path(get, path = "/api/characters/id/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
-        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp")),
+        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
             description = "Their picture."),
         (status = 304, description = "It is the one whose `ETag` the caller has."),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 404, description = "`unknown_character`, `no_picture`"),
     ))]
 async fn gallery_picture(
-    person: Person,
+    person: Result<Person, Problem>,
     State(app): State<AppState>,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let (world, character, _) = seen(&person, &app, &id)?;
+    let (world, character, _) = seen_by_anybody(person, &app, &id)?;
     catalogue::shown(&app, &world, &character, &headers).await
 }
 

@@ -143,7 +143,7 @@ impl CheckInWish {
         (status = 200, body = CheckInShape, description = "As it is now."),
         (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 403, description = "`account_required`, `cross_site`, `csrf`"),
         (status = 404, description = "`unknown_character`"),
         (status = 413, description = "`body_too_large`"),
         (status = 415, description = "`not_json`"),
@@ -155,6 +155,7 @@ async fn allow_check_ins(
     Path(id): Path<String>,
     JsonBody(wish): JsonBody<CheckInWish>,
 ) -> Result<Json<CheckInShape>, Problem> {
+    person.require_account()?;
     let mut allowed = wish.checked()?;
     let (of, store) = (present(&app, &person, &id)?, &app.options.store);
     // Those of this week count against the new limit, too.

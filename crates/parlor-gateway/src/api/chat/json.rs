@@ -13,11 +13,11 @@ use uuid::Uuid;
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub(crate) struct SessionShape {
     /// Its id; `?session=` takes it up again.
-    id: Uuid,
+    pub(super) id: Uuid,
     /// Slug of the world.
     world: String,
     /// Id of the character.
-    character_id: Uuid,
+    pub(super) character_id: Uuid,
     /// Slug of the character.
     character_slug: String,
     /// Name of the character; null when they are gone, or not for the person any more.
@@ -30,7 +30,7 @@ pub(crate) struct SessionShape {
     #[schema(value_type = String, example = "CLOSED")]
     status: ConversationStatus,
     /// Lines said.
-    lines: u32,
+    pub(super) lines: u32,
     created_at: DateTime<Utc>,
     /// When something was last said, or it was opened or closed.
     updated_at: DateTime<Utc>,
@@ -40,6 +40,35 @@ pub(crate) struct SessionShape {
     /// The character's first words, which stand before line 1; only where the talk is begun.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) greeting: Option<String>,
+    /// What was said last; only in lists.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub(super) last: Option<LastWords>,
+}
+
+/// The last line that somebody heard in a talk.
+#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
+pub(crate) struct LastWords {
+    /// `user` or `ai`.
+    #[schema(value_type = String, example = "ai")]
+    role: SpeakerRole,
+    /// Who said it.
+    from: String,
+    /// Its first 200 characters.
+    content: String,
+}
+
+impl LastWords {
+    /// The latest lines of a talk among which one is looked for that is not deleted.
+    pub(crate) const AMONG: u32 = 3;
+
+    pub(crate) fn of(role: SpeakerRole, from: &str, text: &str) -> Self {
+        Self {
+            role,
+            from: from.to_owned(),
+            content: parlor_model::text::shorten(text, 200),
+        }
+    }
 }
 
 /// A part of a person's sessions.
@@ -137,6 +166,15 @@ impl SessionShape {
             updated_at: session.updated_at,
             ended_at: session.ended_at,
             greeting: None,
+            last: None,
+        }
+    }
+
+    /// Who says the lines of this role, for the person whose session it is.
+    pub(super) fn speaker(&self, role: SpeakerRole) -> &str {
+        match role {
+            SpeakerRole::User => "You",
+            SpeakerRole::Ai => self.character.as_deref().unwrap_or(&self.character_slug),
         }
     }
 }

@@ -3,7 +3,8 @@
 mod acquaintance;
 pub(crate) mod characters;
 pub(crate) mod check_ins;
-mod json;
+pub(crate) mod json;
 pub(crate) mod memories;
+pub(crate) mod search;
 pub(crate) mod sessions;
 pub(crate) mod talk;

@@ -23,7 +23,9 @@ use chrono::TimeDelta;
 use parlor_engine::companions::CompanionRules;
 use parlor_model::world::DEFAULT_BATCH;
 use parlor_model::{AccountId, ConversationId, Dice, Household, Slug, World};
-use parlor_ports::companions::{Attempt, AttemptOutcome, NewCompanionRun, RunawayRecord};
+use parlor_ports::companions::{
+    Attempt, AttemptOutcome, NewCompanionRun, RunawayRecord, UNREAD_MAX,
+};
 use serde::Deserialize;
 use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
@@ -39,6 +41,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(chatroom_conversations))
         .routes(routes!(chatroom_conversation))
         .routes(routes!(mark_read))
+        .routes(routes!(mark_all_read))
         .routes(routes!(unread))
         .routes(routes!(runaways))
         .routes(routes!(recover))
@@ -223,6 +226,37 @@ async fn mark_read(
     let id_of = ConversationId(id);
     if !store.mark_read(person.account, id_of, now).await? {
         return Err(unknown_conversation(id));
+    }
+    let unread = store.unread(room.name(), person.account).await?;
+    Ok(Json(Unread { unread }))
+}
+
+/// Mark all conversations as read
+///
+/// The latest hundred, which are those that count as unread.
+#[utoipa::path(post, path = "/api/chatroom/mark-read", tag = "chatroom",
+    params(WorldQuery),
+    responses(
+        (status = 200, body = Unread, description = "How many have come meanwhile."),
+        (status = 400, description = "`invalid_query`, `unknown_field`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_world`, `no_companions`"),
+    ))]
+async fn mark_all_read(
+    person: Person,
+    State(app): State<AppState>,
+    Query(query): Query<WorldQuery>,
+) -> Result<Json<Unread>, Problem> {
+    let room = CompanionWorld::of(&app, query.world.as_deref())?;
+    let (store, now) = (&app.options.store, app.options.clock.now());
+    let talks = store
+        .talks(room.name(), person.account, None, UNREAD_MAX)
+        .await?;
+    for talk in talks.items.iter().filter(|talk| talk.read_at.is_none()) {
+        store
+            .mark_read(person.account, talk.conversation.id, now)
+            .await?;
     }
     let unread = store.unread(room.name(), person.account).await?;
     Ok(Json(Unread { unread }))

@@ -11,8 +11,10 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use parlor_engine::companions::newcomers;
+use parlor_model::account::is_person_name;
 use parlor_model::companion::TALKERS_MIN;
 use parlor_model::world::DEFAULT_BATCH;
+use parlor_model::world::file::NAME_CHARS_MAX;
 use parlor_model::{AccountId, Character, Dice};
 use parlor_ports::companions::NewCompanionRun;
 use serde::{Deserialize, Serialize};
@@ -64,11 +66,9 @@ impl Candidate {
     responses(
         (status = 200, body = List<Candidate>, description = "The cast of the world's file."),
         (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 404, description = "`unknown_world`, `no_companions`"),
     ))]
 async fn candidates(
-    _: Person,
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<List<Candidate>>, Problem> {
@@ -84,10 +84,12 @@ async fn candidates(
 pub(crate) struct FirstCompanion {
     /// Slug of the character that it is a copy of.
     character: String,
+    /// What it is called, in one line of at most 60 characters; left out: as the character.
+    name: Option<String>,
 }
 
 impl KnownFields for FirstCompanion {
-    const NAMES: &'static [&'static str] = &["character"];
+    const NAMES: &'static [&'static str] = &["character", "name"];
 }
 
 /// Choose your first companion
@@ -101,11 +103,12 @@ impl KnownFields for FirstCompanion {
         (status = 201, body = Moods, description = "They have moved in."),
         (status = 400, description = "`invalid_query`, `invalid_json`, `unknown_field`, `wrong_type`"),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 403, description = "`account_required`, `cross_site`, `csrf`"),
         (status = 404, description = "`unknown_character`, `unknown_world`, `no_companions`"),
         (status = 409, description = "`has_companions`: at least two are at home"),
         (status = 413, description = "`body_too_large`"),
         (status = 415, description = "`not_json`"),
+        (status = 422, description = "`invalid_name`"),
     ))]
 async fn choose_first(
     person: Person,
@@ -114,6 +117,17 @@ async fn choose_first(
     JsonBody(wish): JsonBody<FirstCompanion>,
 ) -> Result<(StatusCode, Json<Moods>), Problem> {
     let room = CompanionWorld::of(&app, query.world())?;
+    person.require_account()?;
+    let name = wish
+        .name
+        .as_deref()
+        .map(str::trim)
+        .filter(|name| !name.is_empty());
+    if name.is_some_and(|name| !is_person_name(name) || name.chars().count() > NAME_CHARS_MAX) {
+        let detail =
+            format!("a name is one line of at most {NAME_CHARS_MAX} characters that can be seen");
+        return Err(Problem::refused("invalid_name", detail).with("field", "name"));
+    }
     let mut candidates = newcomers::candidates(&room.world);
     let Some(chosen) = candidates.find(|one| one.slug.as_str() == wish.character) else {
         let cast = newcomers::candidates(&room.world).map(|one| one.slug.as_str());
@@ -141,7 +155,16 @@ async fn choose_first(
         store.pay(person.account, coins, &key, now).await?;
     }
     let dice = Dice::new((app.options.ids)().as_u64_pair().0, person.account.0);
-    let newcomers = newcomers::around(chosen, &room.world, &room.rules, dice);
+    let mut newcomers = newcomers::around(chosen, &room.world, &room.rules, dice);
+    if let (Some(name), Some((first, others))) = (name, newcomers.split_first_mut()) {
+        name.clone_into(&mut first.name);
+        for namesake in others
+            .iter_mut()
+            .filter(|other| other.name.eq_ignore_ascii_case(name))
+        {
+            namesake.name.push_str(" II");
+        }
+    }
     store
         .welcome_companions(room.name(), person.account, &newcomers, now)
         .await?

@@ -1,5 +1,6 @@
 //! Rooms as their members see them.
 
+use crate::api::chat::json::LastWords;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomMember, SeatNumber};
 use parlor_model::{Name, SpeakerRole};
@@ -41,6 +42,10 @@ pub(crate) struct RoomShape {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     link: Option<String>,
+    /// What you heard last; only in the list, of its first 50.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub(super) last: Option<LastWords>,
 }
 
 impl RoomShape {
@@ -59,6 +64,7 @@ impl RoomShape {
             updated_at: room.updated_at,
             invite: None,
             link: None,
+            last: None,
         }
     }
 
@@ -151,6 +157,24 @@ pub(crate) struct RoomLineShape {
     fallback: bool,
     /// When it was said.
     timestamp: DateTime<Utc>,
+    /// How often it was changed; left out for a line as it was said.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<u32>,
+    /// True where only its place is left.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    deleted: Option<bool>,
+    /// Its versions, oldest first, where it was answered anew.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    versions: Option<Vec<String>>,
+    /// Which of them `content` is, from 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    chosen: Option<usize>,
+    /// Of gossip: the line that it passes on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) passes_on: Option<Uuid>,
+    /// Of gossip, in its list: the line of yours that it goes back to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) origin: Option<Uuid>,
 }
 
 impl From<NamedRoomLine> for RoomLineShape {
@@ -162,7 +186,14 @@ impl From<NamedRoomLine> for RoomLineShape {
             audience,
         }: NamedRoomLine,
     ) -> Self {
+        let (changes, has_versions) = (&line.changes, !line.changes.versions.is_empty());
         Self {
+            revision: (!changes.is_none()).then_some(changes.revision),
+            deleted: changes.deleted.then_some(true),
+            chosen: has_versions.then_some(changes.chosen),
+            versions: has_versions.then_some(line.changes.versions),
+            passes_on: line.passes_on.map(|id| id.0),
+            origin: None,
             id: line.id.0,
             order: line.order,
             role: line.role,

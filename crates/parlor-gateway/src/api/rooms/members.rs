@@ -46,7 +46,7 @@ impl KnownFields for RoomInvitation {
         (status = 200, body = RoomShape),
         (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 403, description = "`account_required`, `cross_site`, `csrf`"),
         (status = 404, description = "`unknown_invitation`, `no_rooms_here`"),
         (status = 409, description = "`room_full`, `too_many_rooms`"),
         (status = 413, description = "`body_too_large`"),

@@ -2,10 +2,12 @@
 //! `/ws/rooms/{id}`.
 
 pub(crate) mod json;
+mod lines;
 mod members;
 mod seating;
 
 use super::limit;
+use crate::api::chat::json::LastWords;
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, KnownFields, Query};
 use crate::problem::Problem;
@@ -14,8 +16,9 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use json::{RoomLineList, RoomList, RoomShape};
-use parlor_model::ConversationId;
+use parlor_engine::rooms::GOSSIP_LINES_MAX;
 use parlor_model::room::Room;
+use parlor_model::{ConversationId, MessageId};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::ROOMS_LISTED_MAX;
 use seating::{RoomRequest, Seating};
@@ -24,6 +27,9 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
+/// The latest rooms, of which the list tells the last line.
+const WITH_LAST_WORDS: usize = 50;
+
 pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
         .routes(routes!(list_rooms, make_room))
@@ -31,6 +37,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(room_lines))
         .routes(routes!(room_gossip))
         .merge(members::router())
+        .merge(lines::router())
 }
 
 /// Make a room, or join in
@@ -42,7 +49,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         (status = 201, body = RoomShape, description = "The room, with `invite` and `link`."),
         (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`, `not_admin`"),
+        (status = 403, description = "`account_required`, `cross_site`, `csrf`, `not_admin`"),
         (status = 404, description = "`no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`"),
         (status = 409, description = "`room_full`, `too_many_rooms`, `nobody_there`"),
         (status = 413, description = "`body_too_large`"),
@@ -87,10 +94,22 @@ async fn list_rooms(
         .store
         .rooms_of(account, ROOMS_LISTED_MAX)
         .await?;
-    let seated = rooms.iter().filter(|room| room.seat_of(account).is_some());
-    Ok(Json(RoomList {
-        items: seated.map(|room| RoomShape::of(room, account)).collect(),
-    }))
+    let mut items = Vec::new();
+    for (room, seat) in rooms
+        .iter()
+        .filter_map(|room| Some((room, room.seat_of(account)?)))
+    {
+        let mut shape = RoomShape::of(room, account);
+        if items.len() < WITH_LAST_WORDS {
+            let latest = RoomLineFilter::latest_of(room.id, seat, LastWords::AMONG);
+            let lines = app.options.store.room_lines(latest).await?;
+            let last = lines.iter().rfind(|line| !line.changes.deleted);
+            shape.last =
+                last.map(|line| LastWords::of(line.role, &room.name_of(line.seat), &line.text));
+        }
+        items.push(shape);
+    }
+    Ok(Json(RoomList { items }))
 }
 
 /// A room of yours
@@ -207,7 +226,7 @@ async fn room_gossip(
 ) -> Result<Json<RoomLineList>, Problem> {
     let room = app.room(&person, id).await?;
     let gossip_about = Some(person.account.0);
-    lines(
+    let mut list = lines(
         &app,
         &room,
         RoomLineFilter {
@@ -215,7 +234,21 @@ async fn room_gossip(
             ..query.filter(id)?
         },
     )
-    .await
+    .await?;
+    for gossip in &mut list.items {
+        let mut cause = gossip.passes_on.map(MessageId);
+        for _ in 0..GOSSIP_LINES_MAX {
+            let Some(line) = cause else { break };
+            gossip.origin = Some(line.0);
+            cause = app
+                .options
+                .store
+                .room_line(id, line)
+                .await?
+                .and_then(|line| line.passes_on);
+        }
+    }
+    Ok(list)
 }
 
 async fn lines(

@@ -33,7 +33,7 @@ type NamedCharacter = (RoomCharacter, Name);
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"characters": ["ines-okafor", "bruno-tallow"], "title": "Kitchen table"}))]
 pub(super) struct RoomRequest {
-    /// Slugs, ids or names; in a world of companions, ids or names of your own.
+    /// Slugs, ids or names; in a world of companions your own come first.
     characters: Option<Vec<String>>,
     /// Join those who talk in this conversation.
     conversation: Option<Uuid>,
@@ -134,7 +134,9 @@ impl Seating<'_> {
                     .or_else(by_name)
                     .or_else(|| companions.iter().find(|one| one.character.as_str() == text))
             };
-            return Ok(wanted.iter().map_while(find).map(of_companion).collect());
+            let kind = |text: &String| self.viewer.find_named(world, text).map(|me| of_cast(me));
+            let either = |text| find(text).map(of_companion).or_else(|| kind(text));
+            return Ok(wanted.iter().map_while(either).collect());
         }
         let find = |world: &World| {
             let found = wanted

@@ -16,7 +16,7 @@ use parlor_model::world::Place;
 use parlor_model::{Character, MoveState, Slug, World};
 use parlor_ports::director::MoveWish;
 use parlor_ports::presence::RoleReport;
-use parlor_ports::travel::{Occupancy, RunFilter, Whereabouts};
+use parlor_ports::travel::{Occupancy, PastRequest, RunFilter, Whereabouts};
 use serde::Deserialize;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -34,7 +34,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(states))
         .routes(routes!(places))
         .routes(routes!(journey))
-        .routes(routes!(send))
+        .routes(routes!(latest_moves, send))
         .routes(routes!(begin))
         .routes(routes!(reset))
 }
@@ -190,6 +190,59 @@ pub(crate) struct MoveRequest {
 
 impl KnownFields for MoveRequest {
     const NAMES: &'static [&'static str] = &["characters", "to"];
+}
+
+/// How many moves.
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+struct MovesQuery {
+    /// At most so many.
+    #[param(minimum = 1, maximum = 200, default = 50)]
+    limit: Option<u32>,
+}
+
+impl KnownFields for MovesQuery {
+    const NAMES: &'static [&'static str] = &["limit"];
+}
+
+/// What happened of late
+///
+/// Moves of this run that have a scene, newest first: of the latest few of each of the first 200 characters.
+#[utoipa::path(get, path = "/api/worlds/{world}/moves", tag = "journeys",
+    params(("world" = String, Path, description = "Slug of the world.", example = "friends"), MovesQuery),
+    responses(
+        (status = 200, body = List<Move>, description = "There is no next part."),
+        (status = 400, description = "`invalid_query`, `unknown_field`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_admin`"),
+        (status = 404, description = "`unknown_world`"),
+    ))]
+async fn latest_moves(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path(name): Path<String>,
+    Query(query): Query<MovesQuery>,
+) -> Result<Json<List<Move>>, Problem> {
+    let (world, limit) = (app.enter(&viewer, &name)?, limit(query.limit)?);
+    let Some(place) = world.places.first() else {
+        return Ok(Json(List::whole(Vec::new())));
+    };
+    let request = PastRequest {
+        world: world.name.clone(),
+        place: place.slug.clone(),
+        people: world
+            .public_cast()
+            .take(200)
+            .map(|one| one.slug.clone())
+            .collect(),
+        limit: (limit / 4).max(limit.min(8)),
+    };
+    let moves = app.options.store.lately(&request).await?.into_iter().rev();
+    let scenes = moves.filter(|made| !made.incident.text.is_empty());
+    Ok(Json(List::whole(
+        scenes.take(limit as usize).map(Into::into).collect(),
+    )))
 }
 
 /// Send somebody by hand

@@ -2,13 +2,14 @@
 
 use crate::api::rooms::json::{RoomLineShape, RoomMemberShape};
 use crate::problem::Problem;
-use crate::ws::client_frame::{FrameMistake, content, mistake, object, own_id};
+use crate::ws::client_frame::{self, ClientFrame, FrameMistake, content, mistake, object, own_id};
 use crate::ws::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, SeatNumber};
 use parlor_model::{ConversationId, MessageId, SpeakerRole};
-use parlor_ports::rooms::{RoomCommand, RoomError, SentRoomLine};
+use parlor_ports::chat::SessionCommand;
+use parlor_ports::rooms::{RoomCommand, RoomError, RoomLineCommand, SentRoomLine};
 use serde::Serialize;
 use serde_json::Value;
 use uuid::Uuid;
@@ -28,6 +29,7 @@ pub(super) enum RoomFrame<'a> {
     },
     Echo(RoomLineShape),
     AiResponse(RoomLineShape),
+    Changed(RoomLineShape),
     Presence {
         members: Vec<RoomMemberShape>,
     },
@@ -81,6 +83,7 @@ pub(super) fn failure(error: RoomError) -> Utf8Bytes {
 pub(super) enum RoomClientFrame {
     Line(SentRoomLine),
     Command(RoomCommand),
+    LineCommand(MessageId, RoomLineCommand),
 }
 
 /// Reads a frame. `new_id` is for a line without one.
@@ -120,15 +123,29 @@ pub(super) fn read(
         Some("return") => RoomCommand::SetPresent(who()?, true),
         Some("stop") => RoomCommand::Stop,
         Some("regenerate" | "continue" | "choose" | "edit" | "delete" | "branch") => {
-            return Err(mistake(
-                "impossible",
-                "what others have heard in a room can't be changed: say something new",
-            ));
+            let (line, command) = match client_frame::read(text, bytes_max, true)? {
+                ClientFrame::Command(SessionCommand::Regenerate(line)) => {
+                    (line, RoomLineCommand::Regenerate)
+                }
+                ClientFrame::Command(SessionCommand::Edit(line, edit)) => {
+                    (line, RoomLineCommand::Edit(edit))
+                }
+                ClientFrame::Command(SessionCommand::Branch(line)) => {
+                    (line, RoomLineCommand::Branch)
+                }
+                _ => {
+                    return Err(mistake(
+                        "impossible",
+                        "a line of a room can't be continued: ask them to go on",
+                    ));
+                }
+            };
+            return Ok(RoomClientFrame::LineCommand(line, command));
         }
         Some(_) => {
             return Err(mistake(
                 "unknown_type",
-                "'type' is message, leave, return or stop",
+                "'type' is message, leave, return, stop, regenerate, choose, edit, delete or branch",
             ));
         }
     };

@@ -21,8 +21,10 @@ use axum::routing::get;
 use parlor_model::crisis::HelpShown;
 use parlor_model::room::NamedRoomLine;
 use parlor_model::{ConversationId, Slug};
-use parlor_ports::chat::ChatError;
-use parlor_ports::rooms::{LastLine, RoomApi, RoomConnection, RoomError, RoomSlot, RoomUpdate};
+use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::rooms::{
+    LastLine, RoomApi, RoomConnection, RoomError, RoomLineResult, RoomSlot, RoomUpdate,
+};
 use parlor_ports::usage::count_crisis_help;
 use serde::Deserialize;
 use std::sync::Arc;
@@ -97,17 +99,19 @@ async fn welcome(
         if let Some(invitation) = &query.invite {
             rooms.accept(&visitor, invitation).await?;
         }
-        rooms
+        let connection = rooms
             .connect(&visitor, id, query.after.as_deref().map(last_line))
-            .await
+            .await;
+        connection.map(|connection| (visitor, connection))
     };
-    let connection = match Box::pin(connecting).await {
+    let (visitor, connection) = match Box::pin(connecting).await {
         Ok(connection) => connection,
         Err(error) => return close(socket, refusal(error), limits.send_time_max).await,
     };
     let mut wire = RoomWire {
         socket: TimedSocket::new(socket, limits),
         slot: connection.slot,
+        visitor,
         world: connection.room.world.clone(),
         has_pieces: matches!(query.stream.as_deref(), Some("1" | "true")),
         help_shown: HelpShown::default(),
@@ -140,7 +144,7 @@ fn refusal(error: RoomError) -> CloseReason {
         RoomError::Full(_)
         | RoomError::TooManyRooms
         | RoomError::Chat(ChatError::Full(_) | ChatError::TooFast(_)) => CloseReason::FULL,
-        RoomError::Chat(ChatError::NoAccount) => CloseReason::NOBODY,
+        RoomError::Chat(ChatError::NoAccount | ChatError::AccountRequired) => CloseReason::NOBODY,
         RoomError::Chat(ChatError::Port(error)) => CloseReason::of(&error),
         _ => CloseReason::NO_ROOM,
     }
@@ -152,6 +156,7 @@ struct RoomWire {
     rooms: Arc<dyn RoomApi>,
     socket: TimedSocket,
     slot: RoomSlot,
+    visitor: Visitor,
     world: Slug,
     has_pieces: bool,
     help_shown: HelpShown,
@@ -185,7 +190,7 @@ impl RoomWire {
         };
         self.send(&greeting).await?;
         for line in missed {
-            self.tell_line(line).await?;
+            self.tell_line(line, RoomFrame::line).await?;
         }
         drop(room);
         let shutdown = self.app.options.shutdown.clone();
@@ -223,6 +228,22 @@ impl RoomWire {
                 .command(slot.account, slot.room, command)
                 .await
                 .map(|_| None),
+            RoomClientFrame::LineCommand(line, command) => {
+                match self
+                    .rooms
+                    .command_line(&self.visitor, slot.room, line, command)
+                    .await
+                {
+                    Ok(RoomLineResult::Branched(branch)) => {
+                        let (session_id, branch) = (slot.room, branch.id);
+                        return self
+                            .socket
+                            .send(ServerFrame::Branched { session_id, branch }.text())
+                            .await;
+                    }
+                    done => done.map(|_| None),
+                }
+            }
         };
         match done {
             // It was said before, and its sender waits for an echo.
@@ -240,8 +261,31 @@ impl RoomWire {
     }
 
     async fn tell(&mut self, update: RoomUpdate) -> Result<(), Ending> {
+        let session_id = self.slot.room;
         match update {
-            RoomUpdate::Line(line) => self.tell_line(Arc::unwrap_or_clone(line)).await,
+            RoomUpdate::Line(line) => {
+                self.tell_line(Arc::unwrap_or_clone(line), RoomFrame::line)
+                    .await
+            }
+            RoomUpdate::Changed(line) => {
+                self.tell_line(Arc::unwrap_or_clone(line), |line| {
+                    RoomFrame::Changed(line.into())
+                })
+                .await
+            }
+            RoomUpdate::Rewriting(line) => {
+                let continues = false;
+                self.socket
+                    .send(
+                        ServerFrame::Rewriting {
+                            session_id,
+                            line,
+                            continues,
+                        }
+                        .text(),
+                    )
+                    .await
+            }
             RoomUpdate::Presence(room) => {
                 self.send(&RoomFrame::Presence {
                     members: RoomMemberShape::all(&room),
@@ -251,7 +295,20 @@ impl RoomWire {
             RoomUpdate::Typing(seat, from) => {
                 self.send(&RoomFrame::Typing { from: &from, seat }).await
             }
-            RoomUpdate::Piece { .. } if !self.has_pieces => Ok(()),
+            RoomUpdate::Piece { .. } | RoomUpdate::RewritePiece(..) if !self.has_pieces => Ok(()),
+            RoomUpdate::RewritePiece(line, text) => {
+                let content = &text;
+                self.socket
+                    .send(
+                        ServerFrame::RewriteDelta {
+                            session_id,
+                            line,
+                            content,
+                        }
+                        .text(),
+                    )
+                    .await
+            }
             RoomUpdate::Piece {
                 speaker: (seat, from),
                 answers,
@@ -266,7 +323,7 @@ impl RoomWire {
                 .await
             }
             RoomUpdate::Status(state, over) => {
-                let (session_id, message) = (self.slot.room, state_in_words(state));
+                let message = state_in_words(state);
                 self.socket
                     .send(
                         ServerFrame::Status {
@@ -284,7 +341,11 @@ impl RoomWire {
     }
 
     /// Tells a line; and where help is to be had, to whoever has spoken of a crisis.
-    async fn tell_line(&mut self, named: NamedRoomLine) -> Result<(), Ending> {
+    async fn tell_line(
+        &mut self,
+        named: NamedRoomLine,
+        frame: fn(NamedRoomLine) -> RoomFrame<'static>,
+    ) -> Result<(), Ending> {
         let (options, line) = (self.app.options.clone(), &named.line);
         // Whoever only listens is in the talk, too.
         self.socket.keep_open();
@@ -299,7 +360,7 @@ impl RoomWire {
             line.id,
             language.filter(|_| self.help_shown.is_due(line.order)),
         );
-        self.send(&RoomFrame::line(named)).await?;
+        self.send(&frame(named)).await?;
         let Some(language) = language else {
             return Ok(());
         };

@@ -259,6 +259,7 @@ impl CastEntry<'_> {
         let by_card = card.as_ref().map(|card| card.style());
         Character {
             persona,
+            about: table.about.clone(),
             traits: table.traits.given(),
             likes: table.likes.clone(),
             dislikes: table.dislikes.clone(),

@@ -206,6 +206,7 @@ impl BotService {
             to: Some(to),
             topic,
             message: None,
+            scripted: false,
             key: (self.ids)(),
         };
         let started = self

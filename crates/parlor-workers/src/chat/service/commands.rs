@@ -1,12 +1,13 @@
 //! What a person does in a session besides saying lines.
 
-use super::{ChatService, asking};
+use super::{ChatService, asking, guests};
 use parlor_model::{
     AnswerState, AnswerTask, ConversationId, ConversationStatus, EventId, LineEdit, MessageId,
     Session, SessionLine, SpeakerRole,
 };
 use parlor_ports::PortError;
 use parlor_ports::chat::{ChatError, CommandResult, SessionCommand, SessionNotice, Visitor};
+use parlor_ports::guests::GuestSpending;
 use parlor_ports::sessions::NewLine;
 use uuid::Uuid;
 
@@ -32,6 +33,17 @@ impl ChatService {
         let session = found.ok_or(ChatError::UnknownSession(session))?;
         if command != SessionCommand::Stop {
             self.quota.take(visitor.account).await?;
+        }
+        if visitor.is_guest() && !matches!(command, SessionCommand::Stop | SessionCommand::Edit(..))
+        {
+            let spending = Some(GuestSpending::Answer);
+            guests::admit(
+                &self.parts.runner,
+                visitor.account,
+                &session.world,
+                spending,
+            )
+            .await?;
         }
         match command {
             SessionCommand::Regenerate(line) => {

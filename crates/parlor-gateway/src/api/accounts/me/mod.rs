@@ -37,7 +37,10 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
     ))]
 async fn me(person: Person, State(app): State<AppState>) -> Result<Json<Account>, Problem> {
-    Ok(Json(Account::of(own(&app, &person).await?)))
+    let account = own(&app, &person).await?;
+    Ok(Json(
+        Account::with_guest(&*app.options.store, account).await?,
+    ))
 }
 
 /// What is to be another way.
@@ -81,7 +84,10 @@ async fn change(
         };
         app.options.store.set_name(person.account, name).await?;
     }
-    Ok(Json(Account::of(own(&app, &person).await?)))
+    let account = own(&app, &person).await?;
+    Ok(Json(
+        Account::with_guest(&*app.options.store, account).await?,
+    ))
 }
 
 /// All that is kept of you

@@ -2,7 +2,7 @@
 
 mod admin;
 
-use super::json::{LineList, SessionList, SessionShape, with_help};
+use super::json::{LastWords, LineList, SessionList, SessionShape, with_help};
 use crate::api::{cursor, limit};
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, KnownFields, Query};
@@ -56,7 +56,26 @@ async fn my_sessions(
     State(app): State<AppState>,
     Query(query): Query<ListQuery>,
 ) -> Result<Json<SessionList>, Problem> {
-    listed(&app, person.account.0, &query).await.map(Json)
+    let mut list = listed(&app, person.account.0, &query).await?;
+    let latest = |one: &SessionShape| {
+        (
+            ConversationId(one.id),
+            one.lines.saturating_sub(LastWords::AMONG),
+        )
+    };
+    let lines = app
+        .options
+        .store
+        .lines_since(&list.items.iter().map(latest).collect::<Vec<_>>())
+        .await?;
+    for session in &mut list.items {
+        let last = lines
+            .iter()
+            .rfind(|(id, line)| id.0 == session.id && !line.changes.deleted);
+        session.last =
+            last.map(|(_, line)| LastWords::of(line.role, session.speaker(line.role), &line.text));
+    }
+    Ok(Json(list))
 }
 
 /// Sessions of this account.
@@ -102,12 +121,14 @@ async fn listed(app: &AppState, owner: Uuid, query: &ListQuery) -> Result<Sessio
 struct LinesQuery {
     /// Only lines after this order.
     after: Option<u32>,
+    /// Only lines before this order; without `after`, the latest of them.
+    before: Option<u32>,
     /// 1 to 200; 50 where it is left out.
     limit: Option<u32>,
 }
 
 impl KnownFields for LinesQuery {
-    const NAMES: &'static [&'static str] = &["after", "limit"];
+    const NAMES: &'static [&'static str] = &["after", "before", "limit"];
 }
 
 /// What was said in a talk of yours
@@ -132,9 +153,15 @@ async fn session_messages(
 /// What was said in a session.
 async fn said(app: &AppState, session: &Session, query: &LinesQuery) -> Result<LineList, Problem> {
     let limit = limit(query.limit)?;
-    let after = query.after.unwrap_or(0).min(i32::MAX.unsigned_abs());
+    let before = query.before.map(|before| before.min(session.lines + 1));
+    // Orders have no gaps.
+    let after = query
+        .after
+        .or(before.map(|before| before.saturating_sub(limit + 1)));
+    let after = after.unwrap_or(0).min(i32::MAX.unsigned_abs());
     let store = &app.options.store;
-    let lines = store.session_lines(session.id, after, limit).await?;
+    let mut lines = store.session_lines(session.id, after, limit).await?;
+    lines.retain(|line| before.is_none_or(|before| line.order < before));
     let more = lines.len() == limit as usize;
     Ok(LineList {
         next_after: lines.last().filter(|_| more).map(|line| line.order),

@@ -30,8 +30,8 @@ pub(super) fn router() -> OpenApiRouter<ChatEndpoint> {
         .routes(routes!(branch_session))
 }
 
-/// The session and the line of a path.
-struct LinePath(ConversationId, MessageId);
+/// The talk and the line of a path.
+pub(crate) struct LinePath(pub(crate) ConversationId, pub(crate) MessageId);
 
 impl<S: Send + Sync> FromRequestParts<S> for LinePath {
     type Rejection = Problem;
@@ -59,7 +59,7 @@ pub(super) async fn command(
 /// How a line is to change: give one of the two.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"content": "Is the sky clear tomorrow?"}))]
-struct LineChange {
+pub(crate) struct LineChange {
     /// These words in place of its own.
     content: Option<String>,
     /// This one of its versions, from 0.
@@ -68,6 +68,19 @@ struct LineChange {
 
 impl KnownFields for LineChange {
     const NAMES: &'static [&'static str] = &["content", "version"];
+}
+
+impl LineChange {
+    pub(crate) fn edit(self, text_bytes_max: usize) -> Result<LineEdit, Problem> {
+        match (self.content, self.version) {
+            (Some(content), None) => Ok(LineEdit::Replace(checked(content, text_bytes_max)?)),
+            (None, Some(version)) => Ok(LineEdit::Choose(version)),
+            _ => Err(Problem::refused(
+                "invalid_content",
+                "give either 'content' or 'version'",
+            )),
+        }
+    }
 }
 
 /// Edit a line, or choose one of its versions
@@ -91,16 +104,7 @@ async fn change_line(
     LinePath(session, line): LinePath,
     JsonBody(change): JsonBody<LineChange>,
 ) -> Result<Json<LineShape>, Problem> {
-    let edit = match (change.content, change.version) {
-        (Some(content), None) => LineEdit::Replace(checked(content, chat.text_bytes_max)?),
-        (None, Some(version)) => LineEdit::Choose(version),
-        _ => {
-            return Err(Problem::refused(
-                "invalid_content",
-                "give either 'content' or 'version'",
-            ));
-        }
-    };
+    let edit = change.edit(chat.text_bytes_max)?;
     let done = command(&chat, &person, session, SessionCommand::Edit(line, edit)).await?;
     let shape = match (done, chat.auth.store.session(session).await?) {
         (CommandResult::Changed(line), Some(session)) => {
@@ -165,7 +169,7 @@ impl KnownFields for AnswerWish {
         (status = 202, body = AnsweredLine, description = "The answer is still being written."),
         (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 403, description = "`guest_lines_spent`, `cross_site`, `csrf`"),
         (status = 404, description = "`unknown_session`, `unknown_line`, `unknown_character`, `no_talks_here`"),
         (status = 413, description = "`body_too_large`"),
         (status = 415, description = "`not_json`"),
@@ -199,7 +203,7 @@ async fn regenerate_line(
         (status = 202, body = AnsweredLine, description = "The answer is still being written."),
         (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 403, description = "`guest_lines_spent`, `cross_site`, `csrf`"),
         (status = 404, description = "`unknown_session`, `unknown_line`, `unknown_character`, `no_talks_here`"),
         (status = 413, description = "`body_too_large`"),
         (status = 415, description = "`not_json`"),
@@ -254,7 +258,7 @@ async fn ask(
         (status = 201, body = SessionShape, description = "The new talk."),
         (status = 400, description = "`invalid_id`"),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 403, description = "`guest_lines_spent`, `cross_site`, `csrf`"),
         (status = 404, description = "`unknown_session`, `unknown_line`, `unknown_character`, `no_talks_here`"),
         (status = 429, description = "`too_fast`"),
     ))]

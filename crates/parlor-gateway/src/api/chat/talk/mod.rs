@@ -2,7 +2,7 @@
 
 mod answer;
 mod awaited;
-mod lines;
+pub(crate) mod lines;
 mod seat;
 mod stream;
 
@@ -155,7 +155,7 @@ impl KnownFields for SaidLine {
         (status = 202, body = AnsweredLine, description = "The answer is still being written."),
         (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 403, description = "`guest_lines_spent`, `cross_site`, `csrf`"),
         (status = 404, description = "`unknown_session`, `unknown_character`, `no_talks_here`"),
         (status = 413, description = "`body_too_large`"),
         (status = 415, description = "`not_json`"),

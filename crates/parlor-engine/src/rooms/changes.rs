@@ -1,0 +1,103 @@
+//! Lines that are answered anew or changed after they were said. A line keeps its audience: whoever heard it learns
+//! of the change, and nobody else.
+
+use super::{RoomRules, queue, turn_after};
+use crate::engine::printable;
+use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::{LineEdit, MessageId};
+use uuid::Uuid;
+
+/// Changes that a room's state names.
+const CHANGED_MAX: usize = 32;
+/// How often a script is asked again that comes up with words which the line has had.
+const REPEATS_MAX: u32 = 6;
+
+impl RoomRules {
+    /// Changes a line; `None` where it is deleted or has no such version. What was still to be made of words that are
+    /// taken back is dropped.
+    pub fn edit(room: &mut Room, line: &RoomLine, edit: &LineEdit) -> Option<RoomLine> {
+        let mut edited = line.edited(edit)?;
+        edited.text = printable(edited.text);
+        let state = &mut room.state;
+        state.changes += 1;
+        state.changed.push(line.id);
+        state
+            .changed
+            .drain(..state.changed.len().saturating_sub(CHANGED_MAX));
+        if edit.takes_back() {
+            let is_void = |turn: &RoomTurn| {
+                let is_answer = turn.kind != RoomTurnKind::Gossip && !edited.changes.deleted;
+                turn.rewrites == Some(line.id) || (turn.cause == line.id && !is_answer)
+            };
+            state.turns.retain(|turn| !is_void(turn));
+        }
+        Some(edited)
+    }
+
+    /// Has a person's line answered that has no answer.
+    pub fn answer_again(&self, room: &mut Room, line: &RoomLine, host: Uuid) {
+        let answers = |turn: &RoomTurn| turn.kind == RoomTurnKind::Answer && turn.cause == line.id;
+        if room.state.turns.iter().any(answers) {
+            return;
+        }
+        let mut line = line.clone();
+        line.audience.retain(|seat| {
+            room.member(*seat)
+                .is_some_and(|member| member.is_person() || member.is_present())
+        });
+        self.plan_answers(room, &line, true, host);
+        // Other ids, and so other dice, than its first answers had.
+        let occasion = format!("{} {}", room.id, room.revision);
+        for turn in room.state.turns.iter_mut().filter(|turn| answers(turn)) {
+            turn.id = MessageId::derive(turn.id.0, &occasion);
+        }
+    }
+
+    /// Has a character write another version of their line, which answers `cause`.
+    pub fn rewrite(
+        room: &mut Room,
+        line: &RoomLine,
+        cause: &RoomLine,
+        (asker, host): (SeatNumber, Uuid),
+    ) {
+        room.state
+            .turns
+            .retain(|turn| turn.rewrites != Some(line.id));
+        let turn = RoomTurn {
+            id: MessageId::derive(line.id.0, &format!("anew {}", room.revision)),
+            asker,
+            audience: line.audience.clone(),
+            whisper: line.whisper,
+            lines_left: REPEATS_MAX,
+            rewrites: Some(line.id),
+            ..turn_after(cause, RoomTurnKind::Answer, line.seat, host)
+        };
+        queue(room, turn);
+    }
+
+    /// Adds the version that a turn has found. `None` where the turn is not wanted any more, or is taken again with
+    /// other dice because a script has repeated itself.
+    pub fn settle_rewrite(
+        room: &mut Room,
+        turn: MessageId,
+        line: &RoomLine,
+        text: &str,
+        (is_scripted, fallback): (bool, bool),
+    ) -> Option<RoomLine> {
+        let place = room.state.turns.iter().position(|one| one.id == turn)?;
+        let is_repeat = line.text == text || line.changes.versions.iter().any(|one| one == text);
+        let again = &mut room.state.turns[place];
+        if is_scripted && is_repeat && again.lines_left > 0 {
+            (again.id, again.lines_left) =
+                (MessageId::derive(turn.0, "again"), again.lines_left - 1);
+            return None;
+        }
+        room.state.turns.remove(place);
+        // A stand-in's words are no version.
+        if fallback && !line.fallback {
+            return None;
+        }
+        let edited = Self::edit(room, line, &LineEdit::Add(text.to_owned()))?;
+        Some(RoomLine { fallback, ..edited })
+    }
+}

@@ -1,0 +1,250 @@
+//! Search in a person's own chats and rooms. Their words are in no index, so that deleting a line leaves no trace of
+//! it: the talks are read, from the newest on and up to a bound.
+
+use super::json::SessionShape;
+use crate::api::limit;
+use crate::auth::Person;
+use crate::extract::{KnownFields, Query};
+use crate::json::TalkKind;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use chrono::{DateTime, Utc};
+use parlor_model::room::Room;
+use parlor_model::text::searchable;
+use parlor_model::{Session, SpeakerRole};
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::sessions::SessionFilter;
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+use utoipa::{IntoParams, ToSchema};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+use uuid::Uuid;
+
+const QUERY_CHARS_MAX: usize = 200;
+/// Chats, and rooms, that one search looks into, at most.
+const TALKS_MAX: u32 = 1_000;
+/// Lines that one search reads, at most; and at once.
+const LINES_MAX: u32 = 100_000;
+const LINES_AT_ONCE: u32 = 1_000;
+
+pub(crate) fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().routes(routes!(search_own_talks))
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+struct TalkSearchQuery {
+    /// Words, or parts of words, that are all in a line; in any script, case and accents aside.
+    #[param(min_length = 1, max_length = 200, example = "lamp")]
+    q: String,
+    /// How many lines at most.
+    #[param(minimum = 1, maximum = 200, default = 50)]
+    limit: Option<u32>,
+}
+
+impl KnownFields for TalkSearchQuery {
+    const NAMES: &'static [&'static str] = &["q", "limit"];
+}
+
+/// Lines of your talks.
+#[derive(Debug, Serialize, ToSchema)]
+struct TalkSearchResult {
+    /// Newest first.
+    lines: Vec<FoundTalkLine>,
+    /// False where there may be more: ask with more words.
+    complete: bool,
+}
+
+/// A line that you said or heard.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct FoundTalkLine {
+    kind: TalkKind,
+    /// Id of the session or room.
+    talk_id: Uuid,
+    /// With whom a chat is; null for a room.
+    #[schema(required = true)]
+    character_id: Option<Uuid>,
+    /// Of the talk.
+    #[schema(required = true)]
+    title: Option<String>,
+    line_id: Uuid,
+    order: u32,
+    /// `user` or `ai`.
+    #[schema(value_type = String, example = "ai")]
+    role: SpeakerRole,
+    /// Who said it.
+    speaker: String,
+    content: String,
+    at: DateTime<Utc>,
+}
+
+/// Search your talks
+///
+/// In your chats, and in what you heard in rooms in which you have a seat.
+#[utoipa::path(get, path = "/me/search", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(TalkSearchQuery),
+    responses(
+        (status = 200, body = TalkSearchResult),
+        (status = 400, description = "`invalid_query`, `unknown_field`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+    ))]
+async fn search_own_talks(
+    person: Person,
+    State(app): State<AppState>,
+    Query(query): Query<TalkSearchQuery>,
+) -> Result<Json<TalkSearchResult>, Problem> {
+    let words: Vec<_> = searchable(&query.q)
+        .split_whitespace()
+        .map(str::to_owned)
+        .collect();
+    if words.is_empty() || query.q.chars().count() > QUERY_CHARS_MAX {
+        let detail = format!("q has 1 to {QUERY_CHARS_MAX} characters: say what to look for");
+        return Err(Problem::malformed("invalid_query", detail).with("field", "q"));
+    }
+    let (store, owner) = (&app.options.store, person.account.0);
+    let mut search = TalkSearch {
+        app: &app,
+        words,
+        limit: limit(query.limit)? as usize,
+        lines_left: LINES_MAX,
+        found: Vec::new(),
+    };
+    let sessions = store
+        .sessions(&SessionFilter { owner, with: None }, None, TALKS_MAX)
+        .await?;
+    let rooms = store.rooms_of(owner, TALKS_MAX).await?;
+    let chats = sessions
+        .items
+        .iter()
+        .map(|chat| (chat.updated_at, OwnTalk::Chat(chat)));
+    let mut talks: Vec<_> = chats
+        .chain(
+            rooms
+                .iter()
+                .map(|room| (room.updated_at, OwnTalk::Room(room))),
+        )
+        .collect();
+    talks.sort_by_key(|(at, _)| Reverse(*at));
+    for (at, talk) in talks {
+        if search.is_over(at) {
+            break;
+        }
+        match talk {
+            OwnTalk::Chat(chat) => search.in_chat(chat).await?,
+            OwnTalk::Room(room) => search.in_room(room, owner).await?,
+        }
+    }
+    let complete =
+        search.found.len() <= search.limit && search.lines_left > 0 && sessions.next.is_none();
+    search.found.truncate(search.limit);
+    Ok(Json(TalkSearchResult {
+        lines: search.found,
+        complete,
+    }))
+}
+
+enum OwnTalk<'a> {
+    Chat(&'a Session),
+    Room(&'a Room),
+}
+
+struct TalkSearch<'a> {
+    app: &'a AppState,
+    words: Vec<String>,
+    limit: usize,
+    lines_left: u32,
+    /// Newest first; one more than `limit` at most.
+    found: Vec<FoundTalkLine>,
+}
+
+impl TalkSearch<'_> {
+    /// True where nothing from before this time is wanted any more.
+    fn is_over(&self, at: DateTime<Utc>) -> bool {
+        self.lines_left == 0
+            || self
+                .found
+                .get(self.limit)
+                .is_some_and(|oldest| oldest.at > at)
+    }
+
+    fn fits(&mut self, text: &str) -> bool {
+        self.lines_left = self.lines_left.saturating_sub(1);
+        let text = searchable(text);
+        self.words.iter().all(|word| text.contains(word))
+    }
+
+    fn add(&mut self, line: FoundTalkLine) {
+        let place = self.found.partition_point(|known| known.at >= line.at);
+        self.found.insert(place, line);
+        self.found.truncate(self.limit + 1);
+    }
+
+    async fn in_chat(&mut self, chat: &Session) -> Result<(), Problem> {
+        let shape = SessionShape::of(chat.clone(), &self.app.options.worlds);
+        let (mut through, mut at) = (chat.lines, chat.updated_at);
+        while through > 0 && !self.is_over(at) {
+            let after = through.saturating_sub(LINES_AT_ONCE);
+            let lines = self
+                .app
+                .options
+                .store
+                .session_lines(chat.id, after, through - after)
+                .await?;
+            for line in lines.into_iter().rev() {
+                at = line.at;
+                if self.fits(&line.text) {
+                    self.add(FoundTalkLine {
+                        kind: TalkKind::Chat,
+                        talk_id: chat.id.0,
+                        character_id: Some(shape.character_id),
+                        title: chat.title.clone(),
+                        line_id: line.id.0,
+                        order: line.order,
+                        role: line.role,
+                        speaker: shape.speaker(line.role).to_owned(),
+                        content: line.text,
+                        at,
+                    });
+                }
+            }
+            through = after;
+        }
+        Ok(())
+    }
+
+    async fn in_room(&mut self, room: &Room, account: Uuid) -> Result<(), Problem> {
+        let Some(seat) = room.seat_of(account) else {
+            return Ok(());
+        };
+        let (mut filter, mut at) = (
+            RoomLineFilter::latest_of(room.id, seat, LINES_AT_ONCE),
+            room.updated_at,
+        );
+        while filter.before > 1 && !self.is_over(at) {
+            let lines = self.app.options.store.room_lines(filter).await?;
+            filter.before = lines.first().map_or(0, |line| line.order);
+            for line in lines.into_iter().rev() {
+                at = line.at;
+                if self.fits(&line.text) {
+                    self.add(FoundTalkLine {
+                        kind: TalkKind::Room,
+                        talk_id: room.id.0,
+                        character_id: None,
+                        title: Some(room.state.title.clone()),
+                        line_id: line.id.0,
+                        order: line.order,
+                        role: line.role,
+                        speaker: room.name_of(line.seat).to_string(),
+                        content: line.text,
+                        at,
+                    });
+                }
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,158 @@
+//! A world is alive when somebody looks: a conversation begins, or the last good one is named to be shown again.
+
+use crate::access::Viewer;
+use crate::extract::Path;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use chrono::TimeDelta;
+use parlor_model::world::WhenWatched;
+use parlor_model::{Conversation, ConversationId, ConversationKind, ConversationStatus, World};
+use parlor_ports::director::{DirectorError, StartRequest};
+use parlor_ports::store::ConversationFilter;
+use serde::Serialize;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+use uuid::Uuid;
+
+/// The latest conversations that are looked at.
+const LATEST: u32 = 20;
+/// A conversation of so many lines is worth showing again before a shorter one.
+const GOOD_LINES: u32 = 4;
+/// Between two beginnings, at least, however quickly conversations end.
+const GAP: TimeDelta = TimeDelta::seconds(5);
+/// Conversations in which nothing was said for so long are stuck, and no reason to show nothing.
+const STUCK_AFTER: TimeDelta = TimeDelta::seconds(90);
+
+pub(crate) fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().routes(routes!(look))
+}
+
+/// What there is to see. Both are null where something is going on, or nothing can.
+#[derive(Debug, Default, Serialize, ToSchema)]
+struct Sight {
+    /// The conversation that has begun.
+    #[schema(required = true)]
+    began: Option<Uuid>,
+    /// The last good one, where none begins.
+    #[schema(required = true)]
+    replay: Option<Uuid>,
+}
+
+/// Look at a quiet world
+///
+/// One conversation begins, however many look. No language model is asked for it, unless the world's `when_watched`
+/// is `model`. Where characters travel and nobody has set out yet, a run begins instead.
+#[utoipa::path(post, path = "/api/worlds/{world}/look", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
+    responses(
+        (status = 200, body = Sight, description = "What came of it."),
+        (status = 403, description = "`cross_site`"),
+        (status = 404, description = "`unknown_world`"),
+    ))]
+async fn look(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path(name): Path<String>,
+) -> Result<Json<Sight>, Problem> {
+    let world = app.world(&name)?;
+    if world.has_chat() || !app.listened(&viewer, None)?.contains(&world.name) {
+        return Ok(Json(Sight::default()));
+    }
+    let is_paused = app.options.store.is_paused(&world.name).await?;
+    let may_begin = !is_paused && world.visiting.when_watched != WhenWatched::Replay;
+    if !world.travels() {
+        return at_conversations(&app, &world, may_begin, is_paused)
+            .await
+            .map(Json);
+    }
+    // A run never ends, and who decides in it can't be chosen for one.
+    let is_free = !app.options.models.contains_key(&world.name)
+        || world.visiting.when_watched == WhenWatched::Model;
+    if may_begin && is_free && app.options.store.run(&world.name).await?.is_none() {
+        let key = key_after(&app, &world, None).await?;
+        app.options.director.begin_run(&world.name, key).await?;
+    }
+    Ok(Json(Sight::default()))
+}
+
+async fn at_conversations(
+    app: &AppState,
+    world: &World,
+    may_begin: bool,
+    is_paused: bool,
+) -> Result<Sight, Problem> {
+    let (store, now) = (&app.options.store, app.options.clock.now());
+    let duets = ConversationFilter {
+        world: Some(world.name.clone()),
+        kind: Some(ConversationKind::Duet),
+        ..ConversationFilter::default()
+    };
+    // Read first: whoever has not seen a beginning here has the key of that very beginning.
+    let latest = store.conversations(&duets, None, LATEST).await?.items;
+    let active = ConversationFilter {
+        kind: None,
+        status: Some(ConversationStatus::Active),
+        ..duets
+    };
+    let active = store.conversations(&active, None, 1).await?.items.pop();
+    if let Some(active) = active.filter(|_| !is_paused) {
+        let said = store
+            .world_messages(&world.name, None, 1)
+            .await?
+            .items
+            .pop();
+        let stirred_at = said.map_or(active.created_at, |line| {
+            line.created_at.max(active.created_at)
+        });
+        if now - stirred_at < STUCK_AFTER {
+            return Ok(Sight::default());
+        }
+    }
+    let last = latest.first();
+    let is_due = last.is_none_or(|last| now - last.created_at >= GAP && !last.is_active());
+    // Bots begin by themselves, and without a limit nothing would end it.
+    let would_end = world.mechanics.contains_key("exchange_limit") && !world.has_bots();
+    if may_begin && is_due && would_end {
+        let request = StartRequest {
+            key: key_after(app, world, last).await?,
+            scripted: world.visiting.when_watched == WhenWatched::Scripted,
+            ..StartRequest::default()
+        };
+        match app.options.director.start(&world.name, request).await {
+            Ok(started) => {
+                return Ok(Sight {
+                    began: Some(started.conversation.id.0),
+                    replay: None,
+                });
+            }
+            Err(DirectorError::Refused(_)) => {}
+            Err(error) => return Err(error.into()),
+        }
+    }
+    let with_lines = |lines| {
+        latest
+            .iter()
+            .find(|one| !one.is_active() && one.lines() >= lines)
+    };
+    let good = with_lines(GOOD_LINES).or_else(|| with_lines(1));
+    Ok(Sight {
+        began: None,
+        replay: good.map(|one| one.id.0),
+    })
+}
+
+/// The same in every process that has seen the same last conversation, so that they begin one between them.
+async fn key_after(
+    app: &AppState,
+    world: &World,
+    last: Option<&Conversation>,
+) -> Result<Uuid, Problem> {
+    let cause = match last {
+        Some(last) => last.id.0,
+        None => app.options.store.identity().await?.id,
+    };
+    Ok(ConversationId::derive(cause, &format!("look at {}", world.name)).0)
+}

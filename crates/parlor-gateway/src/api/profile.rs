@@ -1,0 +1,262 @@
+//! What a character's page shows, for every kind of character. Nothing of it comes from anybody's own talks.
+
+use super::characters::unknown;
+use crate::access::Viewer;
+use crate::extract::Path;
+use crate::json::Character;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use chrono::{DateTime, Utc};
+use parlor_engine::mood;
+use parlor_model::{self as model, Message, MessageKind, Move, NameAndSlug, World};
+use parlor_ports::page::Cursor;
+use parlor_ports::travel::RunFilter;
+use serde::Serialize;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+use uuid::Uuid;
+
+/// The latest lines, and the latest moves, that a profile is told from.
+const LINES_READ: u32 = 200;
+const MOVES_READ: u32 = 100;
+const LIKED_MAX: usize = 12;
+const BEST_LINES_MAX: usize = 5;
+/// A line of so many characters reads best alone.
+const QUOTE_CHARS: f64 = 90.0;
+/// The warmth between those whom the world's file makes friends, until their lines tell.
+const FRIEND_WARMTH: f64 = 0.6;
+
+pub(crate) fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new().routes(routes!(character_profile))
+}
+
+/// A character, and what the world has seen of them.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct CharacterProfile {
+    character: Character,
+    /// By which `/me/sessions` finds them; null in a world without chats.
+    #[schema(required = true)]
+    id: Option<Uuid>,
+    /// -1 (furious) to 1 (delighted); null when nothing is known.
+    #[schema(required = true, minimum = -1.0, maximum = 1.0)]
+    mood: Option<f64>,
+    /// How they stand to others, warmest first.
+    likes: Vec<Liking>,
+    /// Where they are, or are going; null where nobody travels.
+    #[schema(required = true)]
+    place: Option<ProfilePlace>,
+    /// Where they have been, latest first.
+    places: Vec<VisitedPlace>,
+    /// Lines of theirs with feeling in them that can stand alone.
+    best_lines: Vec<BestLine>,
+}
+
+/// How a character stands to another.
+#[derive(Debug, Serialize, ToSchema)]
+struct Liking {
+    /// Null for who has left.
+    #[schema(required = true)]
+    slug: Option<String>,
+    name: String,
+    /// -1 (a grudge) to 1 (a friend).
+    warmth: f64,
+    /// Lines between them that were looked at.
+    lines: u32,
+}
+
+/// A place.
+#[derive(Debug, Serialize, ToSchema)]
+struct ProfilePlace {
+    slug: String,
+    name: String,
+}
+
+/// A place to which a character went of late.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct VisitedPlace {
+    slug: String,
+    name: String,
+    visits: u32,
+    last_at: DateTime<Utc>,
+    /// What happened when they last left it.
+    #[schema(required = true)]
+    scene: Option<String>,
+}
+
+/// A line to quote.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct BestLine {
+    id: Uuid,
+    conversation_id: Uuid,
+    content: String,
+    at: DateTime<Utc>,
+}
+
+/// A character's page
+///
+/// For everybody, about every character whom they find in the cast. Mood, likes, places and lines are told from what
+/// was said of late where the caller may listen; never from chats, rooms or somebody's companions.
+#[utoipa::path(get, path = "/api/worlds/{world}/characters/{slug}/profile", tag = "worlds",
+    params(
+        ("world" = String, Path, description = "Slug of the world.", example = "friends"),
+        ("slug" = String, Path, description = "Slug, id or name of the character.", example = "ross"),
+    ),
+    responses(
+        (status = 200, body = CharacterProfile, description = "As they are now."),
+        (status = 404, description = "`unknown_world`, `unknown_character`"),
+    ))]
+async fn character_profile(
+    viewer: Viewer,
+    State(app): State<AppState>,
+    Path((world, slug)): Path<(String, String)>,
+) -> Result<Json<CharacterProfile>, Problem> {
+    let world = app.world(&world)?;
+    let me = viewer
+        .find_named(&world, &slug)
+        .filter(|me| viewer.may_list(me) || viewer.may_meet_cast(&world));
+    let me = me.ok_or_else(|| unknown(&world, &slug))?;
+    let (mut lines, mut moves) = (Vec::new(), Vec::new());
+    if app.listened(&viewer, None)?.contains(&world.name) {
+        lines = app
+            .options
+            .store
+            .witnessed(&world.name, &me.name, LINES_READ)
+            .await?;
+        lines.retain(|line| world.may_remember(me, line));
+        moves = latest_moves(&app, &world, me).await?;
+    }
+    let present = app
+        .living()
+        .await?
+        .iter()
+        .any(|role| role.acts_for(&world.name, &me.slug));
+    let character = Character::seen_by(&viewer, &world, me, present);
+    let home = me
+        .place
+        .as_ref()
+        .and_then(|slug| world.place(slug))
+        .filter(|_| viewer.may_enter(&world));
+    let place = moves
+        .last()
+        .map(|made| made.to.clone())
+        .or_else(|| home.map(|home| home.named()));
+    Ok(Json(CharacterProfile {
+        id: character.id,
+        character,
+        mood: mood::mood(&me.name, &lines),
+        likes: likes(&viewer, &world, me, &lines),
+        place: place.map(|NameAndSlug { name, slug }| ProfilePlace {
+            slug: slug.to_string(),
+            name: name.to_string(),
+        }),
+        places: places(&moves),
+        best_lines: best_lines(me, lines),
+    }))
+}
+
+/// Oldest first.
+async fn latest_moves(
+    app: &AppState,
+    world: &World,
+    me: &model::Character,
+) -> Result<Vec<Move>, Problem> {
+    let store = &app.options.store;
+    if !world.travels() {
+        return Ok(Vec::new());
+    }
+    let made = store
+        .where_is(&world.name, &me.slug)
+        .await?
+        .map_or(0, |found| found.moves);
+    let after = Cursor {
+        major: 0,
+        minor: i64::try_from(made.saturating_sub(MOVES_READ.into())).unwrap_or(i64::MAX),
+    };
+    let journey = store.journey(
+        &world.name,
+        &me.slug,
+        RunFilter::Latest,
+        Some(after),
+        MOVES_READ,
+    );
+    Ok(journey.await?.items)
+}
+
+fn likes(viewer: &Viewer, world: &World, me: &model::Character, lines: &[Message]) -> Vec<Liking> {
+    let liking = |name: String, warmth, lines| Liking {
+        slug: viewer
+            .find_named(world, &name)
+            .map(|other| other.address().to_string()),
+        name,
+        warmth,
+        lines,
+    };
+    let bonds = mood::bonds(&me.name, lines).into_iter();
+    let mut likes: Vec<_> = bonds
+        .map(|bond| liking(bond.with, bond.affinity, bond.lines))
+        .collect();
+    for friend in me.friends.iter().filter_map(|slug| world.character(slug)) {
+        if viewer.may_meet_cast(world)
+            && likes.iter().all(|known| friend.name != known.name.as_str())
+        {
+            likes.push(liking(friend.name.to_string(), FRIEND_WARMTH, 0));
+        }
+    }
+    likes.truncate(LIKED_MAX);
+    likes.sort_by(|one, other| other.warmth.total_cmp(&one.warmth));
+    likes
+}
+
+fn places(moves: &[Move]) -> Vec<VisitedPlace> {
+    let mut places: Vec<VisitedPlace> = Vec::new();
+    for made in moves.iter().rev() {
+        match places
+            .iter_mut()
+            .find(|known| known.slug == made.to.slug.as_str())
+        {
+            Some(known) => known.visits += 1,
+            None => {
+                let left = moves
+                    .iter()
+                    .rfind(|later| later.from.as_ref() == Some(&made.to));
+                places.push(VisitedPlace {
+                    slug: made.to.slug.to_string(),
+                    name: made.to.name.to_string(),
+                    visits: 1,
+                    last_at: made.sent_at,
+                    scene: left
+                        .map(|left| left.incident.text.clone())
+                        .filter(|text| !text.is_empty()),
+                });
+            }
+        }
+    }
+    places
+}
+
+fn best_lines(me: &model::Character, mut lines: Vec<Message>) -> Vec<BestLine> {
+    lines.retain(|line| line.from == me.name && line.kind != MessageKind::Scene && !line.fallback);
+    let merit = |line: &Message| {
+        let chars = f64::from(u32::try_from(line.text.chars().count()).unwrap_or(u32::MAX));
+        line.sentiment.abs() - (chars - QUOTE_CHARS).abs() / (2.0 * QUOTE_CHARS)
+    };
+    lines.sort_by(|one, other| merit(other).total_cmp(&merit(one)));
+    let mut best: Vec<BestLine> = Vec::new();
+    for line in lines {
+        if best.len() < BEST_LINES_MAX && best.iter().all(|known| known.content != line.text) {
+            best.push(BestLine {
+                id: line.id.0,
+                conversation_id: line.conversation_id.0,
+                content: line.text,
+                at: line.created_at,
+            });
+        }
+    }
+    best
+}

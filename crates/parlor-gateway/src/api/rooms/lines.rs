@@ -1,0 +1,164 @@
+//! What is done with one line of a room, and stopping the characters.
+
+use super::json::{RoomLineShape, RoomShape};
+use crate::api::chat::talk::lines::{LineChange, LinePath};
+use crate::auth::Person;
+use crate::extract::{Id, JsonBody};
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use axum::http::StatusCode;
+use parlor_model::{ConversationId, LineEdit};
+use parlor_ports::rooms::{RoomCommand, RoomLineCommand, RoomLineResult};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub(super) fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(change_room_line, delete_room_line))
+        .routes(routes!(regenerate_room_line))
+        .routes(routes!(branch_room))
+        .routes(routes!(stop_room))
+}
+
+async fn command(
+    app: &AppState,
+    person: &Person,
+    LinePath(room, line): LinePath,
+    command: RoomLineCommand,
+) -> Result<RoomLineResult, Problem> {
+    let visitor = app.visitor(person).await?;
+    Ok(app
+        .rooms()?
+        .command_line(&visitor, room, line, command)
+        .await?)
+}
+
+/// Edit a line of a room, or choose one of its versions
+///
+/// Your own, or a character's that was said because of you or in a room that you made. Who heard it is told.
+#[utoipa::path(patch, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
+    request_body(content = LineChange),
+    responses(
+        (status = 200, body = RoomLineShape, description = "As it is now."),
+        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
+        (status = 413, description = "`body_too_large`"),
+        (status = 415, description = "`not_json`"),
+        (status = 422, description = "`invalid_content`, `too_long`, `impossible`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `unknown_line`, `no_rooms_here`"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn change_room_line(
+    person: Person,
+    State(app): State<AppState>,
+    path: LinePath,
+    JsonBody(change): JsonBody<LineChange>,
+) -> Result<Json<RoomLineShape>, Problem> {
+    let edit = change.edit(app.options.limits.text_bytes_max)?;
+    match command(&app, &person, path, RoomLineCommand::Edit(edit)).await? {
+        RoomLineResult::Changed(line) => Ok(Json((*line).into())),
+        _ => Err(Problem::internal()),
+    }
+}
+
+/// Delete a line of a room
+///
+/// Its words go for good, with the gossip that passed them on. Its place stays.
+#[utoipa::path(delete, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
+    responses(
+        (status = 204, description = "It is gone."),
+        (status = 400, description = "`invalid_id`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `unknown_line`, `no_rooms_here`"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn delete_room_line(
+    person: Person,
+    State(app): State<AppState>,
+    path: LinePath,
+) -> Result<StatusCode, Problem> {
+    command(&app, &person, path, RoomLineCommand::Edit(LineEdit::Delete)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Have a line of a room answered anew
+///
+/// As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
+#[utoipa::path(post, path = "/me/rooms/{id}/messages/{line}/regenerate", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
+    responses(
+        (status = 202, description = "The character is asked."),
+        (status = 400, description = "`invalid_id`"),
+        (status = 422, description = "`impossible`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`not_owner`, `guest_lines_spent`, `cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `unknown_line`, `no_rooms_here`"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn regenerate_room_line(
+    person: Person,
+    State(app): State<AppState>,
+    path: LinePath,
+) -> Result<StatusCode, Problem> {
+    command(&app, &person, path, RoomLineCommand::Regenerate).await?;
+    Ok(StatusCode::ACCEPTED)
+}
+
+/// Begin a room of your own from this line
+///
+/// With the same characters and what you heard up to the line, which is answered there if it is yours. Nobody else
+/// has a seat in it.
+#[utoipa::path(post, path = "/me/rooms/{id}/messages/{line}/branch", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
+    responses(
+        (status = 201, body = RoomShape, description = "The new room."),
+        (status = 400, description = "`invalid_id`"),
+        (status = 409, description = "`too_many_rooms`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`guest_lines_spent`, `cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `unknown_line`, `no_rooms_here`"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn branch_room(
+    person: Person,
+    State(app): State<AppState>,
+    path: LinePath,
+) -> Result<(StatusCode, Json<RoomShape>), Problem> {
+    match command(&app, &person, path, RoomLineCommand::Branch).await? {
+        RoomLineResult::Branched(room) => Ok((
+            StatusCode::CREATED,
+            Json(RoomShape::of(&room, person.account.0)),
+        )),
+        _ => Err(Problem::internal()),
+    }
+}
+
+/// Stop the characters of a room
+///
+/// They say no more until somebody speaks.
+#[utoipa::path(post, path = "/me/rooms/{id}/stop", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room.")),
+    responses(
+        (status = 204, description = "They have stopped."),
+        (status = 400, description = "`invalid_id`"),
+        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 404, description = "`unknown_room`, `no_rooms_here`"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+async fn stop_room(
+    person: Person,
+    State(app): State<AppState>,
+    Id(id): Id<ConversationId>,
+) -> Result<StatusCode, Problem> {
+    app.rooms()?
+        .command(person.account.0, id, RoomCommand::Stop)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,129 @@
+//! Guests: they come without a password, live in a cookie alone, and sign up, sign in or are forgotten.
+
+use super::{AuthService, too_many};
+use crate::auth::{GrantToken, PresentedCredential, SignUp, device};
+use crate::options::GatewayOptions;
+use crate::problem::Problem;
+use axum::http::{HeaderMap, StatusCode};
+use chrono::TimeDelta;
+use parlor_model::AccountId;
+use parlor_model::account::{Account, AccountRole, Username};
+use parlor_ports::PortResult;
+use parlor_ports::accounts::GrantKind;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Guests at the same time, at most.
+const GUESTS_MAX: u32 = 10_000;
+/// A guest who has said nothing for so long is deleted with their talks.
+const KEPT_FOR: TimeDelta = TimeDelta::days(7);
+/// How often some of those are, and how many.
+const FORGET_EVERY: Duration = Duration::from_secs(600);
+const FORGET_AT_ONCE: u32 = 200;
+
+impl AuthService {
+    /// Makes a guest, and signs them in.
+    pub(crate) async fn welcome_guest(
+        &self,
+        address: Option<IpAddr>,
+        headers: &HeaderMap,
+    ) -> Result<(Account, GrantToken), Problem> {
+        if self.sign_up != SignUp::Open {
+            return Err(no_guests());
+        }
+        let now = self.auth.clock.now();
+        let address = address.filter(|address| !address.is_loopback());
+        if let Some(wait) = address.and_then(|address| self.throttle.guest(address, now)) {
+            return Err(too_many(
+                "very many guests have come from your address",
+                wait,
+            ));
+        }
+        let id = AccountId((self.ids)());
+        let username = Username::of_guest(id);
+        let account = Account {
+            id,
+            name: username.to_string(),
+            username,
+            role: AccountRole::User,
+            coins: 0,
+            created_at: now,
+            last_login_at: None,
+        };
+        if !self.auth.store.add_guest(&account, GUESTS_MAX).await? {
+            return Err(too_many(
+                "there are very many guests; make an account, or",
+                TimeDelta::hours(1),
+            ));
+        }
+        let token = self
+            .grant(id, GrantKind::Cookie, device::of(headers), now)
+            .await?;
+        Ok((account, token))
+    }
+
+    /// The account whose cookie a request shows, with the cookie.
+    pub(crate) async fn on_page(
+        &self,
+        headers: &HeaderMap,
+    ) -> Result<Option<(Account, GrantToken)>, Problem> {
+        let PresentedCredential::Cookie(cookie) = PresentedCredential::in_headers(headers) else {
+            return Ok(None);
+        };
+        let Some(person) = self.auth.person_with(&cookie).await? else {
+            return Ok(None);
+        };
+        let account = self.auth.store.account(person.account).await?;
+        Ok(account.map(|account| (account, cookie)))
+    }
+
+    /// The guest whose cookie a request shows.
+    pub(crate) async fn guest_on_page(
+        &self,
+        headers: &HeaderMap,
+    ) -> Result<Option<Account>, Problem> {
+        let account = self.on_page(headers).await?.map(|(account, _)| account);
+        Ok(account.filter(|account| account.username.is_guest()))
+    }
+
+    /// Brings a guest's talks along to the account that they have signed in to.
+    pub(crate) async fn hand_over(&self, guest: AccountId, to: &Account) -> PortResult<()> {
+        let store = &self.auth.store;
+        if guest != to.id && store.guest_lines(guest).await?.is_some() {
+            store.hand_over_guest(guest, to).await?;
+            store.delete_account(guest).await?;
+            self.auth.ended.look().await;
+        }
+        Ok(())
+    }
+}
+
+pub(crate) fn no_guests() -> Problem {
+    Problem::new(
+        StatusCode::FORBIDDEN,
+        "no_guests",
+        "there are no guests here: sign in, or sign up",
+    )
+}
+
+/// Deletes guests who have not come back; never ends. Any number of processes may do so.
+pub(crate) async fn forget_silent_guests(options: Arc<GatewayOptions>) {
+    let options = &*options;
+    let forget = || async move {
+        let before = options.clock.now() - KEPT_FOR;
+        for guest in options.store.silent_guests(before, FORGET_AT_ONCE).await? {
+            // They may have signed up this very moment.
+            if options.store.guest_lines(guest).await?.is_some() {
+                options.store.delete_account(guest).await?;
+            }
+        }
+        PortResult::Ok(())
+    };
+    loop {
+        tokio::time::sleep(FORGET_EVERY).await;
+        if let Err(error) = forget().await {
+            tracing::warn!(%error, "silent guests are deleted later");
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! What a link shows when it is passed on: title, sentence and picture, of nothing but what a stranger may see.
+
+use crate::access::Viewer;
+use crate::api::chat::characters::picture_of;
+use crate::json;
+use crate::state::AppState;
+use crate::ws::endpoint::find;
+use axum::http::HeaderMap;
+use parlor_model::session::character_id;
+use parlor_model::text::shorten;
+use parlor_model::{Character, World};
+
+const DESCRIPTION_CHARS_MAX: usize = 200;
+
+/// What takes the place of the page's own; `None`: that stays.
+#[derive(Debug, Default)]
+pub(super) struct Preview {
+    title: Option<String>,
+    description: Option<String>,
+    /// A path.
+    image: Option<String>,
+}
+
+/// Scheme and host by which the server was asked; the host has passed the guard.
+pub(super) fn origin(headers: &HeaderMap) -> String {
+    let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
+    let scheme = text("x-forwarded-proto").filter(|scheme| *scheme == "https");
+    text("host").map_or_else(String::new, |host| {
+        format!("{}://{host}", scheme.unwrap_or("http"))
+    })
+}
+
+/// The preview of an address of the page.
+pub(super) async fn of(app: &AppState, path: &str) -> Preview {
+    find_preview(app, path).await.unwrap_or_default()
+}
+
+async fn find_preview(app: &AppState, path: &str) -> Option<Preview> {
+    let stranger = Viewer::from(None);
+    let parts: Vec<_> = path.split('/').filter(|part| !part.is_empty()).collect();
+    match parts[..] {
+        ["worlds", name, ref rest @ ..] => {
+            let world = app.world(name).ok()?;
+            let character = match rest {
+                ["people" | "feed", slug] => stranger.find(&world, slug),
+                _ => None,
+            };
+            Some(
+                match character.filter(|one| one.is_public() || stranger.may_meet_cast(&world)) {
+                    Some(character) => of_character(&world, character),
+                    None => Preview::new(&world.title, &world.about),
+                },
+            )
+        }
+        ["chat", id, ..] => {
+            let (world, character) = find(&stranger, &app.options.worlds, None, id)?;
+            Some(of_character(&world, &character))
+        }
+        ["conversations", id] => {
+            let talk = app.conversation(&stranger, id.parse().ok()?).await.ok()?;
+            let title = format!(
+                "{} · {}",
+                talk.participants.join(" and "),
+                app.options.worlds.get(&talk.world)?.title
+            );
+            let topic = talk
+                .topic
+                .map(|topic| format!("A conversation about {topic}."));
+            Some(Preview::new(&title, &topic.unwrap_or_default()))
+        }
+        ["invite", _] => Some(Preview::new(
+            "A seat at a table",
+            "Somebody has kept you a seat in a talk with characters.",
+        )),
+        _ => None,
+    }
+}
+
+fn of_character(world: &World, character: &Character) -> Preview {
+    let stranger = Viewer::from(None);
+    let about = json::Character::seen_by(&stranger, world, character, false).about;
+    // Who shows previews draws no SVG.
+    let is_shown = match world.visiting.faces.get(&character.slug) {
+        Some(face) => !face.media_type.contains("svg"),
+        None => character.picture && stranger.may_meet_cast(world),
+    };
+    let image = is_shown.then(|| match character.is_public() {
+        true => format!(
+            "/api/worlds/{}/characters/{}/picture",
+            world.name,
+            character.address()
+        ),
+        false => picture_of(character_id(&world.name, &character.slug)),
+    });
+    let title = format!("{} · {}", character.name, world.title);
+    Preview {
+        image,
+        ..Preview::new(&title, about.as_ref().unwrap_or(&world.about))
+    }
+}
+
+impl Preview {
+    fn new(title: &str, description: &str) -> Self {
+        let description = description.split_whitespace().collect::<Vec<_>>().join(" ");
+        Self {
+            title: Some(format!("{title} · Parlor")),
+            description: (!description.is_empty())
+                .then(|| shorten(&description, DESCRIPTION_CHARS_MAX)),
+            image: None,
+        }
+    }
+
+    /// The page with this preview, and with its picture at a whole address.
+    pub(super) fn written_into(self, page: &str, origin: &str) -> String {
+        let mut page = page.to_owned();
+        if let Some(title) = &self.title {
+            replace(&mut page, ["<title", ">", "<"], |_| escaped(title));
+        }
+        let (title, description) = (&self.title, &self.description);
+        for (name, text) in [
+            ("\"og:title\"", title),
+            ("\"description\"", description),
+            ("\"og:description\"", description),
+        ] {
+            if let Some(text) = text {
+                replace(&mut page, [name, "content=\"", "\""], |_| escaped(text));
+            }
+        }
+        replace(&mut page, ["\"og:image\"", "content=\"", "\""], |own| {
+            escaped(&format!("{origin}{}", self.image.as_deref().unwrap_or(own)))
+        });
+        page
+    }
+}
+
+/// Replaces what stands between the first `open` after `mark` and the next `close`.
+fn replace(
+    page: &mut String,
+    [mark, open, close]: [&str; 3],
+    with: impl FnOnce(&str) -> String,
+) -> Option<()> {
+    let marked = page.find(mark)?;
+    let start = marked + page[marked..].find(open)? + open.len();
+    let end = start + page[start..].find(close)?;
+    let text = with(&page[start..end]);
+    page.replace_range(start..end, &text);
+    Some(())
+}
+
+fn escaped(text: &str) -> String {
+    let entities = [
+        ('&', "&amp;"),
+        ('<', "&lt;"),
+        ('>', "&gt;"),
+        ('"', "&quot;"),
+    ];
+    entities
+        .iter()
+        .fold(text.to_owned(), |text, (sign, entity)| {
+            text.replace(*sign, entity)
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_people_named_stays_text_in_the_head_of_the_page() {
+        let page = r#"<meta name="description" content="a"><meta property="og:title" content="b">
+<meta property="og:image" content="/parlor.png"><title>Parlor</title>"#;
+        let written =
+            Preview::new("\"><script>", "Tea &\n cake").written_into(page, "https://here");
+        let expected = r#"<meta name="description" content="Tea &amp; cake"><meta property="og:title" content="&quot;&gt;&lt;script&gt; · Parlor">
+<meta property="og:image" content="https://here/parlor.png"><title>&quot;&gt;&lt;script&gt; · Parlor</title>"#;
+        assert_eq!(written, expected);
+    }
+}

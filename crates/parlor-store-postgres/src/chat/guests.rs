@@ -1,0 +1,154 @@
+//! Guests.
+
+use crate::row::count;
+use crate::store::PostgresStore;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::AccountId;
+use parlor_model::account::Account;
+use parlor_ports::PortResult;
+use parlor_ports::accounts::{CreateResult, PasswordHash};
+use parlor_ports::guests::{GUEST_LINES_MAX, GuestSpending, Guests};
+use sqlx::Row;
+
+/// No password has the hash `!`. Those who come at the same moment may be a few more than the most.
+const ADD_SQL: &str = "
+WITH made AS (
+    INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
+    SELECT $1, $2, $2, $2, false, 0, '!', $3 WHERE (SELECT count(*) FROM guests) < $4 RETURNING id)
+INSERT INTO guests (account, seen_at) SELECT id, $3 FROM made";
+const LINES_SQL: &str = "SELECT cardinality(lines)::bigint FROM guests WHERE account = $1";
+const SPEND_LINE_SQL: &str = "
+UPDATE guests SET seen_at = $3, lines = array_append(array_remove(lines, $1), $1)
+WHERE account = $2 AND ($1 = ANY (lines) OR cardinality(lines) < $4)";
+const SPEND_ANSWER_SQL: &str =
+    "UPDATE guests SET seen_at = $2, answers = answers + 1 WHERE account = $1 AND answers < $3";
+const REGISTER_SQL: &str = "
+WITH guest AS (DELETE FROM guests WHERE account = $1 RETURNING account),
+talks AS (UPDATE sessions SET username = $2 WHERE owner IN (SELECT account FROM guest))
+UPDATE accounts SET username = $2, folded = $3, name = $4, password = $5 WHERE id IN (SELECT account FROM guest)";
+/// From $1 to $2, who is called $3. The rooms come first, and stay locked: no line is added to them meanwhile.
+const HAND_OVER_SQL: [&str; 2] = [
+    "UPDATE rooms SET revision = revision + 1, owner = CASE WHEN owner = $1 THEN $2 ELSE owner END
+     WHERE id IN (SELECT room_id FROM room_members WHERE account = $1)",
+    "WITH talks AS (UPDATE sessions SET owner = $2, username = $3 WHERE owner = $1),
+     remembered AS (
+         UPDATE memories m SET owner = $2 WHERE owner = $1
+             AND NOT EXISTS (SELECT FROM memories WHERE owner = $2 AND world = m.world AND character = m.character)),
+     spent AS (DELETE FROM person_usage WHERE account = $1 RETURNING *),
+     added AS (
+         INSERT INTO person_usage AS u SELECT $2, day, model, calls, tokens_in, tokens_out, cost_micros FROM spent
+         ON CONFLICT (account, day, model) DO UPDATE SET calls = u.calls + excluded.calls,
+             tokens_in = u.tokens_in + excluded.tokens_in, tokens_out = u.tokens_out + excluded.tokens_out,
+             cost_micros = u.cost_micros + excluded.cost_micros),
+     lines AS (UPDATE room_lines SET account = $2, line = jsonb_set(line, '{account}', to_jsonb($2::uuid)) WHERE account = $1)
+     UPDATE room_members SET account = $2, member = jsonb_set(member, '{account}', to_jsonb($2::uuid))
+     WHERE account = $1 AND room_id NOT IN (SELECT room_id FROM room_members WHERE account = $2)",
+];
+
+#[async_trait]
+impl Guests for PostgresStore {
+    async fn predates_guests(&self) -> PortResult<bool> {
+        let read = sqlx::query("SELECT predates_guests FROM identity");
+        let found = self.rows("can't read how old the store is", read, |row| {
+            row.try_get(0)
+        });
+        Ok(found.await?.pop().unwrap_or(true))
+    }
+
+    async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool> {
+        let add = sqlx::query(ADD_SQL)
+            .bind(account.id.0)
+            .bind(account.username.folded())
+            .bind(account.created_at)
+            .bind(i64::from(guests_max));
+        self.changed("can't let a guest in", add).await
+    }
+
+    async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {
+        let read = sqlx::query(LINES_SQL).bind(guest.0);
+        let found = self.rows("can't read a guest", read, |row| count(row.try_get(0)?));
+        Ok(found.await?.pop())
+    }
+
+    async fn spend_as_guest(
+        &self,
+        guest: AccountId,
+        spending: GuestSpending,
+        now: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        let spend = match spending {
+            GuestSpending::Line(key) => sqlx::query(SPEND_LINE_SQL).bind(key),
+            GuestSpending::Answer => sqlx::query(SPEND_ANSWER_SQL),
+        };
+        let spend = spend
+            .bind(guest.0)
+            .bind(now)
+            .bind(i64::from(GUEST_LINES_MAX));
+        self.changed("can't count what a guest says", spend).await
+    }
+
+    async fn register_guest(
+        &self,
+        account: &Account,
+        password: &PasswordHash,
+    ) -> PortResult<CreateResult> {
+        const WHAT: &str = "can't give a guest an account";
+        let register = sqlx::query(REGISTER_SQL)
+            .bind(account.id.0)
+            .bind(account.username.as_str())
+            .bind(account.username.folded())
+            .bind(&account.name)
+            .bind(&password.0);
+        let mut transaction = self.begin(WHAT).await?;
+        match register.execute(&mut *transaction).await {
+            Ok(done) if done.rows_affected() > 0 => {
+                let committed = transaction.commit().await;
+                committed.map_err(|error| self.failed(WHAT, &error))?;
+                Ok(CreateResult::Created)
+            }
+            Err(error)
+                if !error
+                    .as_database_error()
+                    .is_some_and(|error| error.is_unique_violation()) =>
+            {
+                Err(self.failed(WHAT, &error))
+            }
+            _ => {
+                self.give_up(WHAT, transaction).await?;
+                Ok(CreateResult::Taken)
+            }
+        }
+    }
+
+    async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()> {
+        const WHAT: &str = "can't hand a guest's talks over";
+        let failed = |error| self.failed(WHAT, &error);
+        let mut transaction = self.begin(WHAT).await?;
+        let lock = sqlx::query("SELECT FROM guests WHERE account = $1 FOR UPDATE").bind(guest.0);
+        if lock
+            .fetch_optional(&mut *transaction)
+            .await
+            .map_err(failed)?
+            .is_some()
+        {
+            for statement in HAND_OVER_SQL {
+                let statement = sqlx::query(statement)
+                    .bind(guest.0)
+                    .bind(to.id.0)
+                    .bind(to.username.as_str());
+                statement.execute(&mut *transaction).await.map_err(failed)?;
+            }
+        }
+        transaction.commit().await.map_err(failed)
+    }
+
+    async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>> {
+        let list = sqlx::query("SELECT account FROM guests WHERE seen_at < $1 LIMIT $2");
+        let list = list.bind(before).bind(i64::from(limit));
+        self.rows("can't list silent guests", list, |row| {
+            row.try_get(0).map(AccountId)
+        })
+        .await
+    }
+}

@@ -1,0 +1,157 @@
+//! Guests.
+
+use crate::codec;
+use crate::store::SqliteStore;
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::AccountId;
+use parlor_model::account::Account;
+use parlor_ports::PortResult;
+use parlor_ports::accounts::{CreateResult, PasswordHash};
+use parlor_ports::guests::{GUEST_LINES_MAX, GuestSpending, Guests};
+use rusqlite::{OptionalExtension, params};
+
+/// No password has the hash `!`.
+const ADD_ACCOUNT: &str =
+    "INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
+     SELECT ?1, ?2, ?2, ?2, 0, 0, '!', ?3 WHERE (SELECT count(*) FROM guests) < ?4";
+const ADD: &str = "INSERT INTO guests (account, seen_at) VALUES (?1, ?2)";
+const LINES: &str = "SELECT json_array_length(lines) FROM guests WHERE account = ?1";
+const SPEND_LINE: &str = "UPDATE guests SET seen_at = ?2, lines = iif(instr(lines, ?4), lines, json_insert(lines, '$[#]', ?4))
+     WHERE account = ?1 AND (instr(lines, ?4) OR json_array_length(lines) < ?3)";
+const SPEND_ANSWER: &str =
+    "UPDATE guests SET seen_at = ?2, answers = answers + 1 WHERE account = ?1 AND answers < ?3";
+const REGISTER: &str =
+    "UPDATE OR IGNORE accounts SET username = ?2, folded = ?3, name = ?4, password = ?5
+     WHERE id = (SELECT account FROM guests WHERE account = ?1)";
+const GIVE_SESSIONS: &str = "UPDATE sessions SET owner = ?2, username = ?3 WHERE owner = ?1";
+/// From ?1 to ?2.
+const HAND_OVER: [&str; 4] = [
+    "UPDATE OR IGNORE memories SET owner = ?2 WHERE owner = ?1",
+    "INSERT INTO person_usage
+     SELECT ?2, day, model, calls, tokens_in, tokens_out, cost_micros FROM person_usage WHERE account = ?1
+     ON CONFLICT DO UPDATE SET calls = calls + excluded.calls, tokens_in = tokens_in + excluded.tokens_in,
+         tokens_out = tokens_out + excluded.tokens_out, cost_micros = cost_micros + excluded.cost_micros",
+    "DELETE FROM person_usage WHERE account = ?1 AND account <> ?2",
+    "UPDATE rooms SET revision = revision + 1, owner = iif(owner = ?1, ?2, owner)
+     WHERE seq IN (SELECT room FROM room_members WHERE account = ?1)",
+];
+/// The same; ?3 is ?2 as JSON has it.
+const HAND_OVER_SEATS: [&str; 2] = [
+    "UPDATE room_lines SET account = ?2, line = json_set(line, '$.account', ?3) WHERE account = ?1",
+    "UPDATE room_members SET account = ?2, member = json_set(member, '$.account', ?3)
+     WHERE account = ?1 AND room NOT IN (SELECT room FROM room_members WHERE account = ?2)",
+];
+
+#[async_trait]
+impl Guests for SqliteStore {
+    async fn predates_guests(&self) -> PortResult<bool> {
+        self.read("read how old the store is", |conn| {
+            Ok(conn.query_row("SELECT predates_guests FROM identity", [], |row| row.get(0))?)
+        })
+        .await
+    }
+
+    async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool> {
+        let (id, username) = (account.id.0.into_bytes(), account.username.folded());
+        let at = codec::micros(account.created_at);
+        self.write("let a guest in", move |tx| {
+            let has_room = tx
+                .conn
+                .execute(ADD_ACCOUNT, params![id, username, at, guests_max])?
+                > 0;
+            Ok(has_room && tx.conn.execute(ADD, params![id, at])? > 0)
+        })
+        .await
+    }
+
+    async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {
+        self.read("read a guest", move |conn| {
+            Ok(conn
+                .query_row(LINES, [guest.0.as_bytes()], |row| row.get(0))
+                .optional()?)
+        })
+        .await
+    }
+
+    async fn spend_as_guest(
+        &self,
+        guest: AccountId,
+        spending: GuestSpending,
+        now: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        let (id, now) = (guest.0.into_bytes(), codec::micros(now));
+        self.write("count what a guest says", move |tx| {
+            let spent = match spending {
+                GuestSpending::Line(key) => tx.conn.execute(
+                    SPEND_LINE,
+                    params![id, now, GUEST_LINES_MAX, key.to_string()],
+                ),
+                GuestSpending::Answer => tx
+                    .conn
+                    .execute(SPEND_ANSWER, params![id, now, GUEST_LINES_MAX]),
+            };
+            Ok(spent? > 0)
+        })
+        .await
+    }
+
+    async fn register_guest(
+        &self,
+        account: &Account,
+        password: &PasswordHash,
+    ) -> PortResult<CreateResult> {
+        let (account, password) = (account.clone(), password.0.clone());
+        self.write("give a guest an account", move |tx| {
+            let (id, username) = (account.id.0.as_bytes(), &account.username);
+            let values = params![
+                id,
+                username.as_str(),
+                username.folded(),
+                account.name,
+                password
+            ];
+            if tx.conn.execute(REGISTER, values)? == 0 {
+                return Ok(CreateResult::Taken);
+            }
+            tx.conn
+                .execute("DELETE FROM guests WHERE account = ?1", [id])?;
+            tx.conn
+                .execute(GIVE_SESSIONS, params![id, id, username.as_str()])?;
+            Ok(CreateResult::Created)
+        })
+        .await
+    }
+
+    async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()> {
+        let (to, username) = (to.id.0, to.username.to_string());
+        self.write("hand a guest's talks over", move |tx| {
+            let (guest, heir) = (guest.0.as_bytes(), to.as_bytes());
+            if tx.conn.prepare_cached(LINES)?.exists([guest])? {
+                tx.conn
+                    .execute(GIVE_SESSIONS, params![guest, heir, username])?;
+                for statement in HAND_OVER {
+                    tx.conn.execute(statement, [guest, heir])?;
+                }
+                for statement in HAND_OVER_SEATS {
+                    tx.conn
+                        .execute(statement, params![guest, heir, to.to_string()])?;
+                }
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>> {
+        self.read("list silent guests", move |conn| {
+            let mut list =
+                conn.prepare_cached("SELECT account FROM guests WHERE seen_at < ?1 LIMIT ?2")?;
+            let rows = list.query_map(params![codec::micros(before), limit], |row| {
+                codec::uuid(row, 0).map(AccountId)
+            })?;
+            Ok(rows.collect::<rusqlite::Result<_>>()?)
+        })
+        .await
+    }
+}

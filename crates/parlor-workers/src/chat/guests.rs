@@ -1,0 +1,44 @@
+//! What guests may do in chats and rooms.
+
+use crate::step::StepRunner;
+use parlor_model::{AccountId, ConversationId, MessageId, Slug};
+use parlor_ports::chat::ChatError;
+use parlor_ports::guests::GuestSpending;
+use uuid::Uuid;
+
+/// Lets somebody who came as a guest talk in a world, and counts what that costs them. Whoever has signed up since
+/// passes.
+pub(crate) async fn admit(
+    runner: &StepRunner,
+    guest: Uuid,
+    world: &Slug,
+    spending: Option<GuestSpending>,
+) -> Result<(), ChatError> {
+    let (store, guest) = (runner.store(), AccountId(guest));
+    if store.guest_lines(guest).await?.is_none() {
+        let account = store.account(guest).await?;
+        return account.map(drop).ok_or(ChatError::NoAccount);
+    }
+    if !runner
+        .worlds()
+        .get(world)
+        .is_some_and(|world| world.visiting.guests)
+    {
+        return Err(ChatError::AccountRequired);
+    }
+    match spending {
+        Some(spending)
+            if !store
+                .spend_as_guest(guest, spending, runner.clock().now())
+                .await? =>
+        {
+            Err(ChatError::GuestLinesSpent)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// A line that is sent again costs nothing; its id in another talk is another line.
+pub(crate) fn line(talk: ConversationId, line: MessageId) -> GuestSpending {
+    GuestSpending::Line(MessageId::derive(talk.0, &line.to_string()).0)
+}

@@ -1,0 +1,247 @@
+//! What a member does with a line that they heard: another answer, an edit, a branch.
+
+use super::table::{LockedTable, RoomTable};
+use super::{RoomHost, rules};
+use crate::chat::guests;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState, SeatNumber};
+use parlor_model::{ConversationId, LineChanges, LineEdit, MessageId, SpeakerRole};
+use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::guests::GuestSpending;
+use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::rooms::{RoomError, RoomLineCommand, RoomLineResult};
+use std::sync::Arc;
+
+/// Lines around one among which its answer, its cause, or what was passed on of it is looked for.
+const NEAR_LINES: u32 = 200;
+/// The latest lines that a branch takes along.
+const BRANCHED_MAX: u32 = 5_000;
+
+impl RoomHost {
+    pub(super) async fn command_line(
+        self: &Arc<Self>,
+        visitor: &Visitor,
+        id: ConversationId,
+        line: MessageId,
+        command: RoomLineCommand,
+    ) -> Result<RoomLineResult, RoomError> {
+        self.quota.take(visitor.account).await?;
+        let table = self.table(id).await?;
+        let locked = table.lock().await;
+        locked.refresh().await?;
+        let room = table.room()?;
+        let seat = room
+            .seat_of(visitor.account)
+            .ok_or(RoomError::UnknownRoom)?;
+        let found = self.runner.store().room_line(id, line).await?;
+        let line = found
+            .filter(|line| line.audience.contains(&seat) && !line.changes.deleted)
+            .ok_or(ChatError::UnknownLine(line))?;
+        let owns_cast = line.role == SpeakerRole::Ai && room.owner == visitor.account;
+        if command != RoomLineCommand::Branch && line.account != Some(visitor.account) && !owns_cast
+        {
+            return Err(RoomError::NotTheirLine);
+        }
+        if visitor.is_guest() && !matches!(command, RoomLineCommand::Edit(_)) {
+            guests::admit(
+                &self.runner,
+                visitor.account,
+                &room.world,
+                Some(GuestSpending::Answer),
+            )
+            .await?;
+        }
+        match command {
+            RoomLineCommand::Edit(edit) => {
+                let line = self.edit(&locked, id, &line, &edit).await?;
+                Ok(RoomLineResult::Changed(Box::new(room.named(line))))
+            }
+            RoomLineCommand::Regenerate => {
+                self.regenerate((&table, &locked), line, seat).await?;
+                self.speak_in(&table);
+                Ok(RoomLineResult::Writing)
+            }
+            RoomLineCommand::Branch => {
+                drop(locked);
+                self.may_have_another_room(visitor.account).await?;
+                let branch = self.branch(&room, &line, (visitor, seat)).await?;
+                Ok(RoomLineResult::Branched(Arc::new(branch)))
+            }
+        }
+    }
+
+    /// Words that are taken back also leave the gossip that passed them on.
+    async fn edit(
+        &self,
+        locked: &LockedTable<'_>,
+        room: ConversationId,
+        line: &RoomLine,
+        edit: &LineEdit,
+    ) -> Result<RoomLine, RoomError> {
+        if edit.takes_back() && line.role == SpeakerRole::User {
+            let filter = RoomLineFilter {
+                gossip_about: line.account,
+                after: line.order,
+                ..RoomLineFilter::first(room, NEAR_LINES)
+            };
+            let mut chain = vec![line.id];
+            for gossip in self.runner.store().room_lines(filter).await? {
+                if gossip.passes_on.is_some_and(|cause| chain.contains(&cause)) {
+                    chain.push(gossip.id);
+                    let delete = |room: &mut Room, line: &RoomLine| {
+                        Ok(RoomRules::edit(room, line, &LineEdit::Delete))
+                    };
+                    locked.change_line(gossip.id, delete).await?;
+                }
+            }
+        }
+        let edited =
+            locked.change_line(line.id, |room, line| Ok(RoomRules::edit(room, line, edit)));
+        let no_version = ChatError::Impossible("the line has no such version: they count from 0");
+        Ok(edited.await?.ok_or(no_version)?)
+    }
+
+    async fn regenerate(
+        &self,
+        (table, locked): (&RoomTable, &LockedTable<'_>),
+        line: RoomLine,
+        asker: SeatNumber,
+    ) -> Result<(), RoomError> {
+        let room = table.room()?;
+        let runtime = self.runtime(&room.world)?;
+        let rules = rules(&runtime)?;
+        let (answer, cause) = self.exchange(&room, line).await?;
+        let is_there =
+            |answer: &RoomLine| room.member(answer.seat).is_some_and(RoomMember::is_present);
+        if !answer.as_ref().is_none_or(is_there) {
+            return Err(
+                ChatError::Impossible("who said it is not at the table: call them back").into(),
+            );
+        }
+        let asked = locked.change(|room| {
+            match &answer {
+                Some(answer) => RoomRules::rewrite(room, answer, &cause, (asker, self.id)),
+                None => rules.answer_again(room, &cause, self.id),
+            }
+            Ok(None)
+        });
+        asked.await.map(drop)
+    }
+
+    /// A character's line, where there is one, and the line that it answers; from either of them.
+    async fn exchange(
+        &self,
+        room: &Room,
+        line: RoomLine,
+    ) -> Result<(Option<RoomLine>, RoomLine), RoomError> {
+        let store = self.runner.store();
+        // Nobody learns from another version what they did not hear.
+        let may_answer = |answer: &RoomLine, cause: &RoomLine| {
+            !answer.changes.deleted
+                && !cause.changes.deleted
+                && answer.seat != cause.seat
+                && answer
+                    .audience
+                    .iter()
+                    .all(|seat| cause.audience.contains(seat))
+        };
+        let near = RoomLineFilter::latest_of(room.id, line.seat, NEAR_LINES);
+        if line.role == SpeakerRole::User {
+            let later = store
+                .room_lines(RoomLineFilter {
+                    after: line.order,
+                    latest: false,
+                    ..near
+                })
+                .await?;
+            let mut later = later
+                .into_iter()
+                .take_while(|next| next.seat != line.seat || next.changes.deleted);
+            let answer = later.find(|next| {
+                next.role == SpeakerRole::Ai
+                    && next.to.contains(&line.seat)
+                    && may_answer(next, &line)
+            });
+            return Ok((answer, line));
+        }
+        let earlier = store
+            .room_lines(RoomLineFilter {
+                before: line.order,
+                ..near
+            })
+            .await?;
+        let mut causes = earlier
+            .iter()
+            .rev()
+            .filter(|cause| may_answer(&line, cause));
+        let cause = causes
+            .clone()
+            .find(|cause| line.to.contains(&cause.seat))
+            .or_else(|| causes.next());
+        let cause = cause.ok_or(ChatError::Impossible(
+            "this line answers nothing: edit it instead",
+        ))?;
+        Ok((Some(line.clone()), cause.clone()))
+    }
+
+    /// A room of their own with the same characters, and what they heard up to a line. That is answered there if it is
+    /// theirs. Other people keep their names in it, and have no seat.
+    async fn branch(
+        &self,
+        from: &Room,
+        last: &RoomLine,
+        (visitor, seat): (&Visitor, SeatNumber),
+    ) -> Result<Room, RoomError> {
+        let (store, now, runtime) = (
+            self.runner.store(),
+            self.runner.clock().now(),
+            self.runtime(&from.world)?,
+        );
+        let filter = RoomLineFilter {
+            before: last.order + 1,
+            ..RoomLineFilter::latest_of(from.id, seat, BRANCHED_MAX)
+        };
+        let mut lines = store.room_lines(filter).await?;
+        lines.retain(|line| !line.changes.deleted);
+        lines
+            .iter_mut()
+            .for_each(|line| line.changes = LineChanges::default());
+        let before = from.state.clone();
+        let mut room = Room {
+            id: ConversationId((self.ids)()),
+            owner: visitor.account,
+            revision: 1,
+            created_at: now,
+            updated_at: now,
+            state: RoomState {
+                title: before.title,
+                place: before.place,
+                topic: before.topic,
+                joined_in: before.joined_in,
+                seats: before.seats,
+                lines: last.order,
+                gentle_until: before.gentle_until,
+                ..RoomState::default()
+            },
+            ..from.clone()
+        };
+        for member in &mut room.members {
+            member.hosts.clear();
+            if member.is_person() {
+                let is_theirs = member.seat == seat;
+                member.standing = if is_theirs {
+                    MemberStanding::Seated
+                } else {
+                    MemberStanding::Outside
+                };
+            }
+        }
+        if last.seat == seat {
+            rules(&runtime)?.answer_again(&mut room, last, self.id);
+        }
+        store
+            .commit_room(&room, &room.members.iter().collect::<Vec<_>>(), &lines)
+            .await?;
+        Ok(room)
+    }
+}
