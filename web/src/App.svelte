@@ -26,7 +26,6 @@
     feed: () => import('./views/Feed.svelte'),
     knows: () => import('./views/Knows.svelte'),
     bonds: () => import('./views/Bonds.svelte'),
-    chatroom: () => import('./views/Chatroom.svelte'),
     ...talkViews,
     ops: () => import('./views/Operations.svelte'),
   };

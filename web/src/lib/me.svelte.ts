@@ -1,15 +1,17 @@
 // Who is signed in on this page. The cookie that says so is out of reach for scripts; what changes
 // something sends a token beside it, which only this page knows.
 
-import { flushSync, tick } from 'svelte';
-import { ask, client, csrf, describe } from './api/client';
+import { flushSync, tick, untrack } from 'svelte';
+import { ask, client, csrf, describe, Refusal } from './api/client';
 import type { components } from './api/schema';
-import { clearTray } from './chat/tray';
+import { casts } from './casts.svelte';
 import { worlds } from './worlds.svelte';
+import { clearDrafts, handOverDrafts } from './you/drafts';
 
 export type Account = components['schemas']['Account'];
 export type SignIn = components['schemas']['SignIn'];
 type SignedIn = components['schemas']['SignedIn'];
+export type NewAccount = Record<'username' | 'name' | 'password' | 'invitation', string>;
 
 /** With this code the server ends what belonged to somebody who is signed out. */
 const SIGNED_OUT = 4401;
@@ -25,8 +27,12 @@ class Me {
   /** Who may make an account here. */
   signUp = $state<SignedIn['signUp']>('open');
 
+  /** Tells those apart who are here one after another, also a guest from the account that they become. */
+  visitor = $derived(this.account === null ? 'stranger' : `${this.account.id} ${this.isGuest}`);
+
   /** Ends when this person is signed out, wherever that is done. */
   #watch: WebSocket | null = null;
+  #isEntering = false;
   #retryMs = RETRY_MS_MIN;
   #retry: ReturnType<typeof setTimeout> | undefined;
   /** Other tabs, which have the same cookie. */
@@ -38,6 +44,11 @@ class Me {
     // A browser keeps pages that were left, and shows them again as they were: then nobody must be on it.
     addEventListener('pagehide', ({ persisted }) => persisted && this.#leave());
     addEventListener('pageshow', ({ persisted }) => persisted && void this.#comeBack());
+  }
+
+  /** Somebody talks without an account. */
+  get isGuest(): boolean {
+    return Boolean(this.account?.guest);
   }
 
   /** What the page calls this person, after a comma; nothing where they chose no name. */
@@ -55,13 +66,33 @@ class Me {
     }
   }
 
-  async register(username: string, name: string, password: string, invitation: string): Promise<void> {
-    await ask(client.POST('/register', { body: { username, name, password, invitation } }));
+  /** Makes an account and signs in to it. A guest's talks come along. */
+  signUpAs(account: NewAccount): Promise<void> {
+    return this.#enter(async () => {
+      await ask(client.POST('/register', { body: account }));
+      return ask(client.POST('/session', { body: { username: account.username, password: account.password } }));
+    });
   }
 
-  async signIn(username: string, password: string): Promise<void> {
-    this.#be(await ask(client.POST('/session', { body: { username, password } })));
-    this.#tabs.postMessage(null);
+  signIn(username: string, password: string): Promise<void> {
+    return this.#enter(() => ask(client.POST('/session', { body: { username, password } })));
+  }
+
+  /** Begins to talk without an account. */
+  beGuest(): Promise<void> {
+    return this.#enter(() => ask(client.POST('/guests')));
+  }
+
+  /** Asks anew how many lines a guest has left. */
+  async recount(): Promise<void> {
+    if (this.isGuest && !this.#isEntering) await this.#renew();
+  }
+
+  /** True where an error says that the server no longer knows this person; then it is asked who is here by now. */
+  isSignedOutBy(error: unknown): boolean {
+    const isOut = error instanceof Refusal && error.status === 401;
+    if (isOut && !this.#isEntering) void this.#renew();
+    return isOut;
   }
 
   async signOut(): Promise<void> {
@@ -69,9 +100,9 @@ class Me {
     this.#gone();
   }
 
-  /** Deletes the account and all that belongs to it, for good, if this is its password. */
+  /** Deletes the account and all that belongs to it, for good, if this is its password; a guest has none. */
   async vanish(password: string): Promise<void> {
-    await ask(client.POST('/me/password/check', { body: { password } }));
+    if (!this.isGuest) await ask(client.POST('/me/password/check', { body: { password } }));
     await ask(client.DELETE('/me'));
     this.#gone();
   }
@@ -104,9 +135,27 @@ class Me {
     this.#be({ account: null, csrf: null, signUp: this.signUp });
   }
 
+  async #enter(request: () => Promise<SignedIn>): Promise<void> {
+    const guest = this.isGuest ? this.account?.id : undefined;
+    // A guest's signing in ends on the way, and that is no leaving.
+    this.#drop();
+    this.#isEntering = true;
+    try {
+      const signedIn = await request();
+      if (guest !== undefined && signedIn.account) handOverDrafts(guest, signedIn.account.id);
+      this.#be(signedIn);
+      this.#tabs.postMessage(null);
+    } catch (error) {
+      this.#later();
+      throw error;
+    } finally {
+      this.#isEntering = false;
+    }
+  }
+
   /** Who was here has left, and leaves nothing behind. */
   #gone(): void {
-    clearTray();
+    clearDrafts();
     this.forget();
     this.#tabs.postMessage(null);
   }
@@ -126,7 +175,10 @@ class Me {
   #be({ account, csrf: token, signUp }: SignedIn): void {
     this.signUp = signUp;
     // What somebody may do in the worlds depends on who it is.
-    if (this.ready && this.account?.id !== account?.id && worlds.all !== null) void worlds.load();
+    if (this.ready && this.account?.id !== account?.id && worlds.all !== null) {
+      void worlds.load();
+      casts.forget();
+    }
     this.account = account ?? null;
     csrf.token = token ?? null;
     this.ready = true;
@@ -148,7 +200,7 @@ class Me {
       if (watch !== this.#watch) return;
       this.#watch = null;
       if (code === SIGNED_OUT) {
-        clearTray();
+        clearDrafts();
         void this.#renew();
       } else {
         this.#later();
@@ -188,3 +240,12 @@ class Me {
 }
 
 export const me = new Me();
+
+/** Gives one thing for whoever is here, and a new one for the next: nobody finds anything of who was here before. */
+export function perVisitor<T>(make: () => T): () => T {
+  let kept: { visitor: string; thing: T } | null = null;
+  return () => {
+    if (kept?.visitor !== me.visitor) kept = { visitor: me.visitor, thing: untrack(make) };
+    return kept.thing;
+  };
+}

@@ -16,7 +16,7 @@ class Unread {
     if (!me.ready) void me.load();
     $effect(() => {
       if (!me.ready || me.account === null) this.count = 0;
-      else if (worlds.all !== null) untrack(() => void this.ask());
+      else if (worlds.all !== null && !me.isGuest) untrack(() => void this.ask());
     });
     $effect(() => {
       const again = (): void => void this.ask();
@@ -31,7 +31,7 @@ class Unread {
 
   async ask(): Promise<void> {
     const isAny = worlds.all?.some(hasCompanions) ?? false;
-    if (me.account === null || !isAny || document.hidden) return;
+    if (me.account === null || me.isGuest || !isAny || document.hidden) return;
     try {
       this.count = (await ask(client.GET('/api/chatroom/unread'))).unread;
     } catch {

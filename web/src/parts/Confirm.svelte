@@ -9,10 +9,12 @@
     asks?: boolean | undefined;
     /** What the button says, where nothing is deleted. */
     verb?: string;
+    /** Nothing is lost by it: only then is its button the bright one. */
+    isHarmless?: boolean;
     drop: (password: string) => Promise<void>;
     onclose: () => void;
   }
-  let { title, text, asks = false, verb = 'Delete', drop, onclose }: Props = $props();
+  let { title, text, asks = false, verb = 'Delete', isHarmless = false, drop, onclose }: Props = $props();
   let password = $state('');
   let busy = $state(false);
   let failure = $state<string | null>(null);
@@ -47,8 +49,8 @@
         {/if}
         {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
         <div class="buttons">
-          <AlertDialog.Cancel class="button">{verb === 'Delete' ? 'Keep it' : 'Cancel'}</AlertDialog.Cancel>
-          <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : verb}</button>
+          <AlertDialog.Cancel type="button" class="button {isHarmless ? '' : 'primary'}">{verb === 'Delete' ? 'Keep it' : 'Cancel'}</AlertDialog.Cancel>
+          <button type="submit" class="button {isHarmless ? 'primary' : 'failure'}" disabled={busy}>{busy ? 'One moment …' : verb}</button>
         </div>
       </form>
     </AlertDialog.Content>
@@ -98,5 +100,6 @@
   }
   .failure {
     color: var(--velvet);
+    border-color: currentColor;
   }
 </style>

@@ -1,23 +1,32 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { initials, known, portrait, tint } from '../lib/avatars';
-  import { offeredPictures } from '../lib/pictures';
+  import { offeredPictures, type Pictures } from '../lib/pictures';
 
-  /** `plain` leaves it at the initials: a person gets no face that is made up. */
-  let { name, size, plain = false }: { name: string; size: string; plain?: boolean } = $props();
+  interface Props {
+    name: string;
+    size: string;
+    /** Leaves it at the initials: a person gets no face that is made up. */
+    plain?: boolean;
+    /** Gives the address of their picture, in place of what the view offers. */
+    picture?: Pictures;
+  }
+  let { name, size, plain = false, picture: own }: Props = $props();
 
+  const offered = offeredPictures();
+  /** Undefined while it is being looked up: no face is made up for somebody who may have one. */
+  const card = $derived(plain ? undefined : (own ?? offered)(name));
   // Drawn before: there at once, without a change on the page.
-  const cards = offeredPictures();
-  const card = $derived(cards(name));
-  let picture = $state(untrack(() => known(name, card)));
+  let picture = $state(untrack(() => (card === undefined ? null : known(name, card))));
   $effect(() => {
     const [wanted, from] = [name, card];
-    picture = known(wanted, from);
-    if (picture !== null || plain) return;
+    const drawn = from === undefined ? null : known(wanted, from);
+    picture = drawn;
+    if (drawn !== null || from === undefined) return;
     // Without its picture a face still has its letters.
     portrait(wanted, from).then(
-      (drawn) => {
-        if (wanted === name && from === card) picture = drawn;
+      (painted) => {
+        if (wanted === name && from === card) picture = painted;
       },
       () => undefined,
     );
@@ -25,7 +34,7 @@
 </script>
 
 <span class="face t{tint(name, 6)}" style:--size={size} aria-hidden="true">
-  {#if picture && !plain}<img src={picture} alt="" />{:else}{initials(name)}{/if}
+  {#if picture}<img src={picture} alt="" />{:else}{initials(name)}{/if}
 </span>
 
 <style>

@@ -4,18 +4,20 @@
   import { me } from '../lib/me.svelte';
   import { rooms } from '../lib/talks/rooms';
   import { to } from '../lib/route';
+  import { worlds } from '../lib/worlds.svelte';
   import { router } from '../lib/router.svelte';
-  import SignInFirst from '../parts/you/SignInFirst.svelte';
+  import SignIn from '../parts/you/SignIn.svelte';
+  import WhoIsHere from '../parts/you/WhoIsHere.svelte';
   import Notice from '../parts/Notice.svelte';
 
   const code = $derived(router.route.view === 'invite' ? router.route.code : null);
-  const account = $derived(me.account?.id ?? null);
+  const hasGuests = $derived(worlds.all?.some(({ guests, rooms }) => guests && rooms) ?? false);
   let failure = $state.raw<unknown>(null);
 
   document.title = 'An invitation · Parlor';
 
   $effect(() => {
-    if (code !== null && account !== null) untrack(() => void takeSeat());
+    if (code !== null && me.visitor !== 'stranger') untrack(() => void takeSeat());
   });
 
   async function takeSeat(): Promise<void> {
@@ -30,24 +32,31 @@
     }
   }
 
-  const toRooms = (): void => router.go(to.rooms());
+  const toTalks = (): void => router.go(to.talks());
 </script>
 
-<SignInFirst title="You are invited" lead="Somebody keeps a seat for you in a room of people and AI characters. Sign in, or sign up, to take it.">
-  {#if failure === null}
+<WhoIsHere>
+  {#if me.account === null || (failure instanceof Refusal && failure.code === 'account_required')}
+    <SignIn
+      title="You are invited"
+      lead="Somebody keeps a seat for you at a table of people and AI characters."
+      note="Others at the table see the name that you chose, never your username."
+      asGuest={hasGuests && me.account === null ? 'Take the seat as a guest' : undefined}
+    />
+  {:else if failure === null}
     <Notice level={1} title="Taking your seat" text="One moment …" />
   {:else if failure instanceof Refusal && failure.code === 'unknown_invitation'}
     <Notice
       level={1}
       urgent
       title="This invitation is no longer good"
-      text="It was revoked or replaced, or the link is not complete. Ask whoever sent it for a new one, or make a room of your own."
-      action="Your rooms"
-      onaction={toRooms}
+      text="It was revoked or replaced, or the link is not complete. Ask whoever sent it for a new one, or begin a talk of your own."
+      action="Your talks"
+      onaction={toTalks}
     />
   {:else if isPassing(failure)}
     <Notice level={1} urgent title="You have no seat yet" text={describe(failure)} action="Try again" onaction={takeSeat} />
   {:else}
-    <Notice level={1} urgent title="There is no seat for you" text={describe(failure)} action="Your rooms" onaction={toRooms} />
+    <Notice level={1} urgent title="There is no seat for you" text={describe(failure)} action="Your talks" onaction={toTalks} />
   {/if}
-</SignInFirst>
+</WhoIsHere>

@@ -3,12 +3,14 @@
 import type { Component } from 'svelte';
 import type { View } from '../lib/route';
 
+const talks = () => import('./Talks.svelte');
+
 export const talkViews: Partial<Record<View, () => Promise<{ default: Component }>>> = {
-  talks: () => import('./Chat.svelte'),
-  you: () => import('./Chat.svelte'),
-  search: () => import('./Conversations.svelte'),
-  chat: () => import('./Chat.svelte'),
-  rooms: () => import('./Rooms.svelte'),
-  room: () => import('./Room.svelte'),
+  talks,
+  chat: talks,
+  rooms: talks,
+  room: talks,
+  you: () => import('./You.svelte'),
+  search: () => import('./Search.svelte'),
   invite: () => import('./Invite.svelte'),
 };

@@ -1,4 +1,4 @@
-// How a companion looks: what sort of creature it is follows from its character, the rest is its own. Always the
+// How a companion looks whose character has no picture: what sort of creature it is follows from its character, the rest is its own. Always the
 // same, and drawn from nothing but the two names.
 
 export interface Looks {
@@ -22,7 +22,7 @@ export const SHADES = 3;
 export const WEARS = 8;
 
 /** FNV-1a, mixed once more. */
-function hashOf(name: string): number {
+export function hashOf(name: string): number {
   let hash = 0x811c9dc5;
   for (const char of name) hash = Math.imul(hash ^ (char.codePointAt(0) ?? 0), 0x01000193);
   hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);

@@ -1,11 +1,13 @@
 // What somebody's companions said, how they feel, and who ran away. Asked for when it is wanted: nothing
 // stays open for it.
 
+import { untrack } from 'svelte';
 import { ask, client, describe, Refusal } from '../api/client';
 import type { components } from '../api/schema';
-import { me } from '../me.svelte';
+import { me, perVisitor } from '../me.svelte';
 import { unread } from '../unread.svelte';
 import { uuid } from '../uuid';
+import { noteAlike } from './marks.svelte';
 
 type Schemas = components['schemas'];
 export type Talk = Schemas['Talk'];
@@ -27,11 +29,19 @@ const FIRST_TALK_MS_MAX = 15_000;
 const LOOK_EVERY_MS = 1_000;
 
 /** What somebody saw last stays as long as the page: who comes back to the view need not wait. */
-let kept: { account: string; owned: Companions } | null = null;
+const kept = perVisitor(() => new Map<string, Companions>());
 
-export function companionsOf(account: string, world: string | null): Companions {
-  if (kept?.account !== account || kept.owned.world !== world) kept = { account, owned: new Companions(world) };
-  return kept.owned;
+/** Those of whoever is here now. */
+export function companionsOf(world: string): Companions {
+  const all = kept();
+  const companions = all.get(world) ?? untrack(() => new Companions(world));
+  all.set(world, companions);
+  return companions;
+}
+
+/** The kinds among which a first companion is chosen. */
+export async function askCandidates(world: string): Promise<readonly Candidate[]> {
+  return (await ask(client.GET('/api/chatroom/companions', { params: { query: { world } } }))).items;
 }
 
 export class Companions {
@@ -41,8 +51,6 @@ export class Companions {
   notices = $state.raw<readonly Notice[]>([]);
   ready = $state(false);
   error = $state<string | null>(null);
-  /** No world of this server has companions. */
-  closed = $state(false);
   /** What came of the last attempt. */
   outcome = $state.raw<Recovered | null>(null);
 
@@ -58,10 +66,10 @@ export class Companions {
   /** Keys of attempts that nobody has answered yet: asked again, they are not made twice. */
   #keys = new Map<string, string>();
 
-  constructor(readonly world: string | null) {}
+  constructor(readonly world: string) {}
 
-  get #query(): { world?: string } {
-    return this.world === null ? {} : { world: this.world };
+  get #query(): { world: string } {
+    return { world: this.world };
   }
 
   async load(): Promise<void> {
@@ -73,6 +81,7 @@ export class Companions {
         ask(client.GET('/api/chatroom/moods', { params: { query } })),
         ask(client.GET('/api/notifications', { params: { query: { limit: NOTICES } } })),
       ]);
+      noteAlike([...moods.companions, ...runaways.items]);
       this.talks = talks.items;
       this.runaways = runaways.items;
       this.moods = moods;
@@ -96,8 +105,15 @@ export class Companions {
       unread.count = left.unread;
     } catch (error) {
       this.talks = this.talks.map((one) => (one.id === talk.id ? { ...one, readAt: null } : one));
-      if (error instanceof Refusal && error.status === 401) me.forget();
+      me.isSignedOutBy(error);
     }
+  }
+
+  /** Nothing is new any more, heard or not. */
+  async readAll(): Promise<void> {
+    unread.count = (await ask(client.POST('/api/chatroom/mark-read', { params: { query: this.#query } }))).unread;
+    const at = new Date().toISOString();
+    this.talks = this.talks.map((one) => ({ ...one, readAt: one.readAt ?? at }));
   }
 
   /** An attempt; a {@link Refusal} where it could not be made. */
@@ -122,17 +138,16 @@ export class Companions {
     }
   }
 
-  /** Who could be the first companion. */
-  async candidates(): Promise<readonly Candidate[]> {
-    return (await ask(client.GET('/api/chatroom/companions', { params: { query: this.#query } }))).items;
-  }
-
-  /** Lets somebody move in, and others with them. */
-  async choose({ character }: Candidate): Promise<void> {
-    this.moods = await ask(
-      client.POST('/api/chatroom/companions', { params: { query: this.#query }, body: { character } }),
-    );
+  /** Lets somebody move in, and others with them. Without a name they keep that of their kind. */
+  async choose(character: string, name: string): Promise<void> {
     this.settling = true;
+    try {
+      const body = { character, ...(name === '' ? {} : { name }) };
+      this.moods = await ask(client.POST('/api/chatroom/companions', { params: { query: this.#query }, body }));
+    } catch (error) {
+      this.settling = false;
+      throw error;
+    }
     void this.#settle();
   }
 
@@ -172,8 +187,6 @@ export class Companions {
   }
 
   #failed(error: unknown): void {
-    if (error instanceof Refusal && error.status === 401) me.forget();
-    else if (error instanceof Refusal && error.code === 'no_companions') this.closed = true;
-    else this.error = describe(error);
+    if (!me.isSignedOutBy(error)) this.error = describe(error);
   }
 }

@@ -1,7 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { BODIES, EARS, HUES, looksOf, PATTERNS, SHADES, WEARS } from './avatar';
 import type { Talk } from './companions.svelte';
+import { markOf, marksFor, noteAlike } from './marks.svelte';
 import { Playback, READING_MS_MAX, READING_MS_MIN, readingMs, TYPING_MS } from './playback.svelte';
+import { sampleOf } from './sample';
 import { week, weekInWords } from './week';
 
 const talk = (texts: string[]): Talk =>
@@ -91,5 +93,34 @@ describe('a week of moods', () => {
     expect(days.at(-1)?.full).toBe('Friday');
     expect(weekInWords(days)).toBe('unhappy on Wednesday, neutral on Friday');
     expect(weekInWords(week([], now.getTime()))).toBe('nothing was said this week');
+  });
+});
+
+describe('several of a kind', () => {
+  const ids = (count: number): string[] => Array.from({ length: count }, (_, i) => `creature-${count}-${i}`);
+
+  it.each([2, 8, 9, 64])('each have a mark of their own: %i', (count) => {
+    noteAlike(ids(count).map((creatureId) => ({ character: 'biscuit', creatureId })));
+    expect(new Set(ids(count).map((id) => JSON.stringify(markOf(id)))).size).toBe(count);
+    expect(marksFor(ids(count).toReversed())).toEqual(marksFor(ids(count)));
+  });
+
+  it('are marked, and the only one is not', () => {
+    noteAlike(['pip', 'pip', 'ember'].map((character, at) => ({ character, creatureId: `${at}` })));
+    expect(['0', '1', '2'].map((id) => markOf(id) !== null)).toEqual([true, true, false]);
+  });
+});
+
+describe('the sample of a nest', () => {
+  const kind = (name: string, likes: string[], dislikes: string[]) => ({ character: name.toLowerCase(), name, about: '', likes, dislikes });
+
+  it('is a quarrel over what one likes and another does not', () => {
+    const sample = sampleOf('w', [kind('Pip', ['film', 'music'], []), kind('Lull', ['music'], []), kind('Quill', [], ['music'])], 0);
+    expect(sample).toMatchObject({ topic: 'music', conflict: true, participants: [{ name: 'Pip' }, { name: 'Quill', moodAfter: 'unhappy' }, { name: 'Lull' }] });
+  });
+
+  it('does with two who like nothing, and is none with fewer', () => {
+    expect(sampleOf('w', [kind('A', [], []), kind('B', [], [])], 3)?.messages).toHaveLength(3);
+    expect([sampleOf('w', [kind('A', [], [])], 0), sampleOf('w', [], 0)]).toEqual([null, null]);
   });
 });

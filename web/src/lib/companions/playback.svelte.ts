@@ -7,8 +7,8 @@ import type { Talk, TalkLine } from './companions.svelte';
 export const TYPING_MS = 1_000;
 /** A line can be read for so long, and longer the longer it is. */
 export const READING_MS_MIN = 700;
-export const READING_MS_MAX = 2_600;
-const READING_MS_PER_CHAR = 22;
+export const READING_MS_MAX = 5_000;
+const READING_MS_PER_CHAR = 35;
 
 export const readingMs = (text: string): number =>
   Math.min(READING_MS_MAX, Math.max(READING_MS_MIN, [...text].length * READING_MS_PER_CHAR));

@@ -1,27 +1,52 @@
-// Joining in where characters talk. It goes by an address of its own, where somebody can sign in first.
+// Sitting down with somebody, from anywhere in the house.
 
+import { ask, client, Refusal, type World } from '../api/client';
+import { me } from '../me.svelte';
 import { to } from '../route';
+import { router } from '../router.svelte';
+import { type Room, rooms } from './rooms';
+import { sessions } from './sessions';
+import { pathOf, press, type Target } from './target';
 
-export type JoinTarget = { conversation: string } | { world: string; place: string };
+export const canTalk = (world: World): boolean => world.talk !== null;
 
-/** The address of the last "Join in" that was pressed. An address alone makes no room: anybody can send one. */
-let pressed: string | null = null;
+/** Goes on with the last talk with this character, or begins one. */
+export const talkWith = (world: World, slug: string): Promise<void> => begin(world, { world: world.name, with: slug });
 
-export const joinPath = (target: JoinTarget): string => `${to.rooms()}?${new URLSearchParams(target)}`;
+/** Takes a seat with those who talk in a conversation. */
+export const joinIn = (world: World, conversation: string): Promise<void> => begin(world, { conversation });
 
-export function joinTargetOf(query: URLSearchParams): JoinTarget | null {
-  const [conversation, world, place] = ['conversation', 'world', 'place'].map((key) => query.get(key));
-  if (conversation) return { conversation };
-  return world && place ? { world, place } : null;
+/** Never fails: whoever has to sign in first, or is refused, comes to a page that says so and offers the next step. */
+async function begin(world: World, target: Target): Promise<void> {
+  const from = location.href;
+  const path = await enter(world, target).catch(() => null);
+  if (location.href !== from) return;
+  if (path === null) press(target);
+  router.go(path ?? pathOf(target, world.name));
 }
 
-export function press(target: JoinTarget): void {
-  pressed = joinPath(target);
+/** The address of the talk, which is made where there is none; a stranger becomes a guest where the world has guests. */
+export async function enter(world: World | null, target: Target): Promise<string> {
+  if (!me.ready) await me.load();
+  if (me.account === null) {
+    if (!world?.guests) throw new Refusal('sign_in_required', 401, 'Sign in first.');
+    await me.beGuest();
+  }
+  if (!('with' in target)) return to.room((await rooms.create(target)).id);
+  if (world === null) throw new Refusal('unknown_world', 404, 'There is no such world here.');
+  return world.talk === 'chat' ? chatWith(world, target.with) : roomWith(world, target.with);
 }
 
-/** Whether somebody asked on this page to join in there; true once for each press. */
-export function takePress(target: JoinTarget): boolean {
-  const wasPressed = pressed === joinPath(target);
-  pressed = null;
-  return wasPressed;
+async function chatWith(world: World, slug: string): Promise<string> {
+  const { id } = await ask(client.GET('/api/worlds/{world}/characters/{slug}/profile', { params: { path: { world: world.name, slug } } }));
+  if (!id) return roomWith(world, slug);
+  const [latest] = (await sessions.page(null, id)).items;
+  return to.chatWith(id, latest?.id ?? null);
+}
+
+async function roomWith(world: World, slug: string): Promise<string> {
+  const isForTwo = ({ world: of, members, you, is_owner }: Room): boolean =>
+    of === world.name && is_owner && members.length === 2 && members.some(({ seat, character }) => seat !== you && character === slug);
+  const [latest] = (await rooms.list()).filter(isForTwo).sort((a, b) => Date.parse(b.updated_at) - Date.parse(a.updated_at));
+  return to.room((latest ?? (await rooms.create({ world: world.name, characters: [slug] }))).id);
 }

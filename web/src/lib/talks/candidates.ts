@@ -1,8 +1,9 @@
 // Whom a person can bring to a room of a world.
 
 import { ask, client, type World } from '../api/client';
-import { askCompanions } from '../chat/house.svelte';
+import { noteAlike } from '../companions/marks.svelte';
 import { hasChat, hasCompanions } from '../front';
+import { askGallery } from './gallery.svelte';
 import type { Likeness } from './rooms';
 
 export interface Candidate extends Likeness {
@@ -13,10 +14,11 @@ export interface Candidate extends Likeness {
 export async function askCandidates(world: World): Promise<Candidate[]> {
   if (hasCompanions(world)) {
     const { companions } = await ask(client.GET('/api/chatroom/moods', { params: { query: { world: world.name } } }));
+    noteAlike(companions);
     return companions.map(({ creatureId, character, name }) => ({ key: creatureId, name, role: 'ai', character, companion: creatureId }));
   }
   if (hasChat(world)) {
-    const all = await askCompanions();
+    const all = await askGallery();
     return all.filter((one) => one.world === world.name).map(({ id, slug, name }) => ({ key: id, name, role: 'ai', character: slug }));
   }
   const { items } = await ask(client.GET('/api/worlds/{world}/characters', { params: { path: { world: world.name } } }));

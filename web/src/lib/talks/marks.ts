@@ -19,3 +19,9 @@ export function spansOf(line: string): Span[] {
   spans.push({ text: line.slice(at), mark: null });
   return spans.filter(({ text }) => text !== '');
 }
+
+/** A line without its marks. */
+export const plainOf = (line: string): string =>
+  spansOf(line)
+    .map(({ text }) => text)
+    .join('');

@@ -10,11 +10,6 @@ export type RoomLine = Schemas['RoomLineShape'];
 /** What somebody's face is drawn from. `companion` is the id of a person's own copy of a character. */
 export type Likeness = { name: string; role: string; character?: string | null; companion?: string | null };
 
-/** Lines that are asked for at a time. */
-export const LINES_PAGE = 60;
-/** Every line of a room comes before this order. */
-export const ORDER_MAX = 2 ** 31 - 1;
-
 const inRoom = (id: string) => ({ params: { path: { id } } });
 const atSeat = (id: string, seat: number) => ({ params: { path: { id, seat } } });
 
@@ -33,8 +28,10 @@ export const rooms = {
   get: (id: string) => ask(client.GET('/me/rooms/{id}', inRoom(id))),
   delete: (id: string) => ask(client.DELETE('/me/rooms/{id}', inRoom(id))),
   /** The latest lines that the person heard before this order, oldest first. */
-  linesBefore: async (id: string, before: number) =>
-    (await ask(client.GET('/me/rooms/{id}/messages', { params: { path: { id }, query: { before, limit: LINES_PAGE } } }))).items,
+  linesBefore: async (id: string, before: number, limit: number) =>
+    (await ask(client.GET('/me/rooms/{id}/messages', { params: { path: { id }, query: { before, limit } } }))).items,
+  edit: (id: string, line: string, content: string) =>
+    ask(client.PATCH('/me/rooms/{id}/messages/{line}', { params: { path: { id, line } }, body: { content } })),
   gossip: async (id: string) => (await ask(client.GET('/me/rooms/{id}/gossip', inRoom(id)))).items,
   renewInvitation: async (id: string) => keepLink(await ask(client.POST('/me/rooms/{id}/invite', inRoom(id)))),
   revokeInvitation: async (id: string) => {

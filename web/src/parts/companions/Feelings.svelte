@@ -8,11 +8,14 @@
   import { clock } from '../../lib/clock.svelte';
   import { names, plural } from '../../lib/format';
   import Avatar from './Avatar.svelte';
+  import Confirm from '../Confirm.svelte';
   import MoodMark from './MoodMark.svelte';
 
   let { owned }: { owned: Companions } = $props();
 
   let busy = $state<string | null>(null);
+  /** Who is to meditate, once it is clear what that means. */
+  let meditating = $state.raw<Creature | null>(null);
   let failure = $state<string | null>(null);
 
   const STEP_X = 20;
@@ -63,6 +66,7 @@
       <span class="part {mood}" style:flex-grow={count}>{count}<span class="hidden-text"> {mood}</span></span>
     {/each}
   </p>
+  <p class="soft small hint">Each time a companion is hurt they get a strike. With several, they may run away.</p>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <ul class="all">
     {#each companions as creature (creature.creatureId)}
@@ -70,7 +74,7 @@
       {@const still = meditates(creature)}
       {@const dots = days.map(({ mood }, i) => (mood === null ? null : { x: 8 + i * STEP_X, y: 30 - LEVEL[mood] * STEP_Y, mood }))}
       <li class:still>
-        <Avatar character={creature.character} creature={creature.creatureId} mood={creature.mood} {still} size="3.25rem" />
+        <Avatar world={owned.world} character={creature.character} creature={creature.creatureId} mood={creature.mood} {still} size="3.25rem" />
         <div class="words">
           <h3 class="name">{creature.name}</h3>
           <p class="now">
@@ -93,7 +97,7 @@
           {#if still}
             <p class="soft small">Meditates{creature.busyUntil ? ` until ${until.format(new Date(creature.busyUntil))}` : ''}</p>
           {:else}
-            <button type="button" class="button small" disabled={busy !== null} onclick={() => change(creature, (one) => owned.meditate(one))} aria-label="Let {creature.name} meditate">
+            <button type="button" class="button small" disabled={busy !== null} onclick={() => (meditating = creature)} aria-label="Let {creature.name} meditate">
               <Flower2 size={16} aria-hidden="true" /> Meditate
             </button>
           {/if}
@@ -117,9 +121,21 @@
   </ul>
 </section>
 
+{#if meditating}
+  {@const creature = meditating}
+  <Confirm
+    title="Let {creature.name} meditate?"
+    text="It lifts their mood and wipes out a strike. For some hours they take no part in any conversation, and can’t be called back sooner."
+    verb="Meditate"
+    isHarmless
+    drop={() => owned.meditate(creature)}
+    onclose={() => (meditating = null)}
+  />
+{/if}
+
 <style>
   .feelings {
-    padding: var(--s5) clamp(var(--s3), 2vw, var(--s5));
+    padding: var(--s4);
     border-top: 1px solid var(--line);
   }
   h2 {
@@ -201,7 +217,10 @@
     display: grid;
     gap: var(--s2);
   }
-  p.small {
+  .hint {
+    margin-bottom: var(--s3);
+  }
+  .actions p {
     max-width: 6.5rem;
   }
   .member {

@@ -1,5 +1,6 @@
 <script lang="ts">
   import Play from '@lucide/svelte/icons/play';
+  import type { Snippet } from 'svelte';
   import type { Talk } from '../../lib/companions/companions.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { ago, fullTime, names, plural } from '../../lib/format';
@@ -11,12 +12,15 @@
     talks: readonly Talk[];
     onopen: (talk: Talk) => void;
     onplay: (talk: Talk) => void;
+    /** What stands below the heading. */
+    children: Snippet;
   }
-  let { talks, onopen, onplay }: Props = $props();
+  let { talks, onopen, onplay, children }: Props = $props();
 </script>
 
 <section class="past" aria-labelledby="past-title">
   <h2 id="past-title">What they said before</h2>
+  {@render children()}
   {#if talks.length === 0}
     <p class="soft">Nothing yet. This is where their conversations are kept.</p>
   {/if}
@@ -25,7 +29,7 @@
       <li>
         <details ontoggle={(event) => event.currentTarget.open && onopen(talk)}>
           <summary>
-            <span class="faces">{#each talk.participants as person (person.creatureId)}<Avatar character={person.character} creature={person.creatureId} mood={person.moodAfter} size="2.25rem" />{/each}</span>
+            <span class="faces">{#each talk.participants as person (person.creatureId)}<Avatar world={talk.world} character={person.character} creature={person.creatureId} mood={person.moodAfter} size="2.25rem" />{/each}</span>
             <span class="about two-lines">{talk.topic}</span>
             <span class="soft small">
               {#if !talk.readAt}<b class="new">new</b>{/if}
@@ -35,7 +39,7 @@
             </span>
           </summary>
           <div class="inside">
-            <Script people={talk.participants} lines={talk.messages} over />
+            <Script {talk} lines={talk.messages} over />
             <Upshot {talk} />
             <button type="button" class="button small" onclick={() => onplay(talk)}>
               <Play size={16} aria-hidden="true" /> Play its {plural(talk.messages.length, 'line')} again
@@ -49,7 +53,7 @@
 
 <style>
   .past {
-    padding: var(--s5) clamp(var(--s3), 2vw, var(--s5));
+    padding: var(--s4);
   }
   h2 {
     margin-bottom: var(--s3);
@@ -61,13 +65,13 @@
   }
   .talks > li {
     list-style: none;
-    background: var(--panel);
+    background: var(--wall-high);
     border: 1px solid var(--line);
     border-radius: var(--round-m);
   }
   summary {
     display: grid;
-    grid-template-columns: 8.5rem minmax(0, 1fr);
+    grid-template-columns: minmax(0, 1fr);
     gap: 0 var(--s4);
     align-items: center;
     padding: var(--s2) var(--s4);
@@ -84,7 +88,6 @@
     text-underline-offset: 0.2em;
   }
   .faces {
-    grid-row: 1 / span 2;
     display: flex;
   }
   .faces > :global(.avatar + .avatar) {
@@ -112,21 +115,12 @@
   }
   .inside {
     display: grid;
+    grid-template-columns: minmax(0, 1fr);
     gap: var(--s4);
-    justify-items: stretch;
-    padding: var(--s4);
+    padding: var(--s3);
     border-top: 1px solid var(--line);
   }
   .inside > .button {
     justify-self: start;
-  }
-  @media (max-width: 34rem) {
-    summary {
-      grid-template-columns: minmax(0, 1fr);
-      padding-block: var(--s3);
-    }
-    .faces {
-      grid-row: auto;
-    }
   }
 </style>

@@ -44,7 +44,7 @@
   <ul class="gone">
     {#each owned.runaways as runaway (runaway.creatureId)}
       <li>
-        <span class="hidden-behind"><Avatar character={runaway.character} creature={runaway.creatureId} mood="unhappy" size="4.5rem" /></span>
+        <span class="hidden-behind"><Avatar world={owned.world} character={runaway.character} creature={runaway.creatureId} mood="unhappy" size="4.5rem" /></span>
         <div class="words">
           <h3 class="name">{runaway.name}</h3>
           <p class="soft small">
@@ -73,7 +73,7 @@
 
 <style>
   .runaways {
-    padding: var(--s5) clamp(var(--s3), 2vw, var(--s5));
+    padding: var(--s4);
   }
   h2 {
     font-size: var(--text-l);

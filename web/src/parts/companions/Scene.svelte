@@ -1,24 +1,37 @@
 <script lang="ts">
-  import type { Playback } from '../../lib/companions/playback.svelte';
+  import type { Mood } from '../../lib/companions/companions.svelte';
   import { plural } from '../../lib/format';
+  import TypingDots from '../talks/TypingDots.svelte';
   import Avatar from './Avatar.svelte';
   import MoodMark from './MoodMark.svelte';
 
-  let { playback }: { playback: Playback } = $props();
+  interface Props {
+    world: string;
+    /** `isMoved`: their mood has just changed. */
+    people: readonly { creatureId: string; character: string; name: string; mood: Mood; isMoved?: boolean }[];
+    /** Whose line is being read, and who looks for words. */
+    speaker?: string | null;
+    typing?: string | null;
+    /** The time that shows in the window. */
+    at: number;
+    /** What they found. */
+    coins?: number;
+  }
+  let { world, people, speaker = null, typing = null, at, coins = 0 }: Props = $props();
 
   const NIGHT_FROM_HOUR = 17;
   const NIGHT_TO_HOUR = 5;
-  const talk = $derived(playback.talk);
-  const hour = $derived(new Date(talk.createdAt).getHours());
+  const hour = $derived(new Date(at).getHours());
   const night = $derived(hour >= NIGHT_FROM_HOUR || hour < NIGHT_TO_HOUR);
 </script>
 
 <!-- Their room: a round window, a lamp, a rug, and whoever talks. -->
 <div class="scene" class:night>
-  <svg class="room" viewBox="0 0 900 300" preserveAspectRatio="xMidYMax slice" aria-hidden="true" focusable="false">
-    <rect class="wall" x="-900" y="-600" width="2700" height="900" />
-    <rect class="floor" x="-900" y="226" width="2700" height="90" />
-    <rect class="skirting" x="-900" y="218" width="2700" height="8" />
+  <svg class="room" viewBox="110 0 680 340" preserveAspectRatio="xMidYMax meet" aria-hidden="true" focusable="false">
+    <rect class="wall" x="-2000" y="-2000" width="4900" height="2230" />
+    <rect class="floor" x="-2000" y="226" width="4900" height="120" />
+    <rect class="skirting" x="-2000" y="218" width="4900" height="8" />
+    <path class="cord" d="M450 -2000V-92" /><path class="glow" d="M416 -52L330 30H570L484 -52Z" /><circle class="sun" cx="450" cy="-52" r="10" /><path class="pot" d="M410 -52c0-52 80-52 80 0Z" />
     <circle class="frame" cx="450" cy="100" r="70" />
     <circle class="sky" cx="450" cy="100" r="61" />
     {#if night}
@@ -37,25 +50,19 @@
       <path class="jar" d="M662 118V90q0-6 6-6h20q6 0 6 6v28Z" /><path class="book2" d="M716 118l8-38 13 3-8 35Z" /><path class="book1" d="M742 118V86h12v32Z" />
     </g>
     <path class="bunting" d="M-60 18Q160 70 372 24M528 24Q740 70 960 18" />
-    <ellipse class="rug" cx="450" cy="272" rx="400" ry="26" /><ellipse class="rug-in" cx="450" cy="272" rx="350" ry="18" />
+    <ellipse class="rug" cx="450" cy="290" rx="320" ry="38" /><ellipse class="rug-in" cx="450" cy="290" rx="292" ry="28" />
   </svg>
-  <ul class="people n{talk.participants.length}">
-    {#each talk.participants as person (person.creatureId)}
-      {@const mood = playback.done ? person.moodAfter : person.moodBefore}
-      {@const talks = playback.speaker === person.name}
-      {@const types = playback.typing === person.name}
-      <li class:talks class:types class:moved={playback.done && person.moodAfter !== person.moodBefore}>
-        <span class="over" aria-hidden="true">
-          {#if types}<span class="typing"><i></i><i></i><i></i></span>{/if}
-        </span>
-        <Avatar character={person.character} creature={person.creatureId} {mood} {talks} size="var(--side)" />
-        <span class="plate"><span class="name">{person.name}</span><MoodMark {mood} /></span>
+  <ul class="people n{people.length}">
+    {#each people as { creatureId, character, name, mood, isMoved } (creatureId)}
+      {@const talks = speaker === name}
+      <li class:talks class:moved={isMoved}>
+        <div class="over" aria-hidden="true">{#if typing === name}<TypingDots />{/if}</div>
+        <Avatar {world} {character} creature={creatureId} {mood} {talks} size="var(--side)" />
+        <span class="plate"><span class="name">{name}</span><MoodMark {mood} /></span>
       </li>
     {/each}
   </ul>
-  {#if talk.coins > 0 && playback.done}
-    <p class="found">They found {plural(talk.coins, 'coin')}</p>
-  {/if}
+  {#if coins > 0}<p class="found">They found {plural(coins, 'coin')}</p>{/if}
 </div>
 
 <style>
@@ -63,15 +70,15 @@
     position: relative;
     display: grid;
     align-items: end;
-    min-height: clamp(15rem, 30vw, 27rem);
     overflow: hidden;
-    container-type: inline-size;
+    container-type: size;
   }
   .room {
     position: absolute;
     inset: 0;
     width: 100%;
     height: 100%;
+    overflow: visible;
   }
   .wall {
     fill: light-dark(#e6d9c3, #23362d);
@@ -81,6 +88,13 @@
   }
   .skirting {
     fill: light-dark(#f5ecda, #1a2a22);
+  }
+  .cord {
+    stroke: light-dark(#8c6238, #5b4630);
+    stroke-width: 3;
+  }
+  .glow {
+    fill: light-dark(#fff3, #e9b75a14);
   }
   .frame {
     fill: light-dark(#b98524, #8a6a2c);
@@ -152,14 +166,14 @@
     justify-content: center;
     align-items: end;
     gap: clamp(0.25rem, 2cqi, 2.5rem);
-    padding: var(--s4) var(--s2) var(--s4);
-    --side: clamp(3.5rem, 15cqi, 9rem);
+    padding: 0 var(--s2) min(2.5cqi, 5cqb);
+    --side: min(22cqi, 42cqb);
   }
   .people.n4 {
-    --side: clamp(3.25rem, 14cqi, 8.5rem);
+    --side: min(19cqi, 40cqb);
   }
   .people.n5 {
-    --side: clamp(3rem, 13cqi, 8rem);
+    --side: min(16.5cqi, 38cqb);
     gap: clamp(0.125rem, 1cqi, 1.5rem);
   }
   .people.n5 li:nth-child(even),
@@ -174,7 +188,6 @@
   }
   li > :global(.avatar) {
     transition: transform var(--calm) var(--ease);
-    filter: drop-shadow(0 6px 5px #0004);
   }
   li.talks > :global(.avatar) {
     animation: hop 420ms var(--ease) 2;
@@ -193,36 +206,6 @@
     justify-items: center;
     height: 2rem;
     margin-bottom: var(--s1);
-  }
-  .typing {
-    display: flex;
-    gap: 4px;
-    padding: 8px 10px;
-    border-radius: 14px 14px 14px 3px;
-    background: var(--paper);
-    box-shadow: var(--shadow);
-  }
-  .typing i {
-    width: 7px;
-    height: 7px;
-    border-radius: 50%;
-    background: #6d6552;
-    animation: nod 0.8s var(--ease) infinite alternate;
-  }
-  .typing i:nth-child(2) {
-    animation-delay: 140ms;
-  }
-  .typing i:nth-child(3) {
-    animation-delay: 280ms;
-  }
-  @keyframes nod {
-    from {
-      transform: translateY(2px);
-      opacity: 0.35;
-    }
-    to {
-      transform: translateY(-2px);
-    }
   }
   .plate {
     display: grid;

@@ -16,7 +16,7 @@
     <ul class="places">
       {#each owned.team as creature (creature.creatureId)}
         <li>
-          <Avatar character={creature.character} creature={creature.creatureId} mood={creature.mood} size="4rem" />
+          <Avatar world={owned.world} character={creature.character} creature={creature.creatureId} mood={creature.mood} size="4rem" />
           <span class="name">{creature.name}</span>
         </li>
       {/each}
@@ -29,7 +29,7 @@
 
 <style>
   .team {
-    padding: var(--s5) clamp(var(--s3), 2vw, var(--s5));
+    padding: var(--s4);
     border-top: 1px solid var(--line);
   }
   h2 {

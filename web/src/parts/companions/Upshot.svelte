@@ -16,7 +16,7 @@
     {#each talk.participants as person (person.creatureId)}
       {@const step = LEVEL[person.moodAfter] - LEVEL[person.moodBefore]}
       <li class:up={step > 0} class:down={step < 0}>
-        <Avatar character={person.character} creature={person.creatureId} mood={person.moodAfter} size="3rem" />
+        <Avatar world={talk.world} character={person.character} creature={person.creatureId} mood={person.moodAfter} size="3rem" />
         <span class="who">{person.name}</span>
         <span class="step">
           {#if step === 0}

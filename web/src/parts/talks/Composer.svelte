@@ -2,35 +2,36 @@
   import SendHorizontal from '@lucide/svelte/icons/send-horizontal';
   import Square from '@lucide/svelte/icons/square';
   import type { Snippet } from 'svelte';
+  import type { Talk } from '../../lib/talks/talk.svelte';
 
   interface Props {
-    draft: string;
+    talk: Talk;
     /** Names the box, and stands in it while it is empty. */
     label: string;
-    /** What the button says. */
-    verb?: string;
     /** The line can't go yet, whatever it says. */
-    held?: boolean;
-    failure: string | null;
-    /** How many lines wait for a server that is away. */
-    unsent: number;
+    isHeld?: boolean;
     onsay: (text: string) => void;
-    /** Given while there is something to stop. */
-    onstop?: (() => void) | undefined;
     /** What stands above the box. */
     children?: Snippet;
   }
-  let { draft = $bindable(), label, verb = 'Say it', held = false, failure, unsent, onsay, onstop, children }: Props = $props();
+  let { talk, label, isHeld = false, onsay, children }: Props = $props();
+
+  const unsent = $derived(talk.state === 'lost' ? talk.unsent.length : 0);
 
   /** As long as the server takes; it says so itself where it takes less. */
   const TEXT_CHARS_MAX = 4_000;
 
   function say(event?: SubmitEvent): void {
     event?.preventDefault();
-    const text = draft.trim();
-    if (text === '' || held) return;
-    draft = '';
+    const text = talk.draft.trim();
+    if (text === '' || isHeld) return;
+    talk.draft = '';
     onsay(text);
+  }
+
+  /** One can begin to type at once, except where that would raise a keyboard over the talk. */
+  function takeFocus(box: HTMLElement): void {
+    if (matchMedia('(pointer: fine)').matches && location.hash === '') box.focus({ preventScroll: true });
   }
 
   function pressed(event: KeyboardEvent): void {
@@ -42,18 +43,18 @@
 </script>
 
 <form class="compose" onsubmit={say}>
-  {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+  {#if talk.failure}<p class="failure" role="alert">{talk.failure}</p>{/if}
   {@render children?.()}
   <div class="row">
     <label class="hidden-text" for="words">{label}</label>
-    <div class="box" data-text={draft}>
-      <textarea id="words" class="field" rows="1" dir="auto" maxlength={TEXT_CHARS_MAX} placeholder={label} bind:value={draft} onkeydown={pressed}></textarea>
+    <div class="box" data-text={talk.draft}>
+      <textarea id="words" class="field" rows="1" dir="auto" maxlength={TEXT_CHARS_MAX} placeholder={label} bind:value={talk.draft} {@attach takeFocus} onkeydown={pressed}></textarea>
     </div>
-    {#if onstop}
-      <button type="button" class="button" onclick={onstop}><Square size={16} aria-hidden="true" /> <span class="verb">Stop</span></button>
+    {#if talk.mayStop}
+      <button type="button" class="button" onclick={() => talk.stop()}><Square size={16} aria-hidden="true" /> <span class="verb">Stop</span></button>
     {/if}
-    <button type="submit" class="button primary" disabled={held || draft.trim() === ''}>
-      <SendHorizontal size={18} aria-hidden="true" /> <span class="verb">{verb}</span>
+    <button type="submit" class="button primary" disabled={isHeld || talk.draft.trim() === ''}>
+      <SendHorizontal size={18} aria-hidden="true" /> <span class="verb">{talk.whisper === null ? 'Say it' : 'Whisper it'}</span>
     </button>
   </div>
   <p class="hint soft">

@@ -1,186 +1,80 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
-  import type { Companion } from '../../lib/chat/house.svelte';
-  import { names } from '../../lib/format';
-  import { heading } from '../../lib/heading';
+  import Users from '@lucide/svelte/icons/users';
+  import { hasChat } from '../../lib/front';
   import { me } from '../../lib/me.svelte';
-  import { to } from '../../lib/route';
-  import Face from '../Face.svelte';
+  import { gallery } from '../../lib/talks/gallery.svelte';
+  import { peopleFor, peopleOf } from '../../lib/talks/people';
+  import { worlds } from '../../lib/worlds.svelte';
+  import Later from '../Later.svelte';
+  import PersonCards from './PersonCards.svelte';
+  import SearchBox from './SearchBox.svelte';
 
-  interface Props {
-    companions: readonly Companion[];
-    onmake: () => void;
-    ondelete: (companion: Companion) => void;
-  }
-  let { companions, onmake, ondelete }: Props = $props();
+  /** Of one world among several so many are shown at first; of the only one, or of those found, more. */
+  const FIRST_OF_EACH = 6;
+  const FIRST = 24;
+  const loadSheet = () => import('../you/CharacterSheet.svelte');
+  const loadTable = () => import('./seats/NewTable.svelte');
 
-  /** Whose address was copied. */
-  let copied = $state<string | null>(null);
+  let typed = $state('');
+  let opened = $state<'character' | 'table' | null>(null);
+  const onclose = (): null => (opened = null);
 
-  async function copy({ id }: Companion): Promise<void> {
-    const address = location.origin + to.chatWith(id);
-    try {
-      await navigator.clipboard.writeText(address);
-      copied = id;
-    } catch {
-      // Only a page on this machine or over TLS may use the clipboard.
-      prompt('Their address, to copy:', address);
-    }
-  }
-
-  function firstWords({ greeting, catchphrases, likes }: Companion): string {
-    if (greeting) return greeting;
-    return catchphrases[0] ?? (likes.length > 0 ? `Likes to talk about ${names(likes)}` : '');
-  }
+  const open = $derived((worlds.all ?? []).filter((world) => world.talk !== null).sort((a, b) => Number(hasChat(b)) - Number(hasChat(a))));
+  const withTables = $derived(open.filter(({ rooms, guests }) => rooms && (guests || !me.isGuest)));
+  const groups = $derived(open.map((world) => ({ world, people: peopleFor(typed, peopleOf(world)) })).filter(({ people }) => people.length > 0));
 </script>
 
-<section class="gallery" aria-labelledby="gallery-title">
+<section aria-labelledby="gallery-title">
   <div class="head">
-    <div>
-      <h1 id="gallery-title" use:heading>Good to see you{me.address}</h1>
-      <p class="soft">Who would you like to sit with?</p>
+    <h2 id="gallery-title">Who would you like to sit with?</h2>
+    <div class="buttons">
+      {#if me.account && withTables.length > 0}
+        <button type="button" class="button" onclick={() => (opened = 'table')}><Users size={18} aria-hidden="true" /> A table for several</button>
+      {/if}
+      {#if me.account && !me.isGuest && open.some(hasChat)}
+        <button type="button" class="button" onclick={() => (opened = 'character')}><Plus size={18} aria-hidden="true" /> Make a character</button>
+      {/if}
     </div>
-    <button type="button" class="button" onclick={onmake}><Plus size={18} aria-hidden="true" /> Make a character</button>
   </div>
-  {#if companions.length === 0}
-    <p class="speech none">Nobody is here to sit with. Make a character, or start the server with a world in which people talk with characters: parlor up companions.</p>
-  {/if}
-  <ul class="cards">
-    {#each companions as companion (companion.id)}
-      <li class="card">
-        <a href={to.chatWith(companion.id)} class="go">
-          <Face name={companion.name} size="6.5rem" />
-          <span class="name">{companion.name}</span>
-          <span class="speech greeting">{firstWords(companion)}</span>
-          <span class="sit">Sit down</span>
-        </a>
-        {#if companion.own}
-          <p class="own soft">
-            <span>yours, {companion.visibility}</span>
-            {#if companion.visibility !== 'private'}
-              <button type="button" onclick={() => copy(companion)} aria-label="{copied === companion.id ? 'Copied' : 'Copy'} the address of {companion.name}">{copied === companion.id ? 'Copied' : 'Copy address'}</button>
-            {/if}
-            <button type="button" class="drop" onclick={() => ondelete(companion)} aria-label="Delete {companion.name}">Delete</button>
-          </p>
-        {/if}
-      </li>
-    {/each}
-  </ul>
+  <div class="find"><SearchBox label="Find by name or interest" bind:value={typed} /></div>
+  {#if gallery().error}<p role="alert">{gallery().error} <button type="button" class="button small" onclick={() => gallery().load()}>Try again</button></p>{/if}
+  {#each groups as { world, people } (world.name)}
+    <div class="group">
+      {#if open.length > 1}<h3>{world.title}</h3>{/if}
+      <PersonCards {people} first={open.length > 1 && typed === '' ? FIRST_OF_EACH : FIRST} leadsTo="talk" />
+    </div>
+  {/each}
+  <p class="soft" role="status">{typed !== '' && groups.length === 0 ? 'Nobody fits that. Try another word.' : ''}</p>
 </section>
 
+{#if opened === 'character'}
+  <Later load={loadSheet} props={{ onclose }} as="sheet" />
+{:else if opened === 'table'}
+  <Later load={loadTable} props={{ worlds: withTables, onclose }} as="sheet" />
+{/if}
+
 <style>
-  .gallery {
-    position: relative;
-    padding: var(--s5) clamp(var(--s3), 2vw, var(--s6)) var(--s7);
-    overflow-y: auto;
-    min-height: 0;
-  }
-  .head {
+  .head,
+  .buttons {
     display: flex;
     flex-wrap: wrap;
-    align-items: end;
-    justify-content: space-between;
-    gap: var(--s4);
-    margin-bottom: var(--s5);
-  }
-  h1 {
-    font-size: var(--text-xxl);
-    font-weight: 400;
-    letter-spacing: -0.015em;
-  }
-  .none {
-    max-width: 34rem;
-  }
-  .cards {
-    display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(min(100%, 15rem), 1fr));
-    gap: var(--s4);
-  }
-  .card {
-    position: relative;
-    display: grid;
-    grid-template-rows: 1fr auto;
-    background: var(--panel);
-    border: 1px solid var(--line);
-    border-radius: var(--round-m);
-  }
-  .card:hover {
-    border-color: var(--brass-bright);
-  }
-  .go {
-    display: grid;
-    grid-template-rows: auto auto 1fr auto;
-    justify-items: center;
-    gap: var(--s2);
-    padding: var(--s5) var(--s4) var(--s4);
-    text-align: center;
-    text-decoration: none;
-    border-radius: var(--round-m);
-  }
-  .name {
-    margin-top: var(--s2);
-    font-size: var(--text-l);
-    font-weight: 500;
-    line-height: 1.2;
-    overflow-wrap: anywhere;
-  }
-  .greeting {
-    display: -webkit-box;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 3;
-    line-clamp: 3;
-    overflow: hidden;
-    overflow-wrap: anywhere;
-    font-style: italic;
-    line-height: 1.35;
-    text-wrap: pretty;
-  }
-  .sit {
-    margin-top: var(--s2);
-    font-weight: 500;
-    color: var(--brass);
-    text-decoration: underline transparent;
-    text-underline-offset: 0.25em;
-  }
-  .go:hover .sit,
-  .go:focus-visible .sit {
-    text-decoration-color: currentColor;
-  }
-  .own {
-    display: flex;
-    gap: var(--s3);
     align-items: center;
-    padding: var(--s1) var(--s4);
-    border-top: 1px solid var(--line);
-    font-size: var(--text-s);
+    justify-content: space-between;
+    gap: var(--s2) var(--s3);
   }
-  .own span {
-    margin-right: auto;
+  h2 {
+    font-size: var(--text-l);
   }
-  .own button {
-    min-height: 2rem;
-    text-decoration: underline;
-    text-underline-offset: 0.2em;
+  .find {
+    max-width: 24rem;
+    margin-block: var(--s3) var(--s4);
   }
-  .own .drop {
-    color: var(--velvet);
+  .group + .group {
+    margin-top: var(--s5);
   }
-  @media (max-width: 34rem) {
-    .go {
-      grid-template: auto auto auto / auto minmax(0, 1fr);
-      justify-items: start;
-      text-align: left;
-      column-gap: var(--s4);
-      padding: var(--s4);
-    }
-    .go > :global(.face) {
-      --size: 4.5rem !important;
-      grid-row: 1 / span 3;
-      align-self: center;
-    }
-    .name,
-    .sit {
-      margin-top: 0;
-    }
+  h3 {
+    margin-bottom: var(--s2);
+    font-size: var(--text-m);
   }
 </style>

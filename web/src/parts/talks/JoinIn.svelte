@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { joinPath, press, type JoinTarget } from '../../lib/talks/begin';
+  import { pathOf, press, type JoinTarget } from '../../lib/talks/target';
   import { worlds } from '../../lib/worlds.svelte';
 
   interface Props {
@@ -16,7 +16,7 @@
 </script>
 
 {#if worlds.all?.some(({ name, rooms }) => rooms && name === world)}
-  <a class="button small join {look}" href={joinPath(target)} aria-label="Join in {where}" onclick={() => press(target)}><span>Join in{spelled ? ` ${where}` : ''}</span></a>
+  <a class="button small join {look}" href={pathOf(target, world)} aria-label="Join in {where}" onclick={() => press(target)}><span>Join in{spelled ? ` ${where}` : ''}</span></a>
 {/if}
 
 <style>

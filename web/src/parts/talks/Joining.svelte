@@ -1,47 +1,64 @@
 <script lang="ts">
   import { onMount } from 'svelte';
-  import { describe, isPassing, Refusal } from '../../lib/api/client';
-  import { rooms } from '../../lib/talks/rooms';
-  import { takePress, type JoinTarget } from '../../lib/talks/begin';
+  import { describe, isPassing, type World } from '../../lib/api/client';
+  import { casts } from '../../lib/casts.svelte';
+  import { me } from '../../lib/me.svelte';
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
+  import { enter } from '../../lib/talks/begin';
+  import { takePress, type Target } from '../../lib/talks/target';
+  import Face from '../Face.svelte';
   import Notice from '../Notice.svelte';
+  import SignIn from '../you/SignIn.svelte';
 
-  let { target }: { target: JoinTarget } = $props();
+  /** The way into a talk: at once for whoever pressed a button and may, else after signing in. */
+  let { target, world }: { target: Target; world: World | null } = $props();
 
-  let busy = $state(false);
+  let isWanted = $state(false);
   let failure = $state.raw<unknown>(null);
+  let isUnderWay = false;
   let isShown = true;
 
+  const who = $derived('with' in target && world ? casts.of(world.name)?.find(({ slug }) => slug === target.with) : undefined);
+  const title = $derived('with' in target ? `Talk with ${who?.name ?? 'them'}` : 'Join in');
+  const lead = $derived(who?.about || ('with' in target ? 'Sit down with them.' : 'You get a chair at their table. They hear you by name, and may talk about you later.'));
+  const mayEnter = $derived(world?.guests === true || (me.account !== null && !(me.isGuest && world)));
   const next = $derived.by(() => {
-    if (isPassing(failure)) return { action: 'Try again', onaction: join };
-    const isFull = failure instanceof Refusal && failure.code === 'too_many_rooms';
-    if (isFull || !('place' in target)) return { action: 'Your rooms', onaction: () => router.go(to.rooms()) };
-    const map = to.map(target.world);
-    return { action: 'Back to the map', onaction: () => router.go(map) };
+    if (isPassing(failure)) return { action: 'Try again', onaction: () => (failure = null) };
+    const path = world ? to.world(world.name) : to.talks();
+    return { action: world ? `Back to ${world.title}` : 'Your talks', onaction: () => router.go(path) };
   });
 
   onMount(() => {
-    if (takePress(target)) void join();
+    isWanted = takePress(target);
     return () => (isShown = false);
   });
+  $effect(() => {
+    if (isWanted && mayEnter && failure === null && !isUnderWay) void go();
+  });
 
-  async function join(): Promise<void> {
-    busy = true;
+  async function go(): Promise<void> {
+    isUnderWay = true;
     try {
-      const room = await rooms.create(target);
-      if (isShown) router.go(to.room(room.id), { replace: true });
+      const path = await enter(world, target);
+      if (isShown) router.go(path, { replace: true });
     } catch (error) {
+      isUnderWay = false;
       failure = error;
-      busy = false;
     }
   }
 </script>
 
-{#if busy}
-  <Notice level={1} title="Pulling up a chair" text="One moment …" />
+{#snippet face()}
+  {#if who && world}<Face name={who.name} size="8rem" picture={() => casts.picture(world.name, who.name)} />{/if}
+{/snippet}
+
+{#if !mayEnter}
+  <SignIn {title} {lead} picture={who ? face : undefined} onsend={() => (isWanted = true)} />
 {:else if failure}
-  <Notice level={1} urgent title="You can’t join in" text={describe(failure)} {...next} />
+  <Notice level={1} urgent title="You can’t sit down here" text={describe(failure)} {...next} />
+{:else if isWanted}
+  <Notice level={1} title="Pulling up a chair" text="One moment …" />
 {:else}
-  <Notice level={1} title="Join in" text="You get a room with those who are there. They may pass on what you say." action="Join in" onaction={join} />
+  <Notice level={1} {title} text={lead} action={title} onaction={() => (isWanted = true)} />
 {/if}

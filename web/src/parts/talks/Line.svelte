@@ -1,44 +1,53 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { Likeness } from '../../lib/talks/rooms';
-  import TypingDots from './TypingDots.svelte';
-  import Words from './Words.svelte';
   import Names from '../Names.svelte';
   import AiMark from './AiMark.svelte';
-  import MemberFace from './MemberFace.svelte';
+  import TypingDots from './TypingDots.svelte';
+  import Words from './Words.svelte';
 
   interface Props {
-    world: string;
-    from: Likeness;
-    /** The reader said it. */
-    isOwn?: boolean;
-    to?: readonly string[];
-    isWhisper?: boolean;
+    /** What an address can lead to, and whether the present one does. */
+    id?: string;
+    isMarked?: boolean;
+    /** Who speaks: the reader, another person, or a character. */
+    by: 'own' | 'person' | 'ai';
+    name: string;
+    face?: Snippet;
+    /** People and characters sit together here, and have to be told apart. */
+    isMixed?: boolean;
+    to?: readonly string[] | undefined;
+    isWhisper?: boolean | undefined;
     text: string;
-    /** `typing`: a character is at work on it; `waiting`: the server does not have it yet. */
-    stage?: 'said' | 'typing' | 'waiting';
-    /** What stands below it. */
+    /** `typing`: a character is at work on it; `unsent`: the server does not have it yet. */
+    stage?: 'said' | 'typing' | 'unsent';
+    /** What stands in place of its words, and below them. */
+    editor?: Snippet | undefined;
     children?: Snippet;
   }
-  let { world, from, isOwn = false, to = [], isWhisper = false, text, stage = 'said', children }: Props = $props();
-
-  const isPerson = $derived(from.role === 'user');
+  let { id, isMarked = false, by, name, face, isMixed = false, to = [], isWhisper = false, text, stage = 'said', editor, children }: Props = $props();
 </script>
 
-<li class="line {stage}" class:ai={!isPerson} class:own={isOwn} class:whisper={isWhisper} aria-hidden={stage === 'typing' ? true : undefined}>
-  {#if !isOwn}<MemberFace {world} who={from} size="2.25rem" />{/if}
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<li {id} class="line {stage} {by}" class:whisper={isWhisper} class:marked={isMarked} tabindex={isMarked ? -1 : undefined} aria-hidden={stage === 'typing' ? true : undefined}>
+  {#if by !== 'own'}{@render face?.()}{/if}
   <div class="body">
-    <p class="by">
-      <span class="from">{isOwn ? 'You' : from.name}</span>
-      {#if !isPerson}<AiMark />{/if}
+    <p class="by" class:hidden-text={by === 'own' && !isMixed}>
+      <span class="from">{by === 'own' ? 'You' : name}</span>
+      {#if by === 'ai' && isMixed}<AiMark />{/if}
       {#if isWhisper}
-        <span class="whom">{isOwn ? 'whisper' : 'whispers'} to <Names names={to} /></span>
+        <span class="whom">{by === 'own' ? 'whisper' : 'whispers'} to <Names names={to} /></span>
       {:else if to.length > 0}
         <span class="soft">to <Names names={to} /></span>
       {/if}
     </p>
-    {#if stage === 'typing' && text === ''}<TypingDots />{:else}<p class="words" class:speech={!isPerson} dir="auto"><Words {text} /></p>{/if}
-    {#if children}<p class="under soft">{@render children()}</p>{/if}
+    {#if editor}
+      {@render editor()}
+    {:else if stage === 'typing' && text === ''}
+      <TypingDots />
+    {:else}
+      <p class="words" class:speech={by === 'ai'} dir="auto"><Words {text} /></p>
+    {/if}
+    {#if children}<div class="under soft">{@render children()}</div>{/if}
   </div>
 </li>
 
@@ -48,6 +57,7 @@
     gap: var(--s2);
     max-width: min(37rem, 94%);
     justify-self: start;
+    outline: none;
   }
   .own {
     justify-self: end;
@@ -57,6 +67,7 @@
     display: grid;
     grid-template-columns: minmax(0, auto);
     justify-items: start;
+    align-content: start;
     gap: 2px;
     min-width: 0;
   }
@@ -74,6 +85,7 @@
   }
   .words {
     padding: var(--s2) var(--s4);
+    max-width: 100%;
     border: 1px solid var(--line);
     border-radius: var(--round-m);
     background: var(--panel);
@@ -102,11 +114,22 @@
     color: var(--ink);
     box-shadow: none;
   }
-  .waiting .words {
+  .unsent .words {
     opacity: 0.7;
   }
+  .marked .words {
+    outline: 3px solid var(--brass-bright);
+    outline-offset: 2px;
+  }
   .under {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 0 var(--s1);
     padding-inline: var(--s1);
     font-size: var(--text-xs);
+  }
+  .own .under {
+    justify-content: end;
   }
 </style>

@@ -1,10 +1,10 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { describe } from '../../lib/api/client';
-  import type { ChatLine } from '../../lib/chat/frames';
-  import { editLine } from '../../lib/chat/house.svelte';
+  import type { TalkLine } from '../../lib/talks/lines';
+  import type { Talk } from '../../lib/talks/talk.svelte';
 
-  let { session, line, onclose }: { session: string; line: ChatLine; onclose: () => void } = $props();
+  let { talk, line, onclose }: { talk: Talk; line: TalkLine; onclose: () => void } = $props();
 
   let text = $state(untrack(() => line.text));
   let failure = $state<string | null>(null);
@@ -12,7 +12,7 @@
   async function keep(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     try {
-      if (text.trim() !== line.text) await editLine(session, line.id, text.trim());
+      if (text.trim() !== line.text) await talk.edit(line, text.trim());
       onclose();
     } catch (error) {
       failure = describe(error);
@@ -21,10 +21,10 @@
 </script>
 
 <form onsubmit={keep}>
-  <textarea class="field" aria-label="The words of this line" rows="4" required bind:value={text} onkeydown={({ key }) => key === 'Escape' && onclose()} {@attach (field) => field.focus()}></textarea>
+  <textarea class="field" aria-label="The words of this line" rows="4" dir="auto" required bind:value={text} onkeydown={({ key }) => key === 'Escape' && onclose()} {@attach (field) => field.focus()}></textarea>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div class="buttons">
-    <button type="button" class="button small" onclick={onclose}>Leave it</button>
+    <button type="button" class="button small" onclick={onclose}>Cancel</button>
     <button type="submit" class="button small primary">Keep these words</button>
   </div>
 </form>

@@ -8,52 +8,53 @@
   import Pencil from '@lucide/svelte/icons/pencil';
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
   import Trash2 from '@lucide/svelte/icons/trash-2';
+  import Link from '@lucide/svelte/icons/link';
+  import Ear from '@lucide/svelte/icons/ear';
   import type { Component } from 'svelte';
-  import type { ChatLine } from '../../lib/chat/frames';
-  import type { ChatTalk } from '../../lib/chat/talk.svelte';
+  import { copy } from '../../lib/talks/clipboard';
+  import { anchorOf, type TalkLine } from '../../lib/talks/lines';
+  import type { Action, Talk } from '../../lib/talks/talk.svelte';
 
   interface Props {
-    talk: ChatTalk;
-    line: ChatLine;
-    onedit: () => void;
-    ondelete: () => void;
+    talk: Talk;
+    line: TalkLine;
+    /** What takes more than a press. */
+    onwant: (what: 'edit' | 'delete' | 'knows') => void;
   }
-  let { talk, line, onedit, ondelete }: Props = $props();
+  let { talk, line, onwant }: Props = $props();
 
   const isAway = $derived(talk.state !== 'live');
+  const isHeld = $derived(isAway || talk.isBusy);
+  const address = $derived(`${location.origin}${talk.path}#${anchorOf(line.id)}`);
   /** The text that is on the clipboard. */
   let copied = $state<string | null>(null);
 
+  const may = (action: Action): boolean => talk.state !== 'ended' && talk.allows(action, line);
   const send = (type: 'regenerate' | 'continue' | 'branch') => () => talk.command({ type, line: line.id });
   const choose = (version: number) => () => talk.command({ type: 'choose', line: line.id, version });
-
-  async function copy(): Promise<void> {
-    try {
-      await navigator.clipboard.writeText(line.text);
-      copied = line.text;
-    } catch {
-      talk.failure = 'The browser does not let this page copy. Select the words, and copy them yourself.';
-    }
-  }
+  const copier = (text: string) => async () => (copied = (await copy(text)) ? text : null);
 </script>
 
-{#snippet tool(Icon: Component<{ size: number; 'aria-hidden': 'true' }>, label: string, onclick: () => unknown, disabled: boolean)}
-  <button type="button" class="icon-button" aria-label={label} title={label} {onclick} {disabled}><Icon size={16} aria-hidden="true" /></button>
+{#snippet tool(Icon: Component<{ size: number; 'aria-hidden': 'true' }>, label: string, onclick: () => unknown, isOff = false)}
+  <!-- A button that is disabled would lose the focus while its answer is written. -->
+  <button type="button" class="icon-button" aria-label={label} title={label} aria-disabled={isOff} onclick={() => isOff || onclick()}><Icon size={16} aria-hidden="true" /></button>
 {/snippet}
 
 <div class="tools" role="group" aria-label="Do something with this line">
-  {#if line.versions}
+  {#if line.versions && may('choose')}
     {@const { count, chosen } = line.versions}
-    {@render tool(ChevronLeft, 'The answer before', choose(chosen - 1), isAway || talk.busy || chosen === 0)}
+    {@render tool(ChevronLeft, 'The answer before', choose(chosen - 1), isHeld || chosen === 0)}
     <span class="soft figure version">{chosen + 1} of {count}</span>
-    {@render tool(ChevronRight, 'The next answer', choose(chosen + 1), isAway || talk.busy || chosen === count - 1)}
+    {@render tool(ChevronRight, 'The next answer', choose(chosen + 1), isHeld || chosen === count - 1)}
   {/if}
-  {@render tool(RefreshCw, 'Answer anew', send('regenerate'), isAway || talk.busy)}
-  {#if line.role === 'ai' && !line.fallback}{@render tool(ChevronsRight, 'Continue', send('continue'), isAway || talk.busy)}{/if}
-  {@render tool(Pencil, 'Edit', onedit, isAway)}
-  {@render tool(copied === line.text ? Check : Copy, copied === line.text ? 'Copied' : 'Copy', copy, false)}
-  {@render tool(GitBranch, 'Branch off here', send('branch'), isAway)}
-  {@render tool(Trash2, 'Delete this line', ondelete, isAway)}
+  {#if may('regenerate')}{@render tool(RefreshCw, 'Another answer', send('regenerate'), isHeld)}{/if}
+  {#if may('continue')}{@render tool(ChevronsRight, 'Continue', send('continue'), isHeld)}{/if}
+  {#if may('edit')}{@render tool(Pencil, 'Edit', () => onwant('edit'), isAway)}{/if}
+  {@render tool(copied === line.text ? Check : Copy, copied === line.text ? 'Copied' : 'Copy', copier(line.text))}
+  {@render tool(copied === address ? Check : Link, copied === address ? 'Link copied' : 'Copy a link to this line', copier(address))}
+  {#if may('branch')}{@render tool(GitBranch, 'Branch off here', send('branch'), isAway)}{/if}
+  {@render tool(Ear, 'Who knows this?', () => onwant('knows'))}
+  {#if may('delete')}{@render tool(Trash2, 'Delete this line', () => onwant('delete'), isAway)}{/if}
 </div>
 
 <style>
@@ -66,7 +67,8 @@
     width: 2rem;
     height: 2rem;
   }
-  .icon-button:disabled {
+  .icon-button[aria-disabled='true'] {
+    cursor: not-allowed;
     opacity: 0.4;
   }
   .version {

@@ -1,46 +1,54 @@
 <script lang="ts">
-  import { tick, type Snippet } from 'svelte';
+  import ArrowDown from '@lucide/svelte/icons/arrow-down';
+  import ArrowUpToLine from '@lucide/svelte/icons/arrow-up-to-line';
+  import { flushSync, untrack, type Snippet } from 'svelte';
+  import { describe } from '../../lib/api/client';
+  import { router } from '../../lib/router.svelte';
+  import { anchorOf, lineOfHash, type TalkLine } from '../../lib/talks/lines';
+  import type { Talk } from '../../lib/talks/talk.svelte';
+  import { LineWindow, STEP } from '../../lib/talks/window.svelte';
 
   interface Props {
-    /** What is being written below: its box takes room from the list. */
-    draft: string;
-    /** The items of the list. */
-    children: Snippet;
+    talk: Talk;
+    /** The items before the first line, of each line (with the one before it), and after the latest. */
+    beginning: Snippet;
+    line: Snippet<[TalkLine, TalkLine | undefined]>;
+    ending: Snippet;
   }
-  let { draft, children }: Props = $props();
+  let { talk, beginning, line, ending }: Props = $props();
 
-  /** So near to the end counts as the end. */
+  /** So near to the end counts as the end; so near to an edge more lines come. */
   const NEAR_PX = 80;
+  const EDGE_PX = 600;
 
+  const view = new LineWindow(() => talk.lines);
   let list: HTMLElement | undefined = $state();
-  let follows = true;
+  let follows = $state(true);
+  let isLoading = $state(false);
   /** What the window leaves to the talk, and what its lines take: both change with every new line, window and font. */
   let listHeight = $state(0);
   let linesHeight = $state(0);
   /** The same when the list was last at its end. */
   let heights = [0, 0];
 
-  // The box grows with its text. Waiting for the heights would leave a moment in which a window that was moved looks
-  // like a reader who scrolled.
+  const shown = $derived(talk.lines.slice(view.start, view.end));
+  const isAtStart = $derived(view.start === 0 && !talk.hasEarlier);
+  const wanted = $derived(lineOfHash(router.hash));
+
   $effect(() => {
-    void [listHeight, linesHeight, draft];
-    toEnd();
+    void [listHeight, linesHeight, shown];
+    untrack(toEnd);
+  });
+  $effect(() => {
+    const id = wanted;
+    if (id !== null && talk.isLoaded) untrack(() => void goTo(id));
   });
 
   /** Keeps the latest line in sight again, wherever the reader had scrolled. */
   export function follow(): void {
     follows = true;
-  }
-
-  /** Leaves the reader at the same line while `prepend` adds lines above it. */
-  export async function keepPosition(prepend: () => void): Promise<void> {
-    if (!list) return;
-    follows = false;
-    const belowPx = list.scrollHeight - list.scrollTop;
-    prepend();
-    await tick();
-    list.scrollTop = list.scrollHeight - belowPx;
-    list.focus({ preventScroll: true });
+    flushSync(() => view.follow());
+    toEnd();
   }
 
   function toEnd(): void {
@@ -52,22 +60,120 @@
   function scrolled(): void {
     if (!list) return;
     // With other heights it was moved by the window's new size, not by the reader.
-    if (follows && (list.clientHeight !== heights[0] || list.scrollHeight !== heights[1])) toEnd();
-    else follows = list.scrollHeight - list.clientHeight - list.scrollTop < NEAR_PX;
+    if (follows && (list.clientHeight !== heights[0] || list.scrollHeight !== heights[1])) {
+      toEnd();
+      return;
+    }
+    const belowPx = list.scrollHeight - list.clientHeight - list.scrollTop;
+    if (view.isAtEnd && belowPx < NEAR_PX) {
+      if (!follows) follow();
+      return;
+    }
+    follows = false;
+    view.hold();
+    if (list.scrollTop < EDGE_PX) void showEarlier();
+    else if (belowPx < EDGE_PX && !view.isAtEnd) inPlace(() => view.later());
+  }
+
+  /** Leaves the reader at the same line while lines come and go around it. */
+  function inPlace(change: () => void): void {
+    if (!list) return;
+    const { top } = list.getBoundingClientRect();
+    const anchor = [...list.querySelectorAll('li[id]')].find((item) => item.getBoundingClientRect().bottom > top);
+    const before = anchor?.getBoundingClientRect().top ?? 0;
+    flushSync(change);
+    if (anchor?.isConnected) list.scrollTop += anchor.getBoundingClientRect().top - before;
+  }
+
+  /** False where lines were on their way already, or did not come. */
+  async function load(request: () => Promise<void>): Promise<boolean> {
+    if (isLoading) return false;
+    follows = false;
+    view.hold();
+    isLoading = true;
+    try {
+      await request();
+      return true;
+    } catch (error) {
+      talk.failure = describe(error);
+      return false;
+    } finally {
+      isLoading = false;
+    }
+  }
+
+  async function showEarlier(): Promise<void> {
+    if (isAtStart || (view.start < STEP && talk.hasEarlier && !(await load(() => talk.loadEarlier())))) return;
+    follows = false;
+    inPlace(() => view.earlier());
+  }
+
+  /** Shows this line, or else the first. */
+  async function goTo(id: string | null): Promise<void> {
+    if (!(await load(() => talk.loadBackTo(id))) || !list) return;
+    const index = id === null ? 0 : talk.lines.findIndex((one) => one.id === id && !one.isDeleted);
+    if (index < 0) {
+      talk.failure = 'That line is not in this talk any more.';
+      follow();
+      return;
+    }
+    flushSync(() => view.around(index));
+    const item = id === null ? null : document.getElementById(anchorOf(id));
+    list.scrollTop = item ? item.offsetTop - list.clientHeight / 3 : 0;
+    (item ?? list).focus({ preventScroll: true });
+    follows = view.isAtEnd && list.scrollHeight - list.clientHeight - list.scrollTop < 1;
+    heights = [list.clientHeight, list.scrollHeight];
+  }
+
+  /** The button that was pressed goes away. */
+  function pressed(action: () => unknown): void {
+    list?.focus({ preventScroll: true });
+    void action();
   }
 </script>
 
-<!-- A region that scrolls must be reachable by keyboard. -->
-<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="scroll" bind:this={list} bind:clientHeight={listHeight} onscroll={scrolled} role="log" aria-label="What was said" tabindex="0">
-  <ol class="lines" bind:clientHeight={linesHeight}>{@render children()}</ol>
+<div class="log">
+  <!-- A region that scrolls must be reachable by keyboard. -->
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <div class="scroll" bind:this={list} bind:clientHeight={listHeight} onscroll={scrolled} role="log" aria-live={follows ? 'polite' : 'off'} aria-label="What was said" tabindex="0">
+    <ol class="lines" bind:clientHeight={linesHeight}>
+      {#if isAtStart}
+        {@render beginning()}
+      {:else}
+        <li class="more"><button type="button" class="button small" onclick={() => pressed(showEarlier)}>{isLoading ? 'One moment …' : 'Earlier lines'}</button></li>
+      {/if}
+      {#each shown as one, at (one.id)}
+        {@render line(one, shown[at - 1] ?? talk.lines[view.start - 1])}
+      {/each}
+      {#if view.isAtEnd}
+        {@render ending()}
+      {:else}
+        <li class="more"><button type="button" class="button small" onclick={() => pressed(() => inPlace(() => view.later()))}>Later lines</button></li>
+      {/if}
+    </ol>
+  </div>
+  {#if !follows}
+    <div class="jumps">
+      {#if !isAtStart}
+        <button type="button" class="button small" disabled={isLoading} onclick={() => pressed(() => goTo(null))}><ArrowUpToLine size={16} aria-hidden="true" /> To the beginning</button>
+      {/if}
+      <button type="button" class="button small" onclick={() => pressed(follow)}><ArrowDown size={16} aria-hidden="true" /> To the latest</button>
+    </div>
+  {/if}
 </div>
 
 <style>
-  .scroll {
+  .log {
     position: relative;
     grid-row: 2;
+  }
+  /* Nothing in it is laid out anew for a key that is typed below. */
+  .scroll {
+    position: absolute;
+    inset: 0;
+    contain: strict;
     overflow-y: auto;
+    overflow-anchor: none;
     overscroll-behavior: contain;
     scrollbar-width: thin;
     scrollbar-color: var(--line-strong) transparent;
@@ -79,11 +185,28 @@
   .lines {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
-    gap: var(--s4);
+    gap: var(--s3);
     max-width: 46rem;
     min-height: 100%;
     margin-inline: auto;
     align-content: end;
+  }
+  .more {
+    justify-self: center;
+  }
+  .jumps {
+    position: absolute;
+    bottom: var(--s3);
+    left: 50%;
+    translate: -50%;
+    display: flex;
+    gap: var(--s2);
+  }
+  .jumps .button,
+  .jumps .button:hover:not(:disabled) {
+    border-radius: var(--round-full);
+    background: var(--panel);
+    box-shadow: var(--shadow);
   }
   @media (height <= 30rem) {
     .scroll {

@@ -12,7 +12,7 @@
     padding: var(--s3) var(--s4);
     border-radius: var(--round-m);
     background: var(--paper);
-    border-left: 4px solid #b98524;
+    box-shadow: 0 1px 2px var(--shade);
   }
   .dots span {
     width: 0.5rem;

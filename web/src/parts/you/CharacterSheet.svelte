@@ -1,13 +1,27 @@
 <script lang="ts">
   import Image from '@lucide/svelte/icons/image';
   import FileUp from '@lucide/svelte/icons/file-up';
+  import { onMount, untrack } from 'svelte';
   import { describe } from '../../lib/api/client';
-  import { CARD_BYTES_MAX, readCard } from '../../lib/you/card';
-  import type { ChatHouse, Companion } from '../../lib/chat/house.svelte';
   import { count } from '../../lib/format';
+  import { me } from '../../lib/me.svelte';
+  import { gallery, type GalleryCharacter } from '../../lib/talks/gallery.svelte';
+  import { CARD_BYTES_MAX, readCard } from '../../lib/you/card';
+  import { loadDraft, saveDraft } from '../../lib/you/drafts';
   import Sheet from '../Sheet.svelte';
 
-  let { house, onclose }: { house: ChatHouse; onclose: () => void } = $props();
+  /** With `character` that one is changed; else a new one is made. */
+  let { character, onclose }: { character?: GalleryCharacter | undefined; onclose: () => void } = $props();
+
+  interface Words {
+    name: string;
+    persona: string;
+    greeting: string;
+    likes: string;
+    visibility: string;
+    /** What else a card says. */
+    more?: Record<string, unknown>;
+  }
 
   const NAME_CHARS_MAX = 60;
   const PERSONA_CHARS_MAX = 20_000;
@@ -19,21 +33,27 @@
     { visibility: 'public', name: 'Everybody', about: 'They are in the list of everybody who signs in.' },
   ];
 
-  let name = $state('');
-  let persona = $state('');
-  let greeting = $state('');
-  let likes = $state('');
-  let visibility = $state('private');
-  let more = $state.raw<Record<string, unknown>>({});
+  const BLANK: Words = { name: '', persona: '', greeting: '', likes: '', visibility: 'private' };
+
+  const account = me.account?.id ?? '';
+  const edited = untrack(() => character);
+  const draftName = `character.${edited?.id ?? 'new'}`;
+  /** What was written when the sheet was last closed: closing it throws nothing away. */
+  const left = loadDraft<Words>(account, draftName);
+  let isResumed = $state(left !== null);
+  /** What the form began with; null until it is known. */
+  let stored = $state.raw<Words | null>(edited ? null : BLANK);
+  let words = $state<Words>(left ?? { ...BLANK });
+  let cardFailure = $state<string | null>(null);
   let busy = $state(false);
   let failure = $state<string | null>(null);
   let read = $state<string | null>(null);
   /** Cards bring texts of any length. */
   const tooLong = $derived.by(() => {
     const fields = [
-      ['Name', name, NAME_CHARS_MAX],
-      ['Who they are, and how they talk', persona, PERSONA_CHARS_MAX],
-      ['What they say first', greeting, GREETING_CHARS_MAX],
+      ['Name', words.name, NAME_CHARS_MAX],
+      ['Who they are, and how they talk', words.persona, PERSONA_CHARS_MAX],
+      ['What they say first', words.greeting, GREETING_CHARS_MAX],
     ] as const;
     for (const [label, text, max] of fields) {
       const chars = [...text.trim()].length;
@@ -51,18 +71,39 @@
     };
   });
   /** They were made, though their picture was not taken: there is only the picture to mend. */
-  let made = $state.raw<Companion | null>(null);
+  let made = $state.raw<GalleryCharacter | null>(null);
+
+  onMount(() => void load());
+  $effect(() => {
+    if (stored === null || me.account?.id !== account) return;
+    saveDraft(account, draftName, made !== null || JSON.stringify(words) === JSON.stringify(stored) ? null : words);
+  });
+
+  async function load(): Promise<void> {
+    if (!edited) return;
+    try {
+      const { name, system_prompt, greeting, likes, visibility } = await gallery().read(edited);
+      stored = { name, persona: system_prompt ?? '', greeting: greeting ?? '', likes: likes.join(', '), visibility };
+      if (left === null) words = { ...stored };
+    } catch (error) {
+      failure = describe(error);
+    }
+  }
+
+  function startOver(): void {
+    words = { ...(stored ?? BLANK) };
+    isResumed = false;
+  }
 
   async function take(file: File | undefined): Promise<void> {
     if (!file) return;
-    failure = null;
-    read = null;
+    cardFailure = read = null;
     const card = file.size > CARD_BYTES_MAX ? null : readCard(new Uint8Array(await file.arrayBuffer()));
     if (card === null) {
-      failure = `There is no character card in ${file.name}.`;
+      cardFailure = `There is no character card in ${file.name}.`;
       return;
     }
-    ({ name, persona, greeting, more = {} } = card);
+    words = { ...words, more: {}, ...card, name: edited?.name ?? card.name };
     read = `Read from ${file.name}. Look it over.`;
     if (isPng(file)) picture = file;
   }
@@ -74,34 +115,40 @@
     failure = tooLong;
     if (failure !== null) return;
     busy = true;
-    const liked = likes
+    const { name, persona, greeting, visibility, more } = $state.snapshot(words) as Words;
+    const likes = words.likes
       .split(',')
       .map((like) => like.trim())
       .filter((like) => like !== '')
       .slice(0, LIKES_MAX);
     try {
-      made ??= await house.make({ name: name.trim(), system_prompt: persona.trim(), greeting: greeting.trim(), likes: liked, visibility, card: more });
-      if (picture !== null) await house.paint(made, picture);
+      const draft = { name: name.trim(), system_prompt: persona.trim(), greeting: greeting.trim(), likes, visibility, ...(more ? { card: more } : {}) };
+      const before = made ?? edited;
+      made = await (before ? gallery().change(before, draft) : gallery().make(draft));
+      saveDraft(account, draftName, null);
+      if (picture !== null) await gallery().paint(made, picture);
       onclose();
     } catch (error) {
-      failure = made === null ? describe(error) : `They are made, but without a picture: ${describe(error)}`;
+      failure = made === null ? describe(error) : `They are kept, but without this picture: ${describe(error)}`;
     } finally {
       busy = false;
     }
   }
 </script>
 
-<Sheet title="Make a character" about="Write who they are, or read it from a card." {onclose}>
-  <form onsubmit={make}>
+<Sheet title={edited ? `Change ${edited.name}` : 'Make a character'} about="Write who they are, or read it from a card." {onclose}>
+  <form onsubmit={make} inert={stored === null && failure === null}>
+    {#if isResumed}<p class="soft" role="status">This is what you had written. <button type="button" class="button small" onclick={startOver}>Start over</button></p>{/if}
     <div class="card">
       <FileUp size={22} strokeWidth={1.5} aria-hidden="true" />
       <label class="label" for="card">A character card (PNG or JSON)</label>
       <input id="card" type="file" accept=".png,.json,image/png,application/json" onchange={(event) => take(event.currentTarget.files?.[0])} />
+      {#if cardFailure}<p class="read failure" role="alert">{cardFailure}</p>{/if}
       {#if read}<p class="soft read" role="status">{read} {#if tooLong}<span class="failure">{tooLong}</span>{/if}</p>{/if}
     </div>
     <div>
-      <label class="label" for="make-name">Name</label>
-      <input id="make-name" class="field" required maxlength={NAME_CHARS_MAX} autocomplete="off" bind:value={name} />
+      <label class="label" for="make-name">{edited ? 'Name (it stays)' : 'Name'}</label>
+      <input id="make-name" class="field" required maxlength={NAME_CHARS_MAX} autocomplete="off" readonly={Boolean(edited ?? made)} bind:value={words.name} />
     </div>
     <div class="picture">
       {#if shown}<img src={shown} alt="" />{:else}<span class="frame"><Image size={22} strokeWidth={1.5} aria-hidden="true" /></span>{/if}
@@ -113,27 +160,27 @@
     </div>
     <div>
       <label class="label" for="make-persona">Who they are, and how they talk</label>
-      <textarea id="make-persona" class="field" required rows="7" maxlength={PERSONA_CHARS_MAX} bind:value={persona}></textarea>
+      <textarea id="make-persona" class="field" required rows="7" maxlength={PERSONA_CHARS_MAX} bind:value={words.persona}></textarea>
     </div>
     <div>
       <label class="label" for="make-greeting">What they say first</label>
-      <textarea id="make-greeting" class="field speech" rows="2" maxlength={GREETING_CHARS_MAX} placeholder="They wait for you to begin" bind:value={greeting}></textarea>
+      <textarea id="make-greeting" class="field speech" rows="2" maxlength={GREETING_CHARS_MAX} placeholder="They wait for you to begin" bind:value={words.greeting}></textarea>
     </div>
     <div>
       <label class="label" for="make-likes">What they like to talk about, with commas between</label>
-      <input id="make-likes" class="field" maxlength="1600" autocomplete="off" placeholder="ships, old maps" bind:value={likes} />
+      <input id="make-likes" class="field" maxlength="1600" autocomplete="off" placeholder="ships, old maps" bind:value={words.likes} />
     </div>
     <fieldset>
       <legend class="label">Who may sit with them</legend>
       {#each SEEN as choice (choice.visibility)}
         <label class="choice">
-          <input type="radio" name="visibility" value={choice.visibility} bind:group={visibility} />
+          <input type="radio" name="visibility" value={choice.visibility} bind:group={words.visibility} />
           <span>{choice.name}<span class="soft about">{choice.about}</span></span>
         </label>
       {/each}
     </fieldset>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-    <button type="submit" class="button primary" disabled={busy}>{busy ? 'Making …' : 'Make them'}</button>
+    <button type="submit" class="button primary" disabled={busy || stored === null}>{busy ? 'One moment …' : edited ? 'Save' : 'Make them'}</button>
   </form>
 </Sheet>
 

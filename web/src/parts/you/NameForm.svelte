@@ -31,7 +31,7 @@
   <label class="label" for="account-name">Your name, for characters</label>
   <div class="row">
     <input id="account-name" class="field" maxlength="100" autocomplete="nickname" bind:value={name} />
-    <button type="submit" class="button" disabled={busy}>Keep</button>
+    <button type="submit" class="button" disabled={busy}>Save</button>
   </div>
   {#if failure}
     <p class="failure" role="alert">{failure}</p>

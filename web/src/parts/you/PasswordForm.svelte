@@ -36,11 +36,11 @@
 <form onsubmit={change}>
   <input type="text" autocomplete="username" value={username} readonly hidden />
   <div>
-    <label class="label" for="old-password">The one you have</label>
+    <label class="label" for="old-password">Your password now</label>
     <input id="old-password" class="field" type="password" required maxlength="256" autocomplete="current-password" bind:value={old} />
   </div>
   <div>
-    <label class="label" for="next-password">The next one</label>
+    <label class="label" for="next-password">The new password</label>
     <input
       id="next-password"
       class="field"

@@ -3,58 +3,30 @@
   import { describe } from '../../lib/api/client';
   import { heading } from '../../lib/heading';
   import { me } from '../../lib/me.svelte';
+  import AccountForm from './AccountForm.svelte';
 
   interface Props {
-    /** Called once somebody has signed in. */
-    ondone?: () => void;
-    title?: string;
-    lead?: string;
+    title: string;
+    lead: string;
     note?: string;
-    /** What is shown above the words. */
-    picture?: Snippet;
-    /** What is shown below them, and on a telephone below the form. */
-    people?: Snippet;
+    /** What the button says that lets somebody in as a guest; there is none without it. */
+    asGuest?: string | undefined;
+    /** The form is sent. */
+    onsend?: () => void;
+    /** What is shown above the words, and below them. */
+    picture?: Snippet | undefined;
+    children?: Snippet;
   }
-  let {
-    ondone = () => undefined,
-    title = 'A table for two',
-    lead = 'Sit down with somebody from the house and talk. They remember what you told them, and the table is kept for you until you come back.',
-    note = 'What you say is yours: nobody else who signs in here reads it.',
-    picture,
-    people,
-  }: Props = $props();
+  let { title, lead, note = 'What you say is yours: nobody else who signs in here reads it.', asGuest, onsend, picture, children }: Props = $props();
 
-  const PASSWORD_CHARS_MIN = 8;
-  let isNew = $state(false);
-  let username = $state('');
-  let name = $state('');
-  let password = $state('');
-  let invitation = $state('');
-  let busy = $state(false);
   let failure = $state<string | null>(null);
 
-  async function send(event: SubmitEvent): Promise<void> {
-    event.preventDefault();
-    busy = true;
-    failure = null;
-    try {
-      if (isNew) await me.register(username.trim(), name.trim(), password, invitation);
-      await me.signIn(username.trim(), password);
-      ondone();
-    } catch (error) {
-      failure = describe(error);
-    } finally {
-      busy = false;
-    }
-  }
-
-  function turn(): void {
-    isNew = !isNew;
-    failure = null;
+  function beGuest(): void {
+    me.beGuest().catch((error: unknown) => (failure = describe(error)));
   }
 </script>
 
-<div class="page">
+<div class="entrance">
   <div class="words">
     {#if picture}{@render picture()}{:else}<svg class="table" viewBox="0 0 220 120" aria-hidden="true">
       <ellipse class="rug" cx="110" cy="98" rx="104" ry="17" />
@@ -69,62 +41,25 @@
     <h1 use:heading>{title}</h1>
     <p class="speech lead">{lead}</p>
     <p class="soft">{note}</p>
+    {#if asGuest}
+      <p class="guest"><button type="button" class="button primary" onclick={beGuest}>{asGuest}</button> <span class="soft">The first ten lines need no account.</span></p>
+      {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+    {/if}
+    {@render children?.()}
   </div>
-  <form class="card" onsubmit={send} aria-labelledby="sign-in-title">
-    <h2 id="sign-in-title">{isNew ? 'New here' : 'Sign in'}</h2>
-    <div>
-      <label class="label" for="username">Username</label>
-      <input id="username" class="field" required minlength="3" maxlength="64" autocomplete="username" autocapitalize="none" spellcheck="false" bind:value={username} />
-    </div>
-    {#if isNew}
-      <div>
-        <label class="label" for="name">What they call you</label>
-        <input id="name" class="field" maxlength="100" autocomplete="nickname" aria-describedby="name-rule" bind:value={name} />
-        <p id="name-rule" class="soft rule">You may leave it empty. Your username stays between you and this server.</p>
-      </div>
-    {/if}
-    <div>
-      <label class="label" for="password">Password</label>
-      <input
-        id="password"
-        class="field"
-        type="password"
-        required
-        minlength={isNew ? PASSWORD_CHARS_MIN : 1}
-        maxlength="256"
-        autocomplete={isNew ? 'new-password' : 'current-password'}
-        aria-describedby={isNew ? 'password-rule' : undefined}
-        bind:value={password}
-      />
-      {#if isNew}<p id="password-rule" class="soft rule">At least {PASSWORD_CHARS_MIN} characters, and not one that everybody tries first.</p>{/if}
-    </div>
-    {#if isNew && me.signUp === 'invitation'}
-      <div>
-        <label class="label" for="invitation">The code of your invitation</label>
-        <input id="invitation" class="field" required maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" bind:value={invitation} />
-      </div>
-    {/if}
-    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-    <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : isNew ? 'Sign up' : 'Sign in'}</button>
-    {#if me.signUp === 'closed'}
-      <p class="soft rule">Accounts are made by who runs this server.</p>
-    {:else}
-      <button type="button" class="turn" onclick={turn}>{isNew ? 'I have an account' : 'I am new here'}</button>
-    {/if}
-  </form>
-  {#if people}<div class="people">{@render people()}</div>{/if}
+  <div class="card"><AccountForm beginsNew={me.isGuest} {onsend} /></div>
 </div>
 
 <style>
-  .page {
+  .entrance {
     display: grid;
     grid-template-columns: minmax(0, 1fr) minmax(18rem, 26rem);
     gap: var(--s7);
     align-items: center;
     max-width: 66rem;
-    min-height: var(--free);
+    min-height: min(var(--free), 40rem);
     margin-inline: auto;
-    padding: var(--s6) clamp(var(--s3), 2vw, var(--s6));
+    padding: var(--s6) var(--gutter);
   }
   .words {
     display: grid;
@@ -179,18 +114,7 @@
     line-height: 1.4;
     max-width: 30rem;
   }
-  .page:has(.people) {
-    grid-template-rows: auto auto;
-    align-content: center;
-    row-gap: var(--s4);
-  }
-  .page:has(.people) .card {
-    grid-row: 1 / span 2;
-    grid-column: 2;
-  }
   .card {
-    display: grid;
-    gap: var(--s4);
     padding: var(--s5);
     background: var(--panel);
     border: 1px solid var(--line);
@@ -198,35 +122,28 @@
     border-radius: var(--round-m);
     box-shadow: var(--shadow);
   }
-  h2 {
-    font-size: var(--text-l);
+  .guest {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--s2) var(--s4);
   }
-  .rule {
-    margin-top: var(--s1);
-    font-size: var(--text-xs);
+  .guest .button {
+    white-space: normal;
+    overflow-wrap: anywhere;
   }
   .failure {
     color: var(--velvet);
   }
-  .button {
-    justify-content: center;
-  }
-  .turn {
-    justify-self: center;
-    min-height: 1.75rem;
-    text-decoration: underline;
-    text-decoration-color: var(--line-strong);
-    text-underline-offset: 0.2em;
-  }
   @media (max-width: 52rem) {
-    .page {
+    .entrance {
       grid-template-columns: minmax(0, 1fr);
       gap: var(--s5);
       align-content: center;
       min-height: 0;
     }
-    .page:has(.people) .card {
-      grid-area: auto;
+    .table {
+      width: 9rem;
     }
   }
 </style>

@@ -10,8 +10,10 @@
     room: string;
     /** The order of the room's latest line: something may have been passed on since. */
     latest: number;
+    /** The id of the one line that is asked about. */
+    origin?: string;
   }
-  let { room, latest }: Props = $props();
+  let { room, latest, origin }: Props = $props();
 
   /** No frame tells of gossip, so it is asked for: this often while the room talks, and while it is quiet. */
   const BUSY_MS = 2_000;
@@ -36,7 +38,7 @@
 
   async function load(): Promise<void> {
     try {
-      lines = (await rooms.gossip(room)).toReversed();
+      lines = (await rooms.gossip(room)).filter((line) => origin === undefined || line.origin === origin).toReversed();
       failure = null;
     } catch (error) {
       failure = describe(error);
@@ -47,7 +49,7 @@
 {#if lines === null}
   <p class="soft">{failure ?? 'One moment …'}</p>
 {:else if lines.length === 0}
-  <p class="soft">Nobody has passed on what you said, so far. Whispers are never passed on.</p>
+  <p class="soft">{origin ? 'Not so far.' : 'Nobody has passed on what you said, so far. Whispers are never passed on.'}</p>
 {:else}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol class="gossip" aria-label="What was passed on, the latest first" tabindex="0">

@@ -3,10 +3,11 @@
   import { rooms } from '../../../lib/talks/rooms';
   import { to } from '../../../lib/route';
   import { router } from '../../../lib/router.svelte';
+  import Sheet from '../../Sheet.svelte';
   import CharacterPicker from './CharacterPicker.svelte';
 
   /** The worlds that have rooms. */
-  let { worlds }: { worlds: readonly World[] } = $props();
+  let { worlds, onclose }: { worlds: readonly World[]; onclose: () => void } = $props();
 
   const TITLE_CHARS_MAX = 80;
 
@@ -30,6 +31,7 @@
     busy = true;
     try {
       const room = await rooms.create({ world: world.name, characters: [...characters], ...(title.trim() ? { title: title.trim() } : {}) });
+      onclose();
       router.go(to.room(room.id));
     } catch (error) {
       failure = describe(error);
@@ -39,40 +41,33 @@
   }
 </script>
 
-<form onsubmit={create} aria-labelledby="new-room">
-  <h2 id="new-room">Make a room</h2>
-  {#if worlds.length > 1}
+<Sheet title="A table for several" about="Bring characters, then invite people by a link. Everybody knows only what they were there to hear." {onclose}>
+  <form onsubmit={create}>
+    {#if worlds.length > 1}
+      <div>
+        <label class="label" for="room-world">World</label>
+        <select id="room-world" class="field" value={world?.name} onchange={(event) => choose(event.currentTarget.value)}>
+          {#each worlds as { name, title } (name)}<option value={name}>{title}</option>{/each}
+        </select>
+      </div>
+    {/if}
+    {#if world}
+      {#key world.name}<CharacterPicker {world} legend="Whom do you bring?" bind:chosen={characters} />{/key}
+    {/if}
     <div>
-      <label class="label" for="room-world">World</label>
-      <select id="room-world" class="field" value={world?.name} onchange={(event) => choose(event.currentTarget.value)}>
-        {#each worlds as { name, title } (name)}<option value={name}>{title}</option>{/each}
-      </select>
+      <label class="label" for="room-title">Title, if you like</label>
+      <input id="room-title" class="field" dir="auto" maxlength={TITLE_CHARS_MAX} autocomplete="off" placeholder="Kitchen table" bind:value={title} />
     </div>
-  {/if}
-  {#if world}
-    {#key world.name}<CharacterPicker {world} legend="Whom do you bring?" bind:chosen={characters} />{/key}
-  {/if}
-  <div>
-    <label class="label" for="room-title">Title, if you like</label>
-    <input id="room-title" class="field" dir="auto" maxlength={TITLE_CHARS_MAX} autocomplete="off" placeholder="Kitchen table" bind:value={title} />
-  </div>
-  {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-  <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : 'Make the room'}</button>
-</form>
+    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+    <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : 'Sit down together'}</button>
+  </form>
+</Sheet>
 
 <style>
   form {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: var(--s4);
-    padding: clamp(var(--s4), 2vw, var(--s5));
-    background: var(--panel);
-    border: 1px solid var(--line);
-    border-top: 4px solid var(--brass-bright);
-    border-radius: var(--round-m);
-  }
-  h2 {
-    font-size: var(--text-l);
   }
   .failure {
     color: var(--velvet);

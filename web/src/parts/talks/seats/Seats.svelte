@@ -6,7 +6,7 @@
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
   import type { Member } from '../../../lib/talks/rooms';
-  import type { RoomTalk } from '../../../lib/rooms/talk.svelte';
+  import type { RoomTalk } from '../../../lib/talks/room.svelte';
   import AiMark from '../AiMark.svelte';
   import MemberFace from '../MemberFace.svelte';
 
@@ -45,7 +45,7 @@
         <button type="button" class="move" aria-label="{verb} {name}" disabled={talk.state !== 'live'} use:keepFocus={seat} onclick={() => move(member)}>{verb}</button>
       {/if}
       {#if onremove && member !== talk.you}
-        <button type="button" class="icon-button" aria-label="Remove {name}" title="Remove from the room" onclick={() => onremove(member)}><X size={16} aria-hidden="true" /></button>
+        <button type="button" class="icon-button" aria-label="Remove {name}" title="Take their seat away" onclick={() => onremove(member)}><X size={16} aria-hidden="true" /></button>
       {/if}
     </li>
   {/each}

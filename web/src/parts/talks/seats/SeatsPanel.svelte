@@ -1,6 +1,7 @@
 <script lang="ts">
+  import { talkList } from '../../../lib/talks/list.svelte';
   import { rooms, type Member, type Room } from '../../../lib/talks/rooms';
-  import type { RoomTalk } from '../../../lib/rooms/talk.svelte';
+  import type { RoomTalk } from '../../../lib/talks/room.svelte';
   import { to } from '../../../lib/route';
   import { router } from '../../../lib/router.svelte';
   import Confirm from '../../Confirm.svelte';
@@ -36,11 +37,12 @@
     const { id, you, is_owner } = room;
     const drop = async (): Promise<void> => {
       await (is_owner ? rooms.delete(id) : rooms.removeMember(id, you));
-      router.go(to.rooms(), { replace: true });
+      talkList().forget(id);
+      router.go(to.talks(), { replace: true });
     };
     question = is_owner
-      ? { title: 'Delete this room?', text: 'Everything said in it goes, for everybody and for good.', verb: 'Delete', drop }
-      : { title: 'Leave this room for good?', text: 'You give up your seat and can’t read here any more. What you said stays.', verb: 'Leave', drop };
+      ? { title: 'Delete this talk?', text: 'Everything said in it goes, for everybody and for good.', verb: 'Delete', drop }
+      : { title: 'Leave this talk for good?', text: 'You give up your seat and can’t read here any more. What you said stays.', verb: 'Leave', drop };
   }
 </script>
 
@@ -71,7 +73,7 @@
     </section>
   {/if}
   <section>
-    <button type="button" class="quit" onclick={quit}>{room.is_owner ? 'Delete this room' : 'Leave this room for good'}</button>
+    <button type="button" class="quit" onclick={quit}>{room.is_owner ? 'Delete this talk' : 'Leave this talk for good'}</button>
   </section>
 </div>
 

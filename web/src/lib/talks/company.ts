@@ -1,0 +1,50 @@
+// Who is in a talk, in the same terms for two and at a table: what the one room shows of either.
+
+import type { World } from '../api/client';
+import { names } from '../format';
+import { worlds } from '../worlds.svelte';
+import { ChatTalk } from './chat.svelte';
+import { type GalleryCharacter, gallery } from './gallery.svelte';
+import { talkList } from './list.svelte';
+import type { RoomTalk } from './room.svelte';
+import type { Member } from './rooms';
+
+export type AnyTalk = ChatTalk | RoomTalk;
+
+export interface Company {
+  /** Whom it is with, and what its page is called. */
+  name: string;
+  title: string;
+  world: World | null;
+  /** The character of a talk for two, as long as they are there. */
+  character: GalleryCharacter | null;
+  /** What the faces are drawn from. */
+  faces: { name: string; character: string } | { world: string; others: readonly Member[] };
+}
+
+const worldOf = (name: string | undefined): World | null => worlds.all?.find((world) => world.name === name) ?? null;
+
+export function companyOf(talk: AnyTalk): Company {
+  if (talk instanceof ChatTalk) {
+    const character = gallery().find(talk.character) ?? null;
+    const name = character?.name ?? talk.name ?? talkList().latestWith(talk.character)?.name ?? 'Somebody';
+    return { name, title: name, world: worldOf(character?.world), character, faces: { name, character: talk.character } };
+  }
+  const others = talk.members.filter((member) => member !== talk.you);
+  const name = others.length === 1 ? (others[0]?.name ?? '') : 'the table';
+  return { name, title: talk.room?.title ?? '', world: worldOf(talk.room?.world), character: null, faces: { world: talk.room?.world ?? '', others } };
+}
+
+/** How the talk stands, as a sentence. */
+export function standing(talk: AnyTalk, { name }: Company): string {
+  if (talk.state === 'ended') return '';
+  if (talk.state === 'lost') return 'The server can’t be reached; trying again';
+  if (talk.state === 'connecting') return 'Coming to the table';
+  if (talk instanceof ChatTalk) {
+    if (talk.state === 'idle') return `${name} is here: say something`;
+    return `${name} is ${talk.typing?.text || talk.rewriting?.text ? 'talking' : talk.isBusy ? 'looking for words' : 'at the table'}`;
+  }
+  if (talk.isAway) return 'You are away from the table';
+  const present = talk.members.filter((member) => member.present && member !== talk.you);
+  return present.length === 0 ? 'You are alone at the table' : `At the table with ${names(present.map((member) => member.name))}`;
+}

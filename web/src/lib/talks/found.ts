@@ -1,0 +1,69 @@
+// Lines that have some words: in a person's own talks, and in the worlds that they may look into.
+
+import { ask, client, describe, isPassing, type World } from '../api/client';
+import { questions } from '../api/questions';
+import { mayEnter } from '../front';
+import { me } from '../me.svelte';
+import { to } from '../route';
+import { anchorOf } from './lines';
+
+export interface FoundLine {
+  id: string;
+  /** Leads to the line itself. */
+  path: string;
+  speaker: string;
+  /** Where it was said. */
+  place: string;
+  text: string;
+  at: string;
+}
+
+export interface FoundLines {
+  own: FoundLine[];
+  /** False where there are older ones of one's own. */
+  isComplete: boolean;
+  public: FoundLine[];
+  /** Why some are missing, for people. */
+  failure: string | null;
+}
+
+const OWN_MAX = 50;
+const PUBLIC_MAX = 20;
+
+async function askOwn(q: string): Promise<{ own: FoundLine[]; isComplete: boolean }> {
+  if (me.account === null) return { own: [], isComplete: true };
+  const { lines, complete } = await ask(client.GET('/me/search', { params: { query: { q, limit: OWN_MAX } } }));
+  const own = lines.map(({ talkId, characterId, title, lineId, speaker, role, kind, content, at }) => ({
+    id: lineId,
+    path: `${kind === 'chat' ? to.chatWith(characterId ?? '', talkId) : to.room(talkId)}#${anchorOf(lineId)}`,
+    speaker: kind === 'chat' && role === 'user' ? 'You' : speaker,
+    place: title ?? '',
+    text: content,
+    at,
+  }));
+  return { own, isComplete: complete };
+}
+
+async function askPublic(q: string, worlds: readonly World[]): Promise<FoundLine[]> {
+  if (!worlds.some(mayEnter)) return [];
+  const { items } = await questions.search({ q, limit: PUBLIC_MAX });
+  return items.map(({ message, conversation }) => ({
+    id: message.id,
+    path: to.message(conversation.id, message.id),
+    speaker: message.from,
+    place: worlds.find(({ name }) => name === conversation.world)?.title ?? '',
+    text: message.text,
+    at: message.createdAt,
+  }));
+}
+
+/** Words that the server can't search for find nothing; only a server that does not answer is a failure. */
+export async function askLines(q: string, worlds: readonly World[]): Promise<FoundLines> {
+  let failure: string | null = null;
+  const failed = (error: unknown): null => {
+    if (isPassing(error)) failure = describe(error);
+    return null;
+  };
+  const [own, open] = await Promise.all([askOwn(q).catch(failed), askPublic(q, worlds).catch(failed)]);
+  return { own: [], isComplete: true, ...own, public: open ?? [], failure };
+}

@@ -1,0 +1,57 @@
+// What goes over the WebSocket of a talk. A room's frames are those of a chat, with seats.
+
+import type { WireLine } from './lines';
+import type { Member } from './rooms';
+
+export type Frame =
+  | { type: 'connection'; session_id: string; character?: string; members?: Member[] }
+  | { type: 'presence'; members: Member[] }
+  | ({ type: 'echo' | 'ai_response' | 'changed' } & WireLine)
+  | { type: 'typing'; seat?: number }
+  | { type: 'delta'; seat?: number; content: string }
+  | { type: 'rewriting'; line: string; continues: boolean }
+  | { type: 'rewrite_delta'; line: string; content: string }
+  | { type: 'status'; state: string; message: string; over: boolean }
+  | { type: 'branched'; branch: string }
+  | { type: 'help'; answers: string; content: string }
+  | { type: 'error'; code: string; message: string; retry_after?: number | null };
+
+/** What a person does with a line that was said. */
+export type Command =
+  | { type: 'regenerate' | 'continue' | 'delete' | 'branch'; line: string }
+  | { type: 'choose'; line: string; version: number };
+
+/** A line that the server does not have yet. Its id makes it harmless to send twice. */
+export interface UnsentLine {
+  id: string;
+  content: string;
+  /** The seats of those who alone are to hear it. */
+  whisper?: readonly number[];
+}
+
+export type SentFrame = UnsentLine | Command | { type: 'stop' } | { type: 'leave' | 'return'; who?: number };
+
+/** How the server ends a connection for good; after any other end the page connects again. */
+export const CLOSED = { nobody: 4401, forbidden: 4403, unknown: 4404, gone: 4410 } as const;
+
+/** Where the server's own words are for programs. */
+export const REFUSALS: Readonly<Record<string, string>> = {
+  too_long: 'That is too long to be said at once. Shorten it, or say it in parts.',
+  internal: 'The server made a mistake with this line. Say it again.',
+  not_owner: 'That line is somebody else’s to change.',
+  account_required: 'That takes an account. Keep this talk, and you have one.',
+  guest_lines_spent: 'Your lines as a guest are used up. Keep this talk, and go on where you are.',
+};
+
+/** Reads one frame; null where it is none. Frames of a type that this page does not know match no case. */
+export function parse(data: unknown): Frame | null {
+  if (typeof data !== 'string') return null;
+  try {
+    const frame = JSON.parse(data) as Partial<Record<'type' | 'id' | 'content', unknown>> | null;
+    if (typeof frame?.type !== 'string') return null;
+    const isLine = ['echo', 'ai_response', 'changed'].includes(frame.type);
+    return isLine && (typeof frame.id !== 'string' || typeof frame.content !== 'string') ? null : (frame as Frame);
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,132 @@
+// The characters that one can have a talk for two with, and one's own among them.
+
+import { ask, client, describe, Refusal } from '../api/client';
+import type { components } from '../api/schema';
+import { casts } from '../casts.svelte';
+import { me, perVisitor } from '../me.svelte';
+
+export type GalleryCharacter = components['schemas']['GalleryCharacter'];
+
+/** Who a character is to be. */
+export interface CharacterDraft {
+  name: string;
+  system_prompt: string;
+  greeting: string;
+  likes: string[];
+  visibility: string;
+  /** What else their card says. */
+  card?: Record<string, unknown>;
+}
+
+const PAGE = 200;
+/** Characters that are on the page. */
+const CHARACTERS_MAX = 1_000;
+const PAINT_ATTEMPTS_MAX = 20;
+const PAINT_AGAIN_MS = 250;
+const ASK_AGAIN_MS = 3_000;
+
+const withId = (id: string) => ({ params: { path: { id } } });
+
+class Gallery {
+  /** Null until they are there. */
+  all = $state.raw<readonly GalleryCharacter[] | null>(null);
+  error = $state<string | null>(null);
+
+  /** Those who were asked for by their id; null where there is nobody for this person. */
+  #met = $state.raw<ReadonlyMap<string, GalleryCharacter | null>>(new Map());
+  #asked = new Set<string>();
+
+  /** Undefined until it is known; whoever is in no list is asked for. */
+  find(id: string): GalleryCharacter | null | undefined {
+    const found = this.all?.find((one) => one.id === id) ?? this.#met.get(id);
+    if (found === undefined && !this.#asked.has(id)) void this.#meet(id);
+    return found;
+  }
+
+  async load(): Promise<void> {
+    try {
+      this.all = await askGallery();
+      this.error = null;
+    } catch (error) {
+      if (!me.isSignedOutBy(error)) this.error = describe(error);
+    }
+  }
+
+  /** Makes a character of one's own; the cast knows of them within a second or two. */
+  async make(draft: CharacterDraft): Promise<GalleryCharacter> {
+    return this.#keep(await ask(client.POST('/api/characters', { body: { ...draft, world: null } })));
+  }
+
+  /** One's own character with all that was written of them. */
+  read({ id }: GalleryCharacter): Promise<GalleryCharacter> {
+    return ask(client.GET('/api/characters/id/{id}', withId(id)));
+  }
+
+  async change({ id }: GalleryCharacter, draft: CharacterDraft): Promise<GalleryCharacter> {
+    return this.#keep(await ask(client.PATCH('/api/characters/id/{id}', { ...withId(id), body: draft })));
+  }
+
+  /** Gives a character of one's own a picture. As soon as they are made not every server knows them. */
+  async paint({ id }: GalleryCharacter, picture: Blob): Promise<void> {
+    const put = (): Promise<GalleryCharacter> =>
+      ask(
+        client.PUT('/api/characters/id/{id}/picture', {
+          ...withId(id),
+          // The description can't say what a file is in a browser.
+          body: picture as unknown as string,
+          bodySerializer: (file: unknown) => file as Blob,
+          headers: { 'content-type': 'application/octet-stream' },
+        }),
+      );
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        // Faces are kept by their address, which is the same for the next picture.
+        this.#keep({ ...(await put()), picture: URL.createObjectURL(picture) });
+        return;
+      } catch (error) {
+        if (!(error instanceof Refusal) || error.status !== 404 || attempt === PAINT_ATTEMPTS_MAX) throw error;
+      }
+      await new Promise((done) => setTimeout(done, PAINT_AGAIN_MS));
+    }
+  }
+
+  async delete({ id }: GalleryCharacter): Promise<void> {
+    await ask(client.DELETE('/api/characters/id/{id}', withId(id)));
+    this.all = this.all?.filter((one) => one.id !== id) ?? null;
+    this.#met = new Map(this.#met).set(id, null);
+  }
+
+  #keep(character: GalleryCharacter): GalleryCharacter {
+    const all = this.all ?? [];
+    casts.refresh(character.world);
+    this.all = all.some(({ id }) => id === character.id) ? all.map((one) => (one.id === character.id ? character : one)) : [...all, character];
+    return character;
+  }
+
+  async #meet(id: string): Promise<void> {
+    this.#asked.add(id);
+    try {
+      const found = await ask(client.GET('/api/characters/id/{id}', withId(id)));
+      this.#met = new Map(this.#met).set(id, found);
+    } catch (error) {
+      const isFinal = error instanceof Refusal && error.status >= 400 && error.status < 429;
+      if (isFinal) this.#met = new Map(this.#met).set(id, null);
+      else setTimeout(() => gallery() === this && void this.#meet(id), ASK_AGAIN_MS);
+    }
+  }
+}
+
+/** The gallery as whoever is here now sees it. */
+export const gallery = perVisitor(() => new Gallery());
+
+export async function askGallery(): Promise<GalleryCharacter[]> {
+  let all: GalleryCharacter[] = [];
+  let cursor: string | null = null;
+  do {
+    const query: { limit: number; cursor?: string } = { limit: PAGE, ...(cursor === null ? {} : { cursor }) };
+    const page: { items: GalleryCharacter[]; nextCursor: string | null } = await ask(client.GET('/api/characters', { params: { query } }));
+    all = [...all, ...page.items];
+    cursor = page.nextCursor;
+  } while (cursor !== null && all.length < CHARACTERS_MAX);
+  return all;
+}

@@ -1,0 +1,120 @@
+// All talks of a person, for two and at tables, the latest first.
+
+import { describe } from '../api/client';
+import { names } from '../format';
+import { hasChat } from '../front';
+import { me, perVisitor } from '../me.svelte';
+import { to } from '../route';
+import { worlds } from '../worlds.svelte';
+import { type Member, type Room, rooms } from './rooms';
+import { type Session, sessions } from './sessions';
+
+/** A talk that can be taken up again. */
+export type ListedTalk = {
+  id: string;
+  path: string;
+  world: string;
+  /** Whom it is with. */
+  name: string;
+  title: string;
+  at: string;
+  /** The last line that this person heard. */
+  last: Session['last'];
+} & ({ kind: 'chat'; character: string } | { kind: 'room'; others: readonly Member[] });
+
+/** A search goes through so many parts of the list at most. */
+const PAGES_MAX = 20;
+
+export const listedSession = (session: Session): ListedTalk => ({
+  kind: 'chat',
+  id: session.id,
+  path: to.chatWith(session.character_id, session.id),
+  world: session.world,
+  character: session.character_id,
+  name: session.character ?? 'Somebody who is gone',
+  title: session.title ?? '',
+  at: session.updated_at,
+  last: session.last,
+});
+
+export function listedRoom(room: Room): ListedTalk {
+  const others = room.members.filter(({ seat }) => seat !== room.you);
+  const name = names(others.map((member) => member.name));
+  const { id, world, title, last } = room;
+  return { kind: 'room', id, path: to.room(id), world, others, name, title, at: room.updated_at, last };
+}
+
+class TalkList {
+  isLoaded = $state(false);
+  error = $state<string | null>(null);
+
+  #chats = $state.raw<readonly ListedTalk[]>([]);
+  #rooms = $state.raw<readonly ListedTalk[]>([]);
+  /** Where the list of sessions goes on. */
+  #next = $state<string | null>(null);
+
+  all = $derived([...this.#chats, ...this.#rooms].sort((a, b) => Date.parse(b.at) - Date.parse(a.at)));
+
+  get hasOlder(): boolean {
+    return this.#next !== null;
+  }
+
+  /** The latest talk for two with the character of this id, among those that are loaded. */
+  latestWith(character: string): ListedTalk | undefined {
+    return this.all.find((talk) => talk.kind === 'chat' && talk.character === character);
+  }
+
+  /** Asks for the latest talks, and keeps the older ones that there are. */
+  load(): Promise<void> {
+    return this.#attempt(async () => {
+      const all = worlds.all ?? [];
+      const [chats, tables] = await Promise.all([
+        all.some(hasChat) ? sessions.page(null) : { items: [], next: null },
+        all.some((world) => world.rooms) ? rooms.list() : [],
+      ]);
+      const latest = new Set(chats.items.map(({ id }) => id));
+      const older = chats.next === null ? [] : this.#chats.filter(({ id }) => !latest.has(id));
+      this.#chats = [...chats.items.map(listedSession), ...older];
+      if (older.length === 0) this.#next = chats.next;
+      this.#rooms = tables.map(listedRoom);
+      this.isLoaded = true;
+    });
+  }
+
+  loadOlder(): Promise<void> {
+    return this.#attempt(async () => {
+      const { items, next } = await sessions.page(this.#next);
+      const known = new Set(this.#chats.map(({ id }) => id));
+      this.#chats = [...this.#chats, ...items.filter(({ id }) => !known.has(id)).map(listedSession)];
+      this.#next = next;
+    });
+  }
+
+  async loadAll(): Promise<void> {
+    await this.load();
+    for (let page = 1; page < PAGES_MAX && this.hasOlder && this.error === null; page += 1) await this.loadOlder();
+  }
+
+  async rename(session: string, title: string): Promise<void> {
+    const renamed = listedSession(await sessions.rename(session, title));
+    this.#chats = this.#chats.map((talk) => (talk.id === session ? { ...talk, title: renamed.title } : talk));
+  }
+
+  /** It was deleted, or left. */
+  forget(id: string): void {
+    this.#chats = this.#chats.filter((talk) => talk.id !== id);
+    this.#rooms = this.#rooms.filter((talk) => talk.id !== id);
+  }
+
+  async #attempt(load: () => Promise<void>): Promise<void> {
+    try {
+      await load();
+      this.error = null;
+    } catch (error) {
+      if (!me.isSignedOutBy(error)) this.error = describe(error);
+    }
+  }
+}
+
+/** The talks of whoever is here now. */
+export const talkList = perVisitor(() => new TalkList());

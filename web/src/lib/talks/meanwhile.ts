@@ -1,0 +1,68 @@
+// What somebody comes back to: their last talk, and what happened while they were away.
+
+import { ask, client, type World } from '../api/client';
+import { names, plural } from '../format';
+import { hasChat, hasCompanions } from '../front';
+import { to } from '../route';
+import { listedSession } from './list.svelte';
+import { sessions } from './sessions';
+import { ORDER_MAX } from './talk.svelte';
+
+export interface News {
+  key: string;
+  path: string;
+  /** What happened, as a sentence. */
+  text: string;
+  /** What it was about, or what was said. */
+  detail: string;
+  at: string;
+}
+
+const NEWS_MAX = 4;
+
+/** The latest first. What can't be asked for is left out: none of it is lost by that. */
+export async function askNews(worlds: readonly World[]): Promise<News[]> {
+  const asked = [...(worlds.some(hasChat) ? [askCheckIns()] : []), ...worlds.filter(hasCompanions).map(askCompanions)];
+  const news = (await Promise.allSettled(asked)).flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
+  return news.sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, NEWS_MAX);
+}
+
+/** Characters who wrote first, and have no answer yet. */
+async function askCheckIns(): Promise<News[]> {
+  const { items } = await ask(client.GET('/me/check-ins'));
+  const written = items.slice(0, NEWS_MAX).map(async ({ character_id }): Promise<News[]> => {
+    const [session] = (await sessions.page(null, character_id)).items;
+    if (!session) return [];
+    const lines = await sessions.linesBefore(session.id, ORDER_MAX, 2);
+    const last = lines.at(-1);
+    if (!last || last.deleted || lines.some(({ role }) => role !== 'ai')) return [];
+    const { path, name } = listedSession(session);
+    return [{ key: last.id, path, text: `${name} wrote to you`, detail: last.content, at: last.timestamp }];
+  });
+  return (await Promise.all(written)).flat();
+}
+
+async function askCompanions({ name: world }: World): Promise<News[]> {
+  const [talks, runaways] = await Promise.all([
+    ask(client.GET('/api/chatroom/conversations', { params: { query: { world, limit: NEWS_MAX } } })),
+    ask(client.GET('/api/chatroom/runaways', { params: { query: { world } } })),
+  ]);
+  const path = to.world(world);
+  const unheard = talks.items
+    .filter(({ readAt }) => !readAt)
+    .map(({ id, participants, conflict, topic, createdAt }) => ({
+      key: id,
+      path: `${path}?${new URLSearchParams({ talk: id })}`,
+      text: `${names(participants.map(({ name }) => name))} ${conflict ? 'fell out' : 'got on'}`,
+      detail: `About ${topic}`,
+      at: createdAt,
+    }));
+  const gone = runaways.items.map(({ creatureId, name, price, ranAt }) => ({
+    key: creatureId,
+    path: `${path}?show=companions`,
+    text: `${name} ran away`,
+    detail: `Call them back for ${plural(price, 'coin')}`,
+    at: ranAt,
+  }));
+  return [...unheard, ...gone];
+}

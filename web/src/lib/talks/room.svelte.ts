@@ -1,0 +1,122 @@
+// A talk at a table: a room of people and characters, who come and go.
+
+import { to } from '../route';
+import { loadDraft, saveDraft } from '../you/drafts';
+import type { Frame } from './frames';
+import type { TalkLine, WireLine } from './lines';
+import { type Member, type Room, rooms } from './rooms';
+import { type Action, Talk } from './talk.svelte';
+
+/** Characters who talk among themselves say their next line within this time, or have finished. */
+const NEXT_LINE_MS_MAX = 5_000;
+
+export class RoomTalk extends Talk {
+  room = $state.raw<Room | null>(null);
+
+  /** Characters have just spoken among themselves, and may go on. */
+  #chatters = $state(false);
+  #chatterTimer: ReturnType<typeof setTimeout> | undefined;
+  /** This person has left the table, and stays away when a lost connection comes back. */
+  #hasLeft = false;
+
+  constructor(
+    readonly account: string,
+    readonly id: string,
+  ) {
+    super();
+    this.restore(loadDraft(account, id));
+    this.open();
+  }
+
+  get path(): string {
+    return to.room(this.id);
+  }
+
+  get members(): readonly Member[] {
+    return this.room?.members ?? [];
+  }
+
+  get you(): Member | null {
+    return this.memberAt(this.room?.you) ?? null;
+  }
+
+  get isAway(): boolean {
+    return this.state === 'live' && this.you?.present === false;
+  }
+
+  override get mayStop(): boolean {
+    return this.isBusy || this.#chatters;
+  }
+
+  memberAt(seat: number | null | undefined): Member | undefined {
+    return this.members.find((member) => member.seat === seat);
+  }
+
+  allows(action: Action, line: TalkLine): boolean {
+    if (action === 'branch') return true;
+    if (action === 'continue') return false;
+    if (line.role === 'user') return line.seating?.seat === this.room?.you && action !== 'regenerate';
+    // Others than the owner may change what was said in answer to them.
+    return this.room?.is_owner === true || this.lines.findLast(({ order, role }) => order < line.order && role === 'user')?.seating?.seat === this.room?.you;
+  }
+
+  override say(content: string): void {
+    this.#hasLeft = false;
+    super.say(content);
+  }
+
+  override stop(): void {
+    this.#chatters = false;
+    super.stop();
+  }
+
+  async edit(line: TalkLine, text: string): Promise<void> {
+    await rooms.edit(this.id, line.id, text);
+  }
+
+  /** Has this person leave the table or come back; with `who`, the character of that seat. */
+  setPresent(present: boolean, who?: number): void {
+    if (who === undefined) this.#hasLeft = !present;
+    this.send({ type: present ? 'return' : 'leave', ...(who === undefined ? {} : { who }) });
+  }
+
+  save(): void {
+    saveDraft(this.account, this.id, this.toSave);
+  }
+
+  protected override async prepare(): Promise<void> {
+    this.room = await rooms.get(this.id);
+  }
+
+  protected linesBefore(order: number, limit: number): Promise<readonly WireLine[]> {
+    return rooms.linesBefore(this.id, order, limit);
+  }
+
+  protected address(): string {
+    // Only the connection tells where help is to be had: the first one goes over the lines on the page once more.
+    const after = this.state === 'connecting' ? (this.lines[0]?.order ?? 1) - 1 : (this.lines.at(-1)?.order ?? 0);
+    return `/ws/rooms/${this.id}?stream=1&after=${after}`;
+  }
+
+  protected notice(frame: Frame): void {
+    if (frame.type === 'connection' || frame.type === 'presence') this.#seat(frame.members ?? []);
+    if (frame.type === 'connection' && this.#hasLeft) this.setPresent(false);
+    if (frame.type === 'branched') this.branch = to.room(frame.branch);
+    if (frame.type === 'echo' || frame.type === 'ai_response') this.#noteChatter(frame);
+  }
+
+  #seat(members: Member[]): void {
+    if (this.room) this.room = { ...this.room, members };
+    // The end of that line will not be told.
+    if (!this.you?.present || !this.memberAt(this.typing?.seat)?.present) this.typing = null;
+  }
+
+  #noteChatter({ order, role, to = [] }: WireLine): void {
+    if (order <= (this.lines.at(-1)?.order ?? 0)) return;
+    this.#chatters = role === 'ai' && !this.members.some((member) => member.role === 'user' && to.includes(member.name));
+    clearTimeout(this.#chatterTimer);
+    this.#chatterTimer = setTimeout(() => {
+      this.#chatters = false;
+    }, NEXT_LINE_MS_MAX);
+  }
+}

@@ -1,0 +1,298 @@
+// A talk as the page knows it: what was heard, what is on its way, and what is being written. What differs between
+// a chat for two and a room is in `chat.svelte.ts` and `room.svelte.ts`.
+
+import { isPassing, Refusal } from '../api/client';
+import { uuid } from '../uuid';
+import { Connection } from './connection';
+import { CLOSED, type Command, type Frame, REFUSALS, type SentFrame, type UnsentLine } from './frames';
+import { lineOf, merged, type TalkLine, updated, type WireLine } from './lines';
+
+/** Lines that are asked for when a talk is opened, and at a time after that. */
+export const LINES_FIRST = 60;
+export const LINES_PAGE = 200;
+/** Every line comes before this order. */
+export const ORDER_MAX = 2 ** 31 - 1;
+const RETRY_MS = 2_000;
+/** Refusals that are about a command, not about a line that waits. */
+const OF_COMMANDS = ['unknown_line', 'impossible', 'not_owner'];
+
+/** What of a talk the server does not have. */
+export interface Unsent {
+  draft: string;
+  whisper: readonly number[] | null;
+  lines: readonly UnsentLine[];
+}
+
+export type Action = Command['type'] | 'edit';
+
+export abstract class Talk {
+  /** `idle`: somebody only looks, and there is no connection. */
+  state = $state<'idle' | 'connecting' | 'live' | 'lost' | 'ended'>('idle');
+  /** The code with which the server ended it for good. */
+  ended = $state<number | null>(null);
+  /** The latest lines have come. */
+  isLoaded = $state(false);
+  /** What this person heard, oldest first, without a gap up to the latest. */
+  lines = $state.raw<readonly TalkLine[]>([]);
+  hasEarlier = $state(false);
+  unsent = $state.raw<readonly UnsentLine[]>([]);
+  draft = $state('');
+  /** The seats that the draft is to be whispered to; null where it is said aloud. */
+  whisper = $state.raw<readonly number[] | null>(null);
+  /** The character who is at work on a line, and what there is of it. */
+  typing = $state.raw<{ seat: number | null; text: string } | null>(null);
+  /** The line that is being written anew or further, and what there is of it. */
+  rewriting = $state.raw<{ line: string; text: string } | null>(null);
+  /** Why an answer is late, missing or not the model's, for people. */
+  trouble = $state<string | null>(null);
+  /** What was refused, for people. */
+  failure = $state<string | null>(null);
+  /** The address of the talk that was just begun from a line of this one. */
+  branch = $state<string | null>(null);
+
+  #connection: Connection | null = null;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #earlier: Promise<void> | null = null;
+  #isClosed = false;
+  /** The trouble is no more than a wait. */
+  #isSlow = false;
+
+  /** Its address on the page. */
+  abstract get path(): string;
+  /** Whether this person may do that with the line. */
+  abstract allows(action: Action, line: TalkLine): boolean;
+  /** Puts other words in place of a line's. */
+  abstract edit(line: TalkLine, text: string): Promise<void>;
+  /** Keeps what the server does not have, for the next time that the talk is opened in this tab. */
+  abstract save(): void;
+  /** The latest lines before this order, oldest first. */
+  protected abstract linesBefore(order: number, limit: number): Promise<readonly WireLine[]>;
+  /** Path and query of its WebSocket. */
+  protected abstract address(): string;
+  /** Sees every frame before the rest is done with it. */
+  protected abstract notice(frame: Frame): void;
+
+  /** A character is at work on a line. */
+  get isBusy(): boolean {
+    return this.typing !== null || this.rewriting !== null;
+  }
+
+  get mayStop(): boolean {
+    return this.isBusy;
+  }
+
+  /** Loads the latest lines, and connects. */
+  open(): void {
+    if (this.state !== 'idle') return;
+    this.state = 'connecting';
+    void this.#load();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#connection?.close();
+  }
+
+  /** Says or whispers it, now or when the connection is back. */
+  say(content: string): void {
+    this.failure = this.trouble = null;
+    this.unsent = [...this.unsent, { id: uuid(), content, ...(this.whisper === null ? {} : { whisper: this.whisper }) }];
+    this.open();
+    if (this.unsent.length === 1) this.#sendFirst();
+  }
+
+  /** What comes of it is told to everybody who is there. */
+  command(command: Command): void {
+    this.send(command);
+  }
+
+  stop(): void {
+    this.send({ type: 'stop' });
+  }
+
+  /** Puts a page of earlier lines before those that there are. */
+  loadEarlier(): Promise<void> {
+    this.#earlier ??= this.linesBefore(this.lines[0]?.order ?? ORDER_MAX, LINES_PAGE)
+      .then((lines) => this.#prepend(lines, LINES_PAGE))
+      .finally(() => {
+        this.#earlier = null;
+      });
+    return this.#earlier;
+  }
+
+  /** Loads earlier lines until this one is there; without one, or where there is no such line, all of them. */
+  async loadBackTo(line: string | null): Promise<void> {
+    while (this.hasEarlier && !this.#isClosed && !this.lines.some(({ id }) => id === line)) await this.loadEarlier();
+  }
+
+  protected send(frame: SentFrame): void {
+    this.failure = this.trouble = null;
+    this.#connection?.send(frame);
+  }
+
+  /** Whatever else has to be known before it is shown. */
+  protected async prepare(): Promise<void> {}
+
+  protected restore(unsent: Unsent | null): void {
+    if (unsent) [this.draft, this.whisper, this.unsent] = [unsent.draft, unsent.whisper, unsent.lines];
+  }
+
+  /** Null where there is nothing to keep. */
+  protected get toSave(): Unsent | null {
+    const isEmpty = this.draft === '' && this.whisper === null && this.unsent.length === 0;
+    return isEmpty ? null : { draft: this.draft, whisper: this.whisper, lines: this.unsent };
+  }
+
+  #prepend(lines: readonly WireLine[], asked: number): void {
+    this.lines = merged(this.lines, lines.map(lineOf));
+    this.hasEarlier = lines.length === asked && lines[0]?.order !== 1;
+  }
+
+  async #load(): Promise<void> {
+    try {
+      const [lines] = await Promise.all([this.linesBefore(ORDER_MAX, LINES_FIRST), this.prepare()]);
+      if (this.#isClosed) return;
+      this.#prepend(lines, LINES_FIRST);
+      this.#forgetHeard();
+      this.isLoaded = true;
+      this.#connection = new Connection({
+        address: () => this.address(),
+        onframe: (frame) => this.#take(frame),
+        onlost: () => this.#lost(),
+        onend: (code) => this.#end(code),
+      });
+    } catch (error) {
+      if (this.#isClosed) return;
+      if (isPassing(error)) {
+        this.#lost();
+        this.#timer = setTimeout(() => void this.#load(), RETRY_MS);
+      } else {
+        this.#end(error instanceof Refusal && error.status === 401 ? CLOSED.nobody : CLOSED.unknown);
+      }
+    }
+  }
+
+  #take(frame: Frame): void {
+    this.notice(frame);
+    switch (frame.type) {
+      case 'connection':
+        if (this.state === 'lost' && this.lines.length > 0) void this.#catchUp();
+        this.state = 'live';
+        this.#sendFirst();
+        break;
+      case 'echo':
+      case 'ai_response':
+        this.#heard(lineOf(frame));
+        break;
+      case 'changed':
+        this.lines = updated(this.lines, [lineOf(frame)]);
+        if (this.rewriting?.line === frame.id) this.rewriting = null;
+        if (this.#isSlow) this.trouble = null;
+        break;
+      case 'typing':
+      case 'delta':
+      case 'rewriting':
+      case 'rewrite_delta':
+        this.#writes(frame);
+        break;
+      case 'status':
+        this.#isSlow = frame.state === 'slow';
+        this.trouble = frame.state === 'writing' || (frame.state === 'stopped' && !this.tellsStop(frame.over)) ? null : frame.message;
+        if (frame.over) this.typing = this.rewriting = null;
+        break;
+      case 'help':
+        this.lines = this.lines.map((line) => (line.id === frame.answers ? { ...line, help: frame.content } : line));
+        break;
+      case 'error':
+        this.#refused(frame);
+    }
+  }
+
+  /** Whether a stop leaves a line without its answer, so that one should be offered another try. */
+  protected tellsStop(_isOver: boolean): boolean {
+    return false;
+  }
+
+  #writes(frame: Extract<Frame, { type: 'typing' | 'delta' | 'rewriting' | 'rewrite_delta' }>): void {
+    if ('content' in frame) this.trouble = null;
+    if (frame.type === 'rewriting') {
+      const before = frame.continues ? this.lines.find(({ id }) => id === frame.line)?.text : undefined;
+      this.rewriting = { line: frame.line, text: before === undefined ? '' : `${before} ` };
+    } else if (frame.type === 'rewrite_delta') {
+      if (this.rewriting?.line === frame.line) this.rewriting = { line: frame.line, text: this.rewriting.text + frame.content };
+    } else {
+      const seat = frame.seat ?? null;
+      const before = this.typing?.seat === seat ? this.typing.text : '';
+      this.typing = { seat, text: frame.type === 'delta' ? before + frame.content : '' };
+    }
+  }
+
+  /** A connection tells of the lines that were missed, and not of what was done to older ones meanwhile. */
+  async #catchUp(): Promise<void> {
+    const latest = await this.linesBefore(ORDER_MAX, LINES_FIRST).catch(() => []);
+    this.lines = updated(this.lines, latest.map(lineOf));
+  }
+
+  #heard(line: TalkLine): void {
+    const wasFirst = this.unsent[0]?.id === line.id;
+    if (!this.lines.some(({ id }) => id === line.id)) {
+      this.lines = merged(this.lines, [line]);
+      if (line.role === 'ai') this.#answered(line);
+    }
+    if (wasFirst) this.#sendFirst();
+    else this.#forgetHeard();
+  }
+
+  #answered(line: TalkLine): void {
+    if ((line.seating?.seat ?? null) === this.typing?.seat) this.typing = null;
+    // What went wrong stays on the page beside a line that is a stand-in's, or half of one.
+    if (this.#isSlow || !(line.isFallback || line.text.endsWith('…'))) this.trouble = null;
+  }
+
+  #forgetHeard(): void {
+    const left = this.unsent.filter((unsent) => !this.lines.some(({ id }) => id === unsent.id));
+    if (left.length < this.unsent.length) this.unsent = left;
+  }
+
+  /** The next line follows when the server has this one, so that they keep their order and an error is about the first. */
+  #sendFirst(): void {
+    this.#forgetHeard();
+    if (this.state !== 'live') return;
+    clearTimeout(this.#timer);
+    const [line] = this.unsent;
+    if (line) this.#connection?.send(line);
+  }
+
+  #refused({ code, message, retry_after }: Extract<Frame, { type: 'error' }>): void {
+    this.failure = REFUSALS[code] ?? message;
+    const [line, ...others] = this.unsent;
+    if (!line || OF_COMMANDS.includes(code)) return;
+    if (typeof retry_after === 'number') {
+      this.#timer = setTimeout(() => {
+        this.failure = null;
+        this.#sendFirst();
+      }, retry_after * 1000);
+      return;
+    }
+    this.unsent = others;
+    this.draft = [line.content, this.draft].filter((part) => part !== '').join('\n');
+    // A whisper that comes back to the box must not go out aloud with the next Enter.
+    this.whisper = line.whisper ?? this.whisper;
+    this.#sendFirst();
+  }
+
+  #lost(): void {
+    this.state = 'lost';
+    this.typing = this.rewriting = null;
+  }
+
+  #end(code: number): void {
+    this.close();
+    this.ended = code;
+    this.state = 'ended';
+    this.typing = this.rewriting = null;
+    // Where there is no talk, nothing waits to be said in it.
+    if (code !== CLOSED.nobody) this.restore({ draft: '', whisper: null, lines: [] });
+  }
+}

@@ -1,0 +1,115 @@
+import { describe, expect, it } from 'vitest';
+import { parse } from './frames';
+import { audienceInShort, lineOf, lineOfHash, merged, type Seating, type TalkLine, updated } from './lines';
+import { linked } from './links';
+import type { Member } from './rooms';
+import { excerpt, matches } from './search';
+import { pathOf, press, takePress, targetOf } from './target';
+import { LineWindow, SHOWN_FIRST, SHOWN_MAX } from './window.svelte';
+
+const line = (order: number, more = {}): TalkLine => lineOf({ id: `line-${order}`, order, role: 'ai', content: 'Hello.', timestamp: 'now', ...more });
+const orders = (lines: readonly TalkLine[]): number[] => lines.map(({ order }) => order);
+
+describe('frames', () => {
+  it('are read by their type', () => {
+    expect(parse('{"type":"connection","session_id":"s","character":"Tony"}')).toEqual({ type: 'connection', session_id: 's', character: 'Tony' });
+    expect(parse('{"type":"ai_response","id":"a","content":"hi"}')).toMatchObject({ id: 'a', content: 'hi' });
+    expect(parse('{"type":"error","code":"too_fast","message":"slow","retry_after":2}')).toMatchObject({ retry_after: 2 });
+  });
+
+  it.each(['', '7', 'null', '[]', '{"type":"echo"}', '{', undefined])('that are none are passed over: %s', (data) => {
+    expect(parse(data)).toBeNull();
+  });
+});
+
+describe('lines', () => {
+  it('are the same for two and at a table, but for the seating', () => {
+    const atTable = line(1, { seat: 2, from: 'Ines', heard_by: ['Ann'], versions: ['a', 'b'], chosen: 1 });
+    expect(atTable).toMatchObject({ versions: { count: 2, chosen: 1 }, seating: { seat: 2, from: 'Ines', isWhisper: false } });
+    expect(line(1)).toEqual({ ...atTable, versions: null, seating: null });
+  });
+
+  it('stand in their order, once each, however they came', () => {
+    expect(orders(merged([line(4), line(7)], [line(7), line(1)]))).toEqual([1, 4, 7]);
+  });
+
+  it('keep the help that came with them', () => {
+    const helped = [line(1, { help: 'Call 988.' })];
+    expect(merged(helped, [line(1)])[0]?.help).toBe('Call 988.');
+    expect(updated(helped, [line(1, { content: 'Other.' }), line(2)])).toMatchObject([{ text: 'Other.', help: 'Call 988.' }]);
+  });
+
+  it('tell who heard them only where somebody did not, the shorter way', () => {
+    const members: Member[] = ['Ann', 'Bob', 'Ines', 'Wren'].map((name, at) => ({ seat: at + 1, name, role: 'user', character: null, companion: null, present: true }));
+    const told = (heardBy: string[], isWhisper = false) => audienceInShort({ seat: 1, from: 'Ann', to: [], isWhisper, heardBy } satisfies Seating, members);
+    expect(told(['Ann', 'Bob', 'Ines', 'Wren'])).toBeNull();
+    expect(told(['Ann', 'Ines', 'Wren'])).toEqual({ words: 'Not heard by', names: ['Bob'] });
+    expect(told(['Ann', 'Ines'])).toEqual({ words: 'Heard only by', names: ['Ines'] });
+    expect(told(['Ann', 'Ines', 'Wren'], true)).toEqual({ words: 'Heard only by', names: ['Ines', 'Wren'] });
+  });
+
+  it('are named by the end of an address', () => {
+    const id = '0198f3b0-0000-7000-8000-000000000001';
+    expect([lineOfHash(`#m-${id}`), lineOfHash('#main'), lineOfHash('')]).toEqual([id, null, null]);
+  });
+});
+
+describe('the window on a long talk', () => {
+  const all = Array.from({ length: 5_000 }, (_, at) => line(2 * at + 1));
+
+  it('reaches every line on the way up and down, and never grows beyond its bound', () => {
+    const view = new LineWindow(() => all);
+    expect([view.end - view.start, view.isAtEnd]).toEqual([SHOWN_FIRST, true]);
+    for (let top = view.start; top > 0; top = view.start) {
+      view.earlier();
+      expect(view.start < top && view.end > top && view.end - view.start <= SHOWN_MAX).toBe(true);
+    }
+    for (let bottom = view.end; !view.isAtEnd; bottom = view.end) {
+      view.later();
+      expect(view.start < bottom && view.end > bottom && view.end - view.start <= SHOWN_MAX).toBe(true);
+    }
+  });
+
+  it('stays at its lines while others come before and after them', () => {
+    let loaded = all.slice(2_000, 2_100);
+    const view = new LineWindow(() => loaded);
+    view.hold();
+    const first = loaded[view.start];
+    loaded = all;
+    expect([loaded[view.start], view.end - view.start]).toEqual([first, SHOWN_MAX]);
+  });
+});
+
+describe('searching', () => {
+  it('needs every word, case and accents aside', () => {
+    expect([matches('ZOE sails', 'Zoë', 'She sails.'), matches('zoe rows', 'Zoë'), matches('', 'Zoë'), matches('茶', '我喜欢茶')]).toEqual([true, false, true, true]);
+  });
+
+  it('shows where a word stands, also far into a line', () => {
+    const pieces = excerpt(`${'word '.repeat(100)}😀 Café ${'more '.repeat(100)}`, 'cafe');
+    expect(pieces.filter(({ isFound }) => isFound)).toEqual([{ text: 'Café', isFound: true }]);
+    expect([pieces[0]?.text[0], pieces.at(-1)?.text]).toEqual(['…', '…']);
+  });
+});
+
+describe('help', () => {
+  it('has numbers to call and sites to open', () => {
+    const hrefs = (text: string) => linked(text).flatMap(({ href }) => href ?? []);
+    expect(hrefs('Call 988, 116 123 or 0800-0113, 24 hours a day; findahelpline.com has more.')).toEqual([
+      'tel:988',
+      'tel:116123',
+      'tel:08000113',
+      'https://findahelpline.com',
+    ]);
+    expect(linked('Nobody.')).toEqual([{ text: 'Nobody.' }]);
+  });
+});
+
+describe('beginning a talk', () => {
+  it.each([{ world: 'a&b', place: 'library' }, { world: 'a&b', with: 'ross' }, { conversation: 'one' }])('is done once for a press, and never for an address alone: %j', (target) => {
+    expect(targetOf(new URL(pathOf(target, 'a&b'), 'http://parlor.test').searchParams)).toEqual(target);
+    expect(takePress(target)).toBe(false);
+    press(target);
+    expect([takePress(target), takePress(target)]).toEqual([true, false]);
+  });
+});

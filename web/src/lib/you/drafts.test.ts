@@ -1,0 +1,42 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { clearDrafts, handOverDrafts, loadDraft, saveDraft } from './drafts';
+
+/** As a browser's: what is kept are its own keys. */
+class FakeStorage {
+  [key: string]: unknown;
+  getItem(key: string): unknown {
+    return this[key] ?? null;
+  }
+  setItem(key: string, value: string): void {
+    this[key] = value;
+  }
+  removeItem(key: string): void {
+    delete this[key];
+  }
+}
+
+describe('a draft', () => {
+  beforeEach(() => void vi.stubGlobal('sessionStorage', new FakeStorage()));
+  afterEach(() => void vi.unstubAllGlobals());
+
+  it('is found by its talk, and by nobody else', () => {
+    saveDraft('ann', 'one', { draft: 'Hello' });
+    expect([loadDraft('ann', 'one'), loadDraft('ann', 'two'), loadDraft('ben', 'one')]).toEqual([{ draft: 'Hello' }, null, null]);
+    clearDrafts();
+    expect(Object.keys(sessionStorage)).toEqual([]);
+  });
+
+  it('goes from a guest into their account', () => {
+    saveDraft('guest', 'one', { draft: 'Hello' });
+    handOverDrafts('guest', 'ann');
+    handOverDrafts('ann', 'ann');
+    expect([loadDraft('guest', 'one'), loadDraft('ann', 'one')]).toEqual([null, { draft: 'Hello' }]);
+  });
+
+  it('is none where the browser keeps nothing', () => {
+    vi.stubGlobal('sessionStorage', undefined);
+    saveDraft('ann', 'one', {});
+    clearDrafts();
+    expect(loadDraft('ann', 'one')).toBeNull();
+  });
+});

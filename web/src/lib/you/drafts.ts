@@ -1,0 +1,48 @@
+// What a person has written and the server does not have yet. It stays in this tab when the page is loaded again,
+// and is theirs alone.
+
+const PREFIX = 'parlor.waiting';
+const keyOf = (account: string, name: string): string => `${PREFIX}.${account}.${name}`;
+
+// A browser may keep nothing, or have no room: then a draft lasts as long as its page is open.
+
+export function loadDraft<T>(account: string, name: string): T | null {
+  try {
+    return JSON.parse(sessionStorage.getItem(keyOf(account, name)) ?? 'null') as T | null;
+  } catch {
+    return null;
+  }
+}
+
+/** Null takes it away. */
+export function saveDraft(account: string, name: string, draft: object | null): void {
+  try {
+    if (draft === null) sessionStorage.removeItem(keyOf(account, name));
+    else sessionStorage.setItem(keyOf(account, name), JSON.stringify(draft));
+  } catch {
+    // See above.
+  }
+}
+
+function keysFrom(start: string): string[] {
+  try {
+    return Object.keys(sessionStorage).filter((key) => key.startsWith(start));
+  } catch {
+    return [];
+  }
+}
+
+/** A guest's drafts go along into their account. */
+export function handOverDrafts(guest: string, account: string): void {
+  if (guest === account) return;
+  for (const key of keysFrom(keyOf(guest, ''))) {
+    const name = key.slice(keyOf(guest, '').length);
+    saveDraft(account, name, loadDraft(guest, name));
+    saveDraft(guest, name, null);
+  }
+}
+
+/** Nothing is kept of who leaves. */
+export function clearDrafts(): void {
+  for (const key of keysFrom(PREFIX)) sessionStorage.removeItem(key);
+}

@@ -1,0 +1,19 @@
+<script lang="ts">
+  import type { World } from '../../lib/api/client';
+  import { companionsOf } from '../../lib/companions/companions.svelte';
+  import { me } from '../../lib/me.svelte';
+  import WhoIsHere from '../you/WhoIsHere.svelte';
+  import OwnNest from './OwnNest.svelte';
+  import SampleNest from './SampleNest.svelte';
+
+  /** The nest as a stage with its column: one's own, or a sample for whoever has no account. */
+  let { world }: { world: World } = $props();
+
+  const owned = $derived(companionsOf(world.name));
+</script>
+
+<WhoIsHere level={2}>
+  {#key owned}
+    {#if me.account === null || me.isGuest}<SampleNest {world} />{:else}<OwnNest {owned} />{/if}
+  {/key}
+</WhoIsHere>

@@ -1,0 +1,89 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { describe, type World } from '../../lib/api/client';
+  import { askCandidates, type Candidate } from '../../lib/companions/companions.svelte';
+  import { Playback } from '../../lib/companions/playback.svelte';
+  import { sampleOf } from '../../lib/companions/sample';
+  import { theme } from '../../lib/theme.svelte';
+  import Later from '../Later.svelte';
+  import StageAndColumn from '../world/StageAndColumn.svelte';
+  import PlayedScene from './PlayedScene.svelte';
+  import Player from './Player.svelte';
+  import Scene from './Scene.svelte';
+
+  let { world }: { world: World } = $props();
+
+  /** What came of one sample is shown for so long before the next begins. */
+  const BETWEEN_MS = 7_000;
+  const RETRY_MS = 3_000;
+  const loadSheet = () => import('./MoveInSheet.svelte');
+
+  let kinds = $state.raw<readonly Candidate[] | null>(null);
+  let failure = $state<string | null>(null);
+  let round = $state(0);
+  let opened = $state<'new' | 'known' | null>(null);
+
+  const talk = $derived(kinds && sampleOf(world.name, kinds, round));
+  const playback = $derived(talk && new Playback(talk, () => undefined));
+
+  $effect(() => {
+    if (kinds !== null) return;
+    const load = (): void => void askCandidates(world.name).then((all) => (kinds = all), (error: unknown) => (failure = describe(error)));
+    load();
+    const timer = setInterval(load, RETRY_MS);
+    return () => clearInterval(timer);
+  });
+  $effect(() => {
+    const played = playback;
+    untrack(() => (theme.calm ? played?.skip() : played?.play()));
+    return () => played?.leave();
+  });
+  $effect(() => {
+    if (theme.calm || !playback?.done || playback.running) return;
+    const timer = setTimeout(() => (round += 1), BETWEEN_MS);
+    return () => clearTimeout(timer);
+  });
+</script>
+
+<StageAndColumn>
+  {#snippet stage()}
+    {#if playback}<PlayedScene {playback} />{:else}<Scene world={world.name} people={[]} at={Date.now()} />{/if}
+  {/snippet}
+  {#snippet column()}
+    <div class="sample">
+      <div class="invitation">
+        <p>Yours talk while you are away, and only you hear them.</p>
+        <button type="button" class="button primary" onclick={() => (opened = 'new')}>Choose your first companion</button>
+        <button type="button" class="button" onclick={() => (opened = 'known')}>Sign in</button>
+      </div>
+      {#if playback}
+        <Player {playback}>{#snippet about()}A made-up sample{/snippet}</Player>
+      {:else}
+        <p class="soft waiting" role="status">{kinds ? '' : (failure ?? 'One moment …')}</p>
+      {/if}
+    </div>
+  {/snippet}
+</StageAndColumn>
+
+{#if opened}<Later load={loadSheet} props={{ world, isNew: opened === 'new', onclose: () => (opened = null) }} as="sheet" />{/if}
+
+<style>
+  .sample {
+    display: grid;
+    grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
+  }
+  .invitation {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s2);
+    padding: var(--s3) var(--s4);
+    border-bottom: 1px solid var(--line);
+  }
+  .invitation p {
+    flex-basis: 100%;
+    font-size: var(--text-s);
+  }
+  .primary {
+    flex: 1;
+  }
+</style>

@@ -1,0 +1,30 @@
+<script lang="ts">
+  import Ellipsis from '@lucide/svelte/icons/ellipsis';
+  import NotebookPen from '@lucide/svelte/icons/notebook-pen';
+  import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
+  import type { ChatTalk } from '../../lib/talks/chat.svelte';
+  import AcquaintanceSheet from './AcquaintanceSheet.svelte';
+  import ChatSheet from './ChatSheet.svelte';
+
+  let { talk, name, acquaintance }: { talk: ChatTalk; name: string; acquaintance: Acquaintance | null } = $props();
+
+  let opened = $state<'acquaintance' | 'talk' | null>(null);
+  const onclose = (): null => (opened = null);
+</script>
+
+{#if acquaintance}
+  <button type="button" class="icon-button" aria-label="Memory and check-ins" title="Memory and check-ins" onclick={() => (opened = 'acquaintance')}>
+    <NotebookPen size={20} aria-hidden="true" />
+  </button>
+{/if}
+{#if talk.lines.length > 0}
+  <button type="button" class="icon-button" aria-label="This talk: title, a new one, delete" title="Title, a new talk, delete" onclick={() => (opened = 'talk')}>
+    <Ellipsis size={20} aria-hidden="true" />
+  </button>
+{/if}
+
+{#if opened === 'acquaintance' && acquaintance}
+  <AcquaintanceSheet {acquaintance} {name} {onclose} />
+{:else if opened === 'talk' && talk.session !== null}
+  <ChatSheet session={talk.session} character={talk.state === 'ended' ? null : talk.character} {name} {onclose} />
+{/if}

@@ -1,0 +1,29 @@
+<script lang="ts">
+  import { describe } from '../../lib/api/client';
+  import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
+  import type { Talk } from '../../lib/talks/talk.svelte';
+
+  let { talk, name, acquaintance }: { talk: Talk; name: string; acquaintance: Acquaintance } = $props();
+
+  // Without it there is only no line that says so; the sheet tells of what fails there.
+  $effect(() => void acquaintance.loadCheckIn().catch(() => undefined));
+
+  function end(): void {
+    acquaintance.endCheckIns().catch((error: unknown) => (talk.failure = describe(error)));
+  }
+</script>
+
+{#if acquaintance.checkIn}
+  <p class="soft">{name} may write first, at {acquaintance.checkIn.time}. <button type="button" onclick={end}>End it</button></p>
+{/if}
+
+<style>
+  p {
+    font-size: var(--text-s);
+  }
+  button {
+    padding: var(--s1);
+    color: var(--ink);
+    text-decoration: underline;
+  }
+</style>

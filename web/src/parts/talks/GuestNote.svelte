@@ -1,0 +1,47 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { plural } from '../../lib/format';
+  import { me } from '../../lib/me.svelte';
+  import type { Talk } from '../../lib/talks/talk.svelte';
+
+  let { talk, onkeep }: { talk: Talk; onkeep: () => void } = $props();
+
+  /** With so few left the button stands out. */
+  const FEW = 3;
+
+  const left = $derived(me.account?.guest?.linesLeft ?? 0);
+  const latest = $derived(talk.lines.findLast(({ role }) => role === 'user')?.id);
+
+  // The server counts, over all talks and tabs.
+  $effect(() => {
+    void [latest, talk.failure];
+    untrack(() => void me.recount());
+  });
+</script>
+
+<div class="guest" class:spent={left === 0}>
+  <p role="status">{left === 0 ? 'Your lines as a guest are used up. With an account you go on where you are.' : `You are a guest, with ${plural(left, 'line')} left.`}</p>
+  <button type="button" class="button small" class:primary={left <= FEW} onclick={onkeep}>Keep this talk</button>
+</div>
+
+<style>
+  .guest {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+    gap: var(--s3);
+    margin-bottom: var(--s1);
+    color: var(--ink-soft);
+    font-size: var(--text-s);
+    line-height: 1.25;
+  }
+  .spent,
+  .button:not(.primary) {
+    color: var(--ink);
+  }
+  @media (height <= 20rem) {
+    .guest:not(.spent) {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,80 @@
+<script lang="ts">
+  import { casts } from '../../lib/casts.svelte';
+  import type { AnyTalk, Company } from '../../lib/talks/company';
+  import { RoomTalk } from '../../lib/talks/room.svelte';
+  import Line from './Line.svelte';
+  import TalkFace from './TalkFace.svelte';
+
+  /** What stands before the first line: whom one sits with, and, until one has spoken, something to begin with. */
+  let { talk, company, onsay }: { talk: AnyTalk; company: Company; onsay: (text: string) => void } = $props();
+
+  const OPENERS_MAX = 2;
+
+  const { character, faces, world } = $derived(company);
+  const slugs = $derived('others' in faces ? faces.others.map((member) => member.character) : [character?.slug]);
+  const cast = $derived(world ? (casts.of(world.name) ?? []).filter(({ slug }) => slugs.includes(slug)) : []);
+  const isForTwo = $derived(slugs.length === 1);
+  const isFresh = $derived(talk.lines.length === 0 && talk.unsent.length === 0);
+  const likes = $derived([...new Set(character?.likes ?? cast.flatMap((one) => (isForTwo ? one.likes : one.likes.slice(0, 1))))]);
+  const openers = $derived([isForTwo ? 'Hello! How was your day?' : 'Hello, everybody!', ...likes.slice(0, OPENERS_MAX).map((like) => `Tell me about ${like}.`)]);
+  const advice = $derived.by(() => {
+    if (talk instanceof RoomTalk && talk.room?.joined_in) return 'They may pass on what you say aloud.';
+    return isForTwo ? '' : 'Call somebody by name, and they answer.';
+  });
+
+  function begin(opener: string): void {
+    document.getElementById('words')?.focus({ preventScroll: true });
+    onsay(opener);
+  }
+</script>
+
+<li class="introduction">
+  <TalkFace of={faces} size="6rem" />
+  {#if isForTwo && cast[0]?.about}<p class="speech about">{cast[0].about}</p>{/if}
+  <p class="soft note">
+    {isForTwo && (character || slugs[0]) ? `${company.name} is an AI character: no person writes their lines.` : 'No person writes the lines of those marked AI.'}
+    {#if world?.model === null}Here they are scripted, without a language model: expect good manners, not real answers.{/if}
+    {advice}
+  </p>
+</li>
+{#if character?.greeting}
+  <Line by="ai" name={character.name} text={character.greeting}>
+    {#snippet face()}<TalkFace of={faces} size="2.25rem" />{/snippet}
+  </Line>
+{/if}
+{#if isFresh && talk.state !== 'ended'}
+  <li class="openers">
+    {#each openers as opener (opener)}<button type="button" class="button small" onclick={() => begin(opener)}>{opener}</button>{/each}
+  </li>
+{/if}
+
+<style>
+  .introduction {
+    display: grid;
+    justify-items: center;
+    gap: var(--s3);
+    max-width: 34rem;
+    margin: 0 auto var(--s3);
+    text-align: center;
+    text-wrap: pretty;
+  }
+  .about {
+    font-size: 1.125rem;
+    line-height: 1.4;
+  }
+  .note {
+    font-size: var(--text-xs);
+  }
+  .openers {
+    display: flex;
+    flex-wrap: wrap;
+    justify-content: center;
+    gap: var(--s2);
+  }
+  .button {
+    border-radius: var(--round-full);
+    background: var(--panel);
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+</style>

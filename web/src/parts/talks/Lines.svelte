@@ -1,0 +1,168 @@
+<script lang="ts">
+  import Ellipsis from '@lucide/svelte/icons/ellipsis';
+  import { tick } from 'svelte';
+  import { clock } from '../../lib/clock.svelte';
+  import { fullTime, moment } from '../../lib/format';
+  import { router } from '../../lib/router.svelte';
+  import type { AnyTalk, Company } from '../../lib/talks/company';
+  import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
+  import { RoomTalk } from '../../lib/talks/room.svelte';
+  import Confirm from '../Confirm.svelte';
+  import Names from '../Names.svelte';
+  import HelpNote from './HelpNote.svelte';
+  import Introduction from './Introduction.svelte';
+  import KnowsSheet from './KnowsSheet.svelte';
+  import Line from './Line.svelte';
+  import LineEditor from './LineEditor.svelte';
+  import LineTools from './LineTools.svelte';
+  import Log from './Log.svelte';
+  import MemberFace from './MemberFace.svelte';
+  import TalkFace from './TalkFace.svelte';
+
+  let { talk, company, onsay }: { talk: AnyTalk; company: Company; onsay: (text: string) => void } = $props();
+
+  const FACE = '2.25rem';
+  const DAY_MS = 86_400_000;
+
+  let log: Log | undefined = $state();
+  /** The line whose tools are out, and the one with which something is being done. */
+  let opened = $state<string | null>(null);
+  let wanted = $state.raw<{ what: 'edit' | 'delete' | 'knows'; line: TalkLine } | null>(null);
+
+  const table = $derived(talk instanceof RoomTalk ? talk : null);
+  const isMixed = $derived((table?.members.length ?? 0) > 2);
+  const last = $derived(talk.lines.findLast(({ isDeleted }) => !isDeleted));
+  const marked = $derived(lineOfHash(router.hash));
+  /** Times are told anew when the day changes, not with every step of the clock. */
+  const today = $derived(new Date(clock.now).setHours(0, 0, 0, 0) + DAY_MS / 2);
+
+  export function follow(): void {
+    log?.follow();
+  }
+
+  const speakerOf = ({ role, seating }: TalkLine): 'ai' | 'own' | 'person' =>
+    role === 'ai' ? 'ai' : seating === null || seating.seat === table?.room?.you ? 'own' : 'person';
+  const namesAt = (seats: readonly number[] = []): string[] => seats.flatMap((seat) => table?.memberAt(seat)?.name ?? []);
+
+  async function closeEditor(line: TalkLine): Promise<void> {
+    wanted = null;
+    await tick();
+    document.getElementById(anchorOf(line.id))?.querySelector('button')?.focus();
+  }
+</script>
+
+{#snippet faceOf(seat: number | null | undefined, name: string, role: string)}
+  {#if table?.room}
+    <MemberFace world={table.room.world} who={table.memberAt(seat) ?? { name, role }} size={FACE} />
+  {:else}
+    <TalkFace of={company.faces} size={FACE} />
+  {/if}
+{/snippet}
+
+{#snippet said(line: TalkLine)}
+  {@const { seating } = line}
+  {@const name = seating?.from ?? company.name}
+  {@const anew = talk.rewriting?.line === line.id ? talk.rewriting.text : null}
+  {@const audience = seating && table && audienceInShort(seating, table.members)}
+  {@const hasTools = line.id === last?.id && line.role === 'ai'}
+  {#snippet editor()}<LineEditor {talk} {line} onclose={() => closeEditor(line)} />{/snippet}
+  <Line
+    id={anchorOf(line.id)}
+    isMarked={marked === line.id}
+    by={speakerOf(line)}
+    {name}
+    {isMixed}
+    to={isMixed || seating?.isWhisper ? seating?.to : undefined}
+    isWhisper={seating?.isWhisper}
+    text={anew || line.text}
+    stage={anew === '' ? 'unsent' : 'said'}
+    editor={wanted?.what === 'edit' && wanted.line.id === line.id ? editor : undefined}
+  >
+    {#snippet face()}{@render faceOf(seating?.seat, name, line.role)}{/snippet}
+    <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
+    {#if audience}<span class="audience">· {audience.words} <Names names={audience.names} /></span>{/if}
+    {#if line.isFallback}<span>· Scripted, since the language model gave no answer</span>{/if}
+    {#if !hasTools}
+      <button type="button" class="icon-button more" aria-label="More" title="More" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
+        <Ellipsis size={16} aria-hidden="true" />
+      </button>
+    {/if}
+    {#if hasTools || opened === line.id}<LineTools {talk} {line} onwant={(what) => (wanted = { what, line })} />{/if}
+  </Line>
+  {#if line.help}<li class="help"><HelpNote text={line.help} /></li>{/if}
+{/snippet}
+
+<Log bind:this={log} {talk}>
+  {#snippet beginning()}
+    <Introduction {talk} {company} {onsay} />
+  {/snippet}
+  {#snippet line(one, before)}
+    {#if table && one.order > (before?.order ?? (talk.hasEarlier ? one.order : 0)) + 1}
+      <li class="missed soft">Something was said that you didn’t hear</li>
+    {/if}
+    {#if !one.isDeleted}{@render said(one)}{/if}
+  {/snippet}
+  {#snippet ending()}
+    {#if talk.typing}
+      {@const { seat, text } = talk.typing}
+      {@const name = table?.memberAt(seat)?.name ?? company.name}
+      <Line by="ai" {name} {isMixed} {text} stage="typing">
+        {#snippet face()}{@render faceOf(seat, name, 'ai')}{/snippet}
+      </Line>
+    {/if}
+    {#each talk.unsent as { id, content, whisper } (id)}
+      <Line by="own" name="You" {isMixed} to={namesAt(whisper)} isWhisper={whisper !== undefined} text={content} stage="unsent">on its way</Line>
+    {/each}
+    {#if talk.trouble}
+      <li class="trouble">
+        <p role="status">{talk.trouble}</p>
+        {#if last && !talk.isBusy && talk.allows('regenerate', last)}
+          <button type="button" class="button small" onclick={() => talk.command({ type: 'regenerate', line: last.id })}>Try again</button>
+        {/if}
+      </li>
+    {/if}
+  {/snippet}
+</Log>
+
+{#if wanted?.what === 'delete'}
+  {@const { id } = wanted.line}
+  <Confirm
+    title="Delete this line?"
+    text="Its words go for good, also from what characters remember."
+    drop={async () => talk.command({ type: 'delete', line: id })}
+    onclose={() => (wanted = null)}
+  />
+{:else if wanted?.what === 'knows'}
+  <KnowsSheet {table} {company} line={wanted.line} onclose={() => (wanted = null)} />
+{/if}
+
+<style>
+  .more {
+    width: 2rem;
+    height: 1.5rem;
+  }
+  .help {
+    justify-self: center;
+  }
+  .missed {
+    display: flex;
+    align-items: center;
+    gap: var(--s3);
+    font-size: var(--text-xs);
+    text-align: center;
+  }
+  .missed::before,
+  .missed::after {
+    content: '';
+    flex: 1;
+    border-top: 1px dashed var(--line-strong);
+  }
+  .trouble {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--s2);
+    color: var(--velvet);
+    font-size: var(--text-s);
+  }
+</style>

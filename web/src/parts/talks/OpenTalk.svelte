@@ -1,0 +1,100 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { noteAlike } from '../../lib/companions/marks.svelte';
+  import { me } from '../../lib/me.svelte';
+  import { to } from '../../lib/route';
+  import { router } from '../../lib/router.svelte';
+  import { ChatTalk } from '../../lib/talks/chat.svelte';
+  import { companyOf, type AnyTalk } from '../../lib/talks/company';
+  import { CLOSED } from '../../lib/talks/frames';
+  import { gallery } from '../../lib/talks/gallery.svelte';
+  import { talkList } from '../../lib/talks/list.svelte';
+  import { RoomTalk } from '../../lib/talks/room.svelte';
+  import { entitle } from '../../lib/title.svelte';
+  import Notice from '../Notice.svelte';
+  import Room from './Room.svelte';
+
+  interface Props {
+    /** Ids: of who is here; of the character of a talk for two; of the session, if there is one yet, or of the room. */
+    account: string;
+    character: string | null;
+    id: string | null;
+    onkeep: () => void;
+  }
+  let { account, character, id, onkeep }: Props = $props();
+
+  /** The list of talks is asked for again when no line has come for so long. */
+  const SETTLE_MS = 400;
+
+  let talk = $state.raw<AnyTalk | null>(null);
+
+  const company = $derived(talk && companyOf(talk));
+  const found = $derived(character === null ? null : gallery().find(character));
+  const latest = $derived(talk?.lines.at(-1)?.id);
+  /** With whom they talked is gone: what was said can be read. */
+  const isOver = $derived(talk instanceof ChatTalk && talk.ended === CLOSED.unknown && found === null && talk.lines.length > 0);
+  const isNobody = $derived(talk?.state === 'idle' && found === null);
+  const isReady = $derived(talk instanceof ChatTalk ? talk.isLoaded || (id === null && found !== undefined) : talk?.isLoaded);
+
+  entitle(() => [isReady ? company?.title : 'A talk']);
+
+  // A new talk's address gets its id once the server has told it, and it stays the same talk.
+  $effect(() => {
+    const [who, wanted] = [character, id];
+    untrack(() => {
+      if (talk instanceof ChatTalk && wanted !== null && talk.character === who && talk.session === wanted) return;
+      talk?.close();
+      talk = who === null ? new RoomTalk(account, wanted ?? '') : new ChatTalk(account, who, wanted);
+    });
+  });
+  $effect(() => () => untrack(() => talk)?.close());
+  $effect(() => {
+    const path = talk instanceof ChatTalk && talk.session !== null ? talk.path : null;
+    if (path !== null) untrack(() => id === null && router.go(path, { replace: true, stay: true }));
+  });
+  $effect(() => {
+    // Nothing is kept of who has signed out.
+    if (talk?.account === me.account?.id) talk?.save();
+  });
+  $effect(() => {
+    if (latest === undefined) return;
+    const timer = setTimeout(() => void talkList().load(), SETTLE_MS);
+    return () => clearTimeout(timer);
+  });
+  $effect(() => {
+    if (talk instanceof RoomTalk) noteAlike(talk.members.flatMap(({ character, companion }) => (character && companion ? { character, creatureId: companion } : [])));
+  });
+
+  const toTalks = { action: 'Your talks', onaction: () => router.go(to.talks()) };
+</script>
+
+{#if talk?.ended === CLOSED.nobody}
+  <Notice level={1} urgent title="You are signed out" text="Sign in again, and the talk goes on where it was." action="Sign in" onaction={() => me.forget()} />
+{:else if isNobody || (talk?.state === 'ended' && !isOver)}
+  {#if talk instanceof RoomTalk}
+    <Notice
+      level={1}
+      urgent
+      title="You have no seat at this table"
+      text={talk.room ? 'The talk was deleted, or your seat was taken away.' : 'It was deleted, or it is somebody else’s. It takes an invitation link to get in.'}
+      {...toTalks}
+    />
+  {:else if found && talk?.ended === CLOSED.forbidden && me.isGuest}
+    <Notice level={1} title="{found.name} talks with those who have an account" text="It takes a username and a password, and your talks come along." action="Make an account" onaction={onkeep} />
+  {:else if found}
+    <Notice
+      level={1}
+      urgent
+      title="This talk can’t be opened"
+      text="It was deleted, or it is somebody else’s. You can have one of your own with {found.name}."
+      action="Sit down with {found.name}"
+      onaction={() => router.go(to.chatWith(found.id))}
+    />
+  {:else}
+    <Notice level={1} urgent title="Nobody is here" text="The character is gone, or they are for somebody else alone." {...toTalks} />
+  {/if}
+{:else if talk && company && (isReady || (talk instanceof ChatTalk && talk.state === 'lost'))}
+  {#key talk}<Room {talk} {company} {onkeep} />{/key}
+{:else}
+  <p class="soft waiting" role="status">{talk?.state === 'lost' ? 'The server can’t be reached; trying again …' : 'One moment …'}</p>
+{/if}

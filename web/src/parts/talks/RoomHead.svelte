@@ -1,0 +1,95 @@
+<script lang="ts">
+  import ArrowLeft from '@lucide/svelte/icons/arrow-left';
+  import type { Snippet } from 'svelte';
+  import { heading } from '../../lib/heading';
+  import { to } from '../../lib/route';
+  import { standing, type AnyTalk, type Company } from '../../lib/talks/company';
+  import TalkFace from './TalkFace.svelte';
+
+  /** `children` are the buttons for the whole talk. */
+  let { talk, company, children }: { talk: AnyTalk; company: Company; children: Snippet } = $props();
+
+  /** The page of the one character, where everybody may see it. */
+  const profile = $derived.by(() => {
+    const { character, faces } = company;
+    if (character) return character.visibility === 'public' ? to.character(character.world, character.slug) : null;
+    const slug = 'others' in faces && faces.others.length === 1 ? faces.others[0]?.character : null;
+    return slug && company.world ? to.character(company.world.name, slug) : null;
+  });
+</script>
+
+<div class="head">
+  <a class="icon-button" href={to.talks()} aria-label="Back to your talks" title="Back to your talks"><ArrowLeft size={20} aria-hidden="true" /></a>
+  <svelte:element this={profile ? 'a' : 'span'} class="portrait" href={profile} aria-label={profile && `About ${company.name}`} title={profile && `About ${company.name}`}>
+    <TalkFace of={company.faces} size="2.75rem" />
+  </svelte:element>
+  <div class="titles">
+    <h1 id="talk-title" use:heading title={company.title}><bdi>{company.title}</bdi></h1>
+    <p class="soft state {talk.state}" role="status">{standing(talk, company)}</p>
+  </div>
+  {@render children()}
+  <button type="button" class="button small skip" onclick={() => document.getElementById('words')?.focus()}>Skip to the text box</button>
+</div>
+
+<style>
+  .head {
+    position: relative;
+    display: flex;
+    align-items: center;
+    gap: var(--s2);
+    padding: var(--s2) clamp(var(--s2), 1.5vw, var(--s4));
+    border-bottom: 1px solid var(--line);
+    background: var(--wall-high);
+  }
+  .head > :global(:not(.titles)) {
+    flex: none;
+  }
+  .portrait {
+    display: flex;
+    border-radius: 50%;
+  }
+  .titles {
+    flex: 1;
+    min-width: 0;
+  }
+  h1,
+  .state:not(.lost) {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  h1 {
+    font-size: var(--text-l);
+    line-height: 1.25;
+  }
+  .state {
+    font-size: var(--text-s);
+    line-height: 1.3;
+  }
+  .state.lost {
+    color: var(--velvet);
+  }
+  .skip {
+    position: absolute;
+    z-index: 1;
+    top: calc(100% + var(--s2));
+    left: var(--s2);
+    background: var(--panel);
+  }
+  .skip:not(:focus) {
+    clip-path: inset(50%);
+    pointer-events: none;
+  }
+  /* With large text there is room for the name or the face. */
+  @media (width < 20rem) {
+    .portrait {
+      display: none;
+    }
+  }
+  /* Over an on-screen keyboard the words come first. */
+  @media (height <= 20rem) {
+    .head {
+      display: none;
+    }
+  }
+</style>

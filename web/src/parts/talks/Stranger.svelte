@@ -1,0 +1,56 @@
+<script lang="ts">
+  import { casts } from '../../lib/casts.svelte';
+  import { heading } from '../../lib/heading';
+  import { to } from '../../lib/route';
+  import { gallery } from '../../lib/talks/gallery.svelte';
+  import { plainOf } from '../../lib/talks/marks';
+  import { worlds } from '../../lib/worlds.svelte';
+  import SignIn from '../you/SignIn.svelte';
+  import Gallery from './Gallery.svelte';
+  import TalkFace from './TalkFace.svelte';
+
+  interface Props {
+    /** The id of the character by whose address somebody came. */
+    character: string | null;
+    /** The address is that of somebody's talk. */
+    isTalk: boolean;
+  }
+  let { character, isTalk }: Props = $props();
+
+  const found = $derived(character === null ? null : gallery().find(character));
+  const world = $derived(worlds.all?.find(({ name }) => name === found?.world));
+  const about = $derived(found && casts.of(found.world)?.find(({ slug }) => slug === found.slug)?.about);
+
+  $effect(() => {
+    if (found) document.title = `${found.name} · Parlor`;
+  });
+</script>
+
+{#if found}
+  <SignIn
+    title={found.name}
+    lead={isTalk ? 'Sign in, and your talk goes on where it was.' : about || plainOf(found.greeting ?? '') || 'Sit down with them.'}
+    asGuest={world?.guests && !isTalk ? `Talk with ${found.name}` : undefined}
+  >
+    {#snippet picture()}<TalkFace of={{ name: found.name, character: found.id }} size="8rem" />{/snippet}
+  </SignIn>
+{:else if found === undefined}
+  <p class="soft waiting" role="status">One moment …</p>
+{:else if isTalk || character !== null}
+  <SignIn title="A talk" lead="Sign in to go to your seat. If you have none here yet, ask for an invitation link." />
+{:else if worlds.all?.some(({ guests, talk }) => guests && talk !== null)}
+  <div class="page">
+    <h1 class="page-title" use:heading>Talks</h1>
+    <p class="soft lead">Choose somebody and begin: the first ten lines need no account. Been here before? <a href={to.you()}>Sign in</a>.</p>
+    <Gallery />
+  </div>
+{:else}
+  <SignIn title="Talks" lead="Sit down with somebody from the house. Your talks are kept for you until you come back." />
+  <div class="page"><Gallery /></div>
+{/if}
+
+<style>
+  .lead {
+    margin-block: var(--s1) var(--s5);
+  }
+</style>

@@ -1,0 +1,55 @@
+<script lang="ts">
+  import { gallery } from '../../lib/talks/gallery.svelte';
+  import type { Member } from '../../lib/talks/rooms';
+  import Face from '../Face.svelte';
+  import MemberFace from './MemberFace.svelte';
+
+  /** Whom a talk is with: one face, or up to three in the same room. */
+  type Company = { name: string; character: string } | { world: string; others: readonly Member[] };
+  let { of, size }: { of: Company; size: string } = $props();
+
+  const FACES_MAX = 3;
+
+  function pictureOf(id: string): string | null | undefined {
+    const found = gallery().find(id);
+    return found && found.picture;
+  }
+</script>
+
+{#if 'character' in of}
+  {@const { name, character } = of}
+  <Face {name} {size} picture={() => pictureOf(character)} />
+{:else}
+  {@const shown = of.others.slice(0, FACES_MAX)}
+  <span class="faces" style:--side={size}>
+    {#each shown as who (who.seat)}<span class="one"><MemberFace world={of.world} {who} size={shown.length > 1 ? `calc(${size} * 0.64)` : size} /></span>{/each}
+  </span>
+{/if}
+
+<style>
+  .faces {
+    position: relative;
+    display: block;
+    flex: none;
+    width: var(--side);
+    height: var(--side);
+  }
+  .one {
+    position: absolute;
+    top: 0;
+    left: 0;
+  }
+  .one:nth-child(2) {
+    inset: auto 0 0 auto;
+  }
+  .one:nth-child(3) {
+    inset: auto auto 0 -6%;
+  }
+  .one:first-child:nth-last-child(3) {
+    left: 18%;
+    top: -6%;
+  }
+  .one:nth-child(2):nth-last-child(2) {
+    right: -6%;
+  }
+</style>

@@ -1,0 +1,93 @@
+<script lang="ts">
+  import Armchair from '@lucide/svelte/icons/armchair';
+  import DoorOpen from '@lucide/svelte/icons/door-open';
+  import Ear from '@lucide/svelte/icons/ear';
+  import type { RoomTalk } from '../../../lib/talks/room.svelte';
+
+  let { talk }: { talk: RoomTalk } = $props();
+
+  const chosen = $derived(talk.members.filter(({ seat }) => talk.whisper?.includes(seat)));
+  /** Whoever was chosen and has left stays in the list, so that nobody whispers to them unawares. */
+  const listed = $derived(talk.members.filter((member) => member !== talk.you && (member.present || chosen.includes(member))));
+
+  function toggle(seat: number): void {
+    const seats = chosen.map((member) => member.seat);
+    talk.whisper = seats.includes(seat) ? seats.filter((other) => other !== seat) : [...seats, seat];
+  }
+</script>
+
+<!-- With one other there is nobody to keep anything from. -->
+<div class="tools" class:alone={talk.members.length <= 2 && talk.whisper === null && !talk.isAway}>
+  <button type="button" class="button small whispers" aria-pressed={talk.whisper !== null} onclick={() => (talk.whisper = talk.whisper === null ? [] : null)}>
+    <Ear size={16} aria-hidden="true" /> Whisper
+  </button>
+  <button type="button" class="button small" class:primary={talk.isAway} disabled={talk.state !== 'live'} onclick={() => talk.setPresent(talk.isAway)}>
+    {#if talk.isAway}<Armchair size={16} aria-hidden="true" /> Return to the table{:else}<DoorOpen size={16} aria-hidden="true" /> Leave the table{/if}
+  </button>
+  {#if talk.isAway}<p class="soft">What is said meanwhile you will never get.</p>{/if}
+</div>
+{#if talk.whisper !== null}
+  <fieldset>
+    <legend class="hidden-text">Who hears the whisper</legend>
+    {#each listed as member (member.seat)}
+      <label title={member.name}>
+        <input type="checkbox" checked={chosen.includes(member)} onchange={() => toggle(member.seat)} />
+        <span class="name">{member.name}</span>{member.present ? '' : '(away)'}
+      </label>
+    {:else}
+      <p class="soft">Nobody else is at the table.</p>
+    {/each}
+  </fieldset>
+{/if}
+
+<style>
+  .tools,
+  fieldset {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--s1) var(--s2);
+    margin-bottom: var(--s1);
+    font-size: var(--text-s);
+  }
+  .alone {
+    display: none;
+  }
+  .button.whispers[aria-pressed='true'],
+  label:has(:checked) {
+    border-color: var(--velvet);
+    background: var(--velvet-soft);
+  }
+  fieldset {
+    position: relative;
+    max-height: min(7rem, 20dvh);
+    overflow-y: auto;
+  }
+  label {
+    display: flex;
+    align-items: center;
+    gap: var(--s1);
+    max-width: min(14rem, 100%);
+    min-height: 2rem;
+    padding-inline: var(--s2) var(--s3);
+    border: 1px solid var(--line-strong);
+    border-radius: var(--round-full);
+    cursor: pointer;
+  }
+  input {
+    flex: none;
+    accent-color: var(--velvet);
+  }
+  .name {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  /* Over an on-screen keyboard the words come first. */
+  @media (height <= 20rem) {
+    .tools,
+    fieldset {
+      display: none;
+    }
+  }
+</style>

@@ -1,0 +1,119 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { hasChat } from '../lib/front';
+  import { heading } from '../lib/heading';
+  import { feed } from '../lib/live/feed.svelte';
+  import { me } from '../lib/me.svelte';
+  import { router } from '../lib/router.svelte';
+  import { askLines, type FoundLines } from '../lib/talks/found';
+  import { gallery } from '../lib/talks/gallery.svelte';
+  import { talkList } from '../lib/talks/list.svelte';
+  import { peopleFor, peopleOf } from '../lib/talks/people';
+  import { matches } from '../lib/talks/search';
+  import { entitle } from '../lib/title.svelte';
+  import { worlds } from '../lib/worlds.svelte';
+  import FoundLineList from '../parts/talks/FoundLineList.svelte';
+  import PersonCards from '../parts/talks/PersonCards.svelte';
+  import SearchBox from '../parts/talks/SearchBox.svelte';
+  import TalkList from '../parts/talks/TalkList.svelte';
+
+  /** It is searched when no key has come for so long. */
+  const PAUSE_MS = 250;
+  const PEOPLE_FIRST = 6;
+
+  const q = $derived(router.query.get('q')?.trim() ?? '');
+  let typed = $state(untrack(() => q));
+  /** Grows when the same words are asked for again. */
+  let round = $state(0);
+  let lines = $state.raw<FoundLines | null>(null);
+  let box: HTMLElement | undefined = $state();
+
+  const isKnown = $derived(me.ready && worlds.all !== null);
+  const people = $derived(q === '' ? [] : peopleFor(q, (worlds.all ?? []).flatMap(peopleOf)));
+  const talks = $derived(q === '' || !me.ready ? [] : talkList().all.filter(({ name, title }) => matches(q, name, title)));
+  const outcome = $derived.by(() => {
+    if (q === '') return 'Type a name, an interest, or a few words that were said.';
+    if (lines === null) return 'Searching …';
+    const isAny = people.length + talks.length + lines.own.length + lines.public.length > 0;
+    return isAny || lines.failure ? '' : 'Nothing has all of these words. Try fewer, or others.';
+  });
+
+  entitle(() => [q, 'Search']);
+  feed.leave();
+
+  $effect(() => {
+    if (untrack(() => q) === '') box?.querySelector('input')?.focus();
+  });
+  $effect(() => {
+    const asked = q;
+    untrack(() => typed.trim() !== asked && (typed = asked));
+  });
+  $effect(() => {
+    const wanted = typed.trim();
+    const timer = setTimeout(() => wanted !== q && router.ask({ q: wanted }), PAUSE_MS);
+    return () => clearTimeout(timer);
+  });
+  $effect(() => {
+    const [list, characters] = [talkList(), gallery()];
+    if (isKnown && me.visitor !== 'stranger') untrack(() => void Promise.all([list.loadAll(), worlds.all?.some(hasChat) && characters.load()]));
+  });
+  $effect(() => {
+    void [round, me.visitor];
+    lines = null;
+    if (q === '' || !isKnown) return;
+    let isCurrent = true;
+    void untrack(() => askLines(q, worlds.all ?? [])).then((found) => isCurrent && (lines = found));
+    return () => (isCurrent = false);
+  });
+</script>
+
+<div class="page search">
+  <h1 class="page-title" use:heading>Search</h1>
+  <div class="box" bind:this={box}><SearchBox label="Characters, talks and lines" bind:value={typed} /></div>
+  <p class="soft" role="status">{outcome}</p>
+  {#if lines?.failure}<p role="alert">{lines.failure} <button type="button" class="button small" onclick={() => (round += 1)}>Try again</button></p>{/if}
+  {#if people.length > 0}
+    <section aria-labelledby="found-people">
+      <h2 id="found-people">Characters</h2>
+      <PersonCards {people} first={PEOPLE_FIRST} leadsTo="page" />
+    </section>
+  {/if}
+  {#if talks.length > 0}
+    <section aria-labelledby="found-talks">
+      <h2 id="found-talks">Your talks</h2>
+      <TalkList {talks} />
+    </section>
+  {/if}
+  {#if lines && lines.own.length > 0}
+    <section aria-labelledby="found-own">
+      <h2 id="found-own">Said in your talks</h2>
+      <FoundLineList lines={lines.own} query={q} />
+      {#if !lines.isComplete}<p class="soft more">These are the latest. Add a word to find older ones.</p>{/if}
+    </section>
+  {/if}
+  {#if lines && lines.public.length > 0}
+    <section aria-labelledby="found-public">
+      <h2 id="found-public">Said in the worlds</h2>
+      <FoundLineList lines={lines.public} query={q} />
+    </section>
+  {/if}
+</div>
+
+<style>
+  .search {
+    max-width: 54rem;
+  }
+  .box {
+    margin-block: var(--s4) var(--s3);
+  }
+  section {
+    margin-top: var(--s5);
+  }
+  h2 {
+    margin-bottom: var(--s3);
+    font-size: var(--text-l);
+  }
+  .more {
+    margin-top: var(--s3);
+  }
+</style>

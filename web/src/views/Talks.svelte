@@ -1,0 +1,124 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { hasChat } from '../lib/front';
+  import { heading } from '../lib/heading';
+  import { feed } from '../lib/live/feed.svelte';
+  import { me } from '../lib/me.svelte';
+  import { to } from '../lib/route';
+  import { router } from '../lib/router.svelte';
+  import { gallery } from '../lib/talks/gallery.svelte';
+  import { talkList } from '../lib/talks/list.svelte';
+  import { targetOf } from '../lib/talks/target';
+  import { worlds } from '../lib/worlds.svelte';
+  import Notice from '../parts/Notice.svelte';
+  import Gallery from '../parts/talks/Gallery.svelte';
+  import Joining from '../parts/talks/Joining.svelte';
+  import OpenTalk from '../parts/talks/OpenTalk.svelte';
+  import Stranger from '../parts/talks/Stranger.svelte';
+  import YourTalks from '../parts/talks/YourTalks.svelte';
+  import KeepSheet from '../parts/you/KeepSheet.svelte';
+  import WhoIsHere from '../parts/you/WhoIsHere.svelte';
+
+  const RETRY_MS = 3_000;
+
+  let keeps = $state(false);
+
+  const { route } = $derived(router);
+  const character = $derived(route.view === 'chat' ? route.character : null);
+  /** The id of the session or room in the address. */
+  const current = $derived(route.view === 'chat' ? route.session : route.view === 'room' ? route.id : null);
+  const isOpen = $derived(character !== null || current !== null);
+  const target = $derived(isOpen ? null : targetOf(router.query));
+  const isKnown = $derived(me.ready && me.account !== null && worlds.all !== null);
+
+  feed.leave();
+
+  $effect(() => {
+    if (!isOpen) document.title = 'Talks · Parlor';
+  });
+  $effect(() => {
+    const [list, people] = [talkList(), gallery()];
+    if (isKnown) untrack(() => void Promise.all([list.load(), worlds.all?.some(hasChat) && people.load()]));
+  });
+  // What could not be loaded is asked for again.
+  $effect(() => {
+    const failed = [talkList(), gallery()].filter(({ error }) => error !== null);
+    const timer = failed.length > 0 ? setInterval(() => void Promise.all(failed.map((one) => one.load())), RETRY_MS) : undefined;
+    return () => clearInterval(timer);
+  });
+</script>
+
+<WhoIsHere>
+  {#if worlds.all?.every(({ talk, rooms }) => talk === null && !rooms)}
+    <Notice level={1} title="Here one only listens" text="The characters of this house talk among themselves." action="Listen to them" onaction={() => router.go(to.home())} />
+  {:else if target}
+    {#key router.query.toString()}<Joining {target} world={worlds.all?.find(({ name }) => name === router.query.get('world')) ?? null} />{/key}
+  {:else if me.account === null}
+    <Stranger {character} isTalk={current !== null} />
+  {:else}
+    {@const account = me.account.id}
+    {#key me.visitor}
+      <div class="talks-page" class:open={isOpen}>
+        {#if !isOpen}
+          <div class="greeting">
+            <h1 class="page-title" use:heading>Good to see you{me.address}</h1>
+            {#if me.isGuest}<button type="button" class="button primary" onclick={() => (keeps = true)}>Keep your talks</button>{/if}
+          </div>
+        {/if}
+        <YourTalks {current} />
+        {#if isOpen}
+          <OpenTalk {account} {character} id={current} onkeep={() => (keeps = true)} />
+        {:else}
+          <div class="choice"><Gallery /></div>
+        {/if}
+      </div>
+    {/key}
+  {/if}
+</WhoIsHere>
+
+{#if keeps && me.isGuest}<KeepSheet onclose={() => (keeps = false)} />{/if}
+
+<style>
+  .talks-page {
+    display: grid;
+    grid-template: auto minmax(0, 1fr) / clamp(17rem, 21vw, 24rem) minmax(0, 1fr);
+    height: var(--free);
+  }
+  .talks-page > :global(.talks) {
+    grid-area: 1 / 1 / span 2;
+  }
+  .open {
+    grid-template-rows: minmax(0, 1fr) 0;
+  }
+  .greeting {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    justify-content: space-between;
+    gap: var(--s3);
+    padding: var(--s5) var(--gutter) var(--s3);
+  }
+  .choice {
+    position: relative;
+    overflow-y: auto;
+    padding: var(--s2) var(--gutter) var(--s7);
+  }
+  @media (width <= 60rem) {
+    .talks-page {
+      grid-template-columns: minmax(0, 1fr);
+    }
+    .talks-page:not(.open) {
+      display: block;
+      height: auto;
+    }
+    .talks-page > :global(.talks) {
+      max-height: 60svh;
+      margin: 0 var(--gutter) var(--s5);
+      border: 1px solid var(--line);
+      border-radius: var(--round-m);
+    }
+    .open > :global(.talks) {
+      display: none;
+    }
+  }
+</style>

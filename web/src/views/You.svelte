@@ -1,0 +1,144 @@
+<script lang="ts">
+  import Download from '@lucide/svelte/icons/download';
+  import type { Snippet } from 'svelte';
+  import { describe } from '../lib/api/client';
+  import { hasChat } from '../lib/front';
+  import { heading } from '../lib/heading';
+  import { feed } from '../lib/live/feed.svelte';
+  import { me } from '../lib/me.svelte';
+  import { to } from '../lib/route';
+  import { entitle } from '../lib/title.svelte';
+  import { worlds } from '../lib/worlds.svelte';
+  import Confirm from '../parts/Confirm.svelte';
+  import NameForm from '../parts/you/NameForm.svelte';
+  import OwnCharacters from '../parts/you/OwnCharacters.svelte';
+  import PasswordForm from '../parts/you/PasswordForm.svelte';
+  import SignIn from '../parts/you/SignIn.svelte';
+  import SignIns from '../parts/you/SignIns.svelte';
+  import ThemeChoice from '../parts/you/ThemeChoice.svelte';
+  import WhoIsHere from '../parts/you/WhoIsHere.svelte';
+
+  /** Grows with each new password, which ends the other signings in. */
+  let changes = $state(0);
+  let failure = $state<string | null>(null);
+  /** For whom it is asked whether all that is theirs is to go. */
+  let leaving = $state<string | null>(null);
+
+  const mayOperate = $derived(worlds.all?.some((world) => world.mayOperate) ?? false);
+
+  entitle(() => ['You']);
+  feed.leave();
+
+  function signOut(): void {
+    failure = null;
+    me.signOut().catch((error: unknown) => (failure = describe(error)));
+  }
+</script>
+
+{#snippet part(id: string, title: string, body: Snippet)}
+  <section aria-labelledby={id}>
+    <h2 {id}>{title}</h2>
+    <div class="body">{@render body()}</div>
+  </section>
+{/snippet}
+{#snippet look()}<ThemeChoice />{/snippet}
+{#snippet operations()}<p><a href={to.ops()}>Operations</a> shows how the server is doing.</p>{/snippet}
+{#snippet characters()}<OwnCharacters />{/snippet}
+{#snippet signIns()}{#key changes}<SignIns />{/key}{/snippet}
+{#snippet kept()}
+  <p class="soft">Your account, every talk with all that was said in it, and the characters that you made, as one file.</p>
+  <a href="/me/export" download class="button"><Download size={18} aria-hidden="true" /> Save it all</a>
+{/snippet}
+{#snippet leave()}
+  <p class="soft">{me.isGuest ? 'Your talks are forgotten.' : 'Your account goes, and all that belongs to it.'} There is no way back.</p>
+  <button type="button" class="button danger" onclick={() => (leaving = me.visitor)}>{me.isGuest ? 'Delete your talks' : 'Delete your account'}</button>
+{/snippet}
+
+<WhoIsHere>
+  {#key me.visitor}
+    {#if me.account === null || me.isGuest}
+      <SignIn
+        title="You"
+        lead={me.isGuest
+          ? 'You are here as a guest. With an account your talks come along, and there is no end to your lines.'
+          : 'With an account your talks are kept, characters call you by your name, and you can make some of your own.'}
+      />
+      <div class="page you">
+        {@render part('theme-title', 'Theme', look)}
+        {#if mayOperate}{@render part('operations-title', 'This server', operations)}{/if}
+        {#if me.isGuest}{@render part('delete-title', 'Leave', leave)}{/if}
+      </div>
+    {:else}
+      {@const { account } = me}
+      {#snippet name()}<NameForm {account} />{/snippet}
+      {#snippet password()}<PasswordForm username={account.username} ondone={() => (changes += 1)} />{/snippet}
+      <div class="page you">
+        <div class="head">
+          <div>
+            <h1 class="page-title" use:heading>You{me.address}</h1>
+            <p class="soft">You sign in as <bdi>{account.username}</bdi>. Nobody else is told.</p>
+          </div>
+          <button type="button" class="button" onclick={signOut}>Sign out</button>
+          {#if failure}<p class="danger" role="alert">{failure}</p>{/if}
+        </div>
+        {@render part('name-title', 'What they call you', name)}
+        {#if worlds.all?.some(hasChat)}{@render part('characters-title', 'Your characters', characters)}{/if}
+        {@render part('theme-title', 'Theme', look)}
+        {@render part('password-title', 'Password', password)}
+        {@render part('sign-ins-title', 'Where you are signed in', signIns)}
+        {#if mayOperate}{@render part('operations-title', 'This server', operations)}{/if}
+        {@render part('export-title', 'What is kept of you', kept)}
+        {@render part('delete-title', 'Leave', leave)}
+      </div>
+    {/if}
+  {/key}
+</WhoIsHere>
+
+{#if leaving === me.visitor}
+  <Confirm
+    title={me.isGuest ? 'Delete your talks?' : 'Delete your account?'}
+    text="Your talks and all else that is kept of you go, for good."
+    asks={!me.isGuest}
+    drop={(password) => me.vanish(password)}
+    onclose={() => (leaving = null)}
+  />
+{/if}
+
+<style>
+  .you {
+    max-width: 66rem;
+  }
+  .head {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    justify-content: space-between;
+    gap: var(--s3);
+    margin-bottom: var(--s5);
+  }
+  section {
+    display: grid;
+    grid-template-columns: minmax(0, 17rem) minmax(0, 36rem);
+    gap: var(--s3) var(--s5);
+    padding-block: var(--s5);
+    border-top: 1px solid var(--line);
+  }
+  h2 {
+    font-size: var(--text-l);
+  }
+  .body {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    justify-items: start;
+    gap: var(--s3);
+  }
+  .danger {
+    color: var(--velvet);
+    border-color: currentColor;
+  }
+  @media (width <= 46rem) {
+    section {
+      grid-template-columns: minmax(0, 1fr);
+    }
+  }
+</style>
