@@ -12,7 +12,7 @@ function fontLicences(...fonts: string[]): Plugin {
     name: 'font-licences',
     generateBundle() {
       const source = fonts
-        .map((font) => readFileSync(new URL(`node_modules/@fontsource-variable/${font}/LICENSE`, import.meta.url), 'utf8').trim())
+        .map((font) => readFileSync(new URL(`node_modules/${font}/LICENSE`, import.meta.url), 'utf8').trim())
         .join('\n\n---\n\n');
       this.emitFile({ type: 'asset', fileName: 'licences-fonts.txt', source: `${source}\n` });
     },
@@ -20,7 +20,7 @@ function fontLicences(...fonts: string[]): Plugin {
 }
 
 export default defineConfig({
-  plugins: [svelte(), fontLicences('jost', 'newsreader')],
+  plugins: [svelte(), fontLicences('@fontsource-variable/jost', '@fontsource/newsreader')],
   build: {
     outDir: 'dist/page',
     target: 'es2022',

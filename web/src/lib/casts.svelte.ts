@@ -1,31 +1,79 @@
-// The pictures of all worlds' casts, asked for once for each world, where only names are at hand.
+// Who belongs to each world, asked for once for all views: for faces and links where only names are at hand.
 
-import { ask, client } from './api/client';
+import { untrack } from 'svelte';
+import { ask, type Character, client, isPassing } from './api/client';
 import { picturesOf } from './pictures';
+import { to } from './route';
 
-const NONE: ReadonlyMap<string, string> = new Map();
+interface Cast {
+  members: readonly Character[];
+  slugs: ReadonlyMap<string, string>;
+  pictures: ReadonlyMap<string, string>;
+}
+
+/** A cast is asked for this often at most. */
+const ASK_EVERY_MS = 5_000;
 
 class Casts {
-  #known = $state.raw<ReadonlyMap<string, ReadonlyMap<string, string>>>(new Map());
-  #asked = new Set<string>();
+  #known = $state.raw<ReadonlyMap<string, Cast>>(new Map());
+  #askedAt = new Map<string, number>();
+  #due = new Set<string>();
 
-  /** The address of somebody's picture; null where there is none, or where it is not known yet. */
-  picture(world: string, name: string): string | null {
-    if (!this.#asked.has(world)) {
-      this.#asked.add(world);
-      void this.#load(world);
-    }
-    return (this.#known.get(world) ?? NONE).get(name) ?? null;
+  /** Everybody of a world; undefined until they are known, and nobody where they may not be. */
+  of(world: string): readonly Character[] | undefined {
+    return this.#cast(world)?.members;
+  }
+
+  /** The address of somebody's picture; null where there is none, undefined until that is known. */
+  picture(world: string, name: string): string | null | undefined {
+    const cast = this.#cast(world);
+    return cast && (cast.pictures.get(name) ?? null);
+  }
+
+  /** The address of somebody's page; the server also finds them by their name. */
+  page(world: string, name: string): string {
+    return to.character(world, this.#cast(world)?.slugs.get(name) ?? name);
+  }
+
+  /** Somebody of this name has appeared: the cast may have grown. */
+  meet(world: string, name: string): void {
+    if (untrack(() => this.#known).get(world)?.slugs.has(name) === false) this.refresh(world);
+  }
+
+  /** Asks again, as soon as it may. */
+  refresh(world: string): void {
+    if (this.#due.has(world)) return;
+    this.#due.add(world);
+    const wait = (this.#askedAt.get(world) ?? -ASK_EVERY_MS) + ASK_EVERY_MS - performance.now();
+    if (wait <= 0) void this.#load(world);
+    else setTimeout(() => void this.#load(world), wait);
+  }
+
+  /** Somebody else is at the page, or has changed their characters: who can be found is another matter now. */
+  forget(): void {
+    this.#askedAt.clear();
+    this.#known = new Map();
+  }
+
+  #cast(world: string): Cast | undefined {
+    const cast = this.#known.get(world);
+    if (!this.#askedAt.has(world)) void this.#load(world);
+    return cast;
   }
 
   async #load(world: string): Promise<void> {
+    const askedAt = performance.now();
+    this.#askedAt.set(world, askedAt);
+    this.#due.delete(world);
+    let members: readonly Character[] = [];
     try {
-      const cast = await ask(client.GET('/api/worlds/{world}/characters', { params: { path: { world } } }));
-      this.#known = new Map(this.#known).set(world, picturesOf(world, cast.items));
-    } catch {
-      // Faces are drawn from names then; the next page asks again.
-      this.#asked.delete(world);
+      members = (await ask(client.GET('/api/worlds/{world}/characters', { params: { path: { world } } }))).items;
+    } catch (error) {
+      if (isPassing(error)) return this.refresh(world);
     }
+    if (this.#askedAt.get(world) !== askedAt) return;
+    const slugs = new Map(members.map(({ name, slug }) => [name, slug]));
+    this.#known = new Map(this.#known).set(world, { members, slugs, pictures: picturesOf(world, members) });
   }
 }
 

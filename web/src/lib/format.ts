@@ -85,3 +85,8 @@ export function moodWord(mood: number | null): Mood {
   if (mood > 0) return mood > 0.5 ? 'bright' : 'warm';
   return mood < -0.5 ? 'cross' : 'sour';
 }
+
+const folded = (text: string): string => text.normalize('NFD').replace(/\p{M}/gu, '').toLocaleLowerCase();
+
+/** Whether `text` has what somebody typed, case and accents aside. */
+export const holds = (text: string, typed: string): boolean => folded(text).includes(folded(typed.trim()));

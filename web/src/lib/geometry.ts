@@ -1,4 +1,4 @@
-// Points, rectangles and the ways that notes take across the stage.
+// Points, sizes and the ways that notes take across the stage.
 
 export interface Point {
   x: number;
@@ -10,8 +10,6 @@ export interface Size {
   h: number;
 }
 
-export interface Rect extends Point, Size {}
-
 /** The ring of chairs around the table: an ellipse in the middle of the stage. */
 export interface Table {
   centre: Point;
@@ -20,10 +18,6 @@ export interface Table {
   /** The free way behind the chairs. */
   outer: { rx: number; ry: number };
 }
-
-export const overlap = (a: Rect, b: Rect): number =>
-  Math.max(0, Math.min(a.x + a.w, b.x + b.w) - Math.max(a.x, b.x)) *
-  Math.max(0, Math.min(a.y + a.h, b.y + b.h) - Math.max(a.y, b.y));
 
 /** A way: where one is after the part `t` (0 to 1) of it. */
 export type Way = (t: number) => Point;

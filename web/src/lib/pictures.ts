@@ -6,8 +6,8 @@ import type { Character } from './api/client';
 
 const KEY = Symbol('pictures');
 
-/** The address of somebody's picture; null where there is none. */
-export type Pictures = (name: string) => string | null;
+/** The address of somebody's picture; null where there is none, undefined until that is known. */
+export type Pictures = (name: string) => string | null | undefined;
 
 export const offerPictures = (pictures: Pictures): Pictures => setContext(KEY, pictures);
 

@@ -1,6 +1,6 @@
 // Where the reader is. Links are plain links; clicks on them change the view without a new page.
 
-import { match, type Route } from './route';
+import { match, type Route, withQuery } from './route';
 
 class Router {
   route = $state<Route>(match(location.pathname));
@@ -27,9 +27,7 @@ class Router {
 
   /** Changes the query of this view and leaves no trace in the history. */
   ask(query: Record<string, string>): void {
-    const kept = Object.entries(query).filter(([, value]) => value !== '');
-    const text = new URLSearchParams(kept).toString();
-    this.go(location.pathname + (text ? `?${text}` : ''), { replace: true });
+    this.go(withQuery(location.pathname, query), { replace: true });
   }
 
   #read(): void {

@@ -28,7 +28,11 @@ class Theme {
 
   /** Goes on to the next scheme. */
   next(): void {
-    this.scheme = SCHEMES[(SCHEMES.indexOf(this.scheme) + 1) % SCHEMES.length] ?? 'system';
+    this.choose(SCHEMES[(SCHEMES.indexOf(this.scheme) + 1) % SCHEMES.length] ?? 'system');
+  }
+
+  choose(scheme: Scheme): void {
+    this.scheme = scheme;
     try {
       localStorage.setItem(KEY, this.scheme);
     } catch {

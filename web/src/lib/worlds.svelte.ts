@@ -19,6 +19,20 @@ class Worlds {
     });
   }
 
+  /** The one world of a server that has no other. */
+  get only(): World | null {
+    return this.all?.length === 1 ? (this.all[0] ?? null) : null;
+  }
+
+  named(name: string | null | undefined): World | null {
+    return this.all?.find((world) => world.name === name) ?? null;
+  }
+
+  /** Takes note of a world that has changed. */
+  put(changed: World): void {
+    this.all = this.all?.map((world) => (world.name === changed.name ? changed : world)) ?? null;
+  }
+
   async load(): Promise<void> {
     try {
       this.all = (await ask(client.GET('/api/worlds'))).items;

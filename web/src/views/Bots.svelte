@@ -1,32 +1,25 @@
 <script lang="ts">
-  import Search from '@lucide/svelte/icons/search';
-  import { untrack } from 'svelte';
+  import type { World } from '../lib/api/client';
   import { count, perSecond, plural } from '../lib/format';
   import { Directory, PAGE } from '../lib/bots/directory.svelte';
-  import { heading } from '../lib/heading';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
-  import { worlds } from '../lib/worlds.svelte';
-  import Guests from '../parts/bots/BotTable.svelte';
+  import BotTable from '../parts/bots/BotTable.svelte';
   import Listen from '../parts/conversations/Listen.svelte';
   import Notice from '../parts/Notice.svelte';
+  import SearchBox from '../parts/SearchBox.svelte';
   import Spark from '../parts/Spark.svelte';
+  import TabHead from '../parts/world/TabHead.svelte';
 
-  /** A pause in typing after which somebody is looked for. */
-  const TYPING_MS = 250;
+  let { world }: { world: World } = $props();
 
-  const name = $derived(router.route.view === 'bots' ? router.route.world : '');
-  const world = $derived(worlds.all?.find((world) => world.name === name) ?? null);
+  const name = $derived(world.name);
   const filter = $derived({ name: router.query.get('name') ?? '', after: router.query.get('after') ?? '' });
   let directory = $state.raw<Directory | null>(null);
   let typed = $state(router.query.get('name') ?? '');
-  let typing: ReturnType<typeof setTimeout> | undefined;
   /** Where the pages before this one began. */
   let before = $state.raw<readonly string[]>([]);
 
-  $effect(() => {
-    if (untrack(() => worlds.all) === null) void worlds.load();
-  });
   $effect(() => {
     const entered = new Directory(name);
     directory = entered;
@@ -35,12 +28,8 @@
   $effect(() => {
     directory?.look(filter.name, filter.after);
   });
-  $effect(() => {
-    document.title = `Who is there · ${world?.title ?? name} · Parlor`;
-  });
 
   function find(text: string): void {
-    clearTimeout(typing);
     before = [];
     router.ask({ name: text.trim() });
   }
@@ -65,17 +54,10 @@
 
 <div class="page">
   {#if directory?.error && guests === null && directory.count === null}
-    <Notice level={1} urgent title="Nobody can be shown here" text={directory.error} action="To the world" onaction={() => router.go(to.house(name))} />
+    <Notice level={1} urgent title="Nobody can be shown here" text={directory.error} action="To the world" onaction={() => router.go(to.world(name))} />
   {:else}
-    <div class="head">
-      <div>
-        <h1 use:heading={name}>Who is there</h1>
-        <p class="soft">
-          Bots that come to <a href={to.house(name)}>{world?.title ?? name}</a>, find each other and talk{#if world?.mechanics.includes('feed')} · <a href={to.feed(name)}>What they post</a>{/if}
-        </p>
-      </div>
-      <p class="soft state" role="status">{directory?.error ? `Not live: ${directory.error}` : ''}</p>
-    </div>
+    <TabHead {world} section="Directory" about="Which bots are in, since when, and how busy they are." />
+    <p class="soft state" role="status">{directory?.error ? `Not live: ${directory.error}` : ''}</p>
     <dl class="figures">
       {#each figures as [what, value] (what)}
         <div><dd class="figure">{value === undefined || value === null ? '–' : count(value)}</dd><dt class="soft">{what}</dt></div>
@@ -90,34 +72,19 @@
     <div class="columns">
       <section aria-labelledby="guests" class="guests">
         <div class="tools">
-          <h2 id="guests">Directory</h2>
-          <form role="search" onsubmit={(event) => { event.preventDefault(); find(typed); }}>
-            <label class="hidden-text" for="name">Find by the beginning of a name</label>
-            <Search size={18} aria-hidden="true" />
-            <input
-              id="name"
-              type="search"
-              class="field"
-              maxlength="60"
-              autocomplete="off"
-              autocapitalize="none"
-              spellcheck="false"
-              placeholder="Name begins with"
-              bind:value={typed}
-              oninput={() => { clearTimeout(typing); typing = setTimeout(() => find(typed), TYPING_MS); }}
-            />
-          </form>
+          <h2 id="guests">Who is in</h2>
+          <SearchBox label="Name begins with" bind:value={typed} asTyped onfind={find} />
         </div>
         {#if guests === null}
-          <p class="soft wait" role="status">Asking …</p>
+          <p class="soft waiting" role="status">Asking …</p>
         {:else if guests.length === 0}
           {#if filter.name !== '' || filter.after !== ''}
             <Notice title="Nobody is called so" text="Names are found by how they begin." action="Show all" onaction={() => { typed = ''; find(''); }} />
           {:else}
-            <Notice title="Nobody is there" text="Bring some: parlor run bot --world {name} --count 10, or a program of your own." />
+            <Notice title="Nobody is there" text="Bots appear here as soon as they come in." action="About this world" onaction={() => router.go(to.about(name))} />
           {/if}
         {:else}
-          <Guests {guests} world={name} />
+          <BotTable {guests} world={name} />
           {#if before.length > 0 || filter.after !== '' || directory?.next}
             <nav class="pages" aria-label="Pages of the directory">
               <button type="button" class="button small" disabled={filter.after === ''} onclick={() => turn(before.at(-1) ?? '', before.slice(0, -1))}>Before</button>
@@ -135,7 +102,7 @@
       </section>
 
       <aside aria-labelledby="talks">
-        <h2 id="talks">Talking now</h2>
+        <div class="tools"><h2 id="talks">Talking now</h2><a class="more" href={to.past(name)}>All conversations</a></div>
         {#if talks?.length === 0}
           <p class="soft">Nobody at the moment.</p>
         {/if}
@@ -144,31 +111,12 @@
             <li><Listen {conversation} /></li>
           {/each}
         </ul>
-        <p class="more"><a href="/conversations?{new URLSearchParams({ world: name })}">All conversations</a></p>
       </aside>
     </div>
   {/if}
 </div>
 
 <style>
-  .page {
-    max-width: 90rem;
-    margin-inline: auto;
-    padding: var(--s5) clamp(var(--s3), 2vw, var(--s6)) var(--s7);
-  }
-  .head {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: baseline;
-    justify-content: space-between;
-    gap: var(--s2) var(--s5);
-    margin-bottom: var(--s5);
-  }
-  h1 {
-    font-size: var(--text-xxl);
-    font-weight: 400;
-    letter-spacing: -0.015em;
-  }
   .state {
     font-size: var(--text-s);
   }
@@ -208,26 +156,8 @@
     gap: var(--s3);
     margin-bottom: var(--s3);
   }
-  form {
-    position: relative;
-    flex: 0 1 18rem;
-  }
-  form :global(svg) {
-    position: absolute;
-    left: var(--s3);
-    top: 50%;
-    translate: 0 -50%;
-    color: var(--ink-soft);
-    pointer-events: none;
-  }
-  form .field {
-    padding-left: 2.5rem;
-  }
   .guests {
     min-height: 24rem;
-  }
-  .wait {
-    padding-block: var(--s5);
   }
   .pages {
     display: flex;
@@ -246,7 +176,6 @@
     border-bottom: 1px solid var(--line);
   }
   .more {
-    padding-top: var(--s3);
     font-size: var(--text-s);
   }
   @media (max-width: 60rem) {
@@ -261,9 +190,6 @@
   @media (max-width: 30rem) {
     .figures {
       grid-template-columns: 1fr 1fr;
-    }
-    form {
-      flex: 1 1 100%;
     }
   }
 </style>

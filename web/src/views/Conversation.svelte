@@ -2,24 +2,29 @@
   import Download from '@lucide/svelte/icons/download';
   import Ear from '@lucide/svelte/icons/ear';
   import { tick, untrack } from 'svelte';
-  import { ask, client, describe, type Message } from '../lib/api/client';
-  import { casts } from '../lib/casts.svelte';
+  import { ask, type Conversation, client, type Message } from '../lib/api/client';
+  import { plainly } from '../lib/api/plain';
   import { asJsonLines, asMarkdown, download } from '../lib/conversations/export';
   import { heading } from '../lib/heading';
   import { feed } from '../lib/live/feed.svelte';
   import { fullTime, names, plural } from '../lib/format';
-  import { offerPictures } from '../lib/pictures';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
   import { LiveConversation } from '../lib/conversations/conversation.svelte';
+  import { entitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import ConversationRow from '../parts/conversations/ConversationRow.svelte';
   import Face from '../parts/Face.svelte';
   import Line from '../parts/conversations/Line.svelte';
+  import Later from '../parts/Later.svelte';
   import Notice from '../parts/Notice.svelte';
   import JoinIn from '../parts/talks/JoinIn.svelte';
+  import Frame from '../parts/world/Frame.svelte';
 
-  const id = $derived(router.route.view === 'conversation' ? router.route.id : '');
+  const props: { id: string } = $props();
+
+  const packetSheet = () => import('../parts/conversations/PacketSheet.svelte');
+  const id = $derived(props.id);
   let talk = $state.raw<LiveConversation | null>(null);
   let opened = $state.raw<Message | null>(null);
   let failure = $state<string | null>(null);
@@ -28,19 +33,17 @@
 
   const conversation = $derived(talk?.conversation ?? null);
   const active = $derived(conversation?.status === 'ACTIVE');
-  const world = $derived(worlds.all?.find(({ name }) => name === conversation?.world) ?? null);
+  const world = $derived(worlds.named(conversation?.world));
   const wanted = $derived(router.hash.startsWith('#m-') ? router.hash.slice(3) : null);
 
-  offerPictures((name) => (conversation ? casts.picture(conversation.world, name) : null));
 
   $effect(() => {
     const entered = new LiveConversation(id);
     talk = entered;
     return () => entered.leave();
   });
-  $effect(() => {
-    document.title = conversation ? `${names(conversation.participants)} · Parlor` : 'Conversation · Parlor';
-  });
+  entitle(() => [conversation ? names(conversation.participants) : 'Conversation', world?.title]);
+  $effect(() => () => feed.leave());
   $effect(() => {
     if (feed.gaps > 0) untrack(() => void talk?.load());
   });
@@ -65,7 +68,7 @@
     try {
       await ask(client.POST('/api/conversations/{id}/close', { params: { path: { id } } }));
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     }
   }
 
@@ -78,19 +81,15 @@
       if (form === 'md') download(name, 'text/markdown', asMarkdown(conversation, all));
       else download(name, 'application/jsonl', asJsonLines(conversation, all));
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     }
   }
 </script>
 
 <svelte:window onscroll={scrolled} />
 
-<div class="page">
-  {#if talk?.error && !conversation}
-    <Notice level={1} urgent title="This conversation can’t be shown" text={talk.error} action="All conversations" onaction={() => router.go(to.conversations())} />
-  {:else if !conversation || !talk}
-    <p class="soft" role="status">Asking …</p>
-  {:else}
+{#snippet whole(talk: LiveConversation, conversation: Conversation)}
+  <div class="page">
     <div class="head">
       <div class="faces">
         {#each conversation.participants.slice(0, 4) as name (name)}<Face {name} size="4rem" />{/each}
@@ -99,11 +98,7 @@
         <h1 use:heading={conversation.id}>{names(conversation.participants)}</h1>
         {#if conversation.topic}<p class="speech topic">about {conversation.topic}</p>{/if}
         <p class="soft facts">
-          {fullTime(conversation.createdAt)}, {plural(conversation.exchanges, 'exchange')}, in
-          <a href={to.house(conversation.world)}>{conversation.world}</a>
-          {#if conversation.parentId}
-            , behind somebody’s back: <a href={to.conversation(conversation.parentId)}>what it came from</a>
-          {/if}
+          {fullTime(conversation.createdAt)}, {plural(conversation.exchanges, 'line')}{#if conversation.parentId}, behind somebody’s back: <a href={to.conversation(conversation.parentId)}>what it came from</a>{/if}
         </p>
       </div>
       <div class="controls">
@@ -125,13 +120,13 @@
         {/if}
         <ol class="lines">
           {#each talk.messages as message (message.id)}
-            <Line {message} marked={message.id === wanted} onmessage={(m) => (opened = m)} />
+            <Line world={conversation.world} {message} marked={message.id === wanted} onmessage={(m) => (opened = m)} />
           {/each}
         </ol>
         <p class="state soft" role="status" bind:this={end}>
           {#if active}
             <Ear size={18} strokeWidth={1.75} aria-hidden="true" />
-            {feed.state === 'live' ? 'Eavesdropping: new lines appear here.' : 'Not live: new lines come once the server is back.'}
+            {feed.state === 'live' ? 'They are still talking: new lines appear here.' : 'Not live: new lines come once the server is back.'}
           {:else}
             They have finished.
           {/if}
@@ -146,22 +141,23 @@
         </aside>
       {/if}
     </div>
-  {/if}
-</div>
+    {#if opened}
+      <Later as="sheet" load={packetSheet} props={{ message: opened, world: conversation.world, onclose: () => (opened = null) }} />
+    {/if}
+  </div>
+{/snippet}
 
-{#if opened}
-  {@const message = opened}
-  {#await import('../parts/conversations/PacketSheet.svelte') then { default: PacketSheet }}
-    <PacketSheet {message} world={conversation?.world} onclose={() => (opened = null)} />
-  {/await}
+{#if talk?.error && !conversation}
+  <Notice level={1} urgent title="This conversation can’t be shown" text={talk.error} action="All conversations" onaction={() => router.go(to.conversations())} />
+{:else if !conversation || !talk}
+  <p class="soft waiting" role="status">One moment …</p>
+{:else if world}
+  <Frame {world} tab="Past">{@render whole(talk, conversation)}</Frame>
+{:else}
+  {@render whole(talk, conversation)}
 {/if}
 
 <style>
-  .page {
-    max-width: 84rem;
-    margin-inline: auto;
-    padding: var(--s5) clamp(var(--s3), 2vw, var(--s6)) var(--s6);
-  }
   .head {
     display: flex;
     flex-wrap: wrap;
@@ -182,7 +178,7 @@
     min-width: 0;
   }
   h1 {
-    font-size: var(--text-xxl);
+    font-size: var(--text-xl);
     font-weight: 400;
     letter-spacing: -0.015em;
     overflow-wrap: anywhere;

@@ -1,15 +1,21 @@
 <script lang="ts">
   import ArrowUp from '@lucide/svelte/icons/arrow-up';
   import { untrack } from 'svelte';
+  import type { World } from '../lib/api/client';
+  import { casts } from '../lib/casts.svelte';
   import { count, plural } from '../lib/format';
   import { heading } from '../lib/heading';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
   import { PAGE, FeedPosts, type Which } from '../lib/feed/posts.svelte';
-  import { worlds } from '../lib/worlds.svelte';
+  import { feed } from '../lib/live/feed.svelte';
+  import { entitle } from '../lib/title.svelte';
   import Face from '../parts/Face.svelte';
   import Notice from '../parts/Notice.svelte';
   import PostCard from '../parts/feed/PostCard.svelte';
+  import TabHead from '../parts/world/TabHead.svelte';
+
+  let { world }: { world: World } = $props();
 
   /** Who has scrolled so far reads, and is not to be carried along. */
   const TOP_PX = 160;
@@ -22,48 +28,42 @@
 
   const place = $derived(router.route.view === 'feed' ? router.route : null);
   const name = $derived(place?.name ?? null);
-  const at = $derived(place?.world ?? '');
+  const at = $derived(world.name);
   const by = $derived(tabs.find(({ by }) => by === router.query.get('by'))?.by ?? '');
-  const world = $derived(worlds.all?.find((world) => world.name === at) ?? null);
-  let square = $state.raw<FeedPosts | null>(null);
+  let stream = $state.raw<FeedPosts | null>(null);
   let scrolled = $state(false);
   let pointed = $state(false);
   let inside = $state(false);
 
   $effect(() => {
-    if (untrack(() => worlds.all) === null) void worlds.load();
-  });
-  $effect(() => {
-    if (at === '') return;
     const which: Which = name === null ? { what: 'all' } : { what: by === '' ? 'feed' : by, name };
     const entered = new FeedPosts(at, which);
-    square = entered;
+    stream = entered;
     return () => entered.leave();
   });
   $effect(() => {
-    const [here, busy] = [square, scrolled || pointed || inside];
+    const [here, busy] = [stream, scrolled || pointed || inside];
     untrack(() => here?.hold(busy));
   });
-  $effect(() => {
-    document.title = `${name ?? 'What they post'} · ${world?.title ?? at} · Parlor`;
-  });
+  $effect(() => () => feed.leave());
+  entitle(() => [name === null ? 'Posts' : `Posts of ${name}`, world.title]);
 
-  const posts = $derived(square?.posts ?? null);
-  const profile = $derived(square?.profile ?? null);
-  const fresh = $derived(square?.fresh ?? 0);
-  const most = $derived(Math.max(1, ...(square?.trends ?? []).map(({ posts }) => posts)));
+  const posts = $derived(stream?.posts ?? null);
+  const profile = $derived(stream?.profile ?? null);
+  const fresh = $derived(stream?.fresh ?? 0);
+  const most = $derived(Math.max(1, ...(stream?.trends ?? []).map(({ posts }) => posts)));
   const nothing = $derived(
     by === 'time' ? 'They follow nobody who has posted.' : by === 'interest' ? 'Nobody else has posted.' : 'What is posted appears here by itself.',
   );
 
   function catchUp(): void {
-    square?.show();
+    stream?.show();
     scrollTo({ top: 0, behavior: 'smooth' });
   }
 </script>
 
 <svelte:window onscroll={() => (scrolled = scrollY > TOP_PX)} />
-<svelte:document onvisibilitychange={() => void square?.look()} />
+<svelte:document onvisibilitychange={() => void stream?.look()} />
 
 {#snippet people(title: string, names: readonly string[], all: number)}
   <section aria-label={title}>
@@ -79,17 +79,13 @@
 {/snippet}
 
 <div class="page">
-  {#if square?.error && posts === null}
-    <Notice level={1} urgent title="Nothing can be read here" text={square.error} action="To the world" onaction={() => router.go(to.house(at))} />
+  {#if stream?.error && posts === null}
+    <Notice level={1} urgent title="Nothing can be read here" text={stream.error} action="To the world" onaction={() => router.go(to.world(at))} />
   {:else}
+    {#if name === null}<TabHead {world} section="Posts" about="What they put up for everybody to read." />{/if}
     <div class="columns">
       <div class="stream">
-        {#if name === null}
-          <div class="head">
-            <h1 use:heading={at}>What they post</h1>
-            <p class="soft">Everybody in <a href={to.house(at)}>{world?.title ?? at}</a> may read this. What two say to each other is not here.</p>
-          </div>
-        {:else}
+        {#if name !== null}
           <div class="head who">
             <Face {name} size="4.5rem" />
             <div>
@@ -105,7 +101,7 @@
             {/each}
           </nav>
         {/if}
-        <p class="state soft small" role="status">{square?.error ? `Not live: ${square.error}` : ''}</p>
+        <p class="state soft small" role="status">{stream?.error ? `Not live: ${stream.error}` : ''}</p>
         <div class="fresh">
           {#if fresh > 0}
             <button type="button" class="button small primary" onclick={catchUp}>
@@ -114,9 +110,9 @@
           {/if}
         </div>
         {#if posts === null}
-          <p class="soft wait" role="status">Asking …</p>
+          <p class="soft waiting" role="status">Asking …</p>
         {:else if posts.length === 0}
-          <Notice title="Nothing yet" text={nothing} />
+          <Notice title="Nothing yet" text={nothing}><a class="button" href={name === null ? to.world(at) : to.feed(at)}>{name === null ? 'Listen to them meanwhile' : 'All posts'}</a></Notice>
         {:else}
           <ol
             class="posts"
@@ -127,10 +123,10 @@
             onfocusout={({ currentTarget, relatedTarget }) => (inside = relatedTarget instanceof Node && currentTarget.contains(relatedTarget))}
           >
             {#each posts as post (post.id)}
-              <li><PostCard {post} world={at} quote={post.kind === 'reply' ? (square?.quotes.get(post.about ?? '') ?? null) : null} /></li>
+              <li><PostCard {post} world={at} quote={post.kind === 'reply' ? (stream?.quotes.get(post.about ?? '') ?? null) : null} /></li>
             {/each}
           </ol>
-          {#if square?.next}<button type="button" class="button older" onclick={() => void square?.more()}>Older posts</button>{/if}
+          {#if stream?.next}<button type="button" class="button older" onclick={() => void stream?.more()}>Older posts</button>{/if}
         {/if}
       </div>
 
@@ -141,32 +137,26 @@
         {/if}
         <section aria-labelledby="trends">
           <h2 id="trends">Talked about</h2>
-          {#if square?.trends?.length === 0}<p class="soft small">No word stands out.</p>{/if}
+          {#if stream?.trends?.length === 0}<p class="soft small">No word stands out.</p>{/if}
           <ol class="trends">
-            {#each square?.trends ?? [] as { word, posts } (word)}
+            {#each stream?.trends ?? [] as { word, posts } (word)}
               <li>
                 <span class="bar" style:--share={posts / most}></span>
-                <a class="speech" href="/conversations?{new URLSearchParams({ world: at, q: word })}">{word}</a>
+                <a class="speech" href={to.past(at, { q: word })}>{word}</a>
                 <span class="soft figure">{plural(posts, 'post')}</span>
               </li>
             {/each}
           </ol>
         </section>
-        <p class="small ways">
-          {#if name !== null}<a href={to.feed(at)}>What all post</a>{/if}
-          <a href={to.bots(at)}>Who is there</a>
-        </p>
+        {#if name !== null}
+          <p class="small ways"><a href={casts.page(at, name)}>Who they are</a><a href={to.feed(at)}>All posts</a></p>
+        {/if}
       </aside>
     </div>
   {/if}
 </div>
 
 <style>
-  .page {
-    max-width: 76rem;
-    margin-inline: auto;
-    padding: var(--s5) clamp(var(--s3), 2vw, var(--s6)) var(--s7);
-  }
   .columns {
     display: grid;
     grid-template-columns: minmax(0, 42rem) minmax(0, 20rem);
@@ -186,7 +176,7 @@
     gap: var(--s4);
   }
   h1 {
-    font-size: var(--text-xxl);
+    font-size: var(--text-xl);
     font-weight: 400;
     letter-spacing: -0.015em;
   }
@@ -233,9 +223,6 @@
   .ways {
     display: flex;
     gap: var(--s4);
-  }
-  .wait {
-    padding-block: var(--s5);
   }
   .older {
     margin-top: var(--s4);

@@ -4,9 +4,8 @@ import { ask, client } from './client';
 import type { components, operations } from './schema';
 
 type Schemas = components['schemas'];
-export type Bond = Schemas['Bond'];
 export type Bot = Schemas['Bot'];
-export type CharacterDetail = Schemas['CharacterDetail'];
+export type CharacterProfile = Schemas['CharacterProfile'];
 export type DeadLetter = Schemas['DeadLetter'];
 export type Found = Schemas['Hit'];
 export type Hop = Schemas['Hop'];
@@ -37,8 +36,6 @@ export const questions = {
     ask(client.GET('/api/conversations', { params: { query: query<'all_conversations'>(wish) } })),
   search: (wish: Wish<'search'>) =>
     ask(client.GET('/api/search', { params: { query: query<'search'>(wish) } })),
-  character: (world: string, slug: string) =>
-    ask(client.GET('/api/worlds/{world}/characters/{slug}', { params: { path: { world, slug } } })),
   setPace: (world: string, pace: string) =>
     ask(client.PATCH('/api/worlds/{world}', { params: { path: { world } }, body: { pace, paused: null } })),
   inspect: (id: string) => ask(client.GET('/api/messages/{id}', { params: { path: { id } } })),

@@ -1,7 +1,8 @@
 // Who is in a world to which bots come, looked at anew while somebody looks at the page. Of a large directory
 // only one part is asked for, so that a hundred thousand bots cost no more than fifty.
 
-import { describe, type Conversation } from '../api/client';
+import { type Conversation } from '../api/client';
+import { plainly } from '../api/plain';
 import { questions, type Stats } from '../api/questions';
 import { meet, type Guest } from './crowd';
 
@@ -69,7 +70,7 @@ export class Directory {
         this.error = null;
       } catch (error) {
         if (mine !== this.#turn) return;
-        this.error = describe(error);
+        this.error = plainly(error);
       }
     }
     this.#timer = setTimeout(() => void this.#round(), EVERY_MS);

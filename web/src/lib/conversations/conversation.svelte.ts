@@ -1,6 +1,7 @@
 // One conversation as the page knows it, live while it goes on.
 
-import { ask, client, describe, type Conversation, type Message } from '../api/client';
+import { ask, client, type Conversation, type Message } from '../api/client';
+import { plainly } from '../api/plain';
 import { questions } from '../api/questions';
 import { feed } from '../live/feed.svelte';
 import type { Happening } from '../live/happening';
@@ -49,7 +50,7 @@ export class LiveConversation {
       this.ready = true;
       await this.#loadSides(conversation.world);
     } catch (error) {
-      if (!this.#gone) this.error = describe(error);
+      if (!this.#gone) this.error = plainly(error);
     }
   }
 

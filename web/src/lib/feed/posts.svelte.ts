@@ -2,7 +2,8 @@
 // go on top by themselves, and wait while the reader is busy with those that are there.
 
 import { announcer } from '../announce.svelte';
-import { describe, type List } from '../api/client';
+import type { List } from '../api/client';
+import { plainly } from '../api/plain';
 import { questions, type Post, type Profile, type Trend } from '../api/questions';
 import { plural } from '../format';
 import { feed } from '../live/feed.svelte';
@@ -81,7 +82,7 @@ export class FeedPosts {
       this.posts = [...before, ...list.items.filter(({ id }) => !known.has(id))];
       this.next = this.posts.length < POSTS_MAX ? list.nextCursor : null;
     } catch (error) {
-      this.error = describe(error);
+      this.error = plainly(error);
     }
   }
 
@@ -94,7 +95,7 @@ export class FeedPosts {
         await this.#round();
         this.error = null;
       } catch (error) {
-        this.error = describe(error);
+        this.error = plainly(error);
       }
     }
     if (this.#gone || this.#soon) return;

@@ -1,47 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from './happening';
-import { Meter } from './meter';
-import { Ring } from './ring';
 import { Sampler } from './sampler';
-
-describe('the buffer of lines', () => {
-  it('keeps the last ones and says how many fell out', () => {
-    const ring = new Ring<number>(3);
-    expect(ring.push(1, 2)).toBe(0);
-    expect(ring.push(3, 4, 5)).toBe(2);
-    expect(ring.items).toEqual([3, 4, 5]);
-  });
-
-  it('stays within its size whatever comes at once', () => {
-    const ring = new Ring<number>(3);
-    const many = Array.from({ length: 10_000 }, (_, i) => i);
-    ring.push(...many);
-    expect(ring.items).toEqual([9_997, 9_998, 9_999]);
-  });
-});
-
-describe('the meter', () => {
-  it('gives the mean of whole seconds', () => {
-    const meter = new Meter(60);
-    for (let second = 0; second < 5; second += 1) meter.add(10, second * 1_000);
-    expect(meter.rate(5_000, 5)).toBe(10);
-  });
-
-  it('forgets what is older than its span, and counts on', () => {
-    const meter = new Meter(10);
-    meter.add(7, 0);
-    expect(meter.history(60_000)).toEqual(new Array(10).fill(0));
-    expect(meter.total).toBe(7);
-  });
-
-  it('does not take a clock amiss that goes backwards', () => {
-    const meter = new Meter(10);
-    meter.add(1, 100_000);
-    meter.add(1, 99_000);
-    expect(meter.total).toBe(2);
-    expect(meter.history(100_000).at(-1)).toBe(2);
-  });
-});
 
 describe('the sampler', () => {
   it('draws everything at a rate that can be followed', () => {

@@ -1,7 +1,6 @@
 // The one connection for live events, shared by all views.
 
 import { EVENTS, parse, type Happening } from './happening';
-import { Meter } from './meter';
 
 export type FeedState = 'idle' | 'connecting' | 'live' | 'lost' | 'asleep';
 type Listener = (happenings: readonly Happening[]) => void;
@@ -22,7 +21,6 @@ class Feed {
   lostAt = $state<number | null>(null);
   /** Grows whenever events were missed for good: whoever shows lists asks for them again. */
   gaps = $state(0);
-  readonly messages = new Meter(60);
 
   #world: string | null = null;
   #source: EventSource | null = null;
@@ -136,7 +134,6 @@ class Feed {
     if (e.lastEventId) this.#cursor = e.lastEventId;
     const happening = parse(event, e.data);
     if (!happening) return;
-    if (happening.what === 'message') this.messages.add(1, Date.now());
     if (this.#waiting.length >= WAITING_MAX) {
       this.#waiting = this.#waiting.slice(-WAITING_MAX / 2);
       this.#overflown = true;

@@ -16,6 +16,8 @@ export interface Road {
 
 export interface Geography {
   sites: readonly Site[];
+  /** The room that each place has to itself. */
+  cell: Size;
   roads: readonly Road[];
   /** The coast, as points around the land. */
   coast: readonly Point[];
@@ -42,38 +44,59 @@ const WILDS_PER_PLACE = 5;
 export function mapOf(slugs: readonly string[], sheet: Size): Geography {
   const sites = sitesOf(slugs, sheet);
   const roads = roadsOf(sites);
-  return { sites, roads, coast: coastOf(slugs, sheet), wilds: wildsOf(sites, sheet) };
+  const { columns, rows } = gridOf(slugs.length, sheet);
+  const cell = { w: sheet.w / columns, h: sheet.h / rows };
+  return { sites, cell, roads, coast: coastOf(slugs, sheet), wilds: wildsOf(sites, sheet) };
 }
 
-/** Places in loose rows: apart from each other, and none exactly in line with another. */
+function gridOf(count: number, { w, h }: Size): { columns: number; rows: number } {
+  const columns = Math.max(1, Math.min(count, Math.round(Math.sqrt((count * w) / Math.max(1, h)))));
+  return { columns, rows: Math.ceil(count / columns) };
+}
+
+/** Places in loose rows of about the same length: apart from each other, and none exactly in line with another. */
 function sitesOf(slugs: readonly string[], { w, h }: Size): Site[] {
-  const columns = Math.max(1, Math.min(slugs.length, Math.round(Math.sqrt((slugs.length * w) / Math.max(1, h)))));
-  const rows = Math.ceil(slugs.length / columns);
+  const { rows } = gridOf(slugs.length, { w, h });
+  const startOf = (row: number): number => Math.round((row * slugs.length) / rows);
   const margin = w * 0.02;
   return slugs.map((slug, i) => {
     const dice = diceOf(slug);
-    const row = Math.floor(i / columns);
-    const inRow = Math.min(columns, slugs.length - row * columns);
+    const row = Array.from({ length: rows }, (_, at) => at).findLast((at) => startOf(at) <= i) ?? 0;
+    const inRow = startOf(row + 1) - startOf(row);
     const cell = { w: (w - 2 * margin) / inRow, h: h / rows };
     const jitter = (room: number): number => (dice() - 0.5) * room;
     return {
       slug,
-      x: margin + cell.w * ((i % columns) + 0.5) + jitter(Math.min(cell.w * 0.22, 110)),
-      y: cell.h * (row + 0.42) + jitter(cell.h * 0.3),
+      x: margin + cell.w * (i - startOf(row) + 0.5) + jitter(Math.min(cell.w * 0.14, 110)),
+      y: cell.h * (row + 0.36) + jitter(cell.h * 0.12),
     };
   });
 }
 
 function roadsOf(sites: readonly Site[]): Road[] {
   const roads = new Map<string, Road>();
-  for (const a of sites) {
-    const others = sites.filter((b) => b !== a).sort((b, c) => apart(a, b) - apart(a, c));
-    for (const b of others.slice(0, ROADS_EACH)) {
-      const [first, second] = a.slug < b.slug ? [a, b] : [b, a];
-      roads.set(`${first.slug}\n${second.slug}`, { a: first.slug, b: second.slug, via: bend(first, second) });
-    }
+  const build = (a: Site, b: Site): void => {
+    const [first, second] = a.slug < b.slug ? [a, b] : [b, a];
+    roads.set(`${first.slug}\n${second.slug}`, { a: first.slug, b: second.slug, via: bend(first, second) });
+  };
+  for (const [at, a] of sites.entries()) {
+    const nearest = (some: readonly Site[]): Site[] => some.filter((b) => b !== a).sort((b, c) => apart(a, b) - apart(a, c));
+    // One to a place before it, so that every place can be reached from every other.
+    for (const b of [...nearest(sites).slice(0, ROADS_EACH), ...nearest(sites.slice(0, at)).slice(0, 1)]) build(a, b);
   }
   return [...roads.values()];
+}
+
+/** The places on the way with the fewest roads, both ends among them; none where an end is not on the map. */
+export function routeOf({ sites, roads }: Geography, from: string, to: string): Site[] {
+  const ways = new Map([[from, [from]]]);
+  for (const [here, way] of ways) {
+    for (const { a, b } of roads) {
+      const next = a === here ? b : b === here ? a : null;
+      if (next !== null && !ways.has(next)) ways.set(next, [...way, next]);
+    }
+  }
+  return (ways.get(to) ?? []).flatMap((slug) => sites.find((site) => site.slug === slug) ?? []);
 }
 
 /** A point beside the middle of the straight way: nobody builds roads with a ruler. */

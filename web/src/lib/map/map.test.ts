@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { along, mapOf } from './geography';
+import { along, mapOf, routeOf } from './geography';
 import { landmarkOf } from './landmarks';
 
 const SHEETS = [
@@ -20,6 +20,15 @@ describe.each(SHEETS)('a map of $w × $h', (sheet) => {
       expect(a.y).toBeGreaterThan(0);
       expect(a.y).toBeLessThan(sheet.h);
       for (const b of sites.slice(i + 1)) expect(Math.hypot(a.x - b.x, a.y - b.y)).toBeGreaterThan(room * 0.35);
+    }
+  });
+
+  it.each([2, 7, 40])('has a way by road between any two of %i places', (count) => {
+    const map = mapOf(slugs(count), sheet);
+    for (const goal of slugs(count).slice(1)) {
+      const route = routeOf(map, 'place-0', goal).map(({ slug }) => slug);
+      expect([route[0], route.at(-1)]).toEqual(['place-0', goal]);
+      expect(route.slice(1).every((slug, at) => map.roads.some(({ a, b }) => [a, b].includes(slug) && [a, b].includes(route[at] ?? '')))).toBe(true);
     }
   });
 

@@ -1,8 +1,11 @@
 // Who is where in a world, who is on the way, and what happened there; live.
 
-import { describe, isPassing } from '../api/client';
+import { isPassing } from '../api/client';
+import { plainly } from '../api/plain';
 import { feed } from '../live/feed.svelte';
 import type { Happening, Move } from '../live/happening';
+import { Reader } from '../reading/reader.svelte';
+import { askScenes, look } from '../world/questions';
 import { askPlaces, type Place } from './places';
 
 /** Some on their way between two places (slugs), together. */
@@ -13,6 +16,15 @@ export interface Walk {
   who: readonly string[];
 }
 
+/** What happened as somebody set out. */
+interface Told {
+  id: string;
+  text: string;
+  move: Move;
+}
+
+const toldOf = (move: Move): Told => ({ id: move.id, text: `${move.scene} ${move.characters.join(' ')} ${move.to}`, move });
+
 /** Somebody at a place, or before its door. */
 export interface Guest {
   name: string;
@@ -22,8 +34,8 @@ export interface Guest {
 
 /** Walks that are drawn at the same time; others are there at once. */
 const WALKS_MAX = 24;
-/** Scenes that are kept for the list. */
-const SCENES_MAX = 40;
+/** Scenes that are in the column on arrival. */
+const SCENES_AT_FIRST = 2;
 /** Lists are shown anew this often at most. */
 const SHOW_EVERY_MS = 150;
 /** What waits for a place, and whether it is up, is told by no event. */
@@ -36,18 +48,15 @@ export class Travels {
   /** Who is at each place, by slug. */
   at = $state.raw<ReadonlyMap<string, readonly Guest[]>>(new Map());
   walks = $state.raw<readonly Walk[]>([]);
-  /** Newest first. */
-  scenes = $state.raw<readonly Move[]>([]);
+  /** More happens than can be read: the next scene is always the latest. */
+  readonly reader = new Reader<Told>({ isOpen: () => false, threadsMax: 2 });
   ready = $state(false);
   error = $state<string | null>(null);
-  /** Moves that came while the page was open. */
-  moves = $state(0);
 
   /** Where each character is. */
   #where = new Map<string, { place: string; outside: boolean }>();
   #walks = new Map<string, Walk>();
   #arrived = new Set<string>();
-  #scenes: Move[] = [];
   #moves = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #asking: ReturnType<typeof setInterval>;
@@ -62,12 +71,14 @@ export class Travels {
     this.#stop = feed.listen((happenings) => this.#take(happenings));
     feed.follow(world);
     void this.load();
+    void this.#arrive();
     this.#asking = setInterval(() => void this.load(), ASK_EVERY_MS);
   }
 
   leave(): void {
     this.#gone = true;
     this.#stop();
+    this.reader.leave();
     clearTimeout(this.#timer);
     clearInterval(this.#asking);
   }
@@ -86,7 +97,7 @@ export class Travels {
       this.#show();
     } catch (error) {
       if (this.#gone) return;
-      if (!this.ready || !isPassing(error)) this.error = describe(error);
+      if (!this.ready || !isPassing(error)) this.error = plainly(error);
     }
   }
 
@@ -98,6 +109,14 @@ export class Travels {
     const outside = !this.#arrived.has(id);
     for (const name of walk.who) this.#where.set(name, { place: walk.to, outside });
     this.#showSoon();
+  }
+
+  /** Shows what happened last, and wakes a world in which nobody has set out. Without either the map is only quieter. */
+  async #arrive(): Promise<void> {
+    const [scenes] = await Promise.all([askScenes(this.world, SCENES_AT_FIRST).catch(() => []), look(this.world).catch(() => null)]);
+    if (this.#gone) return;
+    if (this.reader.passages.length === 0) for (const move of scenes.reverse()) this.reader.show(move.id, [toldOf(move)]);
+    if (this.at.size === 0) await this.load();
   }
 
   #settle(places: readonly Place[]): void {
@@ -122,7 +141,7 @@ export class Travels {
   }
 
   #go(move: Move): void {
-    if (move.scene) this.#scenes = [move, ...this.#scenes].slice(0, SCENES_MAX);
+    if (move.scene) this.reader.hear(move.id, toldOf(move), true);
     if (move.fromSlug === null || move.characters.length === 0) return;
     this.#moves += 1;
     const walk = { id: move.id, from: move.fromSlug, to: move.toSlug, who: move.characters };
@@ -160,7 +179,5 @@ export class Travels {
     }
     this.at = at;
     this.walks = [...this.#walks.values()];
-    this.scenes = this.#scenes;
-    this.moves = this.#moves;
   }
 }

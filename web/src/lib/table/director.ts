@@ -1,13 +1,7 @@
-// Which messages become notes and bubbles, and of what kind.
+// Who sits at the table, and which threads run between them.
 
-import type { Conversation, Message } from '../api/client';
-import type { NoteKind, Thread } from './painter';
-
-/** What a message looks like on its way. */
-export function noteKind(message: Message): NoteKind {
-  if (message.kind === 'aside') return 'aside';
-  return message.conversationKind === 'side' ? 'whisper' : 'line';
-}
+import type { Conversation } from '../api/client';
+import type { Thread } from './painter';
 
 /** The threads between those who talk: every two of a conversation, for the last ones opened. */
 export function threadsOf(active: readonly Conversation[], most: number): Thread[] {

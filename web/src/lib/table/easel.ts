@@ -2,8 +2,9 @@
 // told by orders, and drawn as long as something moves. It needs nothing of the page, so that it can
 // live in a worker, where drawing takes no time from the page.
 
+import type { NoteKind } from '../conversations/kinds';
 import type { Point, Table } from '../geometry';
-import { Painter, type Colours, type NoteKind, type Thread } from './painter';
+import { Painter, type Colours, type Thread } from './painter';
 
 type Sheet = HTMLCanvasElement | OffscreenCanvas;
 type Context = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;

@@ -1,11 +1,9 @@
 // Draws what moves on the stage: notes on their way, and the threads between those who talk.
 
+import type { NoteKind } from '../conversations/kinds';
 import { acrossTable, behindBacks, toTheAudience, type Point, type Table, type Way } from '../geometry';
 
 type Context = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;
-
-/** A line to the others, gossip, or a comment from outside. */
-export type NoteKind = 'line' | 'whisper' | 'aside';
 
 export interface Thread {
   a: string;

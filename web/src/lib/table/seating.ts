@@ -30,7 +30,7 @@ const FOOT = 36;
 /** Radius of a face in pixels, for so many on a stage of this size. */
 export function faceRadius(count: number, stage: Size): number {
   const room = Math.sqrt((stage.w * stage.h) / Math.max(4, count));
-  const roomy = Math.min(room * 0.17, Math.min(stage.w, stage.h) * 0.095);
+  const roomy = Math.min(room * 0.2, Math.min(stage.w, stage.h) * (stage.h < 420 ? 0.125 : 0.1));
   return Math.round(Math.min(92, Math.max(15, roomy)));
 }
 
@@ -159,7 +159,7 @@ function arranged(names: readonly string[], sizes: readonly number[]): Pick<Seat
   const places: Pick<Seat, 'name' | 'ring' | 'home'>[] = [];
   let next = 0;
   sizes.forEach((size, ring) => {
-    // Nobody sits exactly at the top, where bubbles have least room; rings are staggered.
+    // Nobody sits exactly at the top, where a name would lie on the topic; rings are staggered.
     const turn = -Math.PI / 2 + Math.PI / Math.max(1, size) + ring * 0.3;
     for (let i = 0; i < size; i += 1, next += 1) {
       const name = names[next];

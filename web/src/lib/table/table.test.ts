@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { place } from './bubbles';
 import { Guests, threadsOf } from './director';
-import { acrossTable, behindBacks, overlap, type Rect, type Size } from '../geometry';
+import { acrossTable, behindBacks, type Size } from '../geometry';
 import { faceRadius, Seating, tableOf } from './seating';
 
 const STAGES: Size[] = [
@@ -51,34 +50,6 @@ describe.each(STAGES)('the seating on a stage of $w × $h', (stage) => {
       expect(Math.hypot(way(0).x - a.x, way(0).y - a.y)).toBeLessThan(1);
       expect(Math.hypot(way(1).x - b.x, way(1).y - b.y)).toBeLessThan(1);
     }
-  });
-});
-
-describe('bubbles', () => {
-  const stage = { w: 900, h: 600 };
-  const face = (x: number, y: number): Rect => ({ x, y, w: 110, h: 130 });
-
-  it('stay on the stage and never cover each other', () => {
-    const faces = [face(100, 60), face(680, 60), face(100, 400), face(680, 400)];
-    const bubbles: Rect[] = [];
-    for (let i = 0; i < 12; i += 1) {
-      const speaker = faces[i % faces.length] as Rect;
-      const rect = place(speaker, { w: 240, h: 80 }, { stage, faces, bubbles });
-      if (rect === null) continue;
-      for (const other of bubbles) expect(overlap(rect, other)).toBe(0);
-      expect(rect.x).toBeGreaterThanOrEqual(0);
-      expect(rect.x + rect.w).toBeLessThanOrEqual(stage.w);
-      expect(rect.y).toBeGreaterThanOrEqual(0);
-      expect(rect.y + rect.h).toBeLessThanOrEqual(stage.h);
-      bubbles.push(rect);
-    }
-    expect(bubbles.length).toBeGreaterThan(3);
-  });
-
-  it('leave the face of their speaker free', () => {
-    const speaker = face(395, 235);
-    const rect = place(speaker, { w: 240, h: 80 }, { stage, faces: [speaker], bubbles: [] });
-    expect(rect && overlap(rect, speaker)).toBe(0);
   });
 });
 

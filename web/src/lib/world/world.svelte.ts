@@ -1,266 +1,215 @@
-// One world as the page knows it: who is there, what was said last, who talks with whom.
+// One world while somebody looks at it: who talks with whom, how they feel, and what is read.
 
-import {
-  ask,
-  client,
-  describe,
-  isPassing,
-  type Character,
-  type Conversation,
-  type Message,
-  type World,
-} from '../api/client';
 import { announcer } from '../announce.svelte';
+import { ask, type Conversation, client, isPassing, type Message } from '../api/client';
+import { plainly } from '../api/plain';
+import { casts } from '../casts.svelte';
 import { names } from '../format';
 import { feed } from '../live/feed.svelte';
 import type { Happening } from '../live/happening';
-import { Ring } from '../live/ring';
+import { Reader } from '../reading/reader.svelte';
+import { askConversation, askConversations, askLatest, askLines, isTalk, look } from './questions';
 
-/** Lines that are kept for the transcript. */
-export const LINES_MAX = 300;
-/** Conversations that are followed at the same time. */
-const ACTIVE_MAX = 200;
-const CAST_MAX = 500;
-/** Lists are shown anew this often at most. */
-const SHOW_EVERY_MS = 150;
-/** In a crowd: often, so that each frame has few new lines to bear, and the people only now and then. */
-const SHOW_EVERY_MS_CROWDED = 100;
-const LINES_PER_PEOPLE = 5;
-/** In a flood, where every line on the page is another one each time. */
-const SHOW_EVERY_MS_FLOODED = 300;
-/** Who is in the cast is asked for this often at most when strangers speak. */
-const MEET_EVERY_MS = 5_000;
-/** Messages a second that are a crowd, and those that are a flood. */
-const CROWDED = 12;
-const FLOODED = 80;
+/** Conversations that are listed as going on, and those that are remembered for their headings. */
+export const ACTIVE_MAX = 30;
+const KNOWN_MAX = 600;
+const THREADS_MAX = 8;
+/** Lines that are asked for on arrival. */
+const LATEST = 24;
+/** Who talks is shown anew this often at most. */
+const SHOW_EVERY_MS = 400;
 /** How everybody feels is asked for so long after something was said. */
 const FEEL_AFTER_MS = 3_000;
-
-/** A feed never ends, and nobody sits at a table with anybody there. */
-const isTalk = ({ kind }: Conversation): boolean => kind !== 'feed';
+/** How often it is checked whether there is nothing left to read, and how long after a look that brought nothing. */
+const LOOK_EVERY_MS = 1_500;
+const LOOK_AGAIN_MS = 10_000;
+const RETRY_MS = 3_000;
 
 export class LiveWorld {
-  world = $state.raw<World | null>(null);
-  cast = $state.raw<Character[]>([]);
-  /** Oldest first. */
-  lines = $state.raw<readonly Message[]>([]);
   active = $state.raw<readonly Conversation[]>([]);
   moods = $state.raw<ReadonlyMap<string, number>>(new Map());
-  /** Whose turn it is. */
-  turns = $state.raw<ReadonlySet<string>>(new Set());
   ready = $state(false);
   error = $state<string | null>(null);
-  /** The server said no: asked again, it would say the same. */
-  refused = $state(false);
-  /** Messages that came while the page was open. */
-  heard = $state(0);
+  readonly reader = new Reader<Message>({ isOpen: (id) => this.#known.get(id)?.status === 'ACTIVE', threadsMax: THREADS_MAX });
 
-  #lines = new Ring<Message>(LINES_MAX);
-  #seen = new Set<string>();
-  #active = new Map<string, Conversation>();
-  #expected = new Map<string, string>();
-  #feeling: ReturnType<typeof setTimeout> | undefined;
-  #heard = 0;
-  #names = new Set<string>();
-  #metAt = -MEET_EVERY_MS;
-  #talksChanged = true;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #shownAt = 0;
-  /** In a crowd: how often lines are shown before the people are, so that no frame has to bear both. */
-  #turns = 0;
-  #stop: () => void;
+  #known = new Map<string, Conversation>();
+  /** Grows when a conversation became known after its lines. */
+  #learnt = $state(0);
+  /** Conversations that were in the column during this visit: none is played twice. */
+  #read = new Set<string>();
+  /** What comes live while the past is still asked for. */
+  #early: Message[] | null = [];
   #onLines = new Set<(messages: readonly Message[]) => void>();
-  #gone = false;
+  #timers: Partial<Record<'show' | 'feel' | 'look' | 'load', ReturnType<typeof setTimeout>>> = {};
+  #stop: () => void;
+  #isGone = false;
 
-  constructor(readonly name: string) {
+  /** `showsMoods`: the stage has room for how each feels. */
+  constructor(
+    readonly name: string,
+    readonly showsMoods: boolean,
+  ) {
     this.#stop = feed.listen((happenings) => this.#take(happenings));
     feed.follow(name);
     void this.load();
   }
 
-  /** Calls back with messages as they come, before lists show them. */
+  /** Who talks in a conversation and about what, where that is known. */
+  conversation(id: string): Conversation | undefined {
+    void this.#learnt;
+    return this.#known.get(id);
+  }
+
+  /** Calls back with all messages as they come, whether they will be read or not. */
   onMessages(listener: (messages: readonly Message[]) => void): () => void {
     this.#onLines.add(listener);
     return () => this.#onLines.delete(listener);
   }
 
-  leave(): void {
-    this.#gone = true;
-    this.#stop();
-    clearTimeout(this.#timer);
-    clearTimeout(this.#feeling);
+  /** Reads this conversation now, from its beginning. */
+  async listenTo(id: string): Promise<void> {
+    const lines = await askLines(id).catch(() => []);
+    if (!this.#isGone) this.reader.turnTo(id, lines);
   }
 
-  /** Asks for everything; what came live meanwhile stays. */
+  leave(): void {
+    this.#isGone = true;
+    this.#stop();
+    this.reader.leave();
+    for (const timer of Object.values(this.#timers)) clearTimeout(timer);
+  }
+
+  /** Asks for what was said and who talks; while the server is away, again and again. */
   async load(): Promise<void> {
-    const params = { path: { world: this.name } };
     try {
-      const [world, cast, recent, open] = await Promise.all([
-        ask(client.GET('/api/worlds/{world}', { params })),
-        ask(client.GET('/api/worlds/{world}/characters', { params })),
-        ask(client.GET('/api/worlds/{world}/messages', { params: { ...params, query: { limit: 60 } } })),
-        ask(
-          client.GET('/api/worlds/{world}/conversations', {
-            params: { ...params, query: { status: 'ACTIVE', limit: 100 } },
-          }),
-        ),
-      ]);
-      if (this.#gone) return;
-      this.world = world;
-      this.#meet(cast.items);
-      this.#remember(open.items, recent.items);
+      const [latest, open] = await Promise.all([askLatest(this.name, LATEST), askConversations(this.name, 'ACTIVE', ACTIVE_MAX)]);
+      if (this.#isGone) return;
+      // Those that ended unheard.
+      if (this.ready) for (const one of this.active) this.#known.set(one.id, { ...one, status: 'CLOSED' });
+      for (const one of open.reverse()) if (this.ready || !this.#known.has(one.id)) this.#known.set(one.id, one);
+      this.#showActive();
+      if (this.ready) for (const message of latest) this.#hear(message);
+      else await this.#arrive(latest);
       this.error = null;
       this.ready = true;
+      void this.#feel();
     } catch (error) {
-      if (this.#gone) return;
-      this.error = describe(error);
-      this.refused = !isPassing(error);
+      this.error = plainly(error);
+      if (isPassing(error)) this.#later('load', RETRY_MS, () => this.load());
     }
   }
 
-  #remember(open: readonly Conversation[], recent: readonly Message[]): void {
-    this.#talksChanged = true;
-    for (const conversation of open) if (isTalk(conversation)) this.#active.set(conversation.id, conversation);
-    const live = this.#lines.items;
-    const before = [...recent].reverse().filter((message) => !this.#seen.has(message.id));
-    this.#lines.clear();
-    for (const message of before) this.#seen.add(message.id);
-    this.#lines.push(...before, ...live);
-    for (const message of this.#lines.items) this.#expect(message);
-    void this.#feel();
-    this.#show();
+  /** The conversation that was heard last is there at once; others that go on wait for their turn. */
+  async #arrive(latest: readonly Message[]): Promise<void> {
+    const isOpen = ({ conversationId }: Message): boolean => this.#known.get(conversationId)?.status === 'ACTIVE';
+    const replay = this.active.length === 0 ? await this.#look() : null;
+    const last = latest.findLast(isOpen) ?? latest.findLast(({ conversationKind }) => conversationKind !== 'side');
+    const wasRead = ({ conversationId }: Message): boolean => conversationId === last?.conversationId;
+    if (replay !== null) await this.#play(replay);
+    else if (last) {
+      this.#note(last.conversationId);
+      this.reader.show(last.conversationId, latest.filter(wasRead));
+    }
+    const early = this.#early ?? [];
+    this.#early = null;
+    for (const message of [...latest.filter(isOpen), ...early]) this.#hear(message);
+    this.#keepAlive(LOOK_EVERY_MS);
+  }
+
+  #keepAlive(ms: number): void {
+    this.#later('look', ms, async () => {
+      const isQuiet = this.reader.isIdle && this.active.length === 0 && !document.hidden && feed.state === 'live';
+      const replay = isQuiet ? await this.#look() : null;
+      if (replay !== null) await this.#play(replay);
+      const hasNothing = isQuiet && this.reader.isIdle && this.active.length === 0;
+      this.#keepAlive(hasNothing ? LOOK_AGAIN_MS : LOOK_EVERY_MS);
+    });
+  }
+
+  /** The conversation to play again, where the world begins none. A world that can't be woken is only quiet. */
+  async #look(): Promise<string | null> {
+    try {
+      const { replay = null } = await look(this.name);
+      if (replay === null || !this.#read.has(replay)) return replay;
+      const earlier = await askConversations(this.name, 'CLOSED', ACTIVE_MAX);
+      return earlier.find(({ id, kind, exchanges }) => !this.#read.has(id) && kind !== 'side' && exchanges > 1)?.id ?? null;
+    } catch {
+      return null;
+    }
+  }
+
+  async #play(id: string): Promise<void> {
+    const lines = await askLines(id).catch(() => []);
+    if (this.#isGone || lines.length === 0 || !this.reader.isIdle) return;
+    this.#note(id);
+    this.reader.replay(id, lines);
+  }
+
+  /** This conversation is read: its heading is needed. */
+  #note(id: string): void {
+    this.#read.add(id);
+    if (this.#known.has(id)) return;
+    askConversation(id).then(
+      (conversation) => {
+        if (!this.#known.has(id)) this.#known.set(id, conversation);
+        this.#learnt += 1;
+      },
+      // Its lines say who talks.
+      () => undefined,
+    );
   }
 
   #take(happenings: readonly Happening[]): void {
     const fresh: Message[] = [];
     for (const happening of happenings) {
-      if (happening.what === 'message') {
-        if (this.#hear(happening.message)) fresh.push(happening.message);
-      } else if (happening.what === 'world') this.#changed(happening);
-      else if (happening.what !== 'moved' && happening.conversation.world === this.name) this.#turned(happening);
+      if (happening.what === 'message') fresh.push(happening.message);
+      else if (happening.what === 'opened' || happening.what === 'closed') this.#turned(happening.conversation);
     }
-    if (fresh.length > 0) for (const listener of this.#onLines) listener(fresh);
-    this.#showSoon();
+    if (fresh.length === 0) return;
+    for (const message of fresh) if (isTalk(message.conversationKind)) this.#hear(message);
+    for (const listener of this.#onLines) listener(fresh);
+    if (this.showsMoods) this.#later('feel', FEEL_AFTER_MS, () => this.#feel());
   }
 
-  #hear(message: Message): boolean {
-    if (this.#seen.has(message.id)) return false;
-    this.#seen.add(message.id);
-    if (this.#seen.size > LINES_MAX * 4) this.#seen = new Set(this.#lines.items.map((m) => m.id));
-    this.#heard += 1;
-    this.#lines.push(message);
-    this.#expect(message);
-    this.#feeling ??= setTimeout(() => void this.#feel(), FEEL_AFTER_MS);
-    if (this.ready && !this.#names.has(message.from)) this.#newcomer();
-    return true;
+  #hear(message: Message): void {
+    if (this.#early !== null) {
+      this.#early = [...this.#early.slice(-KNOWN_MAX), message];
+      return;
+    }
+    casts.meet(this.name, message.from);
+    this.#read.add(message.conversationId);
+    if (this.#read.size > KNOWN_MAX) this.#read.delete(this.#read.values().next().value ?? '');
+    this.reader.hear(message.conversationId, message, message.order === 1);
   }
 
-  #meet(cast: readonly Character[]): void {
-    this.cast = cast.slice(0, CAST_MAX);
-    this.#names = new Set(cast.map((character) => character.name));
+  #turned(conversation: Conversation): void {
+    if (!isTalk(conversation.kind) || conversation.world !== this.name) return;
+    this.#known.set(conversation.id, conversation);
+    this.#later('show', SHOW_EVERY_MS, () => this.#showActive());
+    const { status, participants, topic } = conversation;
+    if (status === 'ACTIVE' && this.active.length < 3) announcer.say(`${names(participants)} talk${topic ? ` about ${topic}` : ''}.`);
   }
 
-  /** Somebody speaks who was not there before: the cast may have grown. */
-  #newcomer(): void {
-    const now = performance.now();
-    if (now - this.#metAt < MEET_EVERY_MS) return;
-    this.#metAt = now;
-    const params = { path: { world: this.name } };
-    ask(client.GET('/api/worlds/{world}/characters', { params })).then(
-      (cast) => !this.#gone && this.#meet(cast.items),
-      // They stay unknown until they speak again.
-      () => undefined,
-    );
+  #showActive(): void {
+    const shown = new Set(this.reader.passages.map(({ thread }) => thread));
+    for (const id of [...this.#known.keys()].slice(0, -KNOWN_MAX)) if (!shown.has(id)) this.#known.delete(id);
+    this.active = [...this.#known.values()].filter(({ status }) => status === 'ACTIVE').slice(-ACTIVE_MAX);
   }
 
   /** Moods follow what is said against somebody, which the server can tell. */
   async #feel(): Promise<void> {
-    clearTimeout(this.#feeling);
-    this.#feeling = undefined;
+    if (!this.showsMoods) return;
     const params = { path: { world: this.name } };
     const moods = await ask(client.GET('/api/worlds/{world}/moods', { params })).catch(() => null);
-    if (moods && !this.#gone) this.moods = new Map(moods.items.map(({ name, mood }) => [name, mood]));
+    if (moods) this.moods = new Map(moods.items.map(({ name, mood }) => [name, mood]));
   }
 
-  #expect(message: Message): void {
-    const next = message.kind === 'line' ? message.to[0] : undefined;
-    if (next && this.#active.has(message.conversationId)) this.#expected.set(message.conversationId, next);
-  }
-
-  #turned({ what, conversation }: Extract<Happening, { conversation: Conversation }>): void {
-    if (!isTalk(conversation)) return;
-    const who = names(conversation.participants);
-    this.#talksChanged = true;
-    if (what === 'closed') {
-      this.#active.delete(conversation.id);
-      this.#expected.delete(conversation.id);
-      if (this.#active.size === 0) announcer.say(`${who} have finished. Nobody is talking now.`);
-      return;
-    }
-    if (this.#active.size >= ACTIVE_MAX) this.#active.delete(this.#active.keys().next().value ?? '');
-    this.#active.set(conversation.id, conversation);
-    const first = conversation.participants[0];
-    if (first) this.#expected.set(conversation.id, first);
-    announcer.say(`${who} talk${conversation.topic ? ` about ${conversation.topic}` : ''}.`);
-  }
-
-  #changed(change: Extract<Happening, { what: 'world' }>): void {
-    if (!this.world || change.world !== this.name) return;
-    const { paused } = change;
-    if (paused !== null) {
-      this.world = { ...this.world, paused };
-      announcer.say(paused ? 'The world is paused.' : 'The world goes on.');
-    }
-    void this.#refreshWorld();
-  }
-
-  async #refreshWorld(): Promise<void> {
-    const params = { path: { world: this.name } };
-    const world = await ask(client.GET('/api/worlds/{world}', { params })).catch(() => null);
-    if (world && !this.#gone) this.world = world;
-  }
-
-  #showSoon(): void {
-    if (this.#timer !== undefined) return;
-    const rate = feed.messages.rate(Date.now(), 2);
-    const crowded = rate > CROWDED;
-    const every = rate > FLOODED ? SHOW_EVERY_MS_FLOODED : crowded ? SHOW_EVERY_MS_CROWDED : SHOW_EVERY_MS;
-    const wait = Math.max(0, this.#shownAt + every - performance.now());
-    this.#timer = setTimeout(() => (crowded ? this.#showInTurn() : this.#show()), wait);
-  }
-
-  #show(): void {
-    this.#shown();
-    this.#showLines();
-    this.#showPeople();
-  }
-
-  #showInTurn(): void {
-    this.#shown();
-    this.#turns = (this.#turns + 1) % LINES_PER_PEOPLE;
-    const people = this.#turns === 0;
-    if (people) this.#showPeople();
-    else this.#showLines();
-    // The others must come too, though nothing more may happen; and lines that came meanwhile.
-    if (!people || this.heard !== this.#heard) this.#showSoon();
-  }
-
-  #shown(): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    this.#shownAt = performance.now();
-  }
-
-  #showLines(): void {
-    this.lines = this.#lines.items;
-    this.heard = this.#heard;
-  }
-
-  #showPeople(): void {
-    if (this.#talksChanged) {
-      this.#talksChanged = false;
-      this.active = [...this.#active.values()];
-    }
-    this.turns = new Set(this.world?.paused ? [] : this.#expected.values());
+  /** Does something after a while, unless it is already due. */
+  #later(what: 'show' | 'feel' | 'look' | 'load', ms: number, act: () => unknown): void {
+    if (this.#isGone) return;
+    this.#timers[what] ??= setTimeout(() => {
+      delete this.#timers[what];
+      act();
+    }, ms);
   }
 }

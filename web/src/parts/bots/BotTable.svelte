@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { casts } from '../../lib/casts.svelte';
   import { clock } from '../../lib/clock.svelte';
   import type { Guest } from '../../lib/bots/crowd';
   import { ago, fullTime, plural } from '../../lib/format';
@@ -23,7 +24,7 @@
     {#each guests as guest (guest.name)}
       <tr class:gone={guest.goneAt !== null}>
         <th scope="row">
-          <a class="who" href={to.conversationsOf(world, guest.name)} title="Conversations of {guest.name}">
+          <a class="who" href={casts.page(world, guest.name)}>
             <Face name={guest.name} size="1.75rem" />
             <span class="name">{guest.name}</span>
           </a>

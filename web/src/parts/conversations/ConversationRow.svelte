@@ -5,6 +5,7 @@
   import { ago, fullTime, names, plural } from '../../lib/format';
   import { offerPictures } from '../../lib/pictures';
   import { to } from '../../lib/route';
+  import { worlds } from '../../lib/worlds.svelte';
   import Face from '../Face.svelte';
 
   let { conversation, depth, many }: { conversation: Conversation; depth: number; many: boolean } = $props();
@@ -25,7 +26,7 @@
     </span>
     <span class="soft facts figure">
       {#if active}<span class="on">going on</span>{/if}
-      <span>{plural(conversation.exchanges, 'exchange')}{many ? ` in ${conversation.world}` : ''}</span>
+      <span>{plural(conversation.exchanges, 'line')}{many ? ` in ${worlds.named(conversation.world)?.title ?? conversation.world}` : ''}</span>
       <time datetime={conversation.createdAt} title={fullTime(conversation.createdAt)}>{ago(conversation.createdAt, clock.now)}</time>
     </span>
   </a>

@@ -1,15 +1,17 @@
 <script lang="ts">
   import type { Message } from '../../lib/api/client';
+  import { casts } from '../../lib/casts.svelte';
   import { fullTime, names, timeOfDay } from '../../lib/format';
-  import { noteKind } from '../../lib/table/director';
+  import { noteKind } from '../../lib/conversations/kinds';
   import Face from '../Face.svelte';
 
   interface Props {
     message: Message;
+    world: string;
     onmessage?: (message: Message) => void;
     marked?: boolean;
   }
-  let { message, onmessage, marked = false }: Props = $props();
+  let { message, world, onmessage, marked = false }: Props = $props();
 
   const kind = $derived(noteKind(message));
   const whom = $derived(
@@ -21,7 +23,7 @@
   <Face name={message.from} size="2rem" />
   <div class="said">
     <p class="who">
-      <span class="from">{message.from}</span>
+      <a class="from" href={casts.page(world, message.from)}>{message.from}</a>
       <span class="soft whom">{whom}</span>
       <button
         type="button"
@@ -35,7 +37,7 @@
     </p>
     <p class="speech words">{message.text}</p>
     {#if message.heardFrom.length > 0}<p class="note soft">heard from {names(message.heardFrom)}</p>{/if}
-    {#if message.fallback}<p class="note soft">spoken by the stand-in for a language model</p>{/if}
+    {#if message.fallback}<p class="note soft">a scripted line: the language model did not answer</p>{/if}
   </div>
 </li>
 
@@ -57,17 +59,16 @@
   }
   .from {
     font-weight: 600;
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
     max-width: 60%;
+    min-height: 1.5rem;
+    text-decoration: none;
+  }
+  .from:hover {
+    text-decoration: underline;
   }
   .whom {
     flex: 1;
     min-width: 0;
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
   }
   .when {
     flex: none;
@@ -83,8 +84,8 @@
     color: var(--ink);
   }
   .words {
-    font-size: var(--text-m);
-    line-height: 1.38;
+    font-size: 1.125rem;
+    line-height: 1.36;
     white-space: pre-wrap;
     text-wrap: pretty;
   }
@@ -94,10 +95,6 @@
   .whisper .said {
     border-left: 2px dotted var(--velvet);
     padding-left: var(--s3);
-  }
-  .whisper .words,
-  .aside .words {
-    font-style: italic;
   }
   .whisper .whom {
     color: var(--velvet);

@@ -1,11 +1,9 @@
 <script lang="ts">
-  import Heart from '@lucide/svelte/icons/heart';
-  import MessageCircle from '@lucide/svelte/icons/message-circle';
   import Repeat2 from '@lucide/svelte/icons/repeat-2';
-  import { describe } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import { questions, type Post } from '../../lib/api/questions';
   import { clock } from '../../lib/clock.svelte';
-  import { ago, count, fullTime, plural } from '../../lib/format';
+  import { ago, fullTime, plural } from '../../lib/format';
   import { to } from '../../lib/route';
   import type { Quote } from '../../lib/feed/posts.svelte';
   import Face from '../Face.svelte';
@@ -44,14 +42,10 @@
       replies = items.toReversed();
       failure = null;
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     }
   }
 </script>
-
-{#snippet answers()}
-  <MessageCircle size={17} aria-hidden="true" /><span class="hidden-text">{plural(post.replies, 'reply', 'replies')}</span><span aria-hidden="true">{count(post.replies)}</span>
-{/snippet}
 
 <article class:inner={depth > 0} aria-label="{post.kind === 'repost' ? `${post.author} passes on ${author}` : author}">
   {#if post.kind === 'repost'}
@@ -70,12 +64,12 @@
       <p class="speech words">{post.text}</p>
       <p class="counts soft figure">
         {#if post.replies > 0 && depth < DEPTH_MAX}
-          <button type="button" aria-expanded={open} onclick={() => (open = !open)}>{@render answers()}</button>
-        {:else}
-          <span>{@render answers()}</span>
+          <button type="button" aria-expanded={open} onclick={() => (open = !open)}>{plural(post.replies, 'reply', 'replies')}</button>
+        {:else if post.replies > 0}
+          <span>{plural(post.replies, 'reply', 'replies')}</span>
         {/if}
-        <span><Repeat2 size={17} aria-hidden="true" /><span class="hidden-text">{plural(post.reposts, 'repost')}</span><span aria-hidden="true">{count(post.reposts)}</span></span>
-        <span class:liked={post.likes > 0}><Heart size={17} aria-hidden="true" /><span class="hidden-text">{plural(post.likes, 'like')}</span><span aria-hidden="true">{count(post.likes)}</span></span>
+        {#if post.reposts > 0}<span>passed on {post.reposts === 1 ? 'once' : plural(post.reposts, 'time')}</span>{/if}
+        {#if post.likes > 0}<span>{plural(post.likes, 'like')}</span>{/if}
       </p>
       {#if open && failure}<p class="failure" role="alert">{failure}</p>{/if}
     </div>
@@ -141,25 +135,20 @@
   .counts {
     display: flex;
     flex-wrap: wrap;
-    gap: 0 var(--s5);
-    padding-top: var(--s1);
+    gap: 0 var(--s4);
+    min-height: 1.5rem;
+    line-height: 1.5rem;
     font-size: var(--text-s);
   }
-  .counts > :is(span, button) {
-    display: inline-flex;
-    align-items: center;
-    gap: var(--s1);
-    min-width: 2.5rem;
-    min-height: 1.75rem;
+  .counts button {
+    text-decoration: underline;
+    text-underline-offset: 0.2em;
   }
   button:hover {
     color: var(--ink);
   }
   button[aria-expanded='true'] {
     color: var(--brass);
-  }
-  .liked {
-    color: var(--velvet);
   }
   .replies {
     margin-left: 1.3rem;

@@ -1,8 +1,6 @@
 <script lang="ts">
-  import { describe } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import { fullTime, plural, timeOfDay } from '../../lib/format';
-  import { feed } from '../../lib/live/feed.svelte';
-  import type { Happening } from '../../lib/live/happening';
   import { askJourney, type Journey } from '../../lib/map/places';
   import Face from '../Face.svelte';
   import Notice from '../Notice.svelte';
@@ -25,25 +23,17 @@
       journey = await askJourney(world, name);
       failure = null;
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     }
   }
 
-  const isTheirs = (happening: Happening): boolean =>
-    happening.what === 'moved' && happening.move.characters.includes(name);
-
-  $effect(() => {
-    void load();
-    return feed.listen((happenings) => {
-      if (happenings.some(isTheirs)) void load();
-    });
-  });
+  $effect(() => void load());
 </script>
 
 <Sheet title={name} about="Where they have been, and what happened there" {onclose}>
   {#snippet head()}<Face {name} size="3.5rem" />{/snippet}
   {#if failure && !legs}
-    <Notice level={3} urgent title="The journey can’t be had" text={failure} action="Try again" onaction={load} />
+    <Notice level={3} urgent title="The journey can’t be shown" text={failure} action="Try again" onaction={load} />
   {:else if !legs}
     <p class="soft">Asking …</p>
   {:else if legs.length === 0}

@@ -1,10 +1,12 @@
 <script lang="ts">
+  import { casts } from '../../lib/casts.svelte';
   import { plural } from '../../lib/format';
   import { landmarkOf } from '../../lib/map/landmarks';
   import type { Place } from '../../lib/map/places';
   import type { Guest } from '../../lib/map/travels.svelte';
   import Face from '../Face.svelte';
   import JoinIn from '../talks/JoinIn.svelte';
+  import Speaks from '../world/Speaks.svelte';
   import Landmark from './Landmark.svelte';
 
   interface Props {
@@ -17,22 +19,24 @@
     facesMax: number;
     /** Width that faces may take, in pixels. */
     width: number;
-    /** What has just happened here. */
-    scene: string | null;
-    onwho: (name: string) => void;
+    /** Width of its drawing, in pixels. */
+    mark: number;
+    /** Its scene is being read. */
+    isTold: boolean;
   }
-  let { world, place, here, side, facesMax, width, scene, onwho }: Props = $props();
+  let { world, place, here, side, facesMax, width, mark, isTold }: Props = $props();
 
-  const shown = $derived(here.slice(0, facesMax));
+  /** A smaller place has no room for a button; the column has one. */
+  const JOINED_FROM_PX = 170;
+  const shown = $derived(here.slice(0, here.length > facesMax ? facesMax - 1 : facesMax));
   const waiting = $derived(place.waiting ?? 0);
   const others = $derived(here.length - shown.length);
 </script>
 
-<div class="place" class:down={!place.up} style:--width="{width}px" style:--side="{side}px">
-  {#if scene}{#key scene}<p class="scene speech" aria-hidden="true">{scene}</p>{/key}{/if}
-  <Landmark kind={landmarkOf(place.place, place.about)} />
-  <h2 title={place.about}>{place.place}</h2>
-  {#if place.up && here.some(({ outside }) => !outside)}
+<div class="place" class:down={!place.up} style:--width="{width}px" style:--side="{side}px" style:--mark="{mark}px">
+  <span class="drawing"><Landmark kind={landmarkOf(place.place, place.about)} />{#if isTold}<Speaks />{/if}</span>
+  <h2 class:told={isTold} title={place.about}>{place.place}</h2>
+  {#if width >= JOINED_FROM_PX && place.up && here.some(({ outside }) => !outside)}
     <JoinIn {world} target={{ world, place: place.slug }} where="at {place.place}" look="tiny" />
   {/if}
   {#if !place.up}
@@ -44,12 +48,13 @@
     <ul class="here" aria-label="At {place.place}">
       {#each shown as { name, outside } (name)}
         <li class:outside>
-          <button type="button" onclick={() => onwho(name)} aria-label="{name}, {outside ? 'before' : 'at'} {place.place}: their journey" title={outside ? `${name}, not let in yet` : name}>
+          <!-- They don't stay; the keyboard finds them in the column and under People. -->
+          <a tabindex="-1" href={casts.page(world, name)} aria-label="{name}, {outside ? 'before' : 'at'} {place.place}" title={outside ? `${name}, not let in yet` : name}>
             <Face {name} size="var(--side)" />
-          </button>
+          </a>
         </li>
       {/each}
-      {#if others > 0}<li class="others">and {others} more</li>{/if}
+      {#if others > 0}<li class="others">+{others}</li>{/if}
     </ul>
   {/if}
 </div>
@@ -58,20 +63,35 @@
   .place {
     position: relative;
     display: grid;
+    grid-template-columns: minmax(0, 1fr);
     justify-items: center;
     width: var(--width);
-    --mark: clamp(4.25rem, calc(var(--width) * 0.32), 8.5rem);
+  }
+  .drawing {
+    position: relative;
+    display: grid;
+  }
+  .drawing > :global(.bubble) {
+    inset: 0 72% auto auto;
+    scale: -1 1;
   }
   h2 {
-    max-width: 100%;
+    width: max-content;
+    max-width: calc(var(--width) * 1.22);
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+    background: var(--map-land);
+    border-radius: var(--round-s);
     padding-inline: var(--s1);
-    font-size: clamp(1rem, calc(var(--width) * 0.075), 1.375rem);
+    font-size: clamp(0.75rem, calc(var(--width) * 0.075), 1.375rem);
     line-height: 1.15;
     text-align: center;
     color: var(--map-ink);
-    text-shadow:
-      0 0 3px var(--map-land),
-      0 0 6px var(--map-land);
+  }
+  h2.told {
+    background: var(--action);
+    color: var(--action-ink);
   }
   /* Beside the drawing, where it stays whoever comes and goes. */
   .place > :global(.join) {
@@ -87,21 +107,20 @@
     margin-top: var(--s1);
     max-width: 100%;
   }
-  .here button {
+  .here a {
     display: block;
     border-radius: 50%;
     box-shadow: 0 0 0 1.5px var(--map-land);
   }
-  .here button:hover {
+  .here a:hover {
     box-shadow: 0 0 0 2.5px var(--brass-bright);
   }
-  .outside button {
+  .outside a {
     opacity: 0.5;
     box-shadow: 0 0 0 1.5px var(--map-ink);
   }
   .others {
     align-self: center;
-    padding-inline: var(--s1);
     font-size: var(--text-xs);
     color: var(--map-ink);
   }
@@ -122,36 +141,5 @@
   }
   .down :global(svg) {
     opacity: 0.45;
-  }
-  .scene {
-    position: absolute;
-    z-index: 2;
-    bottom: calc(100% - 0.75rem);
-    width: max-content;
-    max-width: min(14rem, var(--width));
-    padding: var(--s1) var(--s3) var(--s2);
-    border-radius: var(--round-m);
-    background: var(--paper);
-    color: var(--paper-ink);
-    box-shadow: var(--shadow);
-    font-size: var(--text-s);
-    line-height: 1.25;
-    pointer-events: none;
-    animation: told 6s var(--ease) both;
-  }
-  @keyframes told {
-    0% {
-      opacity: 0;
-      transform: translateY(4px);
-    }
-    5%,
-    85% {
-      opacity: 1;
-      transform: none;
-    }
-    100% {
-      opacity: 0;
-      visibility: hidden;
-    }
   }
 </style>

@@ -5,27 +5,27 @@
 
   interface Props {
     walk: Walk;
-    from: Site;
-    to: Site;
+    /** The places on the way. */
+    route: readonly Site[];
     /** Side of a face, in pixels. */
     side: number;
     onend: () => void;
   }
-  let { walk, from, to, side, onend }: Props = $props();
+  let { walk, route, side, onend }: Props = $props();
 
   /** Those who are drawn of a party; the others walk behind them, unseen. */
   const SHOWN_MAX = 5;
   const PIXELS_PER_MS = 0.19;
   const MS_MIN = 1_200;
-  const MS_MAX = 3_200;
-  const STEPS = 14;
+  const MS_MAX = 3_600;
+  const STEPS_EACH = 10;
 
   /** Along the road, gently at both ends; each walks a little behind the one before. */
   function walks(element: HTMLElement, index: number): { destroy: () => void } {
-    const far = Math.hypot(to.x - from.x, to.y - from.y);
+    const points = route.slice(1).flatMap((goal, leg) => Array.from({ length: STEPS_EACH + 1 }, (_, step) => along(route[leg] ?? goal, goal, step / STEPS_EACH)));
+    const far = points.reduce((sum, { x, y }, at) => sum + Math.hypot(x - (points[at - 1]?.x ?? x), y - (points[at - 1]?.y ?? y)), 0);
     const offset = { x: -side / 2 + (index % 2 ? side * 0.3 : -side * 0.1), y: -side / 2 + index * 3 };
-    const frames = Array.from({ length: STEPS + 1 }, (_, step) => {
-      const { x, y } = along(from, to, step / STEPS);
+    const frames = points.map(({ x, y }, step) => {
       const hop = step % 2 === 1 ? -2 : 0;
       return { transform: `translate(${(x + offset.x).toFixed(1)}px, ${(y + offset.y + hop).toFixed(1)}px)` };
     });
@@ -41,7 +41,7 @@
 </script>
 
 {#each walk.who.slice(0, SHOWN_MAX) as name, index (name)}
-  <span class="walker" use:walks={index} aria-hidden="true"><Face {name} size="{side}px" /></span>
+  <span class="walker" use:walks={index} class:nowhere={route.length < 2} aria-hidden="true"><Face {name} size="{side}px" /></span>
 {/each}
 
 <style>
@@ -55,5 +55,8 @@
       0 0 0 2px var(--brass-bright),
       var(--shadow);
     pointer-events: none;
+  }
+  .nowhere {
+    visibility: hidden;
   }
 </style>

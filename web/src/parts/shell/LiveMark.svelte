@@ -57,11 +57,13 @@
     rotate: 45deg;
   }
   @media (max-width: 46rem) {
-    .mark:not(.lost) .said {
+    .mark {
+      min-width: 2.5rem;
+      gap: var(--s1);
       font-size: var(--text-xs);
     }
-    .mark {
-      min-width: 0;
+    .connecting .said {
+      display: none;
     }
   }
 </style>

@@ -5,9 +5,9 @@
   import { theme } from '../../lib/theme.svelte';
 
   const looks = {
-    system: { Icon: SunMoon, name: 'as the system' },
-    light: { Icon: Sun, name: 'by day' },
-    dark: { Icon: Moon, name: 'by night' },
+    system: { Icon: SunMoon, name: 'as on this device' },
+    light: { Icon: Sun, name: 'light' },
+    dark: { Icon: Moon, name: 'dark' },
   };
   const look = $derived(looks[theme.scheme]);
 </script>
@@ -15,8 +15,8 @@
 <button
   type="button"
   class="icon-button"
-  aria-label="Light: {look.name}. Change"
-  title="Light: {look.name}"
+  aria-label="Colours: {look.name}. Change"
+  title="Colours: {look.name}"
   onclick={() => theme.next()}
 >
   <look.Icon size={20} strokeWidth={1.75} aria-hidden="true" />

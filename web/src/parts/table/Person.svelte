@@ -6,20 +6,20 @@
   import Smile from '@lucide/svelte/icons/smile';
   import { moodWord } from '../../lib/format';
   import Face from '../Face.svelte';
+  import Speaks from '../world/Speaks.svelte';
 
   interface Props {
     name: string;
     /** Radius of the face, in pixels. */
     radius: number;
     mood: number | null;
-    /** They are about to speak. */
-    turn: boolean;
+    /** Their line is being read. */
+    speaks: boolean;
     away: boolean;
-    /** Whether a ring may pulse around who is about to speak. */
-    pulses: boolean;
-    onopen: () => void;
+    /** The address of their page. */
+    href: string;
   }
-  let { name, radius, mood, turn, away, pulses, onopen }: Props = $props();
+  let { name, radius, mood, speaks, away, href }: Props = $props();
 
   const NAMED_FROM = 22;
   const MOODY_FROM = 20;
@@ -28,23 +28,16 @@
   const Sign = $derived(signs[word]);
 </script>
 
-<button
-  type="button"
-  class="person"
-  class:turn
-  class:away
-  class:pulses
-  aria-label="{name}, mood {word}{turn ? ', about to speak' : ''}{away ? ', away' : ''}"
-  onclick={onopen}
->
+<a class="person" class:speaks class:away {href} title={name} aria-label="{name}, mood {word}{speaks ? ', speaks' : ''}{away ? ', away' : ''}">
   <span class="portrait">
     <Face {name} size="calc(var(--r) * 2)" />
     {#if radius >= MOODY_FROM}
       <span class="mood {word}"><Sign size={Math.max(13, radius * 0.36)} strokeWidth={2.25} aria-hidden="true" /></span>
     {/if}
+    {#if speaks}<Speaks />{/if}
   </span>
   {#if radius >= NAMED_FROM}<span class="name">{name}</span>{/if}
-</button>
+</a>
 
 <style>
   .person {
@@ -56,6 +49,7 @@
     gap: 3px;
     width: calc(var(--r) * 2);
     border-radius: var(--r);
+    text-decoration: none;
   }
   .portrait {
     position: relative;
@@ -67,24 +61,12 @@
   .person:focus-visible .portrait {
     border-color: var(--brass);
   }
-  .turn .portrait::after {
+  .speaks .portrait::after {
     content: '';
     position: absolute;
     inset: -5px;
     border-radius: 50%;
     border: 2px solid var(--brass-bright);
-  }
-  .turn.pulses .portrait::after {
-    animation: about 1.6s var(--ease) infinite alternate;
-  }
-  @keyframes about {
-    from {
-      scale: 0.94;
-    }
-    to {
-      scale: 1.05;
-      opacity: 0.35;
-    }
   }
   .away .portrait {
     filter: grayscale(1);

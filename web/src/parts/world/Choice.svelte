@@ -1,6 +1,7 @@
 <script lang="ts">
   import Dices from '@lucide/svelte/icons/dices';
   import type { Character } from '../../lib/api/client';
+  import { holds } from '../../lib/format';
   import Face from '../Face.svelte';
 
   interface Props {
@@ -13,53 +14,46 @@
   }
   let { legend, name, cast, not, chosen = $bindable() }: Props = $props();
 
-  /** A larger cast is searched by name. */
-  const FACES_MAX = 12;
+  /** Of a larger cast so many are shown, and the others are found by their names. */
+  const FACES_MAX = 14;
   let typed = $state('');
-  const small = $derived(cast.length <= FACES_MAX);
-
-  function find(): void {
-    const wanted = typed.trim().toLocaleLowerCase();
-    const found = cast.find((c) => c.name.toLocaleLowerCase() === wanted || c.slug === wanted);
-    chosen = found?.slug ?? typed.trim();
-  }
+  const found = $derived(cast.filter((one) => holds(one.name, typed)));
+  // Whoever is chosen stays in sight.
+  const shown = $derived([...new Set([...found.slice(0, FACES_MAX), ...cast.filter(({ slug }) => slug === chosen)])]);
 </script>
 
-{#if small}
-  <fieldset>
-    <legend class="label">{legend}</legend>
-    <div class="faces">
-      <label>
-        <input type="radio" {name} value="" bind:group={chosen} />
-        <span class="dice"><Dices size={22} strokeWidth={1.75} aria-hidden="true" /></span>
-        <span>The dice</span>
+<fieldset>
+  <legend class="label">{legend}</legend>
+  {#if cast.length > FACES_MAX}
+    <input type="search" class="field" aria-label="{legend}: find by name" placeholder="Find one of {cast.length} by name" autocomplete="off" bind:value={typed} />
+  {/if}
+  <div class="faces">
+    <label>
+      <input type="radio" {name} value="" bind:group={chosen} />
+      <span class="dice"><Dices size={22} strokeWidth={1.75} aria-hidden="true" /></span>
+      <span>Anybody</span>
+    </label>
+    {#each shown as character (character.slug)}
+      <label class:not={character.slug === not}>
+        <input type="radio" {name} value={character.slug} disabled={character.slug === not} bind:group={chosen} />
+        <Face name={character.name} size="3rem" />
+        <span class="who">{character.name}</span>
       </label>
-      {#each cast as character (character.slug)}
-        <label class:not={character.slug === not}>
-          <input type="radio" {name} value={character.slug} disabled={character.slug === not} bind:group={chosen} />
-          <Face name={character.name} size="3rem" />
-          <span class="who">{character.name}</span>
-        </label>
-      {/each}
-    </div>
-  </fieldset>
-{:else}
-  <div>
-    <label class="label" for="who-{name}">{legend}</label>
-    <input id="who-{name}" class="field" list="cast-{name}" autocomplete="off" placeholder="The dice choose" bind:value={typed} oninput={find} />
-    <datalist id="cast-{name}">
-      {#each cast.slice(0, 200) as character (character.slug)}<option value={character.name}></option>{/each}
-    </datalist>
+    {/each}
   </div>
-{/if}
+</fieldset>
 
 <style>
+  .field {
+    margin-bottom: var(--s2);
+  }
   .faces {
     display: grid;
     grid-template-columns: repeat(auto-fill, minmax(5rem, 1fr));
     gap: var(--s2);
   }
-  label:not(.label) {
+  label {
+    position: relative;
     display: grid;
     justify-items: center;
     align-content: start;

@@ -1,15 +1,13 @@
 <script lang="ts">
-  import { describe } from '../../lib/api/client';
+  import { describe, type World } from '../../lib/api/client';
   import { questions } from '../../lib/api/questions';
-  import type { World } from '../../lib/api/client';
+  import { worlds } from '../../lib/worlds.svelte';
 
   interface Props {
-    world: World | null;
-    /** What comes at this pace. */
-    what?: string;
+    world: World;
     onfailure: (text: string | null) => void;
   }
-  let { world, what = 'line', onfailure }: Props = $props();
+  let { world, onfailure }: Props = $props();
 
   const PACES = [
     { pace: '0', name: '0 s' },
@@ -20,16 +18,15 @@
     { pace: '5s', name: '5 s' },
     { pace: '15s', name: '15 s' },
   ];
-  const now = $derived(world?.pace ?? '');
+  const now = $derived(world.pace);
   const known = $derived(PACES.some(({ pace }) => pace === now));
   let busy = $state(false);
 
   async function set(pace: string): Promise<void> {
-    if (!world) return;
     busy = true;
     onfailure(null);
     try {
-      await questions.setPace(world.name, pace);
+      worlds.put(await questions.setPace(world.name, pace));
     } catch (error) {
       onfailure(describe(error));
     } finally {
@@ -39,8 +36,8 @@
 </script>
 
 <label class="pace">
-  <span class="soft">A {what} every</span>
-  <select class="field" value={now} disabled={busy || !world} onchange={(event) => set(event.currentTarget.value)}>
+  <span class="soft">{world.stage === 'map' ? 'Each move takes' : 'Each answer takes'}</span>
+  <select class="field" value={now} disabled={busy} onchange={(event) => set(event.currentTarget.value)}>
     {#if !known}<option value={now}>{now || '–'}</option>{/if}
     {#each PACES as { pace, name } (pace)}<option value={pace}>{name}</option>{/each}
   </select>

@@ -1,38 +1,38 @@
 <script lang="ts">
   import Pause from '@lucide/svelte/icons/pause';
   import Play from '@lucide/svelte/icons/play';
-  import { ask, client, describe, type World } from '../../lib/api/client';
+  import type { World } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
+  import { setPaused } from '../../lib/world/changes';
 
   interface Props {
-    world: World | null;
-    onworld: (world: World) => void;
+    world: World;
+    /** The reading is paused on this page alone: that is all a visitor can do. */
+    isHeld: boolean;
     /** What went wrong, or null once it is tried again. */
     onfailure: (text: string | null) => void;
   }
-  let { world, onworld, onfailure }: Props = $props();
-  let turning = $state(false);
+  let { world, isHeld = $bindable(), onfailure }: Props = $props();
 
-  async function turn(): Promise<void> {
-    if (!world) return;
-    turning = true;
+  const isPaused = $derived(world.mayOperate ? world.paused : isHeld);
+  const name = $derived(isPaused ? 'Resume' : 'Pause');
+
+  function turn(): void {
     onfailure(null);
-    const params = { params: { path: { world: world.name } } };
-    try {
-      onworld(
-        await ask(
-          world.paused
-            ? client.POST('/api/worlds/{world}/resume', params)
-            : client.POST('/api/worlds/{world}/pause', params),
-        ),
-      );
-    } catch (error) {
-      onfailure(describe(error));
-    } finally {
-      turning = false;
-    }
+    if (world.mayOperate) setPaused(world.name, !isPaused).catch((error) => onfailure(plainly(error)));
+    else isHeld = !isHeld;
   }
 </script>
 
-<button type="button" class="button" disabled={!world || turning} onclick={turn}>
-  {#if world?.paused}<Play size={18} aria-hidden="true" /> Resume{:else}<Pause size={18} aria-hidden="true" /> Pause{/if}
+<button type="button" class="button" aria-label={name} title="{name} {world.mayOperate ? 'this world, for everybody' : 'the reading'}" onclick={turn}>
+  {#if isPaused}<Play size={18} aria-hidden="true" />{:else}<Pause size={18} aria-hidden="true" />{/if}
 </button>
+
+<style>
+  .button {
+    flex: none;
+    width: 2.5rem;
+    margin-left: auto;
+    padding: 0;
+  }
+</style>

@@ -1,11 +1,17 @@
 <script lang="ts">
-  import { ask, client, describe } from '../../lib/api/client';
-  import type { LiveWorld } from '../../lib/world/world.svelte';
+  import { ask, type Character, client, isPassing, type World } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import { uuid } from '../../lib/uuid';
   import Choice from './Choice.svelte';
   import Sheet from '../Sheet.svelte';
 
-  let { house, onclose }: { house: LiveWorld; onclose: () => void } = $props();
+  interface Props {
+    world: World;
+    cast: readonly Character[];
+    onstarted: (conversation: string) => void;
+    onclose: () => void;
+  }
+  let { world, cast, onstarted, onclose }: Props = $props();
 
   let from = $state('');
   let to = $state('');
@@ -24,36 +30,38 @@
     const given = (text: string): string | null => text.trim() || null;
     const body = { from: given(from), to: given(to), topic: given(topic), message: given(message) };
     try {
-      await ask(
+      const { conversationId } = await ask(
         client.POST('/api/worlds/{world}/conversations', {
-          params: { path: { world: house.name }, header: { 'Idempotency-Key': `${key}-${attempt}` } },
+          params: { path: { world: world.name }, header: { 'Idempotency-Key': `${key}-${attempt}` } },
           body,
         }),
       );
+      onstarted(conversationId);
       onclose();
     } catch (error) {
-      failure = describe(error);
-      attempt += 1;
+      failure = plainly(error);
+      // Where no answer came it may have begun all the same.
+      if (!isPassing(error)) attempt += 1;
     } finally {
       busy = false;
     }
   }
 </script>
 
-<Sheet title="Start a conversation" about="What you leave open the dice choose." {onclose}>
+<Sheet title="Start a conversation" about="What you leave open is chosen by chance." {onclose}>
   <form onsubmit={start}>
-    <Choice legend="Who begins" name="from" cast={house.cast} not={to} bind:chosen={from} />
-    <Choice legend="With whom" name="to" cast={house.cast} not={from} bind:chosen={to} />
+    <Choice legend="Who begins" name="from" {cast} not={to} bind:chosen={from} />
+    <Choice legend="With whom" name="to" {cast} not={from} bind:chosen={to} />
     <div>
       <label class="label" for="topic">About what</label>
       <input id="topic" class="field" maxlength="300" autocomplete="off" placeholder="Anything" bind:value={topic} />
     </div>
     <div>
-      <label class="label" for="message">First line, in their mouth</label>
+      <label class="label" for="message">What they say first</label>
       <textarea id="message" class="field speech" rows="3" maxlength="2000" placeholder="They find their own words" bind:value={message}></textarea>
     </div>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-    {#if house.world?.paused}<p class="soft">The world is paused: they will begin when it goes on.</p>{/if}
+    {#if world.paused}<p class="soft">The world is paused: they will begin when it goes on.</p>{/if}
     <button type="submit" class="button primary" disabled={busy}>{busy ? 'Starting …' : 'Start'}</button>
   </form>
 </Sheet>

@@ -1,0 +1,55 @@
+// The answer to a question that follows from what a view shows.
+
+import { untrack } from 'svelte';
+import { isPassing, Refusal } from './client';
+import { plainly } from './plain';
+
+const RETRY_MS = 3_000;
+
+export class Answer<T> {
+  value = $state.raw<T | null>(null);
+  failure = $state<string | null>(null);
+  /** The server says that there is no such thing. */
+  isMissing = $state(false);
+  #round = $state(0);
+
+  /**
+   * Asks whenever what `question` reads changes, while the calling component lives; a later question wins, and a failure
+   * that may pass is tried again. `question` gives null where there is nothing to ask. With `keeps` the last answer
+   * stays until the next one is there.
+   */
+  constructor(question: () => Promise<T> | null, { keeps = false } = {}) {
+    $effect(() => {
+      void this.#round;
+      let isCurrent = true;
+      let retry: ReturnType<typeof setTimeout> | undefined;
+      const asked = question();
+      untrack(() => {
+        if (!keeps) this.value = null;
+        if (asked === null) this.failure = null;
+      });
+      asked?.then(
+        (value) => isCurrent && this.#settle(value, null),
+        (error: unknown) => {
+          if (!isCurrent) return;
+          this.#settle(null, error);
+          if (isPassing(error)) retry = setTimeout(this.again, RETRY_MS);
+        },
+      );
+      return () => {
+        isCurrent = false;
+        clearTimeout(retry);
+      };
+    });
+  }
+
+  again = (): void => {
+    this.#round += 1;
+  };
+
+  #settle(value: T | null, error: unknown): void {
+    this.value = value;
+    this.failure = error === null ? null : plainly(error);
+    this.isMissing = error instanceof Refusal && error.status === 404;
+  }
+}

@@ -1,0 +1,21 @@
+// What went wrong, as a visitor is told. The server's own words are for programs and for whoever runs it: they name
+// settings, routes and commands.
+
+import { Refusal } from './client';
+
+const FOR_OPERATORS = /[=`[\]]|--\w|\b(GET|POST|PUT|PATCH|DELETE) \/|\/api\/|Bearer|\bparlor [a-z]+|\w_\w/;
+
+function byStatus(status: number): string {
+  if (status === 401) return 'This is for those who are signed in.';
+  if (status === 403) return 'This is not open to visitors.';
+  if (status === 404) return 'It is not here, or not any more.';
+  if (status === 429) return 'Too much is going on at once. Try again in a moment.';
+  return status >= 500 ? 'The server has a problem. Try again in a moment.' : 'That is not possible here.';
+}
+
+export function plainly(error: unknown): string {
+  if (!(error instanceof Refusal)) return 'Something went wrong.';
+  const { status, message } = error;
+  if (status >= 500 || FOR_OPERATORS.test(message)) return byStatus(status);
+  return message.charAt(0).toUpperCase() + message.slice(1) + (/[.?!]$/.test(message) ? '' : '.');
+}

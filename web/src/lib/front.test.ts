@@ -1,0 +1,40 @@
+import { describe, expect, it } from 'vitest';
+import { Refusal, type World } from './api/client';
+import { plainly } from './api/plain';
+import { isWatched, menuOf, stageOf } from './front';
+
+const world = (changes: Partial<World>): World => ({ access: 'open', mayOperate: false, stage: 'table', talk: null, ...changes }) as World;
+
+const table = world({});
+const map = world({ stage: 'map', talk: 'room' });
+const chat = world({ access: 'session', stage: 'wall', talk: 'chat' });
+const nest = world({ access: 'session', stage: 'nest' });
+const closed = world({ access: 'session', stage: 'map' });
+const all = [table, map, chat, nest, closed];
+
+describe('a world', () => {
+  it('shows its stage, or its portraits where one may not listen', () => {
+    expect(all.map(stageOf)).toEqual(['table', 'map', 'wall', 'nest', 'wall']);
+    expect(all.map(isWatched)).toEqual([true, true, false, false, false]);
+  });
+
+  it('shows itself to an administrator, but for what people say in private', () => {
+    const operated = all.map((one) => ({ ...one, mayOperate: true }));
+    expect(operated.map(stageOf)).toEqual(['table', 'map', 'wall', 'nest', 'map']);
+    expect(operated.map(isWatched)).toEqual([true, true, false, false, true]);
+  });
+});
+
+it('the menu has nothing that the server lacks', () => {
+  expect(menuOf([table])).toEqual(['home']);
+  expect(menuOf([nest])).toEqual(['home', 'you']);
+  expect(menuOf([chat])).toEqual(['home', 'talks', 'you']);
+  expect(menuOf(all)).toEqual(['home', 'worlds', 'talks', 'you']);
+});
+
+it('a visitor reads no setting, route or command', () => {
+  const told = (status: number, detail: string): string => plainly(new Refusal('any', status, detail));
+  expect(told(401, 'the world is for signed-in people (access = "session")')).toBe('This is for those who are signed in.');
+  expect(told(409, 'nobody is there: parlor run bot')).toBe('That is not possible here.');
+  expect(told(422, 'nobody talks with themselves')).toBe('Nobody talks with themselves.');
+});

@@ -1,0 +1,106 @@
+// A look through the window of a world: one line at a time, at reading speed. It asks now and then and keeps no
+// connection, since a browser has only six for a server and a house may have more worlds.
+
+import type { Character, Message, World } from '../api/client';
+import { isWatched, stageOf } from '../front';
+import { readingMs } from '../reading/reader.svelte';
+import { askLatest, askLines, askScenes, look } from '../world/questions';
+
+export interface Glimpsed {
+  id: string;
+  /** Who speaks, or where it happens. */
+  by: string;
+  text: string;
+  /** Those whom it is about, the speaker first. */
+  who: readonly string[];
+  when: 'now' | 'replay' | 'saying';
+}
+
+const LATEST = 8;
+/** After a look that found nothing new; it grows up to its most. */
+const ASK_AGAIN_MS = 700;
+const ASK_AGAIN_MS_MAX = 20_000;
+/** Several windows are read side by side: each line stays a little longer. */
+const LINGER_MS = 1_500;
+/** A line that is older has not just been said. */
+const FRESH_MS = 90_000;
+const SEEN_MAX = 500;
+
+const ofMessage = ({ id, from, to, text }: Message, when: Glimpsed['when']): Glimpsed => ({ id, by: from, text, who: [from, ...to], when });
+
+export class Glimpse {
+  line = $state.raw<Glimpsed | null>(null);
+  /** Somebody is reading: the line stays. */
+  isHeld = false;
+
+  #queue: Glimpsed[] = [];
+  #seen = new Set<string>();
+  #round = 0;
+  #againMs = ASK_AGAIN_MS;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isGone = false;
+
+  constructor(
+    readonly world: World,
+    readonly cast: () => readonly Character[] | undefined,
+  ) {
+    void this.#step();
+  }
+
+  leave(): void {
+    this.#isGone = true;
+    clearTimeout(this.#timer);
+  }
+
+  async #step(): Promise<void> {
+    let ms = LINGER_MS;
+    if (!document.hidden && !(this.isHeld && this.line)) {
+      if (this.#queue.length === 0) this.#queue = await this.#more().catch(() => []);
+      const line = this.#queue.shift();
+      if (line) this.#show(line);
+      ms = line ? readingMs(line.text) + LINGER_MS : this.#againMs;
+      this.#againMs = line ? ASK_AGAIN_MS : Math.min(ASK_AGAIN_MS_MAX, this.#againMs * 1.5);
+    }
+    if (!this.#isGone) this.#timer = setTimeout(() => void this.#step(), ms);
+  }
+
+  #show(line: Glimpsed): void {
+    this.line = line;
+    this.#seen.add(line.id);
+    if (this.#seen.size > SEEN_MAX) this.#seen.delete(this.#seen.values().next().value ?? '');
+  }
+
+  async #more(): Promise<Glimpsed[]> {
+    if (!isWatched(this.world)) return this.#sayings();
+    const said = stageOf(this.world) === 'map' ? await this.#scenes() : await this.#lines();
+    const fresh = said.filter(({ id, when }) => when === 'now' && !this.#seen.has(id));
+    if (fresh.length > 0) return fresh;
+    const { replay } = await look(this.world.name);
+    const earlier = replay ? (await askLines(replay)).map((line) => ofMessage(line, 'replay')) : this.line ? [] : said.slice(-1);
+    return earlier.filter(({ id }) => !this.#seen.has(id));
+  }
+
+  /** The latest lines of one conversation. */
+  async #lines(): Promise<Glimpsed[]> {
+    const lines = await askLatest(this.world.name, LATEST);
+    const last = lines.at(-1);
+    return lines.filter(({ conversationId }) => conversationId === last?.conversationId).map((line) => ofMessage(line, whenOf(line.createdAt)));
+  }
+
+  async #scenes(): Promise<Glimpsed[]> {
+    const moves = await askScenes(this.world.name, 1);
+    return moves.map(({ id, from, to, scene, characters, at }) => ({ id, by: from ?? to, text: scene, who: characters, when: whenOf(at) }));
+  }
+
+  /** Where nobody may listen in, each says what they always say. */
+  #sayings(): Glimpsed[] {
+    const cast = this.cast()?.filter(({ origin, catchphrases }) => origin === 'world' && catchphrases.length > 0) ?? [];
+    const round = cast.length > 0 ? this.#round++ : 0;
+    return cast.map(({ slug, name, catchphrases }) => {
+      const text = `“${catchphrases[round % catchphrases.length]}”`;
+      return { id: slug, by: name, text, who: [name], when: 'saying' };
+    });
+  }
+}
+
+const whenOf = (time: string): Glimpsed['when'] => (Date.now() - Date.parse(time) < FRESH_MS ? 'now' : 'replay');

@@ -1,0 +1,24 @@
+// A world is paused, goes on or gets another pace: by whoever operates it here, or elsewhere.
+
+import { announcer } from '../announce.svelte';
+import { ask, client } from '../api/client';
+import { feed } from '../live/feed.svelte';
+import { worlds } from '../worlds.svelte';
+
+export async function setPaused(world: string, isPaused: boolean): Promise<void> {
+  const params = { params: { path: { world } } };
+  worlds.put(await ask(isPaused ? client.POST('/api/worlds/{world}/pause', params) : client.POST('/api/worlds/{world}/resume', params)));
+}
+
+/** Keeps the list of worlds as the live events tell; ends with the returned function. */
+export const followChanges = (): (() => void) =>
+  feed.listen((happenings) => {
+    for (const change of happenings) {
+      if (change.what !== 'world') continue;
+      const world = worlds.named(change.world);
+      if (world === null) continue;
+      const paused = change.paused ?? world.paused;
+      if (paused !== world.paused) announcer.say(paused ? 'The world is paused.' : 'The world goes on.');
+      worlds.put({ ...world, paused, pace: change.pace ?? world.pace });
+    }
+  });

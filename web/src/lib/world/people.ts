@@ -1,0 +1,8 @@
+// What is told of a character where there is room for a sentence.
+
+import type { Character } from '../api/client';
+import { names } from '../format';
+
+export function introductionOf({ about, likes }: Character): string {
+  return about?.trim() || (likes.length > 0 ? `Likes ${names(likes.slice(0, 3))}.` : '');
+}

@@ -1,0 +1,35 @@
+// What is asked about one world.
+
+import { ask, client, type Conversation, type Message } from '../api/client';
+import type { Move } from '../live/happening';
+
+/** Lines of a conversation that are played or caught up with. */
+const LINES_MAX = 200;
+
+/** A feed never ends, and nobody sits at a table with anybody there. */
+export const isTalk = (kind: Conversation['kind']): boolean => kind !== 'feed';
+
+/** The latest lines of conversations, oldest first. */
+export async function askLatest(world: string, limit: number): Promise<Message[]> {
+  const { items } = await ask(client.GET('/api/worlds/{world}/messages', { params: { path: { world }, query: { limit } } }));
+  return items.filter(({ conversationKind }) => isTalk(conversationKind)).reverse();
+}
+
+export async function askConversations(world: string, status: Conversation['status'], limit: number): Promise<Conversation[]> {
+  const { items } = await ask(client.GET('/api/worlds/{world}/conversations', { params: { path: { world }, query: { status, limit } } }));
+  return items.filter(({ kind }) => isTalk(kind));
+}
+
+export const askConversation = (id: string): Promise<Conversation> =>
+  ask(client.GET('/api/conversations/{id}', { params: { path: { id } } }));
+
+export const askLines = async (id: string): Promise<Message[]> =>
+  (await ask(client.GET('/api/conversations/{id}/messages', { params: { path: { id }, query: { limit: LINES_MAX } } }))).items;
+
+/** The latest moves at which something happened, newest first. */
+export const askScenes = async (world: string, limit: number): Promise<Move[]> =>
+  (await ask(client.GET('/api/worlds/{world}/moves', { params: { path: { world }, query: { limit } } }))).items;
+
+/** Tells the world that somebody looks: it begins a conversation, or names one to play again. */
+export const look = (world: string): Promise<{ began?: string | null; replay?: string | null }> =>
+  ask(client.POST('/api/worlds/{world}/look', { params: { path: { world } } }));

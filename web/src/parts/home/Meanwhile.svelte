@@ -1,0 +1,23 @@
+<script lang="ts">
+  import { me } from '../../lib/me.svelte';
+  import Later from '../Later.svelte';
+
+  /** `isStrip`: above the stage of a house that has one world. */
+  let { isStrip = false }: { isStrip?: boolean } = $props();
+
+  const load = () => import('../talks/GoOn.svelte');
+</script>
+
+<!-- A stranger has no talk to go on with, and does not wait for its file. -->
+{#if me.account}<div class="meanwhile" class:strip={isStrip}><Later {load} props={{}} as="sheet" /></div>{/if}
+
+<style>
+  .meanwhile:has(:global(*)) {
+    margin-bottom: var(--s5);
+  }
+  .strip:has(:global(*)) {
+    margin: 0;
+    padding: var(--s2) var(--gutter);
+    border-bottom: 1px solid var(--line);
+  }
+</style>

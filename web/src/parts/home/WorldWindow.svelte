@@ -1,0 +1,206 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { World } from '../../lib/api/client';
+  import { casts } from '../../lib/casts.svelte';
+  import { plural } from '../../lib/format';
+  import { isWatched, stageOf } from '../../lib/front';
+  import { Glimpse } from '../../lib/home/glimpse.svelte';
+  import { offerPictures } from '../../lib/pictures';
+  import { to } from '../../lib/route';
+  import Face from '../Face.svelte';
+  import Backdrop from './Backdrop.svelte';
+
+  let { world, isWide }: { world: World; isWide: boolean } = $props();
+
+  const FACES = 4;
+  const MARKS = { now: 'Live', replay: 'Replay', saying: '' };
+
+  const stage = $derived(stageOf(world));
+  const cast = $derived(casts.of(world.name));
+  const glimpse = untrack(() => new Glimpse(world, () => cast));
+  const line = $derived(glimpse.line);
+  // Whoever is on show keeps their place; somebody new takes that of one who has no part in the line.
+  let before: readonly string[] = [];
+  const faces = $derived.by(() => {
+    const wanted = line?.who.slice(0, FACES) ?? [];
+    const placed = before.length > 0 ? before : (cast ?? []).slice(0, FACES).map(({ name }) => name);
+    const coming = wanted.filter((name) => !placed.includes(name));
+    before = placed.map((name) => (wanted.includes(name) ? name : (coming.shift() ?? name)));
+    return before;
+  });
+  const mark = $derived(world.paused ? 'Paused' : MARKS[line?.when ?? 'saying']);
+  const action = $derived(isWatched(world) ? 'Look in' : stage === 'nest' ? 'Visit the nest' : world.talk ? 'Talk with one' : 'See who lives here');
+  const quiet = $derived(stage === 'nest' ? 'Choose a companion of your own, and hear what it says about you while you are away.' : '');
+
+  // No portrait is drawn before there is something to read.
+  offerPictures((name) => casts.picture(world.name, name) ?? (line || !isWatched(world) || world.paused ? null : undefined));
+  $effect(() => () => glimpse.leave());
+
+  const hold = (isHeld: boolean) => () => (glimpse.isHeld = isHeld);
+</script>
+
+<article class="window" class:wide={isWide} data-stage={stage} onpointerenter={hold(true)} onpointerleave={hold(false)} onfocusin={hold(true)} onfocusout={hold(false)}>
+  <div class="scene">
+    <div class="view">
+      <Backdrop {stage} />
+      {#each faces as name, place (place)}
+        <span class="seat" class:speaks={line?.who[0] === name}><Face {name} size="3.25rem" /></span>
+      {/each}
+    </div>
+    <div class="said">
+      {#if line}
+        <p class="by"><span class="name">{line.by}</span>{#if mark}<span class="mark" class:now={mark === 'Live'}>{mark}</span>{/if}</p>
+        <p class="speech words">{line.text}</p>
+      {:else}
+        <p class="speech words">{quiet || (world.paused ? 'Paused: nobody says a word just now.' : '…')}</p>
+      {/if}
+    </div>
+  </div>
+  <div class="plate">
+    <div class="titles">
+      <h2 class="two-lines">{world.title}</h2>
+      <p class="soft about" class:two-lines={!isWide}>{world.about}</p>
+    </div>
+    <a class="button primary enter" href={to.world(world.name)}>{action}<span class="hidden-text">: {world.title}</span></a>
+    {#if isWide}
+      <p class="ways">
+        <a href={to.people(world.name)}>{cast ? plural(cast.length, 'character') : 'People'}</a>
+        {#if isWatched(world)}<a href={to.past(world.name)}>Past</a>{/if}
+        <a href={to.about(world.name)}>About</a>
+      </p>
+    {/if}
+  </div>
+</article>
+
+<style>
+  .window {
+    position: relative;
+    display: grid;
+    grid-template: auto 1fr / minmax(0, 1fr);
+    overflow: hidden;
+    background: var(--panel);
+    border: 1px solid var(--line);
+    border-radius: var(--round-m);
+  }
+  .window:hover {
+    border-color: var(--brass);
+  }
+  .scene {
+    padding-bottom: var(--s3);
+    background: var(--ground);
+  }
+  .view {
+    position: relative;
+    display: flex;
+    align-items: end;
+    justify-content: center;
+    gap: var(--s4);
+    height: 5.5rem;
+    padding-bottom: var(--s3);
+  }
+  .seat {
+    position: relative;
+    border-radius: 50%;
+    box-shadow: 0 0 0 2px var(--panel);
+  }
+  .speaks {
+    box-shadow: 0 0 0 3px var(--brass-bright);
+  }
+  .speaks::after {
+    content: '';
+    position: absolute;
+    left: calc(50% - 0.5rem);
+    bottom: calc(var(--s3) * -1 - 1px);
+    border: 0.5rem solid transparent;
+    border-bottom-color: var(--panel);
+  }
+  .said {
+    position: relative;
+    height: 6.25rem;
+    margin-inline: var(--s3);
+    padding: var(--s2) var(--s3);
+    background: var(--panel);
+    border-radius: var(--round-m);
+  }
+  .by {
+    display: flex;
+    justify-content: space-between;
+    gap: var(--s3);
+    font-size: var(--text-xs);
+  }
+  .name {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+    font-weight: 600;
+  }
+  .mark {
+    color: var(--brass);
+  }
+  .now {
+    color: var(--good);
+  }
+  .now::before {
+    content: '';
+    display: inline-block;
+    width: 0.5rem;
+    height: 0.5rem;
+    margin-right: var(--s1);
+    border-radius: 50%;
+    background: currentColor;
+  }
+  .words {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 3;
+    line-clamp: 3;
+    overflow: hidden;
+    font-size: var(--text-m);
+    line-height: 1.28;
+  }
+  .plate {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    align-items: center;
+    align-content: center;
+    gap: var(--s2) var(--s3);
+    padding: var(--s3) var(--s4);
+  }
+  h2 {
+    font-size: var(--text-l);
+  }
+  .about {
+    font-size: var(--text-xs);
+    line-height: 1.3;
+  }
+  /* The whole window leads in. */
+  .enter::after {
+    content: '';
+    position: absolute;
+    inset: 0;
+  }
+  .ways {
+    grid-column: 1 / -1;
+    display: flex;
+    gap: var(--s4);
+    font-size: var(--text-s);
+  }
+  .ways a {
+    position: relative;
+    padding-block: var(--s1);
+  }
+  .wide .about {
+    font-size: var(--text-s);
+  }
+  @media (width > 46rem) {
+    .wide {
+      grid-template: auto / minmax(0, 2fr) minmax(0, 3fr);
+    }
+    .wide .plate {
+      padding-inline: var(--s6);
+    }
+    .wide h2 {
+      font-size: var(--text-xl);
+    }
+  }
+</style>

@@ -1,0 +1,59 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { World } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
+  import { feed } from '../../lib/live/feed.svelte';
+  import { beginRun } from '../../lib/map/places';
+  import { Travels } from '../../lib/map/travels.svelte';
+  import { theme } from '../../lib/theme.svelte';
+  import Column from '../reading/Column.svelte';
+  import JoinIn from '../talks/JoinIn.svelte';
+  import StageAndColumn from '../world/StageAndColumn.svelte';
+  import MapStage from './MapStage.svelte';
+  import Scene from './Scene.svelte';
+
+  /** A world whose characters travel. It is made anew for another world. */
+  let { world }: { world: World } = $props();
+
+  const travels = untrack(() => new Travels(world.name, () => theme.calm));
+  let failure = $state<string | null>(null);
+
+  const nobody = $derived(travels.ready && travels.at.size === 0 && travels.walks.length === 0);
+  const read = $derived(travels.reader.passages.at(-1)?.lines[0]?.move ?? null);
+  /** Where one joins in: where the last scene was, or else wherever somebody is. */
+  const meeting = $derived.by(() => {
+    const peopled = travels.places.filter(({ slug, up }) => up && travels.at.get(slug)?.some(({ outside }) => !outside));
+    return peopled.find(({ slug }) => slug === read?.fromSlug) ?? peopled[0];
+  });
+  const silence = $derived.by(() => {
+    if (!travels.ready) return travels.error ? `${travels.error} The page tries again by itself.` : 'Listening …';
+    return read === null ? 'Quiet everywhere. Whatever happens at a place is written down here.' : null;
+  });
+
+  $effect(() => () => travels.leave());
+  $effect(() => {
+    if (feed.gaps > 0) untrack(() => void travels.load());
+  });
+
+  function begin(): void {
+    failure = null;
+    beginRun(world.name).then(() => travels.load(), (error) => (failure = plainly(error)));
+  }
+</script>
+
+<StageAndColumn stageHeight="clamp(19rem, 38svh, 32rem)">
+  {#snippet stage()}<MapStage world={world.name} {travels} told={read?.fromSlug ?? null} />{/snippet}
+  {#snippet column()}
+    <Column {world} reader={travels.reader} {silence} bind:failure>
+      {#snippet passage({ lines })}
+        {#each lines as { move } (move.id)}<Scene world={world.name} {move} />{/each}
+      {/snippet}
+      {#snippet actions()}
+        {#if nobody || world.mayOperate}
+          <button type="button" class="button" class:primary={nobody} onclick={begin}>{nobody ? 'Set out' : 'Begin anew'}</button>
+        {/if}
+        {#if meeting}<JoinIn world={world.name} target={{ world: world.name, place: meeting.slug }} where="at {meeting.place}" look="primary" />{/if}
+      {/snippet}
+    </Column>
+  {/snippet}
+</StageAndColumn>

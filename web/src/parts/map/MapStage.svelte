@@ -1,0 +1,82 @@
+<script lang="ts">
+  import type { Size } from '../../lib/geometry';
+  import { mapOf, routeOf } from '../../lib/map/geography';
+  import type { Travels } from '../../lib/map/travels.svelte';
+  import { sized } from '../../lib/size';
+  import Ground from './Ground.svelte';
+  import PlaceMark from './PlaceMark.svelte';
+  import Walk from './Walk.svelte';
+
+  /** `told`: the place whose scene is being read. */
+  let { world, travels, told }: { world: string; travels: Travels; told: string | null } = $props();
+
+  /** Places that are drawn; a map of more is nothing but names. */
+  const PLACES_MAX = 40;
+  /** A smaller face can't be hit with a finger. */
+  const SIDE_MIN = 24;
+
+  let size = $state.raw<Size>({ w: 0, h: 0 });
+
+  const places = $derived(travels.places.slice(0, PLACES_MAX));
+  const slugs = $derived(places.map(({ slug }) => slug).join('\n'));
+  const geography = $derived(size.w > 0 && slugs !== '' ? mapOf(slugs.split('\n'), size) : null);
+  const sites = $derived(new Map(geography?.sites.map((site) => [site.slug, site])));
+  // As much room as a place has to itself.
+  const cell = $derived(geography?.cell ?? { w: 0, h: 0 });
+  const side = $derived(Math.round(Math.min(54, Math.max(SIDE_MIN, Math.min(cell.w, cell.h) * 0.155))));
+  const width = $derived(Math.round(cell.w * 0.8));
+  const mark = $derived(Math.round(Math.min(136, cell.h * 0.34, cell.w * 0.4)));
+  const facesMax = $derived(Math.max(2, Math.floor(width / (side + 2)) * (cell.h > 170 ? 2 : 1)));
+</script>
+
+<section class="chart" aria-label="The map" use:sized={(measured) => (size = measured)}>
+  {#if geography}
+    <Ground {geography} sheet={size} />
+    {#each travels.walks as walk (walk.id)}
+      <Walk {walk} route={routeOf(geography, walk.from, walk.to)} {side} onend={() => travels.ended(walk.id)} />
+    {/each}
+    <ul class="places">
+      {#each places as place (place.slug)}
+        {@const site = sites.get(place.slug)}
+        {#if site}
+          <li style:transform="translate({site.x}px, {site.y - mark * 0.7}px)">
+            <PlaceMark {world} {place} here={travels.at.get(place.slug) ?? []} {side} {mark} {facesMax} {width} isTold={told === place.slug} />
+          </li>
+        {/if}
+      {/each}
+    </ul>
+  {/if}
+  {#if travels.places.length > places.length}<p class="soft more">and {travels.places.length - places.length} more places</p>{/if}
+</section>
+
+<style>
+  .chart {
+    --map-land: light-dark(#f3ecd8, #1d2b22);
+    --map-ink: light-dark(#3b3222, #e6dcc2);
+    --map-road: light-dark(#8d6a2b, #b98f45);
+    --map-water: light-dark(#a9c9c0, #123a39);
+    --map-wall: light-dark(#fffaf0, #2b3c31);
+    --map-roof: light-dark(#c4645b, #8b3d3b);
+    --map-leaf: light-dark(#7fae84, #4c7c58);
+    position: relative;
+    background: light-dark(#cfe0da, #0c2424);
+    contain: strict;
+  }
+  .places li {
+    position: absolute;
+    left: 0;
+    top: 0;
+    width: 0;
+    height: 0;
+  }
+  .places li > :global(.place) {
+    position: absolute;
+    translate: -50% 0;
+  }
+  .more {
+    position: absolute;
+    left: var(--s4);
+    bottom: var(--s3);
+    font-size: var(--text-xs);
+  }
+</style>

@@ -1,0 +1,73 @@
+<script lang="ts">
+  import { casts } from '../../lib/casts.svelte';
+  import { fullTime, names, timeOfDay } from '../../lib/format';
+  import type { Move } from '../../lib/live/happening';
+  import Face from '../Face.svelte';
+
+  let { world, move }: { world: string; move: Move } = $props();
+
+  const FACES_MAX = 6;
+</script>
+
+<div class="scene">
+  <div class="where">
+    <h2>{move.from ?? move.to}</h2>
+    <time class="soft figure" datetime={move.at} title={fullTime(move.at)}>{timeOfDay(move.at)}</time>
+  </div>
+  <p class="speech what">{move.scene}</p>
+  {#if move.from && move.characters.length > 0}
+    <p class="soft leaves">
+      <span class="faces">
+        {#each move.characters.slice(0, FACES_MAX) as name (name)}
+          <a href={casts.page(world, name)} aria-label={name} title={name}><Face {name} size="1.75rem" /></a>
+        {/each}
+      </span>
+      <span>{names(move.characters)} {move.characters.length === 1 ? 'goes' : 'go'} on to {move.to}</span>
+    </p>
+  {/if}
+</div>
+
+<style>
+  .scene {
+    display: grid;
+    gap: var(--s1);
+    padding-block: var(--s3);
+    border-top: 1px solid var(--line);
+    contain: layout style;
+  }
+  .scene:first-child {
+    border: 0;
+  }
+  .where {
+    display: flex;
+    align-items: baseline;
+    justify-content: space-between;
+    gap: var(--s3);
+    font-size: var(--text-xs);
+  }
+  h2 {
+    font-size: var(--text-s);
+    font-weight: 600;
+    color: var(--brass);
+  }
+  .what {
+    font-size: 1.125rem;
+    line-height: 1.36;
+    text-wrap: pretty;
+  }
+  .leaves {
+    display: flex;
+    align-items: center;
+    gap: var(--s2);
+    font-size: var(--text-s);
+    line-height: 1.3;
+  }
+  .faces {
+    display: flex;
+    flex: none;
+    gap: 2px;
+  }
+  a {
+    border-radius: 50%;
+  }
+</style>

@@ -1,0 +1,167 @@
+<script lang="ts" generics="Line extends { id: string; text: string }">
+  import ArrowDown from '@lucide/svelte/icons/arrow-down';
+  import { type Snippet, untrack } from 'svelte';
+  import type { World } from '../../lib/api/client';
+  import { plural } from '../../lib/format';
+  import type { Passage, Reader } from '../../lib/reading/reader.svelte';
+  import { to } from '../../lib/route';
+  import { sized } from '../../lib/size';
+  import PauseButton from '../world/PauseButton.svelte';
+
+  interface Props {
+    world: World;
+    reader: Reader<Line>;
+    /** What went wrong last; the column shows it above its buttons. */
+    failure: string | null;
+    /** Beside the note on who speaks. */
+    head?: Snippet;
+    passage: Snippet<[Passage<Line>]>;
+    /** Why there is nothing to read just now, if that needs saying. */
+    silence: string | null;
+    actions: Snippet;
+  }
+  let { world, reader, failure = $bindable(), head, passage, silence, actions }: Props = $props();
+
+  /** So near to the end counts as the end. */
+  const NEAR_PX = 48;
+
+  let list: HTMLElement | undefined = $state();
+  let isHeld = $state(false);
+  /** The reader has gone back to earlier lines. */
+  let isBack = $state(false);
+  let top = 0;
+
+  $effect(() => {
+    const holds = isHeld || isBack || world.paused;
+    untrack(() => reader.hold(holds));
+  });
+
+  function toEnd(): void {
+    if (!list || isBack) return;
+    list.scrollTop = list.scrollHeight;
+    top = list.scrollTop;
+  }
+
+  function scrolled(): void {
+    if (!list) return;
+    const away = list.scrollHeight - list.clientHeight - list.scrollTop;
+    if (away <= NEAR_PX) isBack = false;
+    else if (list.scrollTop < top - 2) isBack = true;
+  }
+
+  function follow(): void {
+    isBack = false;
+    toEnd();
+    list?.focus({ preventScroll: true });
+  }
+</script>
+
+<section class="transcript" aria-label="What is said">
+  <div class="head">
+    <p class="soft voice">{world.model ? `Spoken by ${world.model}` : 'Scripted voices'}</p>
+    {@render head?.()}
+    <button type="button" class="skip" class:idle={reader.waiting === 0} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
+  </div>
+  <div class="body" use:sized={toEnd}>
+    <!-- A region that scrolls must be reachable by keyboard. -->
+    <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+    <div class="scroll" bind:this={list} onscroll={scrolled} role="log" aria-live="off" aria-label="Transcript" tabindex="0">
+      <div use:sized={toEnd}>
+        {#if reader.passages.length > 1}<p class="soft note">All that was said before is in <a href={to.past(world.name)}>Past</a>.</p>{/if}
+        {#each reader.passages as one (one.key)}{@render passage(one)}{/each}
+        {#if world.paused}
+          <p class="soft note">The world is paused: nobody says a word until it goes on.</p>
+        {:else if silence}
+          <p class="soft note silence">{silence}</p>
+        {/if}
+      </div>
+    </div>
+    {#if isBack}
+      <button type="button" class="button primary small fresh" onclick={follow}>
+        <ArrowDown size={16} aria-hidden="true" />
+        {reader.waiting > 0 ? plural(reader.waiting, 'new line') : 'Read on'}
+      </button>
+    {/if}
+  </div>
+  <div class="foot">
+    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+    {@render actions()}
+    <PauseButton {world} bind:isHeld onfailure={(text) => (failure = text)} />
+  </div>
+</section>
+
+<style>
+  .transcript {
+    display: grid;
+    grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr);
+  }
+  .head {
+    position: relative;
+    display: flex;
+    align-items: center;
+    gap: var(--s3);
+    height: 2.25rem;
+    padding-inline: var(--s4);
+    border-bottom: 1px solid var(--line);
+    font-size: var(--text-xs);
+  }
+  .voice {
+    flex: 1;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .skip {
+    flex: none;
+    min-height: 1.75rem;
+    text-decoration: underline var(--line-strong);
+    text-underline-offset: 0.2em;
+  }
+  .idle {
+    visibility: hidden;
+  }
+  .body {
+    position: relative;
+  }
+  .scroll {
+    position: absolute;
+    inset: 0;
+    overflow-y: auto;
+    scrollbar-width: thin;
+    scrollbar-color: var(--line-strong) transparent;
+    contain: strict;
+    padding: 0 var(--s4) var(--s3);
+    scroll-padding-top: 4rem;
+  }
+  .scroll:focus-visible {
+    outline-offset: -2px;
+  }
+  .note {
+    padding-block: var(--s3);
+    font-size: var(--text-s);
+  }
+  .fresh {
+    position: absolute;
+    z-index: 2;
+    left: 50%;
+    bottom: var(--s3);
+    translate: -50% 0;
+    box-shadow: var(--shadow);
+  }
+  .foot {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s2);
+    padding: var(--s2) var(--s4);
+    border-top: 1px solid var(--line);
+  }
+  .foot :global(.button) {
+    min-height: 2.5rem;
+    font-size: var(--text-s);
+  }
+  .failure {
+    flex-basis: 100%;
+    color: var(--velvet);
+    font-size: var(--text-s);
+  }
+</style>

@@ -1,0 +1,86 @@
+<script lang="ts">
+  import type { Conversation, Message } from '../../lib/api/client';
+  import { clock } from '../../lib/clock.svelte';
+  import { ago, names } from '../../lib/format';
+  import type { Passage } from '../../lib/reading/reader.svelte';
+  import { to } from '../../lib/route';
+  import Line from '../conversations/Line.svelte';
+
+  interface Props {
+    world: string;
+    passage: Passage<Message>;
+    conversation: Conversation | undefined;
+    onmessage: (message: Message) => void;
+  }
+  let { world, passage, conversation, onmessage }: Props = $props();
+
+  const first = $derived(passage.lines[0]);
+  const who = $derived(names(conversation?.participants ?? (first ? [first.from, ...first.to] : [])));
+  const isSide = $derived(first?.conversationKind === 'side');
+</script>
+
+<div class="passage">
+  <div class="title" class:replay={passage.isReplay}>
+    <h2>
+      <a href={to.conversation(passage.thread)}>
+        <span class="who">{who}</span>{#if isSide}<span class="side">, behind somebody’s back</span>{:else if conversation?.topic}<span class="soft">, about {conversation.topic}</span>{/if}
+      </a>
+    </h2>
+    {#if passage.isReplay && first}<p class="mark">Replay · {ago(first.createdAt, clock.now)}</p>{/if}
+  </div>
+  <ol class="lines">
+    {#each passage.lines as message (message.id)}<Line {world} {message} {onmessage} />{/each}
+  </ol>
+</div>
+
+<style>
+  .passage {
+    padding-bottom: var(--s3);
+  }
+  .title {
+    display: flex;
+    align-items: center;
+    gap: var(--s2);
+    margin-inline: calc(var(--s4) * -1);
+    margin-bottom: var(--s1);
+    padding: var(--s1) var(--s4);
+    background: var(--panel-deep);
+  }
+  /* What is played again says so for as long as it is read. */
+  .replay {
+    position: sticky;
+    top: 0;
+    z-index: 1;
+  }
+  h2 {
+    flex: 1;
+    min-width: 0;
+    font-size: var(--text-s);
+    font-weight: 400;
+    line-height: 1.6;
+  }
+  a {
+    display: block;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+    text-decoration: none;
+  }
+  a:hover .who {
+    text-decoration: underline;
+  }
+  .who {
+    font-weight: 600;
+  }
+  .side {
+    color: var(--velvet);
+  }
+  .mark {
+    flex: none;
+    padding-inline: var(--s2);
+    border: 1px solid currentColor;
+    border-radius: var(--round-full);
+    color: var(--brass);
+    font-size: var(--text-xs);
+  }
+</style>

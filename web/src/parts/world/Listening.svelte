@@ -1,0 +1,72 @@
+<script lang="ts">
+  import { type Component, untrack } from 'svelte';
+  import type { Character, Message, World } from '../../lib/api/client';
+  import { casts } from '../../lib/casts.svelte';
+  import { names } from '../../lib/format';
+  import { feed } from '../../lib/live/feed.svelte';
+  import { LiveWorld } from '../../lib/world/world.svelte';
+  import Later from '../Later.svelte';
+  import Column from '../reading/Column.svelte';
+  import ConversationPassage from '../reading/ConversationPassage.svelte';
+  import JoinIn from '../talks/JoinIn.svelte';
+  import StageAndColumn from './StageAndColumn.svelte';
+  import TalkingNow from './TalkingNow.svelte';
+
+  /** A world whose characters talk among themselves. It is made anew for another world. */
+  let { world }: { world: World } = $props();
+
+  type Stage = () => Promise<{ default: Component<{ world: World; live: LiveWorld; cast: readonly Character[] }> }>;
+  const table: Stage = () => import('../table/TableStage.svelte');
+  const STAGES: Partial<Record<World['stage'], Stage>> = {
+    street: () => import('../street/StreetStage.svelte'),
+    wall: () => import('../wall/WallStage.svelte'),
+  };
+  const startSheet = () => import('./StartSheet.svelte');
+  const packetSheet = () => import('../conversations/PacketSheet.svelte');
+
+  const live = untrack(() => new LiveWorld(world.name, world.stage === 'table'));
+  let isStarting = $state(false);
+  let inspected = $state.raw<Message | null>(null);
+  let failure = $state<string | null>(null);
+
+  const cast = $derived(casts.of(world.name) ?? []);
+  /** One joins those who were heard last, and nobody who whispers. */
+  const latest = $derived(live.reader.passages.findLast(({ lines }) => lines[0]?.conversationKind !== 'side'));
+  const silence = $derived.by(() => {
+    if (!live.ready) return live.error ? `${live.error} The page tries again by itself.` : 'Listening …';
+    if (!live.reader.isIdle) return null;
+    if (live.active.length > 0) return 'They are looking for words …';
+    return live.reader.passages.length > 0 ? 'They have finished.' : 'Nobody is talking. Start a conversation, and read it here.';
+  });
+
+  $effect(() => () => live.leave());
+  $effect(() => {
+    if (feed.gaps > 0) untrack(() => live.ready && void live.load());
+  });
+</script>
+
+<StageAndColumn>
+  {#snippet stage()}<Later load={STAGES[world.stage] ?? table} props={{ world, live, cast }} />{/snippet}
+  {#snippet column()}
+    <Column {world} reader={live.reader} {silence} bind:failure>
+      {#snippet head()}<TalkingNow {world} {live} onfailure={(text) => (failure = text)} />{/snippet}
+      {#snippet passage(one)}
+        <ConversationPassage world={world.name} passage={one} conversation={live.conversation(one.thread)} onmessage={(message) => (inspected = message)} />
+      {/snippet}
+      {#snippet actions()}
+        <button type="button" class="button" class:primary={!world.rooms} onclick={() => (isStarting = true)}>Start a conversation</button>
+        {#if latest}
+          {@const who = live.conversation(latest.thread)?.participants ?? latest.lines.slice(0, 1).flatMap((line) => [line.from, ...line.to])}
+          <JoinIn world={world.name} target={{ conversation: latest.thread }} where="with {names(who)}" look="primary" />
+        {/if}
+      {/snippet}
+    </Column>
+  {/snippet}
+</StageAndColumn>
+
+{#if isStarting}
+  <Later as="sheet" load={startSheet} props={{ world, cast, onstarted: (id: string) => void live.listenTo(id), onclose: () => (isStarting = false) }} />
+{/if}
+{#if inspected}
+  <Later as="sheet" load={packetSheet} props={{ message: inspected, world: world.name, onclose: () => (inspected = null) }} />
+{/if}

@@ -1,0 +1,112 @@
+<script lang="ts">
+  import type { World } from '../lib/api/client';
+  import { casts } from '../lib/casts.svelte';
+  import { plural } from '../lib/format';
+  import { isWatched } from '../lib/front';
+  import { heading } from '../lib/heading';
+  import { to } from '../lib/route';
+  import { entitle } from '../lib/title.svelte';
+  import Pace from '../parts/world/Pace.svelte';
+  import PauseButton from '../parts/world/PauseButton.svelte';
+
+  let { world }: { world: World } = $props();
+
+  /** What a visitor notices of a mechanic. */
+  const CUSTOMS: Record<string, string> = {
+    gossip: 'What one hears may be passed on behind somebody’s back.',
+    aside: 'Somebody comments from the side, and nobody answers.',
+    travel: 'They move between places in small groups, and something happens wherever they meet.',
+    bots: 'Bots come in, find somebody to talk to, and leave again.',
+    feed: 'They post for all to read, and reply to, like and pass on what others post.',
+    group: 'Companions talk among themselves while their owner is away. They make friends, fall out and may run off.',
+  };
+
+  const cast = $derived(casts.of(world.name));
+  const customs = $derived(world.mechanics.flatMap((mechanic) => CUSTOMS[mechanic] ?? []));
+  let failure = $state<string | null>(null);
+
+  entitle(() => ['About', world.title]);
+</script>
+
+<div class="page">
+  <h1 use:heading>About {world.title}</h1>
+  <p class="speech lead">{world.about}</p>
+
+  <h2>What you can do</h2>
+  <ul>
+    {#if isWatched(world)}<li><a href={to.world(world.name)}>Watch</a> what happens now, or <a href={to.past(world.name)}>read what happened before</a>.</li>{/if}
+    <li><a href={to.people(world.name)}>Meet {cast?.length ? `its ${plural(cast.length, 'character')}` : 'its characters'}</a>{world.talk ? ', and talk with any of them' : ''}.</li>
+    {#if world.stage === 'nest'}<li><a href={to.world(world.name)}>Choose a companion</a> of your own.</li>{/if}
+    {#if world.rooms && isWatched(world)}<li>Join in where they talk: they answer you, and may tell others what you said.</li>{/if}
+    {#if world.talk}<li>{world.guests ? 'Your first ten lines need no account. With one, your talks are kept.' : 'To talk, you sign in first.'}</li>{/if}
+  </ul>
+
+  {#if customs.length > 0}
+    <h2>What goes on here</h2>
+    <ul>{#each customs as custom (custom)}<li>{custom}</li>{/each}</ul>
+  {/if}
+
+  <h2>Who finds their words</h2>
+  <p>
+    Nobody here is a person.
+    {#if world.model}
+      A language model speaks for them ({world.model}). Where it does not answer, a scripted line stands in and is marked.
+    {:else}
+      Their lines are put together from a script, without a language model: they keep their manner, and understand little.
+    {/if}
+  </p>
+
+  {#if world.mayOperate}
+    <section aria-labelledby="running">
+      <h2 id="running">For you, who run this house</h2>
+      <div class="controls">
+        <Pace {world} onfailure={(text) => (failure = text)} />
+        <span class="pause">{world.paused ? 'Paused' : 'Running'} <PauseButton {world} isHeld={false} onfailure={(text) => (failure = text)} /></span>
+        <a class="button" href={to.ops()}>Operations</a>
+      </div>
+      <p class="failure" role="alert">{failure ?? ''}</p>
+    </section>
+  {/if}
+</div>
+
+<style>
+  .page {
+    max-width: 46rem;
+  }
+  h1 {
+    font-size: var(--text-xl);
+    font-weight: 400;
+  }
+  .lead {
+    padding-top: var(--s2);
+    font-size: var(--text-l);
+  }
+  h2 {
+    padding-block: var(--s5) var(--s2);
+    font-size: var(--text-l);
+  }
+  ul {
+    display: grid;
+    gap: var(--s2);
+    padding-left: var(--s5);
+  }
+  section {
+    margin-top: var(--s6);
+    border-top: 1px solid var(--line-strong);
+  }
+  .controls,
+  .pause {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: var(--s3) var(--s5);
+  }
+  .pause {
+    gap: var(--s2);
+    color: var(--ink-soft);
+    font-size: var(--text-s);
+  }
+  .failure {
+    color: var(--velvet);
+  }
+</style>

@@ -1,0 +1,51 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { hasCompanions } from '../lib/front';
+  import { to, withQuery } from '../lib/route';
+  import { router } from '../lib/router.svelte';
+  import { worlds } from '../lib/worlds.svelte';
+  import Later from '../parts/Later.svelte';
+  import Notice from '../parts/Notice.svelte';
+  import Home from './Home.svelte';
+  import World from './World.svelte';
+
+  // Home and all that is inside a world: what is shown depends on which worlds this server has.
+  const conversation = () => import('./Conversation.svelte');
+  const everywhere = () => import('./AllConversations.svelte');
+
+  const route = $derived(router.route);
+  const asked = $derived(router.query.get('world'));
+  /** The world that the address names or stands for. */
+  const name = $derived.by(() => {
+    if ('world' in route) return route.world;
+    if (route.view === 'chatroom') return asked ?? worlds.all?.find(hasCompanions)?.name ?? '';
+    if (route.view === 'conversations') return asked ?? worlds.only?.name;
+    return route.view === 'home' ? worlds.only?.name : undefined;
+  });
+  const world = $derived(worlds.named(name));
+
+  $effect(() => {
+    if (route.view !== 'chatroom' || world === null) return;
+    const path = withQuery(to.world(world.name), { ...Object.fromEntries(router.query), world: '' });
+    // Whoever came by a click is told the heading there; whoever has just opened the page begins at its top.
+    untrack(() => router.go(path + router.hash, { replace: true, stay: !router.arriving }));
+  });
+</script>
+
+{#if worlds.all === null}
+  {#if worlds.error}
+    <Notice level={1} urgent title="The house can’t be reached" text="The server does not answer. This page opens by itself once it is back." action="Try again" onaction={() => worlds.load()} />
+  {:else}
+    <p class="soft waiting" role="status">Opening the door …</p>
+  {/if}
+{:else if world}
+  {#key world.name}<World {world} />{/key}
+{:else if name !== undefined}
+  <Notice level={1} title="There is no such world" text="Perhaps its name was mistyped, or it has moved out." />
+{:else if route.view === 'conversation'}
+  <Later load={conversation} props={{ id: route.id }} as="page" />
+{:else if route.view === 'conversations'}
+  <Later load={everywhere} props={{}} as="page" />
+{:else}
+  <Home all={worlds.all} isHome={route.view === 'home'} />
+{/if}
