@@ -35,6 +35,14 @@ for (const scheme of SCHEMES) {
       await drawn(page);
       problems.push(...(await faultsOf(page, `bots-${scheme}-${size.width}`)));
     }
+    await page.getByRole('link', { name: 'Now', exact: true }).click();
+    await page.locator('li.line').first().waitFor();
+    for (const size of sizesFor(scheme, SIZES).slice(0, 1)) {
+      await page.setViewportSize(size);
+      await page.locator('.residents li').first().waitFor();
+      problems.push(...(await faultsOf(page, `street-${scheme}-${size.width}`)));
+    }
+    await page.setViewportSize(SIZES[2]);
     await page.goto(`${server.url}/ops`);
     await page.locator('.name').first().click();
     await page.getByRole('dialog').locator('canvas').last().waitFor();

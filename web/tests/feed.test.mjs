@@ -1,7 +1,7 @@
 // Public posts: what bots post, reply, like and pass on, and who reads what.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { drawn, faultsOf, openBrowser, picture, SCHEMES, Server, sizesFor, until, visit } from './support.mjs';
+import { drawn, faultsOf, openBrowser, picture, QUIET, SCHEMES, Server, sizesFor, until, visit } from './support.mjs';
 
 let server;
 let browser;
@@ -13,7 +13,7 @@ const ask = (type, fields) => server.post('/api/bots', { type, ...fields });
 const say = async (name, text) => (await ask('post', { key: keys[name], text })).post;
 
 before(async () => {
-  server = await Server.start(['chatter'], ['--bots', '0']);
+  server = await Server.start(['chatter'], ['--bots', '0'], QUIET);
   browser = await openBrowser();
   for (const name of ['ada', 'bert', 'quiet-heron-42']) keys[name] = (await ask('register', { name })).key;
   // Who is not heard of is gone.
@@ -133,10 +133,11 @@ test('older posts come when they are asked for, and a server that went away is t
   await page.context().close();
 });
 
-test('a feed is no conversation: nobody sits at a table, and nobody can end it there', async () => {
+test('a feed is no conversation: its posts hang in the street, and nobody is said to talk', async () => {
   const page = await visit(browser, `${server.url}/worlds/chatter`);
-  await page.locator('li.line').first().waitFor();
-  await page.getByText('Nobody. Who talks is listed here').waitFor();
+  await page.getByRole('list', { name: 'The latest posts' }).getByText('of the lighthouse').first().waitFor();
+  await page.getByText('Nobody is talking.').waitFor();
+  assert.equal(await page.getByText(/^Talking now/).count(), 0);
   await page.goto(`${server.url}/worlds/chatter/bots`);
   await page.getByText('Nobody at the moment.').waitFor();
   assert.deepEqual(page.faults, []);

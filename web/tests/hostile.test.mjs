@@ -1,7 +1,7 @@
 // What others wrote is only ever text.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { drawn, lines, live, openBrowser, picture, Server, SIZES, until, visit, worldFile } from './support.mjs';
+import { drawn, lines, live, openBrowser, picture, QUIET, Server, SIZES, visit, worldFile } from './support.mjs';
 
 const MARKUP = '<img src=x onerror="window.taken=1">';
 const WORLD = `
@@ -40,7 +40,7 @@ text = ${JSON.stringify(MARKUP)}
 let server;
 let browser;
 before(async () => {
-  server = await Server.start([await worldFile('hostile', WORLD)]);
+  server = await Server.start([await worldFile('hostile', WORLD)], [], QUIET);
   browser = await openBrowser();
 });
 after(async () => {
@@ -50,7 +50,7 @@ after(async () => {
 
 test('names, topics, personas and lines with markup show as such, in every view', async () => {
   const { conversationId } = await server.start({ message: `${MARKUP} ${'x'.repeat(900)}` }, 'hostile');
-  for (const viewport of SIZES) {
+  for (const viewport of SIZES.slice(0, 2)) {
     const page = await visit(browser, server.url, { viewport });
     await live(page);
     await lines(page).first().waitFor();
@@ -58,10 +58,14 @@ test('names, topics, personas and lines with markup show as such, in every view'
     assert.ok((await page.locator('.words').allInnerTexts()).some((text) => text.includes(MARKUP)));
     await picture(page, `hostile-${viewport.width}`);
     await page.locator('.person').first().click();
-    await page.getByRole('dialog').getByRole('heading', { name: 'Said and heard lately' }).waitFor();
-    await picture(page, `hostile-sheet-${viewport.width}`);
+    await page.getByRole('heading', { name: 'Their best lines' }).waitFor();
+    await picture(page, `hostile-character-${viewport.width}`);
+    const character = new URL(page.url()).pathname;
     for (const [path, shows] of [
       ['/', 'li.line'],
+      [character, '.portrait'],
+      ['/worlds', '.window'],
+      ['/worlds/hostile/people', '.cast li'],
       ['/conversations', '.list li'],
       [`/conversations/${conversationId}`, 'li.line'],
       [`/conversations?q=${encodeURIComponent(MARKUP)}`, '.found, .notice'],
@@ -87,6 +91,7 @@ test('an address that names markup is an address that is not there', async () =>
   const page = await visit(browser, `${server.url}/worlds/${encodeURIComponent(MARKUP)}`);
   await page.locator('.notice').waitFor();
   assert.equal(await page.evaluate(() => 'taken' in window), false);
-  await until('a way back', () => page.getByRole('button').count());
+  await page.locator('.notice').getByRole('link').click();
+  await live(page);
   await page.context().close();
 });

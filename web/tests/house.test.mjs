@@ -1,19 +1,23 @@
-// The Coffee House as a person meets it.
+// A world at its table, as a visitor meets it.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { bringFonts, FONTS, lineIds, lines, live, openBrowser, picture, Server, SIZES, until, visit } from './support.mjs';
+import { bringFonts, catchUp, FONTS, lineIds, lines, live, openBrowser, picture, QUIET, Server, SIZES, until, visit } from './support.mjs';
 
 let server;
 let browser;
 before(async () => {
-  server = await Server.start(['friends'], ['--pace', '250ms']);
+  server = await Server.start(['friends'], ['--pace', '250ms'], QUIET);
   browser = await openBrowser();
 });
 after(async () => {
   await browser?.close();
   await server?.end();
 });
+
+/** Waits for `condition` as somebody does who skips ahead. */
+const skipping = (page, what, condition) => until(what, () => catchUp(page).then(condition));
+const quiet = () => until('silence', async () => (await server.get('/api/worlds/friends/conversations?status=ACTIVE')).items.length === 0);
 
 /** Tells in `noteSeen` once a note was in the air: none stays there for long. */
 const watchNotes = (page) =>
@@ -30,14 +34,14 @@ const watchNotes = (page) =>
     look();
   });
 
-test('a visitor sees the cast, starts a conversation and sees ten messages travel', async () => {
+test('a visitor sees the cast, starts a conversation and reads it in one place, no faster than one can', async () => {
   const page = await visit(browser, server.url);
   await live(page);
   await page.getByRole('heading', { level: 1, name: 'Central Perk' }).waitFor();
   await until('the cast at the table', async () => (await page.locator('.seat').count()) === 4);
 
   await watchNotes(page);
-  await page.getByRole('button', { name: 'Start a conversation' }).first().click();
+  await page.getByRole('button', { name: 'Start a conversation' }).click();
   const sheet = page.getByRole('dialog');
   await sheet.getByRole('group', { name: 'Who begins' }).getByText('Ross').click();
   await sheet.getByRole('group', { name: 'With whom' }).getByText('Rachel').click();
@@ -45,9 +49,11 @@ test('a visitor sees the cast, starts a conversation and sees ten messages trave
   await sheet.getByRole('button', { name: 'Start', exact: true }).click();
   await sheet.waitFor({ state: 'detached' });
 
-  await page.locator('.bubble.placed').first().waitFor();
+  await page.locator('.passage', { hasText: 'the last blueberry muffin' }).locator('.line').first().waitFor();
+  assert.equal(await page.locator('.stage .bubble').evaluate((bubble) => bubble.textContent.trim()), '');
   await until('a note on its way', () => page.evaluate(() => window.noteSeen));
-  await until('ten lines', async () => (await lines(page).count()) >= 10);
+  await page.getByRole('button', { name: 'Catch up' }).waitFor();
+  await skipping(page, 'ten lines', async () => (await lines(page).count()) >= 10);
   const ids = await lineIds(page);
   assert.equal(new Set(ids).size, ids.length);
   await picture(page, 'house-talking');
@@ -55,20 +61,31 @@ test('a visitor sees the cast, starts a conversation and sees ten messages trave
   await page.context().close();
 });
 
-test('who reloads in the middle sees what was said before and hears what comes', async () => {
+test('where nobody talks the last conversation is played again and marked so, until somebody does', async () => {
+  await quiet();
   const page = await visit(browser, server.url);
-  await live(page);
-  await server.start({ from: 'ross', to: 'joey' });
-  await until('three lines', async () => (await lines(page).count()) >= 3);
-  const before = await lineIds(page);
+  await page.locator('.passage').getByText(/^Replay/).waitFor();
+  await server.start({ from: 'ross', to: 'joey', topic: 'a lost sock' });
+  const passage = page.locator('.passage', { hasText: 'about a lost sock' });
+  await passage.locator('.line').first().waitFor();
+  assert.equal(await passage.getByText(/^Replay/).count(), 0);
+  await page.context().close();
+});
+
+test('who reloads in the middle sees what was said before and hears what comes', async () => {
+  await quiet();
+  const { conversationId } = await server.start({ from: 'ross', to: 'joey' });
+  const said = () => server.get(`/api/conversations/${conversationId}/messages`).then(({ items }) => items.map(({ id }) => `m-${id}`));
+  await until('two lines', async () => (await said()).length >= 2);
+  await server.post('/api/worlds/friends/pause');
+  const before = await said();
+  const page = await visit(browser, server.url);
   await page.reload();
   await live(page);
-  await until('the lines of before', async () => {
-    const now = new Set(await lineIds(page));
-    return before.slice(-3).every((id) => now.has(id));
-  });
+  await until('the lines of before', async () => (await lineIds(page)).length > 0);
+  await skipping(page, 'all of them', () => lineIds(page).then((shown) => before.every((id) => shown.includes(id))));
   const count = await lines(page).count();
-  await server.start({ from: 'rachel', to: 'chandler' });
+  await server.post('/api/worlds/friends/resume');
   await until('new lines', async () => (await lines(page).count()) > count);
   await page.context().close();
 });
@@ -77,9 +94,11 @@ test('a server that is killed and comes back is found again; nothing is missing 
   const page = await visit(browser, server.url);
   await live(page);
   const { conversationId } = await server.start({ from: 'ross', to: 'rachel' });
-  await until('two lines', async () => (await lines(page).count()) >= 2);
+  await skipping(page, 'its first line', () => page.locator(`.passage a[href$="${conversationId}"]`).count());
   await server.kill();
   await page.locator('.mark.lost').waitFor();
+  await page.getByRole('button', { name: 'Start a conversation' }).click();
+  await page.getByRole('alert').getByText('This can’t be opened').waitFor();
   await picture(page, 'house-lost');
   await server.run();
   await live(page);
@@ -88,7 +107,7 @@ test('a server that is killed and comes back is found again; nothing is missing 
     return status === 'CLOSED';
   });
   const { items } = await server.get(`/api/conversations/${conversationId}/messages?limit=200`);
-  await until('every line of it', async () => {
+  await skipping(page, 'every line of it', async () => {
     const shown = new Set(await lineIds(page));
     return items.every((message) => shown.has(`m-${message.id}`));
   });
@@ -101,7 +120,7 @@ test('a transcript holds still for who scrolls up, counts what comes, and follow
   const page = await visit(browser, server.url);
   await live(page);
   for (let i = 0; i < 3; i += 1) await server.start();
-  await until('enough to scroll', () =>
+  await skipping(page, 'enough to scroll', () =>
     page.locator('.scroll').evaluate((list) => list.scrollHeight > list.clientHeight + 400),
   );
   // A line that comes in the same moment may pull it down once more.
@@ -124,25 +143,28 @@ test('a world is paused and goes on, and every page sees it', async () => {
   await Promise.all([live(one), live(other)]);
   await one.getByRole('button', { name: 'Pause', exact: true }).click();
   await other.getByRole('button', { name: 'Resume' }).waitFor();
-  await other.getByText('Paused', { exact: true }).waitFor();
+  await other.locator('.stage').getByText('Paused', { exact: true }).waitFor();
   await other.getByRole('button', { name: 'Resume' }).click();
   await one.getByRole('button', { name: 'Pause', exact: true }).waitFor();
   await Promise.all([one.context().close(), other.context().close()]);
 });
 
-test('a character has a sheet and a message an envelope, by keyboard alone', async () => {
+test('a character has a page and a message an envelope, by keyboard alone', async () => {
   const page = await visit(browser, server.url);
   await live(page);
-  await server.start();
-  await lines(page).first().waitFor();
   const person = page.locator('.person').first();
   const name = await person.locator('.name').innerText();
   await person.focus();
   await page.keyboard.press('Enter');
-  const sheet = page.getByRole('dialog', { name });
-  await sheet.getByRole('heading', { name: 'Said and heard lately' }).waitFor();
-  await page.keyboard.press('Escape');
-  await sheet.waitFor({ state: 'detached' });
+  await page.getByRole('heading', { level: 1, name }).waitFor();
+  assert.equal(await page.title(), `${name} · Central Perk · Parlor`);
+  await page.getByRole('button', { name: 'Talk with them' }).waitFor();
+  await page.getByRole('region', { name: 'Whom they like' }).getByRole('link').first().waitFor();
+  await page.getByRole('region', { name: 'Their best lines' }).getByRole('link', { name: /in this conversation/ }).first().focus();
+  await page.keyboard.press('Enter');
+  await page.locator('.line.marked').waitFor();
+  await page.getByRole('link', { name: 'Now', exact: true }).focus();
+  await page.keyboard.press('Enter');
   await lines(page).last().getByRole('button').focus();
   await page.keyboard.press('Enter');
   await page.getByRole('dialog').getByText('What went over the bus').waitFor();
@@ -157,13 +179,16 @@ test('one eavesdrops on a conversation as it goes on', async () => {
   await live(page);
   // It waits until somebody listens, however long the page takes.
   await server.post('/api/worlds/friends/pause');
-  const { conversationId } = await server.start({ from: 'joey', to: 'chandler' });
-  await page.locator(`.tables a[href="/conversations/${conversationId}"]`).click();
+  const { conversationId } = await server.start({ from: 'joey', to: 'chandler', topic: 'a borrowed ladder' });
+  await page.getByText(/^Talking now/).click();
+  await page.getByRole('button', { name: /^Listen to Joey and Chandler.*a borrowed ladder/ }).click();
+  await server.post('/api/worlds/friends/resume');
+  await page.locator(`.passage a[href="/conversations/${conversationId}"]`).click();
   await page.waitForURL(`**/conversations/${conversationId}`);
   await live(page);
-  const before = await page.locator('li.line').count();
-  await server.post('/api/worlds/friends/resume');
-  await until('more lines', async () => (await page.locator('li.line').count()) > before + 1);
+  await page.getByText('They have finished.').waitFor();
+  const { items } = await server.get(`/api/conversations/${conversationId}/messages?limit=200`);
+  await until('all its lines', async () => (await page.locator('li.line').count()) === items.length);
   await picture(page, 'eavesdrop');
   assert.deepEqual(page.faults, []);
   await page.context().close();
@@ -182,7 +207,7 @@ test('who wants no movement gets none, and misses nothing', async () => {
   await page.context().close();
 });
 
-test('the first view keeps its budget: JavaScript, layout shift', async () => {
+test('the first view keeps its budget: bytes before the first line, layout shift', async () => {
   for (const fonts of FONTS) {
     const context = await browser.newContext({ viewport: SIZES[1] });
     await bringFonts(context, fonts);
@@ -192,20 +217,23 @@ test('the first view keeps its budget: JavaScript, layout shift', async () => {
       new PerformanceObserver((list) => {
         for (const entry of list.getEntries()) if (!entry.hadRecentInput) window.shifts += entry.value;
       }).observe({ type: 'layout-shift', buffered: true });
+      new MutationObserver(() => {
+        if (document.querySelector('.line')) window.firstLineAt ??= performance.now();
+      }).observe(document, { childList: true, subtree: true });
     });
     await page.goto(server.url);
     await live(page);
-    await page.locator('.face img').first().waitFor();
+    await page.locator('.line .face img').first().waitFor();
     await page.evaluate(() => document.fonts.ready.then(() => new Promise(requestAnimationFrame)));
     const found = await page.evaluate(() => ({
-      scripts: performance
+      bytes: performance
         .getEntriesByType('resource')
-        .filter((entry) => entry.name.endsWith('.js'))
+        .filter((entry) => entry.responseEnd < window.firstLineAt || entry.name.endsWith('.woff2'))
         .reduce((sum, entry) => sum + entry.encodedBodySize, 0),
       elsewhere: performance.getEntriesByType('resource').filter((entry) => !entry.name.startsWith(location.origin)).length,
       shifts: window.shifts,
     }));
-    assert.ok(found.scripts > 10_000 && found.scripts < 150_000, `${found.scripts} bytes of JavaScript`);
+    assert.ok(found.bytes > 10_000 && found.bytes < 150_000, `${found.bytes} bytes`);
     assert.ok(found.shifts < 0.05, `fonts ${fonts}: layout shift ${found.shifts}`);
     assert.equal(found.elsewhere, 0);
     await context.close();
@@ -224,7 +252,7 @@ test('somebody who comes in with a card sits down at the open page, with the pic
   assert.equal(answer.status, 201, await answer.clone().text());
   await until('her first conversation', () => server.start({ from: 'marla-quince', to: 'ross' }).then(() => true, () => false));
   const seat = page.locator('.seat', { hasText: 'Marla Quince' });
-  await seat.locator('.person').waitFor();
+  await seat.locator('.person img').waitFor();
   await until('the picture of her card', () =>
     seat.locator('img').evaluate((image, [r, g, b]) => {
       const canvas = document.createElement('canvas');

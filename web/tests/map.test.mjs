@@ -17,27 +17,26 @@ after(async () => {
 
 const places = () => server.get('/api/worlds/hogwarts/places');
 /** Names of those who are drawn, each as often as they are. */
-const shown = (page) => page.locator('.here button').evaluateAll((all) => all.map((one) => one.title.split(',')[0]));
+const shown = (page) => page.locator('.here a').evaluateAll((all) => all.map((one) => one.title.split(',')[0]));
 
-test('a visitor lets everybody set out, and sees them walk, what happens, and where they have been', async () => {
+test('everybody sets out when a visitor looks, who sees them walk, what happens, and where they have been', async () => {
   const page = await visit(browser, server.url + path);
   await live(page);
   const { items } = await places();
   await until('the places', async () => (await page.locator('.places .place').count()) === items.length);
-  await page.getByRole('button', { name: /Set out|Begin anew/ }).click();
   await page.locator('.walker').first().waitFor();
-  await until('three scenes', async () => (await page.locator('li.scene').count()) >= 3);
-  // In one go: a moment later another scene is the first.
-  const who = await page.locator('li.scene .faces button').first().evaluate((face) => {
-    face.focus();
-    return face.title;
-  });
+  const face = page.locator('.scene .faces a').first();
+  const who = await face.getAttribute('title');
+  await face.focus();
   await page.keyboard.press('Enter');
+  await page.getByRole('region', { name: 'Where they have been' }).getByRole('button', { name: 'The whole journey' }).click();
   const sheet = page.getByRole('dialog', { name: who });
   await sheet.locator('.stop').nth(1).waitFor();
   assert.equal(await sheet.locator('.stop').first().locator('.place').count(), 1);
   await page.keyboard.press('Escape');
   await sheet.waitFor({ state: 'detached' });
+  await page.getByRole('link', { name: 'Past', exact: true }).click();
+  await page.locator('.scenes .scene').first().waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
@@ -54,7 +53,7 @@ test('nobody is drawn twice, and once all stand still each is where the server s
   await until('everybody in their places', async () => {
     const { items } = await places();
     const drawnAt = await page.locator('.places .place').evaluateAll((all) =>
-      all.map((place) => [place.querySelector('h2').textContent, [...place.querySelectorAll('.here button')].map((one) => one.title.split(',')[0]).sort()]),
+      all.map((place) => [place.querySelector('h2').textContent, [...place.querySelectorAll('.here a')].map((one) => one.title.split(',')[0]).sort()]),
     );
     return items.every(({ place, characters }) => {
       const here = drawnAt.find(([name]) => name === place)?.[1] ?? [];
@@ -69,14 +68,14 @@ test('nobody is drawn twice, and once all stand still each is where the server s
 test('who wants no movement sees everybody at once where they are', async () => {
   const page = await visit(browser, server.url + path, { reducedMotion: 'reduce' });
   await live(page);
-  await until('two scenes', async () => (await page.locator('li.scene').count()) >= 2);
+  await until('two scenes', async () => (await page.locator('.scene').count()) >= 2);
   assert.equal(await page.locator('.walker').count(), 0);
   await page.context().close();
 });
 
-test('a world without places says so, and one that is not there too', async () => {
+test('a world that is not there says so', async () => {
   const page = await visit(browser, `${server.url}/worlds/nowhere/map`);
-  await page.getByRole('heading', { level: 1, name: 'There is no map' }).waitFor();
+  await page.getByRole('heading', { level: 1, name: 'There is no such world' }).waitFor();
   await page.context().close();
 });
 
@@ -85,10 +84,11 @@ for (const scheme of SCHEMES) {
     test(`the map by ${scheme} at ${size.width} px: no violation of accessibility, nothing sticks out`, async () => {
       const page = await visit(browser, server.url + path, { viewport: size, colorScheme: scheme, reducedMotion: 'reduce' });
       await live(page);
-      await page.locator('li.scene').first().waitFor();
+      await page.locator('.scene').first().waitFor();
       await drawn(page);
       const problems = await faultsOf(page, `map-${scheme}-${size.width}`);
-      await page.locator('.here button').first().click();
+      await page.locator('.scene .faces a').last().click();
+      await page.getByRole('button', { name: 'The whole journey' }).click();
       await page.getByRole('dialog').locator('.stop, p.soft').first().waitFor();
       await drawn(page);
       problems.push(...(await faultsOf(page, `journey-${scheme}-${size.width}`)), ...page.faults);

@@ -54,14 +54,18 @@ async function freePort() {
   return port;
 }
 
+/** For a server whose worlds begin nothing for those who look: all that is said there comes from the test. */
+export const QUIET = { PARLOR_WHEN_WATCHED: 'replay' };
+
 /** A server of this checkout on a port and a folder of its own. */
 export class Server {
-  static async start(worlds = ['friends'], args = []) {
+  static async start(worlds = ['friends'], args = [], env = {}) {
     if (!existsSync(binary)) throw new Error(`${binary} is missing: cargo build -p parlor`);
     const server = new Server();
     server.folder = await mkdtemp(join(tmpdir(), 'parlor-web-'));
     server.port = await freePort();
     server.args = ['up', ...worlds, '--quiet', ...args];
+    server.env = { ...process.env, ...env };
     await server.run();
     return server;
   }
@@ -72,7 +76,7 @@ export class Server {
 
   async run() {
     const args = [...this.args, '--listen', `127.0.0.1:${this.port}`, '--data-dir', this.folder];
-    this.process = spawn(binary, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
+    this.process = spawn(binary, args, { cwd: root, env: this.env, stdio: ['ignore', 'pipe', 'pipe'] });
     this.log = '';
     for (const stream of [this.process.stdout, this.process.stderr]) {
       stream.on('data', (bytes) => (this.log = (this.log + bytes).slice(-20_000)));
@@ -168,6 +172,9 @@ export async function visit(browser, url, options = {}) {
 
 export const lines = (page) => page.locator('.transcript .line');
 export const live = (page) => page.locator('.mark.live').waitFor();
+
+/** Shows what waits to be read, if anything does: tests read faster than people. */
+export const catchUp = (page) => page.locator('.transcript .skip').evaluate((button) => button.click());
 
 /** Until every face that is in view has its portrait. */
 export const drawn = (page) =>

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
-import { drawn, faultsOf, live, openBrowser, SCHEMES, Server, sizesFor, until, visit } from './support.mjs';
+import { drawn, faultsOf, live, openBrowser, QUIET, SCHEMES, Server, SIZES, sizesFor, until, visit } from './support.mjs';
 
 let server;
 let browser;
 let talk;
 before(async () => {
-  server = await Server.start(['friends'], ['--pace', '0']);
+  server = await Server.start(['friends'], ['--pace', '0'], QUIET);
   browser = await openBrowser();
   for (let i = 0; i < 6; i += 1) talk = (await server.start()).conversationId;
   await until('the end of a conversation', async () => (await server.get(`/api/conversations/${talk}`)).status === 'CLOSED');
@@ -18,16 +18,19 @@ after(async () => {
   await server?.end();
 });
 
+/** `grows`: it fills a wide window; the others look there as they do in a middling one. */
 const views = () => [
-  { name: 'house', path: '/', shows: 'li.line' },
-  { name: 'start', path: '/', shows: 'li.line', opens: (page) => page.getByRole('button', { name: 'Start a conversation' }).first().click() },
-  { name: 'character', path: '/', shows: 'li.line', opens: (page) => page.locator('.person').first().click() },
-  { name: 'packet', path: '/', shows: 'li.line', opens: (page) => page.locator('li.line button').last().click() },
-  { name: 'conversations', path: '/conversations', shows: '.list li' },
-  { name: 'search', path: '/conversations?q=the', shows: '.found, .notice' },
+  { name: 'now', path: '/', shows: 'li.line', grows: true },
+  { name: 'start', opens: (page) => page.getByRole('button', { name: 'Start a conversation' }).click() },
+  { name: 'packet', opens: (page) => page.locator('li.line button').last().click() },
+  { name: 'people', path: '/worlds/friends/people', shows: '.cast li' },
+  { name: 'character', path: '/worlds/friends/people/ross', shows: '.quotes li', grows: true },
+  { name: 'about', path: '/worlds/friends/about', shows: '.pace' },
+  { name: 'past', path: '/conversations', shows: '.list li' },
+  { name: 'search', path: '/worlds/friends/past?q=the', shows: '.found, .notice' },
   { name: 'nothing', path: '/conversations?q=zzzzzzzz', shows: '.notice' },
-  { name: 'conversation', path: `/conversations/${talk}`, shows: 'li.line' },
-  { name: 'ops', path: '/ops', shows: '.spark canvas' },
+  { name: 'conversation', path: `/conversations/${talk}`, shows: 'li.line', grows: true },
+  { name: 'ops', path: '/ops', shows: '.spark canvas', grows: true },
   { name: 'missing', path: '/no/such/page', shows: '.notice' },
 ];
 
@@ -36,9 +39,12 @@ for (const scheme of SCHEMES) {
     test(`every view by ${scheme} at ${size.width} px: no violation of accessibility, nothing sticks out`, async () => {
       const problems = [];
       const page = await visit(browser, server.url, { viewport: size, colorScheme: scheme, reducedMotion: 'reduce' });
-      for (const { name, path, shows, opens } of views()) {
-        await page.goto(server.url + path);
-        await page.locator(shows).first().waitFor();
+      for (const { name, path, shows, opens, grows } of views()) {
+        if (size === SIZES[2] && !grows) continue;
+        if (path) {
+          await page.goto(server.url + path);
+          await page.locator(shows).first().waitFor();
+        }
         if (path === '/') await live(page);
         if (opens) {
           await opens(page);
@@ -46,6 +52,7 @@ for (const scheme of SCHEMES) {
         }
         await drawn(page);
         problems.push(...(await faultsOf(page, `${name}-${scheme}-${size.width}`)));
+        if (opens) await page.keyboard.press('Escape');
       }
       problems.push(...page.faults);
       assert.deepEqual(problems, []);
@@ -98,13 +105,13 @@ test('operations show the inboxes of the cast and a role that is up', async () =
 test('who goes to another view by keyboard is at its heading', async () => {
   const page = await visit(browser, server.url);
   await live(page);
-  for (const [name, heading] of [['Conversations', 'Conversations'], ['Operations', 'Operations'], ['Coffee House', 'Central Perk']]) {
-    await page.getByRole('navigation').getByRole('link', { name }).focus();
+  for (const [name, heading] of [['People', 'People'], ['Past', 'Conversations'], ['About', 'About Central Perk'], ['Now', 'Central Perk']]) {
+    await page.getByRole('navigation', { name: 'This world' }).getByRole('link', { name }).focus();
     await page.keyboard.press('Enter');
     await until(`the focus at ${heading}`, () => page.evaluate(() => document.activeElement?.tagName === 'H1' && document.activeElement.textContent).then((text) => text === heading));
   }
   await page.goBack();
-  await until('the focus after going back', () => page.evaluate(() => document.activeElement?.textContent === 'Operations'));
+  await until('the focus after going back', () => page.evaluate(() => document.activeElement?.textContent === 'About Central Perk'));
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
@@ -118,5 +125,23 @@ test('a filter that could not be asked recovers by itself', async () => {
   await page.unroute('**/api/conversations?**');
   await page.locator('.list li').first().waitFor();
   assert.equal(await page.getByRole('button', { name: 'Try again' }).count(), 0);
+  await page.context().close();
+});
+
+test('a part of the page that does not come is told of inside the frame, and comes when asked again', async () => {
+  const page = await visit(browser, server.url);
+  await page.route('**/assets/About-*.js', (route) => route.abort());
+  await page.getByRole('link', { name: 'About', exact: true }).click();
+  await page.getByRole('heading', { level: 1, name: 'This page can’t be loaded' }).waitFor();
+  await page.getByRole('navigation', { name: 'This world' }).waitFor();
+  await page.unroute('**/assets/About-*.js');
+  await page.getByRole('button', { name: 'Load again' }).click();
+  await page.getByRole('heading', { level: 1, name: 'About Central Perk' }).waitFor();
+  await page.context().close();
+});
+
+test('the page says what it is before any script has come', async () => {
+  const page = await visit(browser, server.url, { javaScriptEnabled: false });
+  await page.getByRole('heading', { level: 1, name: /^A house full of characters/ }).waitFor();
   await page.context().close();
 });

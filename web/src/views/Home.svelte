@@ -36,6 +36,7 @@
 <style>
   .page {
     max-width: 96rem;
+    padding-top: clamp(var(--s3), 4svh - 1rem, var(--s7));
   }
   .head {
     display: flex;
@@ -43,7 +44,7 @@
     align-items: end;
     justify-content: space-between;
     gap: var(--s4) var(--s6);
-    padding-bottom: var(--s5);
+    padding-bottom: var(--s4);
   }
   h1 span {
     display: block;

@@ -92,12 +92,12 @@ export class Glimpse {
     return moves.map(({ id, from, to, scene, characters, at }) => ({ id, by: from ?? to, text: scene, who: characters, when: whenOf(at) }));
   }
 
-  /** Where nobody may listen in, each says what they always say. */
+  /** Where nobody may listen in, each says what they always say, and is introduced. */
   #sayings(): Glimpsed[] {
     const cast = this.cast()?.filter(({ origin, catchphrases }) => origin === 'world' && catchphrases.length > 0) ?? [];
     const round = cast.length > 0 ? this.#round++ : 0;
-    return cast.map(({ slug, name, catchphrases }) => {
-      const text = `“${catchphrases[round % catchphrases.length]}”`;
+    return cast.map(({ slug, name, catchphrases, about }) => {
+      const text = `“${catchphrases[round % catchphrases.length]}” ${about ?? ''}`;
       return { id: slug, by: name, text, who: [name], when: 'saying' };
     });
   }

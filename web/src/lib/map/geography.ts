@@ -40,6 +40,7 @@ export function diceOf(text: string): () => number {
 /** Roads that leave a place, besides those that come from elsewhere. */
 const ROADS_EACH = 2;
 const WILDS_PER_PLACE = 5;
+const PIXELS_PER_WILD = 16_000;
 
 export function mapOf(slugs: readonly string[], sheet: Size): Geography {
   const sites = sitesOf(slugs, sheet);
@@ -131,7 +132,8 @@ function wildsOf(sites: readonly Site[], { w, h }: Size): Geography['wilds'] {
   const wilds: (Point & { kind: 'hill' | 'tree' | 'pine' })[] = [];
   const near = Math.min(w, h) * 0.045;
   const room = Math.min(150, Math.sqrt((w * h) / Math.max(1, sites.length)) * 0.42);
-  for (let tries = 0; tries < sites.length * 40 && wilds.length < sites.length * WILDS_PER_PLACE; tries += 1) {
+  const most = Math.min(sites.length * WILDS_PER_PLACE, (w * h) / PIXELS_PER_WILD);
+  for (let tries = 0; tries < sites.length * 40 && wilds.length < most; tries += 1) {
     const at = { x: w * (0.09 + dice() * 0.82), y: h * (0.1 + dice() * 0.8) };
     const kind = kinds[Math.floor(dice() * kinds.length)] ?? 'hill';
     const isFree = sites.every((site) => apart(at, { x: site.x, y: site.y + room * 0.35 }) > room);

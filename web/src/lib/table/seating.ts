@@ -26,21 +26,27 @@ export const SEATS_MAX = 60;
 
 /** Room at the foot of the stage for the legend, in pixels. */
 const FOOT = 36;
+/** A lower stage has no legend and no cups, only room for a name at its foot. */
+export const LOW = 340;
+const NAME = 14;
 
 /** Radius of a face in pixels, for so many on a stage of this size. */
 export function faceRadius(count: number, stage: Size): number {
   const room = Math.sqrt((stage.w * stage.h) / Math.max(4, count));
-  const roomy = Math.min(room * 0.2, Math.min(stage.w, stage.h) * (stage.h < 420 ? 0.125 : 0.1));
+  const roomy = Math.min(room * 0.2, Math.min(stage.w, stage.h) * (stage.h < LOW ? 0.125 : 0.1));
   return Math.round(Math.min(92, Math.max(15, roomy)));
 }
 
-/** The table on a stage of this size. */
-export function tableOf(stage: Size, radius: number): Table {
+/** The table on a stage of this size. Four sit at its corners, so on a low stage it can be larger for them. */
+export function tableOf(stage: Size, radius: number, count = SEATS_MAX): Table {
+  const isLow = stage.h < LOW;
+  const foot = isLow ? NAME : FOOT;
+  const beyond = radius * (isLow && count === 4 ? 0.35 : 1.35);
   return {
-    centre: { x: stage.w / 2, y: stage.h / 2 - FOOT / 3 },
-    rx: Math.max(40, stage.w / 2 - radius * 1.35 - 12),
-    ry: Math.max(40, stage.h / 2 - radius * 1.35 - FOOT),
-    outer: { rx: Math.max(40, stage.w / 2 - 14), ry: Math.max(40, stage.h / 2 - FOOT * 0.8) },
+    centre: { x: stage.w / 2, y: stage.h / 2 - foot / 3 },
+    rx: Math.max(40, stage.w / 2 - beyond - 12),
+    ry: Math.max(40, stage.h / 2 - beyond - foot),
+    outer: { rx: Math.max(40, stage.w / 2 - 14), ry: Math.max(40, stage.h / 2 - foot * 0.8) },
   };
 }
 
@@ -85,7 +91,7 @@ export class Seating {
   /** Seats these people on a stage of this size; who sat before keeps the place. */
   seat(names: readonly string[], stage: Size): void {
     this.#radius = faceRadius(names.length, stage);
-    this.#table = tableOf(stage, this.#radius);
+    this.#table = tableOf(stage, this.#radius, names.length);
     const sizes = rings(names.length, this.#table, this.#radius);
     this.#rings = sizes.length;
     this.#seats = arranged(names, sizes).map((place) => ({ ...place, ...this.#homeOf(place) }));

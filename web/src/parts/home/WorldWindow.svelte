@@ -95,7 +95,7 @@
     align-items: end;
     justify-content: center;
     gap: var(--s4);
-    height: 5.5rem;
+    height: 5rem;
     padding-bottom: var(--s3);
   }
   .seat {
@@ -116,9 +116,9 @@
   }
   .said {
     position: relative;
-    height: 6.25rem;
+    height: 6rem;
     margin-inline: var(--s3);
-    padding: var(--s2) var(--s3);
+    padding: 0.375rem var(--s3);
     background: var(--panel);
     border-radius: var(--round-m);
   }
@@ -164,7 +164,7 @@
     align-items: center;
     align-content: center;
     gap: var(--s2) var(--s3);
-    padding: var(--s3) var(--s4);
+    padding: var(--s2) var(--s4) var(--s3);
   }
   h2 {
     font-size: var(--text-l);

@@ -29,7 +29,7 @@
   {#each geography.wilds as { x, y, kind } (`${x} ${y}`)}
     <path class="wild {kind}" d={SHAPES[kind]} transform="translate({x.toFixed(1)} {y.toFixed(1)})" />
   {/each}
-  <g class="rose" transform="translate({sheet.w - 46} {sheet.h - 46})">
+  <g class="rose" visibility={sheet.w < 600 ? 'hidden' : undefined} transform="translate({sheet.w - 46} {sheet.h - 46})">
     <circle r="21" />
     <path class="dark" d="M0-29 4-4 0 0-4-4ZM0 29-4 4 0 0 4 4Z" />
     <path d="M29 0 4 4 0 0 4-4ZM-29 0-4-4 0 0-4 4Z" />

@@ -41,7 +41,7 @@
   }
 </script>
 
-<StageAndColumn stageHeight="clamp(19rem, 38svh, 32rem)">
+<StageAndColumn stageHeight="clamp(17.5rem, 62svh - 14rem, 34rem)">
   {#snippet stage()}<MapStage world={world.name} {travels} told={read?.fromSlug ?? null} />{/snippet}
   {#snippet column()}
     <Column {world} reader={travels.reader} {silence} bind:failure>

@@ -60,7 +60,7 @@
   <div class="head">
     <p class="soft voice">{world.model ? `Spoken by ${world.model}` : 'Scripted voices'}</p>
     {@render head?.()}
-    <button type="button" class="skip" class:idle={reader.waiting === 0} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
+    <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
   </div>
   <div class="body" use:sized={toEnd}>
     <!-- A region that scrolls must be reachable by keyboard. -->
@@ -148,7 +148,12 @@
     translate: -50% 0;
     box-shadow: var(--shadow);
   }
+  /* Within reach, though a low window makes the page scroll. */
   .foot {
+    position: sticky;
+    bottom: var(--bar);
+    z-index: 3;
+    background: var(--panel);
     display: flex;
     flex-wrap: wrap;
     gap: var(--s2);

@@ -20,7 +20,7 @@
 </script>
 
 <div class="passage">
-  <div class="title" class:replay={passage.isReplay}>
+  <div class="title">
     <h2>
       <a href={to.conversation(passage.thread)}>
         <span class="who">{who}</span>{#if isSide}<span class="side">, behind somebody’s back</span>{:else if conversation?.topic}<span class="soft">, about {conversation.topic}</span>{/if}
@@ -37,7 +37,11 @@
   .passage {
     padding-bottom: var(--s3);
   }
+  /* Who talks, and that it is played again, is said for as long as it is read. */
   .title {
+    position: sticky;
+    top: 0;
+    z-index: 1;
     display: flex;
     align-items: center;
     gap: var(--s2);
@@ -45,12 +49,6 @@
     margin-bottom: var(--s1);
     padding: var(--s1) var(--s4);
     background: var(--panel-deep);
-  }
-  /* What is played again says so for as long as it is read. */
-  .replay {
-    position: sticky;
-    top: 0;
-    z-index: 1;
   }
   h2 {
     flex: 1;

@@ -11,7 +11,7 @@
   import { Guests, threadsOf } from '../../lib/table/director';
   import type { Dispatch, Order } from '../../lib/table/easel';
   import type { Colours, Thread } from '../../lib/table/painter';
-  import { cupsOf, SEATS_MAX, Seating } from '../../lib/table/seating';
+  import { cupsOf, LOW, SEATS_MAX, Seating } from '../../lib/table/seating';
   import { openStudio, type Studio } from '../../lib/table/studio';
   import { theme } from '../../lib/theme.svelte';
   import type { LiveWorld } from '../../lib/world/world.svelte';
@@ -77,7 +77,7 @@
   }
 
   function setCups(): void {
-    cups = isCrowd ? [] : cupsOf(places, table, radius);
+    cups = isCrowd || size.h < LOW ? [] : cupsOf(places, table, radius);
   }
 
   function moveFaces(): void {
@@ -346,7 +346,7 @@
     font-size: var(--text-xs);
     color: var(--ink-soft);
   }
-  @container (height < 20rem) {
+  @container (height < 340px) {
     .legend {
       visibility: hidden;
     }

@@ -8,7 +8,7 @@
     /** The stage's height where it stands above the column, as on a phone. */
     stageHeight?: string;
   }
-  let { stage, column, stageHeight = 'clamp(13rem, 34svh, 26rem)' }: Props = $props();
+  let { stage, column, stageHeight = 'clamp(12rem, 50svh - 11rem, 28rem)' }: Props = $props();
 </script>
 
 <div class="now" style:--stage-height={stageHeight}>
@@ -34,7 +34,7 @@
   }
   @media (width <= 60rem) {
     .now {
-      grid-template: var(--stage-height) minmax(20rem, 1fr) / minmax(0, 1fr);
+      grid-template: var(--stage-height) minmax(15rem, 1fr) / minmax(0, 1fr);
     }
     .column {
       border-left: 0;
