@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const page = fileURLToPath(new URL('../dist/page/', import.meta.url));
+const page = process.env.PARLOR_WEB_DIR ?? fileURLToPath(new URL('../dist/page/', import.meta.url));
 const types = { '.html': 'text/html', '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml', '.woff2': 'font/woff2' };
 const uuid = (n) => `00000000-0000-4000-8000-${String(n).padStart(12, '0')}`;
 const at = () => new Date().toISOString();
@@ -13,7 +13,7 @@ const list = (items) => ({ items, nextCursor: null });
 const EXCHANGES = 20;
 
 /** So many people in pairs, who say so many lines a second; gives the address and how to end it. */
-export async function crowd(cast, rate) {
+export async function crowd(cast, rate, stage) {
   const names = Array.from({ length: cast }, (_, i) => `Guest ${i + 1}`);
   const pairs = Array.from({ length: Math.max(1, Math.floor(cast / 2)) }, (_, i) => [names[i * 2], names[(i * 2 + 1) % cast]]);
   const talks = pairs.map((_, i) => ({ id: i, said: 0 }));
@@ -46,14 +46,14 @@ export async function crowd(cast, rate) {
     return events;
   }
 
-  const world = { name: 'crowd', title: 'A crowd', about: 'Many talk.', access: 'open', paused: false, pace: '0', model: null, characters: [], mechanics: [], routing: {}, aliases: [] };
+  const world = { name: 'crowd', title: 'A crowd', about: 'Many talk.', access: 'open', paused: false, pace: '0', model: null, characters: [], mechanics: [], routing: {}, aliases: [], stage, talk: null };
   const answers = {
     '/api/worlds': () => list([world]),
-    '/api/worlds/crowd': () => world,
+    '/session': () => ({ account: null, csrf: null, signUp: 'open' }),
     '/api/worlds/crowd/characters': () => list(names.map((name, i) => ({ slug: `g${i}`, name, persona: '', traits: {}, likes: [], catchphrases: [], dialect: 'x', present: true }))),
     '/api/worlds/crowd/messages': () => list([]),
     '/api/worlds/crowd/moods': () => list(names.map((name, i) => ({ character: `g${i}`, name, mood: Math.sin(i) }))),
-    '/api/worlds/crowd/conversations': () => list(pairs.map((_, i) => conversation(i))),
+    '/api/worlds/crowd/conversations': () => list(pairs.slice(0, 30).map((_, i) => conversation(i))),
   };
 
   function stream(response) {

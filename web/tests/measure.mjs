@@ -1,6 +1,6 @@
 // Measures the built page under a stream of events of a chosen rate, without a server:
 //
-//     node tests/measure.mjs --cast 50 --rate 50 --seconds 20
+//     node tests/measure.mjs --cast 400 --rate 600 --stage street --seconds 20
 //     node tests/measure.mjs --soak 30 --rate 100
 //
 // The first prints frames per second, layout shift and first paint, and then, from a trace of as many
@@ -17,6 +17,7 @@ const { values } = parseArgs({
   options: {
     cast: { type: 'string', default: '50' },
     rate: { type: 'string', default: '50' },
+    stage: { type: 'string', default: 'table' },
     seconds: { type: 'string', default: '20' },
     soak: { type: 'string' },
     trace: { type: 'string' },
@@ -28,7 +29,7 @@ const [cast, rate, seconds, width, height] = ['cast', 'rate', 'seconds', 'width'
 const ms = (value) => `${value?.toFixed(1)} ms`;
 const pause = (milliseconds) => new Promise((done) => setTimeout(done, milliseconds));
 
-const world = await crowd(cast, rate);
+const world = await crowd(cast, rate, values.stage);
 const browser = await openBrowser();
 const tab = await browser.newPage({ viewport: { width, height } });
 tab.on('pageerror', (error) => console.error(error));
@@ -71,8 +72,6 @@ function seen() {
       shift,
       paint: performance.getEntriesByName('first-contentful-paint')[0]?.startTime,
       elements: document.querySelectorAll('*').length,
-      rate: document.querySelector('.rate')?.textContent?.trim(),
-      sampling: document.querySelector('.sampling')?.textContent?.trim() ?? 'draws all',
     };
   });
 }
@@ -89,12 +88,11 @@ async function frames() {
   if (values.trace) await writeFile(values.trace, trace);
   const costs = frameCosts(JSON.parse(trace.toString()));
   const parts = Object.entries(costs.parts).map(([name, value]) => `${name} ${value.toFixed(2)}`).join(', ');
-  console.log(`cast ${cast}, ${rate} events/s, ${seconds} s at ${width}x${height}`);
+  console.log(`cast ${cast}, ${rate} events/s, ${seconds} s on the ${values.stage} at ${width}x${height}`);
   console.log(`  frames      ${found.fps.toFixed(1)} a second, 95% within ${ms(found.p95)}`);
   console.log(`  main thread ${ms(costs.mean)} a frame, 95% within ${ms(costs.p95)}, 99% within ${ms(costs.p99)}, the worst ${ms(costs.worst)}; ${costs.over} of ${costs.frames} over 16.7 ms`);
   console.log(`              ${parts} (ms a frame)`);
   console.log(`  first paint ${ms(found.paint)}, layout shift ${found.shift.toFixed(4)}; ${found.elements} elements`);
-  console.log(`  it says     ${found.rate}; ${found.sampling}`);
 }
 
 await tab.addInitScript(() => {

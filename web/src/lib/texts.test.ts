@@ -101,7 +101,7 @@ describe('addresses', () => {
   });
 
   it('that are not ours are missing', () => {
-    for (const path of ['/worlds', '/conversations/7', '/worlds/%E0%A4%A', '/ops/x', '/<img>']) {
+    for (const path of ['/world', '/conversations/7', '/worlds/%E0%A4%A', '/ops/x', '/<img>']) {
       expect(match(path).view).toBe('missing');
     }
   });
