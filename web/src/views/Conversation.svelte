@@ -43,7 +43,6 @@
     return () => entered.leave();
   });
   entitle(() => [conversation ? names(conversation.participants) : 'Conversation', world?.title]);
-  $effect(() => () => feed.leave());
   $effect(() => {
     if (feed.gaps > 0) untrack(() => void talk?.load());
   });

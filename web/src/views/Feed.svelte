@@ -8,7 +8,6 @@
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
   import { PAGE, FeedPosts, type Which } from '../lib/feed/posts.svelte';
-  import { feed } from '../lib/live/feed.svelte';
   import { entitle } from '../lib/title.svelte';
   import Face from '../parts/Face.svelte';
   import Notice from '../parts/Notice.svelte';
@@ -45,7 +44,6 @@
     const [here, busy] = [stream, scrolled || pointed || inside];
     untrack(() => here?.hold(busy));
   });
-  $effect(() => () => feed.leave());
   entitle(() => [name === null ? 'Posts' : `Posts of ${name}`, world.title]);
 
   const posts = $derived(stream?.posts ?? null);

@@ -2,7 +2,6 @@
   import type { World } from '../lib/api/client';
   import { WELCOME } from '../lib/front';
   import { heading } from '../lib/heading';
-  import { feed } from '../lib/live/feed.svelte';
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
   import { entitle } from '../lib/title.svelte';
@@ -15,7 +14,6 @@
 
   const [what, ...how] = WELCOME.split(/(?<=\.) /);
 
-  feed.leave();
   entitle(() => [isHome ? null : 'Worlds']);
 </script>
 

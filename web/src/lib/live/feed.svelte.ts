@@ -58,10 +58,15 @@ class Feed {
     this.state = 'idle';
   }
 
-  /** Calls `listener` with what has happened, once a frame at most; ends with the returned function. */
+  /** Calls `listener` with what has happened, once a frame at most; ends with the returned function. The last
+   * one to end gives the connection back. */
   listen(listener: Listener): () => void {
     this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    return () => {
+      this.#listeners.delete(listener);
+      // The view that comes in its place may listen already, or at once.
+      queueMicrotask(() => this.#listeners.size === 0 && this.leave());
+    };
   }
 
   #open(): void {
@@ -80,12 +85,11 @@ class Feed {
   }
 
   #opened(): void {
-    const wasLost = this.state === 'lost';
     this.state = 'live';
     this.lostAt = null;
     this.#retryMs = RETRY_MS_MIN;
-    // Nothing was heard yet, so the server does not know where to go on.
-    if (wasLost && this.#cursor === null) this.gaps += 1;
+    // The server goes on from now: what was said since lists were asked for is in neither.
+    if (this.#cursor === null) this.gaps += 1;
   }
 
   #failed(source: EventSource): void {

@@ -39,6 +39,8 @@ export class LiveWorld {
   #read = new Set<string>();
   /** What comes live while the past is still asked for. */
   #early: Message[] | null = [];
+  /** Lines that were said before somebody came. */
+  #before = new Set<string>();
   #onLines = new Set<(messages: readonly Message[]) => void>();
   #timers: Partial<Record<'show' | 'feel' | 'look' | 'load', ReturnType<typeof setTimeout>>> = {};
   #stop: () => void;
@@ -81,14 +83,16 @@ export class LiveWorld {
 
   /** Asks for what was said and who talks; while the server is away, again and again. */
   async load(): Promise<void> {
+    const wereOpen = [...this.#known.values()].filter(({ status }) => status === 'ACTIVE');
     try {
       const [latest, open] = await Promise.all([askLatest(this.name, LATEST), askConversations(this.name, 'ACTIVE', ACTIVE_MAX)]);
       if (this.#isGone) return;
-      // Those that ended unheard.
-      if (this.ready) for (const one of this.active) this.#known.set(one.id, { ...one, status: 'CLOSED' });
-      for (const one of open.reverse()) if (this.ready || !this.#known.has(one.id)) this.#known.set(one.id, one);
+      const still = new Set(open.map(({ id }) => id));
+      // Those that ended unheard; what was heard meanwhile is newer than the answer.
+      for (const one of wereOpen) if (!still.has(one.id)) this.#known.set(one.id, { ...one, status: 'CLOSED' });
+      for (const one of open.reverse()) if (!this.#known.has(one.id)) this.#known.set(one.id, one);
       this.#showActive();
-      if (this.ready) for (const message of latest) this.#hear(message);
+      if (this.ready) for (const message of latest.filter(({ id }) => !this.#before.has(id))) this.#hear(message);
       else await this.#arrive(latest);
       this.error = null;
       this.ready = true;
@@ -102,6 +106,7 @@ export class LiveWorld {
   /** The conversation that was heard last is there at once; others that go on wait for their turn. */
   async #arrive(latest: readonly Message[]): Promise<void> {
     const isOpen = ({ conversationId }: Message): boolean => this.#known.get(conversationId)?.status === 'ACTIVE';
+    this.#before = new Set(latest.map(({ id }) => id));
     const replay = this.active.length === 0 ? await this.#look() : null;
     const last = latest.findLast(isOpen) ?? latest.findLast(({ conversationKind }) => conversationKind !== 'side');
     const wasRead = ({ conversationId }: Message): boolean => conversationId === last?.conversationId;

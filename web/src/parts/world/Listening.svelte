@@ -41,7 +41,7 @@
 
   $effect(() => () => live.leave());
   $effect(() => {
-    if (feed.gaps > 0) untrack(() => live.ready && void live.load());
+    if (feed.gaps > 0 && live.ready) untrack(() => void live.load());
   });
 </script>
 

@@ -1,7 +1,6 @@
 <script lang="ts">
   import type { World } from '../../lib/api/client';
   import { isWatched, stageOf } from '../../lib/front';
-  import { feed } from '../../lib/live/feed.svelte';
   import { entitle } from '../../lib/title.svelte';
   import { followChanges } from '../../lib/world/changes';
   import Later from '../Later.svelte';
@@ -22,7 +21,6 @@
 
   entitle(() => [world.title]);
   $effect(followChanges);
-  $effect(() => () => feed.leave());
 </script>
 
 {#if load}<Later {load} props={{ world }} />{:else}<Listening {world} />{/if}
