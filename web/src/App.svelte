@@ -1,8 +1,6 @@
 <script lang="ts">
-  import { type Component, untrack } from 'svelte';
+  import type { Component } from 'svelte';
   import { announcer } from './lib/announce.svelte';
-  import { casts } from './lib/casts.svelte';
-  import { me } from './lib/me.svelte';
   import type { View } from './lib/route';
   import { router } from './lib/router.svelte';
   import { unread } from './lib/unread.svelte';
@@ -23,15 +21,6 @@
 
   worlds.watch();
   unread.watch();
-
-  // Who can be found in a world depends on who asks.
-  const asker = $derived(me.ready ? (me.account?.id ?? null) : undefined);
-  let askerBefore: string | null | undefined;
-  $effect(() => {
-    if (asker === undefined) return;
-    if (askerBefore !== undefined && askerBefore !== asker) untrack(() => casts.forget());
-    askerBefore = asker;
-  });
 </script>
 
 <a class="skip" href="#main">Skip to the page</a>

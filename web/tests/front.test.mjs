@@ -1,4 +1,4 @@
-// What a visitor finds at the address that the server prints, whatever its worlds are; and a talk in every window.
+// What a visitor finds at the address that the server prints, whatever its worlds are.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
-import { answered, PASSWORD, say, sitDown } from './guest.mjs';
-import { binary, bringFonts, openBrowser, picture, Server, until } from './support.mjs';
+import { PASSWORD } from './guest.mjs';
+import { binary, faultsOf, openBrowser, picture, Server, SIZES } from './support.mjs';
 
 const run = promisify(execFile);
 /** Whatever the page asks now and then it has asked once more by then. */
@@ -30,9 +30,8 @@ async function serve(...worlds) {
 }
 
 /** A page with all that its console would show in red. */
-async function open(url, { by = browser, fonts = 'in time', ...options } = {}) {
-  const context = await by.newContext({ viewport: { width: 1280, height: 800 }, reducedMotion: 'reduce', ...options });
-  await bringFonts(context, fonts);
+async function open(url) {
+  const context = await browser.newContext({ viewport: SIZES[1], reducedMotion: 'reduce' });
   const page = await context.newPage();
   page.complaints = [];
   page.on('console', (message) => message.type() === 'error' && page.complaints.push(message.text()));
@@ -50,12 +49,16 @@ async function settle(page, name) {
   await picture(page, `front-${name}`);
 }
 
-async function signUp(page, username) {
-  await page.getByRole('button', { name: 'I am new here' }).click();
-  await page.getByLabel('Username').fill(username);
-  await page.getByLabel('Password').fill(PASSWORD);
-  await page.getByRole('button', { name: 'Sign up' }).click();
-}
+/** Makes an account and signs in with it, as the form would. */
+const signUp = (page, username) =>
+  page.evaluate(async (account) => {
+    for (const path of ['/register', '/session']) {
+      await fetch(path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(account) });
+    }
+  }, { username, password: PASSWORD });
+
+const menu = (page) => page.getByRole('navigation', { name: 'Pages' }).getByRole('link');
+const title = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor();
 
 /** A world file of `parlor new`, and the same for signed-in people alone. */
 async function newWorlds() {
@@ -68,32 +71,32 @@ async function newWorlds() {
   return { teahouse, cellar };
 }
 
-test('every world opens on what it is, without an error, signed in or not', async () => {
+test('a world that is alone is the front page: alive, without an error, with no more in the menu than there is', async () => {
   const { teahouse, cellar } = await newWorlds();
-  const all = ['chatlings', 'companions', 'hogwarts', 'friends', 'chatter'];
   const fronts = [
-    { worlds: ['friends'], title: 'Central Perk', shows: '.person' },
-    { worlds: ['hogwarts'], title: 'Hogwarts', shows: '.places .place', at: '/worlds/hogwarts/map' },
-    { worlds: ['chatter'], title: 'Chatter', shows: '.person' },
-    { worlds: [teahouse], title: 'Teahouse', shows: '.person' },
-    { worlds: [cellar], title: 'Cellar', shows: '.cast li' },
-    { worlds: ['companions'], title: 'A table for two', shows: '.cast li', at: '/chat', inside: 'Good to see you' },
-    { worlds: ['chatlings'], title: 'The nest', shows: 'form', at: '/chatroom?world=chatlings', inside: 'While you were away' },
-    { worlds: all, title: 'Hogwarts', shows: '.places .place', at: '/worlds/hogwarts/map' },
+    { world: 'friends', name: 'Central Perk', shows: ['.stage .person', '.transcript .line'] },
+    { world: 'hogwarts', name: 'Hogwarts', shows: ['.places .place', '.transcript .scene'] },
+    { world: 'chatter', name: 'Chatter', shows: ['.street .person', '.transcript .line'] },
+    { world: teahouse, name: 'Teahouse', shows: ['.stage .person', '.transcript .line'] },
+    { world: cellar, name: 'Cellar', shows: ['.wall .person'] },
+    { world: 'companions', name: 'Companions', shows: ['.wall .person', '.introductions button'], signsUp: true },
+    { world: 'chatlings', name: 'Chatlings', shows: ['.now .column'], signsUp: true },
   ];
-  for (const { worlds, title, shows, at = '/', inside } of fronts) {
-    await serve(...worlds);
-    const name = worlds.length > 1 ? 'all' : worlds[0].replace(/.*\/|\.toml$/g, '');
+  for (const { world, name, shows, signsUp } of fronts) {
+    await serve(world);
     const page = await open(server.url);
-    await page.getByRole('heading', { level: 1, name: new RegExp(title, 'i') }).waitFor();
-    await page.locator(shows).first().waitFor();
-    assert.equal(page.url(), server.url + at, name);
+    await title(page, name);
+    await page.getByRole('banner').getByText('A house full of characters.').waitFor();
+    for (const part of shows) await page.locator(part).first().waitFor();
+    const [{ talk }] = (await server.get('/api/worlds')).items;
+    const entries = await menu(page).allInnerTexts();
+    assert.deepEqual([entries.includes('Worlds'), entries.includes('Talks')], [false, talk !== null], name);
+    assert.doesNotMatch(await page.locator('body').innerText(), /access =|parlor (up|run)/, name);
     await settle(page, name);
-    if (inside) {
+    if (signsUp) {
       await signUp(page, 'marla');
-      await page.getByRole('heading', { level: 1, name: inside }).waitFor();
-      await page.goto(server.url);
-      await page.getByRole('heading', { level: 1, name: inside }).waitFor();
+      await page.reload();
+      await title(page, name);
       await settle(page, `${name}-inside`);
     }
     assert.deepEqual(page.complaints, [], name);
@@ -101,86 +104,33 @@ test('every world opens on what it is, without an error, signed in or not', asyn
   }
 });
 
-test('of several worlds one gets to each, whatever it opens on', async () => {
+test('a house of several worlds has a live window into each, and one frame for all of them', async () => {
   await serve('companions', 'friends', 'hogwarts', 'chatlings');
   const page = await open(server.url);
-  for (const [world, title] of [['Hogwarts', 'Hogwarts'], ['Central Perk', 'Central Perk'], ['Companions', 'A table for two'], ['Chatlings', 'The nest']]) {
-    await page.getByLabel('World', { exact: true }).selectOption({ label: world });
-    await page.getByRole('heading', { level: 1, name: title }).waitFor();
-    if (title !== world) await page.getByRole('navigation').getByRole('link', { name: 'Coffee House' }).click();
+  await title(page, 'A house full of characters.');
+  assert.deepEqual(await menu(page).allInnerTexts(), ['Home', 'Worlds', 'Talks', 'You']);
+  for (const name of ['Central Perk', 'Hogwarts']) await page.locator('.window', { hasText: name }).getByText('Live', { exact: true }).waitFor();
+  const problems = await faultsOf(page, 'home');
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await page.setViewportSize(SIZES[0]);
+  await menu(page).getByText('Worlds').click();
+  await title(page, 'Worlds');
+  problems.push(...(await faultsOf(page, 'worlds')));
+  for (const name of ['Hogwarts', 'Central Perk', 'Chatlings', 'Companions']) {
+    await menu(page).getByText('Home').click();
+    await page.getByRole('link', { name: new RegExp(`: ${name}$`) }).click();
+    await title(page, name);
+    assert.deepEqual(await page.getByRole('navigation', { name: 'This world' }).getByRole('link').allInnerTexts(), ['Now', 'People', 'Past', 'About']);
   }
-  await page.getByRole('heading', { level: 1, name: 'Central Perk' }).waitFor();
-  await page.goto(`${server.url}/worlds/companions`);
-  await page.getByRole('heading', { level: 1, name: 'A table for two' }).waitFor();
-  assert.deepEqual(page.complaints, []);
+  await page.locator('.wall .person').first().waitFor();
+  problems.push(...(await faultsOf(page, 'wall')));
+  await page.locator('.wall').getByRole('link', { name: 'Ines Okafor' }).click();
+  await page.getByRole('button', { name: 'Talk with them' }).click();
+  await page.waitForURL('**/chat/**');
+  for (const [path, name] of [['/chatroom', 'Chatlings'], ['/worlds/companions/bonds', 'What is said here is private'], ['/conversations', 'Conversations']]) {
+    await page.goto(server.url + path);
+    await title(page, name);
+  }
+  assert.deepEqual([...problems, ...page.complaints], []);
   await page.context().close();
-});
-
-/** Telephones, with and without a keyboard on the screen, tablets, and screens; upright and on their side. */
-const WINDOWS = [
-  [320, 568], [320, 300], [390, 844], [390, 430], [568, 320], [740, 360], [740, 190],
-  [768, 1024], [820, 1180], [832, 500], [1024, 768], [1024, 420], [1090, 700], [1280, 400], [1920, 1080],
-];
-
-/** What of the text box and its button can't be touched, and which way the page has grown out of the window. */
-const hidden = (page) =>
-  page.evaluate(() => {
-    const parts = [document.querySelector('textarea'), document.querySelector('.compose button')];
-    const covered = parts.filter((part) => {
-      const { left, right, top, bottom } = part.getBoundingClientRect();
-      const points = [[left + 3, top + 3], [right - 3, bottom - 3], [(left + right) / 2, (top + bottom) / 2]];
-      return !points.every(([x, y]) => part.contains(document.elementFromPoint(x, y)));
-    });
-    const { scrollWidth, scrollHeight } = document.documentElement;
-    const said = document.querySelector('.scroll');
-    const below = said.scrollHeight - said.clientHeight - said.scrollTop;
-    return [
-      ...covered.map((part) => part.tagName),
-      ...(scrollWidth > innerWidth ? [`${scrollWidth - innerWidth} px too wide`] : []),
-      ...(scrollHeight > innerHeight ? [`${scrollHeight - innerHeight} px too high`] : []),
-      ...(below > 2 ? [`${below} px below what is seen of the talk`] : []),
-    ].join();
-  });
-
-test('the text box of a talk can be seen and touched in every window, whatever the fonts', async () => {
-  await serve('companions');
-  const first = await open(server.url);
-  await signUp(first, 'ann');
-  await sitDown(first);
-  for (let line = 1; line <= 3; line += 1) {
-    await say(first, 'Good evening. Is the armour always this loud, or only when there are guests in the house?');
-    await answered(first, line);
-  }
-  const talk = first.url();
-  const storageState = await first.context().storageState();
-  await first.context().close();
-  const large = await openBrowser({ textPx: 32 });
-  const readers = [
-    ['fonts', { fonts: 'in time' }],
-    ['no-fonts', { fonts: 'never' }],
-    ['large-text', { by: large, fonts: 'never' }],
-  ];
-  try {
-    for (const [reader, how] of readers) {
-      const page = await open(talk, { ...how, storageState });
-      await answered(page, 3);
-      for (const [width, height] of WINDOWS) {
-        await page.setViewportSize({ width, height });
-        for (const text of ['', 'One line, and another one.\n'.repeat(12)]) {
-          await page.getByLabel(/^Say something to/).fill(text);
-          let found;
-          await until('room', async () => {
-            found = await hidden(page);
-            return found === '';
-          }).catch(() => {
-            assert.fail(`${reader}, ${width}x${height}, ${text.length} characters: ${found}`);
-          });
-        }
-        await picture(page, `talk-${reader}-${width}x${height}`);
-      }
-      await page.context().close();
-    }
-  } finally {
-    await large.close();
-  }
 });

@@ -71,7 +71,6 @@ export function withQuery(path: string, query: Record<string, string>): string {
 /** Paths of the views. */
 export const to = {
   home: (): string => '/',
-  house: (world: string | null): string => (world === null ? '/' : worldPath(world)),
   worlds: (): string => '/worlds',
   world: worldPath,
   people: (world: string): string => `${worldPath(world)}/people`,

@@ -5,6 +5,7 @@
   import { casts } from '../lib/casts.svelte';
   import { count, plural } from '../lib/format';
   import { heading } from '../lib/heading';
+  import { feed } from '../lib/live/feed.svelte';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
   import { PAGE, FeedPosts, type Which } from '../lib/feed/posts.svelte';
@@ -43,6 +44,9 @@
   $effect(() => {
     const [here, busy] = [stream, scrolled || pointed || inside];
     untrack(() => here?.hold(busy));
+  });
+  $effect(() => {
+    if (feed.gaps > 0) untrack(() => void stream?.look());
   });
   entitle(() => [name === null ? 'Posts' : `Posts of ${name}`, world.title]);
 
