@@ -68,6 +68,7 @@ impl Rule {
         let (may, refusal) = match self {
             Self::Public => (true, Told::Yes),
             Self::Look => (is_open || is_admin, Told::Forbidden),
+            Self::Meet => (is_open || has_signed_in, Told::SignIn),
             Self::Listen => (is_open || is_admin, Told::Nothing),
             Self::Operate => (is_admin || is_open && operates, Told::Forbidden),
             Self::Close if is_open => (operates, Told::Forbidden),
@@ -328,7 +329,7 @@ async fn told(house: &House<'_>, caller: Caller, operation: &Operation<'_>) -> (
             Told::Yes
         }
         StatusCode::UNAUTHORIZED => Told::SignIn,
-        StatusCode::FORBIDDEN if code == "wrong_password" => Told::Yes,
+        StatusCode::FORBIDDEN if ["wrong_password", "no_guests"].contains(&code) => Told::Yes,
         StatusCode::FORBIDDEN => Told::Forbidden,
         StatusCode::NOT_FOUND if MISSING.contains(&code) => Told::Nothing,
         _ => Told::Yes,

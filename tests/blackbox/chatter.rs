@@ -72,7 +72,7 @@ async fn bots_name_themselves_find_each_other_and_talk_rc2_rc3_rc23_rc24() {
         );
         assert_eq!(
             (&bot["dialect"], &bot["foreign"]),
-            (&"gibberish".into(), &false.into())
+            (&"banter".into(), &false.into())
         );
         assert!(bot["since"].as_str() <= bot["lastSeen"].as_str(), "{bot}");
     }

@@ -52,6 +52,7 @@ mod teaching;
 mod top;
 mod traces;
 mod upgrade;
+mod visitors;
 mod webhooks;
 mod with_model;
 

@@ -193,6 +193,99 @@ async fn each_knows_only_what_they_witnessed_in_roles() {
 }
 
 #[tokio::test]
+async fn a_line_changes_for_those_who_heard_it_and_for_nobody_else() {
+    let chat = ModelChat::start(Setting::Embedded, "", with_three).await;
+    let api = &chat.api;
+    let (ann, bob) = (Guest::up(api, "Ann").await, Guest::up(api, "Bob").await);
+    let room = ann
+        .make(api, json!({ "characters": ["tony-stark", "ines"] }))
+        .await;
+    bob.accept(api, &room).await.expect(200);
+    let (mut anns, mut bobs) = (ann.sit(api, &room, "").await, bob.sit(api, &room, "").await);
+    let answer = ask(
+        &mut anns,
+        json!({ "content": "Tony, the kettle is copper." }),
+    )
+    .await;
+    let whispered = ask(
+        &mut anns,
+        json!({ "content": "I owe a zloty.", "whisper": ["tony-stark"] }),
+    )
+    .await;
+    let first = ann.list(api, &room, "messages").await.remove(0);
+    let path = |line: &Value, more: &str| {
+        format!(
+            "/me/rooms/{}/messages/{}{more}",
+            text(&room["id"]),
+            text(&line["id"])
+        )
+    };
+    for (line, status) in [(&first, 403), (&answer, 403), (&whispered, 404)] {
+        bob.ask(api, Method::DELETE, &path(line, ""), json!({}))
+            .await
+            .expect(status);
+    }
+
+    send(
+        &mut anns,
+        json!({ "type": "edit", "line": whispered["id"], "content": "A secret." }),
+    )
+    .await;
+    assert_eq!(anns.until("changed").await["content"], "A secret.");
+    ann.ask(api, Method::POST, &path(&first, "/regenerate"), json!({}))
+        .await
+        .expect(202);
+    let changed = bobs.until("changed").await;
+    assert_eq!(
+        (&changed["id"], &changed["versions"][0]),
+        (&answer["id"], &answer["content"])
+    );
+    assert_eq!(changed["content"], changed["versions"][1]);
+    let prompt = format!("{:?}", chat.provider.requests().last());
+    assert!(
+        prompt.contains("copper") && !prompt.contains("zloty"),
+        "{prompt}"
+    );
+    let chosen = ann
+        .ask(
+            api,
+            Method::PATCH,
+            &path(&answer, ""),
+            json!({ "version": 0 }),
+        )
+        .await;
+    assert_eq!(chosen.expect(200)["content"], answer["content"]);
+
+    let branch = ann
+        .ask(api, Method::POST, &path(&first, "/branch"), json!({}))
+        .await
+        .expect(201);
+    assert_eq!(
+        ann.sit(api, &branch, "").await.until("ai_response").await["order"],
+        2
+    );
+    bob.0
+        .get(api, &format!("/me/rooms/{}", text(&branch["id"])))
+        .await
+        .expect(404);
+
+    ann.ask(api, Method::DELETE, &path(&first, ""), json!({}))
+        .await
+        .expect(204);
+    let gone = bob.list(api, &room, "messages").await.remove(0);
+    assert_eq!(
+        (&gone["deleted"], &gone["content"]),
+        (&json!(true), &json!(""))
+    );
+    ask(
+        &mut bobs,
+        json!({ "content": "Tony, what is the kettle made of?" }),
+    )
+    .await;
+    assert!(!format!("{:?}", chat.provider.requests().last()).contains("copper"));
+}
+
+#[tokio::test]
 async fn the_owner_decides_who_has_a_seat() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let server = scratch.up(&[]).await;

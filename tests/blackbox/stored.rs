@@ -4,6 +4,7 @@
 //! Rachel have talked; marla has said one line to a private character, and her three companions have talked once.
 //! From format 3 on the answer to her line has two versions, and she has written what is to be remembered.
 //! From format 4 on she has whispered to one of two characters in a room.
+//! From format 5 on a guest has said a line. All began before there were guests, and no upgrade lets them in.
 
 use flate2::read::GzDecoder;
 use parlor_blackbox::{Api, Server, Signed, Socket, command, ended};
@@ -15,7 +16,7 @@ use std::path::Path;
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
     let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("stored");
-    for format in ["format-1", "format-2", "format-3", "format-4"] {
+    for format in ["format-1", "format-2", "format-3", "format-4", "format-5"] {
         let dir = tempfile::tempdir().unwrap();
         let packed = File::open(stored.join(format!("{format}.db.gz"))).unwrap();
         let mut database = File::create(dir.path().join("parlor.db")).unwrap();
@@ -54,6 +55,8 @@ async fn marla_goes_on(api: &Api, format: &str) {
         3
     );
     assert_ne!(get("/api/chatroom/conversations").await["items"], json!([]));
+
+    assert_eq!(get("/api/worlds/companions").await["guests"], false);
 
     let rooms = get("/me/rooms").await;
     assert_eq!(

@@ -81,8 +81,24 @@ impl Socket {
     /// # Errors
     /// Nobody is there, or it refuses.
     pub async fn open(base: &str, path: &str) -> anyhow::Result<Self> {
-        let url = format!("{}{path}", base.replacen("http", "ws", 1));
-        let (socket, _) = tokio_tungstenite::connect_async(url.into_client_request()?).await?;
+        Self::open_with(base, path, &[]).await
+    }
+
+    /// The same with these headers, as a page sends its cookie and origin.
+    ///
+    /// # Errors
+    /// Nobody is there, or it refuses.
+    pub async fn open_with(
+        base: &str,
+        path: &str,
+        headers: &[(&'static str, &str)],
+    ) -> anyhow::Result<Self> {
+        let mut request =
+            format!("{}{path}", base.replacen("http", "ws", 1)).into_client_request()?;
+        for (name, value) in headers {
+            request.headers_mut().insert(*name, value.parse()?);
+        }
+        let (socket, _) = tokio_tungstenite::connect_async(request).await?;
         Ok(Self(socket))
     }
 

@@ -124,7 +124,7 @@ pub(crate) struct UpArgs {
     /// With --split: leave a role that ended as it is, instead of starting it again
     #[arg(long, requires = "split")]
     pub(crate) no_restart: bool,
-    /// Start no conversation
+    /// Start no conversation until one is asked for, or somebody looks at the page
     #[arg(long)]
     pub(crate) no_start: bool,
     /// Start another conversation whenever none is going on, as `start = "always"` in a world file does

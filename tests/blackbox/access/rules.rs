@@ -1,7 +1,7 @@
 //! The rules: an operation of the document that has none here fails the test.
 
 use Rule::{
-    Administrator, BackendKey, BotKey, Close, Listen, Look, Operate, Operator, Owner, Public,
+    Administrator, BackendKey, BotKey, Close, Listen, Look, Meet, Operate, Operator, Owner, Public,
     SignedIn,
 };
 
@@ -12,7 +12,9 @@ pub(super) enum Rule {
     Public,
     /// Who may enter the world: everybody an open one, administrators the others.
     Look,
-    /// Of these whoever may operate the server.
+    /// Everybody in an open world, who has signed in in the others.
+    Meet,
+    /// Of those who may look, whoever may operate the server.
     Operate,
     /// As [`Rule::Look`]; to others the conversation is not there.
     Listen,
@@ -40,6 +42,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("DELETE /me/rooms/{id}", Owner),
     ("DELETE /me/rooms/{id}/invite", Owner),
     ("DELETE /me/rooms/{id}/members/{seat}", Owner),
+    ("DELETE /me/rooms/{id}/messages/{line}", Owner),
     ("DELETE /me/sessions/{id}", Owner),
     ("DELETE /me/sessions/{id}/messages/{line}", Owner),
     ("DELETE /me/sign-ins", SignedIn),
@@ -53,7 +56,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /api/characters/id/{id}", Owner),
     ("GET /api/characters/id/{id}/picture", Owner),
     ("GET /api/characters/{character}/journey", Look),
-    ("GET /api/chatroom/companions", SignedIn),
+    ("GET /api/chatroom/companions", Public),
     ("GET /api/chatroom/conversation/{id}", SignedIn),
     ("GET /api/chatroom/conversations", SignedIn),
     ("GET /api/chatroom/moods", SignedIn),
@@ -85,11 +88,13 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /api/worlds/{world}/bonds", Look),
     ("GET /api/worlds/{world}/characters", Public),
     ("GET /api/worlds/{world}/characters/{slug}", Look),
-    ("GET /api/worlds/{world}/characters/{slug}/picture", Look),
+    ("GET /api/worlds/{world}/characters/{slug}/picture", Meet),
+    ("GET /api/worlds/{world}/characters/{slug}/profile", Public),
     ("GET /api/worlds/{world}/conversations", Look),
     ("GET /api/worlds/{world}/knows", Look),
     ("GET /api/worlds/{world}/messages", Look),
     ("GET /api/worlds/{world}/moods", Look),
+    ("GET /api/worlds/{world}/moves", Look),
     ("GET /api/worlds/{world}/places", Look),
     ("GET /characters", SignedIn),
     ("GET /characters/id/{id}", Owner),
@@ -102,6 +107,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /me/rooms/{id}", Owner),
     ("GET /me/rooms/{id}/gossip", Owner),
     ("GET /me/rooms/{id}/messages", Owner),
+    ("GET /me/search", SignedIn),
     ("GET /me/sessions", SignedIn),
     ("GET /me/sessions/{id}/events", Owner),
     ("GET /me/sessions/{id}/messages", Owner),
@@ -115,6 +121,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("PATCH /api/worlds/{world}", Operate),
     ("PATCH /me", SignedIn),
     ("PATCH /me/rooms/{id}/members/{seat}", Owner),
+    ("PATCH /me/rooms/{id}/messages/{line}", Owner),
     ("PATCH /me/sessions/{id}", Owner),
     ("PATCH /me/sessions/{id}/messages/{line}", Owner),
     ("POST /api/bots", Look),
@@ -122,6 +129,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /api/characters/import", Operator),
     ("POST /api/chatroom/companions", SignedIn),
     ("POST /api/chatroom/generate", Administrator),
+    ("POST /api/chatroom/mark-read", SignedIn),
     ("POST /api/chatroom/mark-read/{id}", SignedIn),
     ("POST /api/chatroom/meditate/{creatureId}", SignedIn),
     ("POST /api/chatroom/recover/{creatureId}", SignedIn),
@@ -132,10 +140,12 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /api/roles/{id}/stop", Operator),
     ("POST /api/tokens", BackendKey),
     ("POST /api/worlds/{world}/conversations", Look),
+    ("POST /api/worlds/{world}/look", Public),
     ("POST /api/worlds/{world}/moves", Look),
     ("POST /api/worlds/{world}/pause", Operate),
     ("POST /api/worlds/{world}/resume", Operate),
     ("POST /api/worlds/{world}/runs", Look),
+    ("POST /guests", Public),
     ("POST /login", Public),
     ("POST /logout", Public),
     ("POST /me/password/check", SignedIn),
@@ -143,6 +153,9 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /me/rooms/join", SignedIn),
     ("POST /me/rooms/{id}/characters", Owner),
     ("POST /me/rooms/{id}/invite", Owner),
+    ("POST /me/rooms/{id}/messages/{line}/branch", Owner),
+    ("POST /me/rooms/{id}/messages/{line}/regenerate", Owner),
+    ("POST /me/rooms/{id}/stop", Owner),
     ("POST /me/sessions", SignedIn),
     ("POST /me/sessions/{id}/messages", Owner),
     ("POST /me/sessions/{id}/messages/{line}/branch", Owner),

@@ -25,6 +25,15 @@ impl RoomRules {
         self.settings.characters_max
     }
 
+    /// True where one person sits with characters who have all left the world, as bots do.
+    #[must_use]
+    pub fn is_deserted(&self, room: &Room) -> bool {
+        let (people, characters): (Vec<_>, Vec<_>) =
+            room.seated().partition(|member| member.is_person());
+        let is_gone = |member: &&RoomMember| self.character(room, member).is_none();
+        people.len() == 1 && !characters.is_empty() && characters.iter().all(is_gone)
+    }
+
     /// Gives a person a seat, or their old one under the name that they have now.
     ///
     /// # Errors

@@ -4,9 +4,12 @@ use crate::house::House;
 use crate::usage::not_here;
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
-use parlor_model::{ConversationId, SessionLine, Slug};
+use parlor_model::account::Account;
+use parlor_model::{AccountId, ConversationId, SessionLine, Slug};
 use parlor_ports::PortResult;
+use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::check_ins::{CheckIns, KeptCheckIn};
+use parlor_ports::guests::{GuestSpending, Guests};
 use parlor_ports::invitations::Invitations;
 use parlor_ports::keys::KeyDigest;
 use parlor_ports::memories::{Acquaintance, Memories, PersonMemory};
@@ -96,6 +99,42 @@ impl Invitations for House {
     }
 
     async fn take_invitation(&self, _: &KeyDigest) -> PortResult<Option<DateTime<Utc>>> {
+        not_here()
+    }
+}
+
+#[async_trait]
+impl Guests for House {
+    async fn predates_guests(&self) -> PortResult<bool> {
+        not_here()
+    }
+
+    async fn add_guest(&self, _: &Account, _: u32) -> PortResult<bool> {
+        not_here()
+    }
+
+    async fn guest_lines(&self, _: AccountId) -> PortResult<Option<u32>> {
+        not_here()
+    }
+
+    async fn spend_as_guest(
+        &self,
+        _: AccountId,
+        _: GuestSpending,
+        _: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        not_here()
+    }
+
+    async fn register_guest(&self, _: &Account, _: &PasswordHash) -> PortResult<CreateResult> {
+        not_here()
+    }
+
+    async fn hand_over_guest(&self, _: AccountId, _: &Account) -> PortResult<()> {
+        not_here()
+    }
+
+    async fn silent_guests(&self, _: DateTime<Utc>, _: u32) -> PortResult<Vec<AccountId>> {
         not_here()
     }
 }

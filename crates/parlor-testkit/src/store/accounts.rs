@@ -21,11 +21,11 @@ fn username(text: &str) -> Username {
     Username::new(text).expect("a username")
 }
 
-fn hash(text: &str) -> PasswordHash {
+pub(super) fn hash(text: &str) -> PasswordHash {
     PasswordHash(format!("$argon2id$v=19$m=8,t=1,p=1${text}"))
 }
 
-fn account(n: u128, name: &str) -> Account {
+pub(super) fn account(n: u128, name: &str) -> Account {
     Account {
         id: id(n),
         username: username(name),

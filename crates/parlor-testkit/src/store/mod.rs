@@ -21,6 +21,7 @@ mod feeds;
 mod fixture;
 mod grants;
 mod guards;
+mod guests;
 mod imports;
 mod inspect;
 mod keys;
@@ -49,6 +50,7 @@ pub use directory::*;
 pub use feeds::*;
 pub use grants::*;
 pub use guards::*;
+pub use guests::*;
 pub use imports::*;
 pub use inspect::*;
 pub use keys::*;
@@ -196,6 +198,9 @@ macro_rules! store_conformance {
             a_room_changes_once_for_each_revision
             a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone
             a_host_of_rooms_lives_until_its_time
+            a_changed_line_of_a_room_keeps_its_place
+            a_guest_says_ten_lines_and_becomes_an_account
+            a_guest_hands_sessions_and_seats_over
             a_webhook_has_a_delivery_for_each_line_of_its_world
             batches_are_claimed_once_until_the_claim_ends
             a_batch_is_written_once

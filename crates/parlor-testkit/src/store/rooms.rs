@@ -5,7 +5,7 @@ use super::fixture::slug;
 use super::sessions::{ann, at, ben, id};
 use futures::future::join_all;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState};
-use parlor_model::{AccountId, MessageId, SpeakerRole};
+use parlor_model::{AccountId, LineChanges, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -15,6 +15,11 @@ use uuid::Uuid;
 async fn room(store: &Arc<dyn Store>) -> Room {
     made(store, ann().as_u128(), "ann").await;
     made(store, ben().as_u128(), "ben").await;
+    room_of_both(store).await
+}
+
+/// The same, where they have their accounts.
+pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Room {
     let member = |seat, account| RoomMember {
         seat,
         name: format!("O'Neil \u{1F600} {seat}").as_str().into(),
@@ -41,7 +46,7 @@ async fn room(store: &Arc<dyn Store>) -> Room {
     room
 }
 
-fn line(order: u32, account: Uuid, audience: &[u32]) -> RoomLine {
+pub(super) fn line(order: u32, account: Uuid, audience: &[u32]) -> RoomLine {
     RoomLine {
         id: MessageId(Uuid::from_u128(order.into())),
         order,
@@ -55,6 +60,7 @@ fn line(order: u32, account: Uuid, audience: &[u32]) -> RoomLine {
         passes_on: None,
         account: Some(account),
         at: at(order.into()),
+        changes: LineChanges::default(),
     }
 }
 
@@ -193,4 +199,35 @@ pub async fn a_host_of_rooms_lives_until_its_time(store: Arc<dyn Store>) {
     assert_eq!(living(ben(), 9).await, [ann(), ben()]);
     assert_eq!(living(ben(), 11).await, [ben()]);
     assert_eq!(living(ben(), 99).await, [ben()]);
+}
+
+/// Under the room's revision, as a new one.
+pub async fn a_changed_line_of_a_room_keeps_its_place(store: Arc<dyn Store>) {
+    let room = room(&store).await;
+    let at_revision = |revision| Room {
+        revision,
+        ..room.clone()
+    };
+    let mut lines = vec![line(1, ann(), &[1]), line(2, ben(), &[11, 1])];
+    assert_eq!(
+        store.commit_room(&at_revision(2), &[], &lines).await,
+        Ok(true)
+    );
+    lines[0] = lines[0]
+        .edited(&LineEdit::Replace("other".to_owned()))
+        .expect("it is not deleted");
+    assert_eq!(
+        store.commit_room(&at_revision(2), &[], &lines[..1]).await,
+        Ok(false)
+    );
+    assert_eq!(
+        store.commit_room(&at_revision(3), &[], &lines[..1]).await,
+        Ok(true)
+    );
+    assert_eq!(
+        store
+            .room_lines(RoomLineFilter::latest_of(room.id, 1, 9))
+            .await,
+        Ok(lines)
+    );
 }

@@ -33,7 +33,7 @@ pub(super) fn id(n: u32) -> ConversationId {
     ConversationId(Uuid::from_u128(u128::from(n) + 1_000))
 }
 
-fn session(n: u32, owner: Uuid) -> Session {
+pub(super) fn session(n: u32, owner: Uuid) -> Session {
     Session {
         id: id(n),
         world: slug("companions"),

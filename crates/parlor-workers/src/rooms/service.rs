@@ -203,6 +203,9 @@ impl RoomApi for RoomService {
         let (rules, locked) = (rules(&runtime)?, table.lock().await);
         let say = locked.change(|room| {
             let seat = room.seat_of(slot.account).ok_or(RoomError::UnknownRoom)?;
+            if rules.is_deserted(room) {
+                return Err(ChatError::CharacterLeft.into());
+            }
             let mut to = Vec::new();
             for who in &line.to {
                 let other = find_seat(rules, room, who)?;

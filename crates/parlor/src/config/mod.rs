@@ -522,7 +522,7 @@ impl Layer {
             "limits.cost_per_person_day" => value
                 .parse::<f64>()
                 .map_or_else(|_| Value::from(value), Value::from),
-            "web" => value
+            "web" | "guests" => value
                 .parse::<bool>()
                 .map_or_else(|_| Value::from(value), Value::from),
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints" => {

@@ -303,7 +303,7 @@ impl Starts {
                 "one conversation after the other".to_owned()
             }
             (Self::One, _) => {
-                "one conversation, then silence until another is asked for (--keep-going: no end)"
+                "one conversation, and another when it is asked for or somebody looks (--keep-going: no end)"
                     .to_owned()
             }
         }
