@@ -19,14 +19,34 @@ function fontLicences(...fonts: string[]): Plugin {
   };
 }
 
+/** Asks for the styles before all else: on a slow line they alone stand between a visitor and the first content. */
+function stylesFirst(): Plugin {
+  return {
+    name: 'styles-first',
+    apply: 'build',
+    transformIndexHtml: {
+      order: 'post',
+      handler(html) {
+        const styles = html.match(/<link rel="stylesheet"[^>]*>\s*/g) ?? [];
+        return styles
+          .reduce((rest, style) => rest.replace(style, ''), html)
+          .replace('<link', `${styles.join('')}<link`)
+          .replace(/<(script type="module"|link rel="modulepreload")/g, '$& fetchpriority="low"');
+      },
+    },
+  };
+}
+
 export default defineConfig({
-  plugins: [svelte(), fontLicences('@fontsource-variable/jost', '@fontsource/newsreader')],
+  plugins: [svelte(), stylesFirst(), fontLicences('@fontsource-variable/jost', '@fontsource/newsreader')],
   build: {
     outDir: 'dist/page',
     target: 'es2022',
     // The policy of the page allows no inline script and no data: font or style.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
+    // What every page needs is one file: a browser asks for only six at a time.
+    rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'house', tags: ['$initial'] }] } } },
     sourcemap: false,
     license: { fileName: 'licences.md' },
   },

@@ -12,16 +12,19 @@
 
   const wanted = $derived(load);
   let loaded = $state.raw<{ by: Load; Part: Component<Props> | null } | null>(null);
+  let isStillAway = $state(false);
 
   $effect(() => {
     const by = wanted;
+    let isCurrent = true;
     const keep = (Part: Component<Props> | null): void => {
-      if (by === wanted) loaded = { by, Part };
+      if (isCurrent) loaded = { by, Part };
     };
     by().then(
       (file) => keep(file.default),
       () => keep(null),
     );
+    return () => (isCurrent = false);
   });
 
   /** A browser never asks twice for a file that failed; and without a server it would show an error page of its own. */
@@ -30,7 +33,6 @@
     if (isThere) location.reload();
     else isStillAway = true;
   }
-  let isStillAway = $state(false);
 </script>
 
 {#if loaded?.by !== wanted}

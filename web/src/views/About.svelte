@@ -85,10 +85,11 @@
     padding-block: var(--s5) var(--s2);
     font-size: var(--text-l);
   }
-  ul {
+  .page ul {
     display: grid;
     gap: var(--s2);
     padding-left: var(--s5);
+    list-style: disc;
   }
   section {
     margin-top: var(--s6);

@@ -1,7 +1,8 @@
 // A look through the window of a world: one line at a time, at reading speed. It asks now and then and keeps no
 // connection, since a browser has only six for a server and a house may have more worlds.
 
-import type { Character, Message, World } from '../api/client';
+import type { Message, World } from '../api/client';
+import { casts } from '../casts.svelte';
 import { isWatched, stageOf } from '../front';
 import { readingMs } from '../reading/reader.svelte';
 import { askLatest, askLines, askScenes, look } from '../world/questions';
@@ -30,6 +31,7 @@ const ofMessage = ({ id, from, to, text }: Message, when: Glimpsed['when']): Gli
 
 export class Glimpse {
   line = $state.raw<Glimpsed | null>(null);
+  hasLooked = $state(false);
   /** Somebody is reading: the line stays. */
   isHeld = false;
 
@@ -40,10 +42,7 @@ export class Glimpse {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isGone = false;
 
-  constructor(
-    readonly world: World,
-    readonly cast: () => readonly Character[] | undefined,
-  ) {
+  constructor(readonly world: World) {
     void this.#step();
   }
 
@@ -58,6 +57,7 @@ export class Glimpse {
       if (this.#queue.length === 0) this.#queue = await this.#more().catch(() => []);
       const line = this.#queue.shift();
       if (line) this.#show(line);
+      this.hasLooked = true;
       ms = line ? readingMs(line.text) + LINGER_MS : this.#againMs;
       this.#againMs = line ? ASK_AGAIN_MS : Math.min(ASK_AGAIN_MS_MAX, this.#againMs * 1.5);
     }
@@ -94,7 +94,7 @@ export class Glimpse {
 
   /** Where nobody may listen in, each says what they always say, and is introduced. */
   #sayings(): Glimpsed[] {
-    const cast = this.cast()?.filter(({ origin, catchphrases }) => origin === 'world' && catchphrases.length > 0) ?? [];
+    const cast = casts.of(this.world.name)?.filter(({ origin, catchphrases }) => origin === 'world' && catchphrases.length > 0) ?? [];
     const round = cast.length > 0 ? this.#round++ : 0;
     return cast.map(({ slug, name, catchphrases, about }) => {
       const text = `“${catchphrases[round % catchphrases.length]}” ${about ?? ''}`;

@@ -48,7 +48,7 @@
         <ul class="rows">
           {#each places as { slug, name, visits, lastAt, scene } (slug)}
             <li>
-              <p><b>{name}</b> <span class="soft small">{plural(visits, 'visit')}, last {ago(lastAt, clock.now)}</span></p>
+              <p><b>{name}</b> <span class="soft small">{plural(visits, 'visit')} · {ago(lastAt, clock.now)}</span></p>
               {#if scene}<p class="speech">{scene}</p>{/if}
             </li>
           {/each}

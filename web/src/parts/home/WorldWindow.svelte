@@ -16,9 +16,10 @@
   const MARKS = { now: 'Live', replay: 'Replay', saying: '' };
 
   const stage = $derived(stageOf(world));
-  const cast = $derived(casts.of(world.name));
-  const glimpse = untrack(() => new Glimpse(world, () => cast));
+  const glimpse = untrack(() => new Glimpse(world));
   const line = $derived(glimpse.line);
+  // A cast may be large: it is asked for once there is something to read, or known to be nothing.
+  const cast = $derived(glimpse.hasLooked ? casts.of(world.name) : undefined);
   // Whoever is on show keeps their place; somebody new takes that of one who has no part in the line.
   let before: readonly string[] = [];
   const faces = $derived.by(() => {
@@ -32,8 +33,7 @@
   const action = $derived(isWatched(world) ? 'Look in' : stage === 'nest' ? 'Visit the nest' : world.talk ? 'Talk with one' : 'See who lives here');
   const quiet = $derived(stage === 'nest' ? 'Choose a companion of your own, and hear what it says about you while you are away.' : '');
 
-  // No portrait is drawn before there is something to read.
-  offerPictures((name) => casts.picture(world.name, name) ?? (line || !isWatched(world) || world.paused ? null : undefined));
+  offerPictures((name) => casts.picture(world.name, name));
   $effect(() => () => glimpse.leave());
 
   const hold = (isHeld: boolean) => () => (glimpse.isHeld = isHeld);

@@ -29,7 +29,7 @@
 
   const residents = $derived(cast.slice(0, RESIDENTS_MAX));
   const count = $derived(residents.length);
-  const street = $derived(size && streetOf(count, size));
+  const street = $derived(size && live.ready && casts.of(world.name) ? streetOf(count, size) : null);
   const hasFaces = $derived(street !== null && street.side >= FACE_FROM && count <= FACES_MAX);
   const line = $derived(live.reader.current);
   const places = $derived(new Map(residents.map(({ name }, at) => [name, street?.windows[at]])));
@@ -62,7 +62,7 @@
 </script>
 
 <section class="street" aria-label="The street">
-  <a class="census" href={to.people(world.name)}>{plural(cast.length, 'resident')}; a window is lit while they talk</a>
+  <a class="census" href={to.people(world.name)}>{street ? `${plural(cast.length, 'resident')}; a window is lit while they talk` : 'Who lives here'}</a>
   <div class="houses" use:sized={(measured) => (size = measured)} style:--side="{street?.side ?? 0}px">
     {#if street}
       <svg aria-hidden="true">

@@ -283,12 +283,23 @@
     text-align: center;
     pointer-events: none;
   }
+  /* Threads pass below the words. */
+  .middle p {
+    padding-inline: var(--s2);
+    background: var(--marble);
+    border-radius: var(--round-full);
+    box-shadow: 0 0 0.5rem 0.25rem var(--marble);
+  }
+  .middle p:empty {
+    display: none;
+  }
   .state {
     font-size: clamp(1rem, 3.2cqw, 1.5rem);
     line-height: 1.2;
     font-weight: 500;
   }
   .who {
+    position: relative;
     font-size: clamp(0.75rem, 1.7cqw, 1.125rem);
     font-weight: 500;
     color: var(--brass);

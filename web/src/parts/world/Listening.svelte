@@ -29,7 +29,8 @@
   let inspected = $state.raw<Message | null>(null);
   let failure = $state<string | null>(null);
 
-  const cast = $derived(casts.of(world.name) ?? []);
+  // A street may have hundreds: they are asked for once there is something to read.
+  const cast = $derived((live.ready || world.stage !== 'street' ? casts.of(world.name) : undefined) ?? []);
   /** One joins those who were heard last, and nobody who whispers. */
   const latest = $derived(live.reader.passages.findLast(({ lines }) => lines[0]?.conversationKind !== 'side'));
   const silence = $derived.by(() => {
