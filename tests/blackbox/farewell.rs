@@ -14,7 +14,8 @@ use std::path::PathBuf;
 use uuid::Uuid;
 
 /// Tables with something of a person, and the field of the export that has it.
-const EXPORTED: [(&str, &str); 17] = [
+const EXPORTED: [(&str, &str); 18] = [
+    ("guests", "account"),
     ("rooms", "rooms"),
     ("room_members", "rooms"),
     ("room_lines", "rooms"),

@@ -405,6 +405,12 @@ async fn nothing_is_lost_or_said_twice_across_gateways_that_are_killed() {
         ann.list(&chat.api, &room, "messages").await.len(),
         heard.len()
     );
+    send(
+        &mut anns,
+        json!({ "type": "delete", "line": heard[0]["id"] }),
+    )
+    .await;
+    assert_eq!(bobs.until("changed").await["id"], heard[0]["id"]);
 }
 
 #[tokio::test]
@@ -482,6 +488,14 @@ async fn a_person_joins_in_and_is_gossiped_about() {
             .well()
             .contains(&ann.0.id(api).await)
     );
+
+    send(
+        &mut socket,
+        json!({ "type": "delete", "line": gossip["origin"] }),
+    )
+    .await;
+    socket.until("changed").await;
+    assert_eq!(ann.list(api, &room, "gossip").await[0]["content"], "");
 
     let room = ann.make(api, json!({ "place": "hut" })).await;
     let answer = ask(

@@ -224,7 +224,9 @@ async fn guests_are_no_way_round_a_closed_door() {
         .expect(201);
     let mut table = guest.sit(&with_kind).await;
     table.say("Hello, small dragon.").await.unwrap();
-    assert_eq!(table.until("ai_response").await["from"], "Ember");
+    let answer = table.until("ai_response").await;
+    assert_eq!(answer["from"], "Ember");
+    assert!(!text(&answer["content"]).contains("Guest"), "{answer}");
 }
 
 #[tokio::test]

@@ -1,10 +1,12 @@
 //! Who has a seat in a room, under which name, and who is at the table.
 
 use super::RoomRules;
+use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{
     MemberStanding, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
 };
 use parlor_model::{Name, Slug};
+use std::borrow::Cow;
 use uuid::Uuid;
 
 /// Why somebody gets no seat.
@@ -34,6 +36,21 @@ impl RoomRules {
         people.len() == 1 && !characters.is_empty() && characters.iter().all(is_gone)
     }
 
+    /// The room as characters know it. The only person in it needs no number where they chose no name, and so is
+    /// addressed by none, as in a chat.
+    #[must_use]
+    pub fn for_prompts(room: &Room) -> Cow<'_, Room> {
+        let mut known = Cow::Borrowed(room);
+        let mut people = room.members.iter().filter(|member| member.is_person());
+        if let (Some(only), None) = (people.next(), people.next())
+            && only.name.strip_prefix(NAMELESS) == Some(" 1")
+            && let Some(member) = known.to_mut().member_mut(only.seat)
+        {
+            member.name = NAMELESS.into();
+        }
+        known
+    }
+
     /// Gives a person a seat, or their old one under the name that they have now.
     ///
     /// # Errors
@@ -56,7 +73,7 @@ impl RoomRules {
             .members
             .iter()
             .filter(|member| member.is_person() && member.seat <= seat);
-        let guest = format!("Guest {}", before.count());
+        let guest = format!("{NAMELESS} {}", before.count());
         // Nobody is taken for a character of the world, who may come in later or be spoken of.
         let is_cast = |name: &str| self.world.find(name).is_some_and(|me| me.is_public());
         let name = free_name(room, seat, name.unwrap_or(&guest), is_cast);

@@ -39,6 +39,7 @@ impl RoomHost {
         room: &Room,
         turn: &RoomTurn,
     ) -> PortResult<Option<PreparedAnswer>> {
+        let room = &*RoomRules::for_prompts(room);
         let cause = self.runner.store().room_line(room.id, turn.cause).await?;
         let cause = cause.filter(|cause| !cause.changes.deleted);
         let Some(runtime) = self.runner.runtime(&room.world) else {

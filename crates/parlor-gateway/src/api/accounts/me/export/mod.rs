@@ -100,7 +100,7 @@ impl ExportWriter {
     ) -> Result<(), ExportError> {
         let (owner, store) = (account.id, self.store.clone());
         let username = account.username.to_string();
-        let account = json(&Account::of(account));
+        let account = json(&Account::with_guest(&*store, account).await?);
         self.text = format!("{{\"account\":{account},\"signIns\":[");
         grants.iter().for_each(|grant| self.item(grant));
         self.begin("payments");
