@@ -253,6 +253,7 @@ impl Crowd<'_> {
                 let rate = if self.talks { 600.0 } else { 0.0 };
                 set(mechanics, "bots", "opens_per_minute", rate);
                 set(mechanics, "bots", "bored", 0.0);
+                set(mechanics, "bots", "dialect", "gibberish");
                 set(mechanics, "exchange_limit", "max", 1_000_000);
                 // What is measured is what they say to each other.
                 mechanics.remove("feed");
