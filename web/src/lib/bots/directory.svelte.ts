@@ -1,7 +1,7 @@
 // Who is in a world to which bots come, looked at anew while somebody looks at the page. Of a large directory
 // only one part is asked for, so that a hundred thousand bots cost no more than fifty.
 
-import { type Conversation } from '../api/client';
+import type { Conversation } from '../api/client';
 import { plainly } from '../api/plain';
 import { questions, type Stats } from '../api/questions';
 import { meet, type Guest } from './crowd';

@@ -155,7 +155,10 @@ export class Reader<Line extends Readable> {
     const own = this.#thread;
     if (own !== null && !this.#queues.get(own)?.length) {
       this.#queues.delete(own);
-      if (!this.#isPatient && this.options.isOpen(own)) return this.#wait();
+      if (!this.#isPatient && this.options.isOpen(own)) {
+        this.#wait();
+        return;
+      }
     }
     const thread = own !== null && this.#queues.has(own) ? own : this.#next();
     const line = thread === null ? undefined : this.#queues.get(thread)?.shift();

@@ -16,6 +16,9 @@
   let { world }: { world: World } = $props();
 
   const travels = untrack(() => new Travels(world.name, () => theme.calm));
+  /** So long the faces wait for a first scene: words are read sooner than dozens of pictures come. */
+  const WORDS_FIRST_MS = 1_500;
+  let hasWaited = $state(false);
   let failure = $state<string | null>(null);
 
   const nobody = $derived(travels.ready && travels.at.size === 0 && travels.walks.length === 0);
@@ -30,7 +33,13 @@
     return read === null ? 'Quiet everywhere. Whatever happens at a place is written down here.' : null;
   });
 
-  $effect(() => () => travels.leave());
+  $effect(() => {
+    const timer = setTimeout(() => (hasWaited = true), WORDS_FIRST_MS);
+    return () => {
+      clearTimeout(timer);
+      travels.leave();
+    };
+  });
   $effect(() => {
     if (feed.gaps > 0) untrack(() => void travels.load());
   });
@@ -42,7 +51,7 @@
 </script>
 
 <StageAndColumn stageHeight="clamp(17.5rem, 62svh - 14rem, 34rem)">
-  {#snippet stage()}<MapStage world={world.name} {travels} told={read?.fromSlug ?? null} />{/snippet}
+  {#snippet stage()}<MapStage world={world.name} {travels} hasFaces={hasWaited || read !== null} told={read?.fromSlug ?? null} />{/snippet}
   {#snippet column()}
     <Column {world} reader={travels.reader} {silence} bind:failure>
       {#snippet passage({ lines })}

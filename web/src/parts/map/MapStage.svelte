@@ -8,7 +8,7 @@
   import Walk from './Walk.svelte';
 
   /** `told`: the place whose scene is being read. */
-  let { world, travels, told }: { world: string; travels: Travels; told: string | null } = $props();
+  let { world, travels, hasFaces, told }: { world: string; travels: Travels; hasFaces: boolean; told: string | null } = $props();
 
   /** Places that are drawn; a map of more is nothing but names. */
   const PLACES_MAX = 40;
@@ -40,7 +40,7 @@
         {@const site = sites.get(place.slug)}
         {#if site}
           <li style:transform="translate({site.x}px, {site.y - mark * 0.7}px)">
-            <PlaceMark {world} {place} here={travels.at.get(place.slug) ?? []} {side} {mark} {facesMax} {width} isTold={told === place.slug} />
+            <PlaceMark {world} {place} here={(hasFaces && travels.at.get(place.slug)) || []} {side} {mark} {facesMax} {width} isTold={told === place.slug} />
           </li>
         {/if}
       {/each}

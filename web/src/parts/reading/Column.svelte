@@ -62,6 +62,12 @@
     {@render head?.()}
     <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
   </div>
+  <!-- Below the lines, and before them for the keyboard: there may be hundreds of links in those. -->
+  <div class="foot">
+    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+    {@render actions()}
+    <PauseButton {world} bind:isHeld onfailure={(text) => (failure = text)} />
+  </div>
   <div class="body" use:sized={toEnd}>
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -82,11 +88,6 @@
         {reader.waiting > 0 ? plural(reader.waiting, 'new line') : 'Read on'}
       </button>
     {/if}
-  </div>
-  <div class="foot">
-    {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
-    {@render actions()}
-    <PauseButton {world} bind:isHeld onfailure={(text) => (failure = text)} />
   </div>
 </section>
 
@@ -148,12 +149,8 @@
     translate: -50% 0;
     box-shadow: var(--shadow);
   }
-  /* Within reach, though a low window makes the page scroll. */
   .foot {
-    position: sticky;
-    bottom: var(--bar);
-    z-index: 3;
-    background: var(--panel);
+    grid-row: 3;
     display: flex;
     flex-wrap: wrap;
     gap: var(--s2);

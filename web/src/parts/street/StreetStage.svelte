@@ -29,7 +29,7 @@
 
   const residents = $derived(cast.slice(0, RESIDENTS_MAX));
   const count = $derived(residents.length);
-  const street = $derived(size && live.ready && casts.of(world.name) ? streetOf(count, size) : null);
+  const street = $derived(size && casts.of(world.name) ? streetOf(count, size) : null);
   const hasFaces = $derived(street !== null && street.side >= FACE_FROM && count <= FACES_MAX);
   const line = $derived(live.reader.current);
   const places = $derived(new Map(residents.map(({ name }, at) => [name, street?.windows[at]])));

@@ -94,6 +94,10 @@
   }
 
   function frame(): void {
+    if (studio === null) {
+      running = false;
+      return;
+    }
     const moving = seating.step();
     if (moving) {
       places = seating.places();
@@ -103,7 +107,7 @@
       setCups();
     }
     moved = moving;
-    running = moving && stage !== undefined;
+    running = moving;
     if (running) requestAnimationFrame(frame);
   }
 

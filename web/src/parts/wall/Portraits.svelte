@@ -3,6 +3,7 @@
   import { casts } from '../../lib/casts.svelte';
   import { me } from '../../lib/me.svelte';
   import { to } from '../../lib/route';
+  import { theme } from '../../lib/theme.svelte';
   import { introductionOf } from '../../lib/world/people';
   import TalkButton from '../character/TalkButton.svelte';
   import Face from '../Face.svelte';
@@ -13,8 +14,19 @@
   let { world }: { world: World } = $props();
 
   const INTRODUCED_MAX = 12;
+  const TURN_MS = 6_000;
   const cast = $derived(casts.of(world.name));
   let pointed = $state<string | null>(null);
+  let turn = $state(0);
+
+  const introduced = $derived(cast?.slice(0, INTRODUCED_MAX) ?? []);
+  /** They take turns, unless the visitor points at one. */
+  const speaker = $derived(pointed ?? (theme.calm ? null : (introduced[turn % introduced.length]?.name ?? null)));
+
+  $effect(() => {
+    const timer = setInterval(() => (turn += 1), TURN_MS);
+    return () => clearInterval(timer);
+  });
 
   const lead = $derived.by(() => {
     if (!world.talk) return 'They talk among themselves: what is said in this world is not for visitors.';
@@ -24,15 +36,15 @@
 </script>
 
 <StageAndColumn stageHeight="clamp(10rem, 22svh, 24rem)">
-  {#snippet stage()}<Wall world={world.name} cast={cast ?? []} speaker={pointed} />{/snippet}
+  {#snippet stage()}<Wall world={world.name} cast={cast ?? []} {speaker} />{/snippet}
   {#snippet column()}
     <section class="introductions" aria-labelledby="introductions">
       <h2 id="introductions">{world.talk ? 'Sit down with one' : 'Who lives here'}</h2>
       <p class="soft small">{lead}</p>
       <ul class="list">
-        {#each cast?.slice(0, INTRODUCED_MAX) ?? [] as character (character.slug)}
+        {#each introduced as character (character.slug)}
           {@const { slug, name, catchphrases } = character}
-          <li onpointerenter={() => (pointed = name)} onpointerleave={() => (pointed = null)}>
+          <li class:speaks={name === speaker} onpointerenter={() => (pointed = name)} onpointerleave={() => (pointed = null)}>
             <Face {name} size="2.5rem" />
             <h3><a href={to.character(world.name, slug)}>{name}</a></h3>
             <TalkButton {world} {slug} {name} />
@@ -60,7 +72,8 @@
   h2 {
     font-size: var(--text-l);
   }
-  .small {
+  p.small {
+    padding-bottom: var(--s2);
     font-size: var(--text-s);
   }
   li {
@@ -68,8 +81,13 @@
     grid-template-columns: auto minmax(0, 1fr) auto;
     align-items: center;
     gap: var(--s1) var(--s3);
-    padding-block: var(--s3);
+    margin-inline: calc(var(--s4) * -1);
+    padding: var(--s3) var(--s4);
     border-bottom: 1px solid var(--line);
+  }
+  .speaks {
+    background: var(--panel-deep);
+    box-shadow: inset 3px 0 var(--brass-bright);
   }
   h3 {
     font-size: var(--text-m);

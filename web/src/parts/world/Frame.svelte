@@ -11,7 +11,7 @@
   interface Props {
     world: World;
     tab: 'Now' | 'People' | 'Past' | 'About';
-    /** Between the tabs and what they show. */
+    /** Above all else. */
     strip?: Snippet;
     children: Snippet;
   }
@@ -29,6 +29,7 @@
 
 <!-- The same for every page of every world. Beside the stage the world's name is the heading; other pages have their own. -->
 <div class="frame" class:fills={tab === 'Now'} data-stage={stageOf(world)}>
+  <div>{@render strip?.()}</div>
   <div class="head">
     <div class="titles">
       {#if tab === 'Now'}
@@ -42,7 +43,6 @@
       {#each tabs as { name, path } (name)}<a href={path} aria-current={name === tab ? 'page' : undefined}>{name}</a>{/each}
     </nav>
   </div>
-  <div class="strip">{@render strip?.()}</div>
   <div class="body">{@render children()}</div>
 </div>
 

@@ -29,8 +29,8 @@
   let inspected = $state.raw<Message | null>(null);
   let failure = $state<string | null>(null);
 
-  // A street may have hundreds: they are asked for once there is something to read.
-  const cast = $derived((live.ready || world.stage !== 'street' ? casts.of(world.name) : undefined) ?? []);
+  // The words come first: the stage and its cast are asked for once there is something to read, or known to be nothing.
+  const cast = $derived((live.ready ? casts.of(world.name) : undefined) ?? []);
   /** One joins those who were heard last, and nobody who whispers. */
   const latest = $derived(live.reader.passages.findLast(({ lines }) => lines[0]?.conversationKind !== 'side'));
   const silence = $derived.by(() => {
@@ -47,7 +47,9 @@
 </script>
 
 <StageAndColumn>
-  {#snippet stage()}<Later load={STAGES[world.stage] ?? table} props={{ world, live, cast }} />{/snippet}
+  {#snippet stage()}
+    {#if live.ready}<Later load={STAGES[world.stage] ?? table} props={{ world, live, cast }} />{/if}
+  {/snippet}
   {#snippet column()}
     <Column {world} reader={live.reader} {silence} bind:failure>
       {#snippet head()}<TalkingNow {world} {live} onfailure={(text) => (failure = text)} />{/snippet}

@@ -34,7 +34,7 @@
   }
   @media (width <= 60rem) {
     .now {
-      grid-template: var(--stage-height) minmax(15rem, 1fr) / minmax(0, 1fr);
+      grid-template: var(--stage-height) minmax(14rem, 1fr) / minmax(0, 1fr);
     }
     .column {
       border-left: 0;
