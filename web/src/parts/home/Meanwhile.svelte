@@ -17,7 +17,16 @@
   }
   .strip:has(:global(*)) {
     margin: 0;
-    padding: var(--s2) var(--gutter);
+    padding: var(--s1) var(--gutter);
     border-bottom: 1px solid var(--line);
+  }
+  /* The stage needs the room. */
+  .strip :global(.card) {
+    padding-block: var(--s1);
+  }
+  @media (width <= 46rem) {
+    .strip :global(:is(.speech, time)) {
+      display: none;
+    }
   }
 </style>

@@ -131,7 +131,7 @@
     scrollbar-width: thin;
     scrollbar-color: var(--line-strong) transparent;
     contain: strict;
-    padding: 0 var(--s4) var(--s3);
+    padding: 0 var(--s4) var(--s1);
     scroll-padding-top: 4rem;
   }
   .scroll:focus-visible {

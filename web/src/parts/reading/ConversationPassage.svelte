@@ -34,7 +34,7 @@
 </div>
 
 <style>
-  .passage {
+  .passage:not(:last-child) {
     padding-bottom: var(--s3);
   }
   /* Who talks, and that it is played again, is said for as long as it is read. */
