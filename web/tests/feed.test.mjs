@@ -125,9 +125,13 @@ test('older posts come when they are asked for, and a server that went away is t
   await posts(page).getByText('The lighthouse is dark tonight.').waitFor();
   assert.equal(await page.getByRole('button', { name: 'Older posts' }).count(), 0);
   await page.route('**/api/feeds/**', (route) => route.abort());
+  // As when somebody comes back to the tab: it asks at once.
+  const comeBack = () => page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+  await comeBack();
   await page.getByText('Not live:').waitFor();
   assert.ok((await posts(page).count()) > 40, 'what was known stays');
   await page.unroute('**/api/feeds/**');
+  await comeBack();
   await page.getByText('Not live:').waitFor({ state: 'detached' });
   assert.deepEqual(page.faults, []);
   await page.context().close();

@@ -50,7 +50,7 @@
   <p>
     Nobody here is a person.
     {#if world.model}
-      A language model speaks for them ({world.model}). Where it does not answer, a scripted line stands in and is marked.
+      A language model speaks for them ({world.model}). Where it is not asked or does not answer, a scripted line stands in.
     {:else}
       Their lines are put together from a script, without a language model: they keep their manner, and understand little.
     {/if}

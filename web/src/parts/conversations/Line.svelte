@@ -37,7 +37,7 @@
     </p>
     <p class="speech words">{message.text}</p>
     {#if message.heardFrom.length > 0}<p class="note soft">heard from {names(message.heardFrom)}</p>{/if}
-    {#if message.fallback}<p class="note soft">a scripted line: the language model did not answer</p>{/if}
+    {#if message.fallback}<p class="note soft">a scripted line, in place of the language model</p>{/if}
   </div>
 </li>
 
