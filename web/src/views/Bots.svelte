@@ -84,7 +84,7 @@
             <Notice title="Nobody is there" text="Bots appear here as soon as they come in." action="About this world" onaction={() => router.go(to.about(name))} />
           {/if}
         {:else}
-          <BotTable {guests} world={name} />
+          <BotTable {guests} world={name} showsInboxes={world.mayOperate} />
           {#if before.length > 0 || filter.after !== '' || directory?.next}
             <nav class="pages" aria-label="Pages of the directory">
               <button type="button" class="button small" disabled={filter.after === ''} onclick={() => turn(before.at(-1) ?? '', before.slice(0, -1))}>Before</button>

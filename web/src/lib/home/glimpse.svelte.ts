@@ -97,7 +97,7 @@ export class Glimpse {
     const cast = casts.of(this.world.name)?.filter(({ origin, catchphrases }) => origin === 'world' && catchphrases.length > 0) ?? [];
     const round = cast.length > 0 ? this.#round++ : 0;
     return cast.map(({ slug, name, catchphrases, about }) => {
-      const text = `“${catchphrases[round % catchphrases.length]}” ${about ?? ''}`;
+      const text = `“${catchphrases[round % catchphrases.length]}”\n${about ?? ''}`;
       return { id: slug, by: name, text, who: [name], when: 'saying' };
     });
   }

@@ -33,7 +33,7 @@ const NAME = 14;
 /** Radius of a face in pixels, for so many on a stage of this size. */
 export function faceRadius(count: number, stage: Size): number {
   const room = Math.sqrt((stage.w * stage.h) / Math.max(4, count));
-  const roomy = Math.min(room * 0.2, Math.min(stage.w, stage.h) * (stage.h < LOW ? 0.125 : 0.1));
+  const roomy = Math.min(room * (count > 8 ? 0.17 : 0.2), Math.min(stage.w, stage.h) * (stage.h < LOW ? 0.125 : 0.1));
   return Math.round(Math.min(92, Math.max(15, roomy)));
 }
 

@@ -6,7 +6,8 @@
   import { to } from '../../lib/route';
   import Face from '../Face.svelte';
 
-  let { guests, world }: { guests: readonly Guest[]; world: string } = $props();
+  /** `showsInboxes`: they lead to Operations, which is for whoever may operate. */
+  let { guests, world, showsInboxes }: { guests: readonly Guest[]; world: string; showsInboxes: boolean } = $props();
 </script>
 
 <table>
@@ -17,7 +18,7 @@
       <th scope="col" class="since">Since</th>
       <th scope="col">Last heard of</th>
       <th scope="col">Busy</th>
-      <th scope="col" class="inbox">Inbox</th>
+      {#if showsInboxes}<th scope="col" class="inbox">Inbox</th>{/if}
     </tr>
   </thead>
   <tbody>
@@ -36,7 +37,7 @@
         <td class="busy">
           {#if guest.busy > 0}{plural(guest.busy, 'talk')}{:else}<span class="soft">free</span>{/if}
         </td>
-        <td class="inbox"><a class="code" href={to.inbox(guest.inbox)}>{guest.inbox}</a></td>
+        {#if showsInboxes}<td class="inbox"><a class="code" href={to.inbox(guest.inbox)}>{guest.inbox}</a></td>{/if}
       </tr>
     {/each}
   </tbody>

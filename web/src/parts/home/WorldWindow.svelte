@@ -44,7 +44,7 @@
     <div class="view">
       <Backdrop {stage} />
       {#each faces as name, place (place)}
-        <span class="seat" class:speaks={line?.who[0] === name}><Face {name} size="3.25rem" /></span>
+        <span class="seat" class:speaks={line?.who[0] === name}><Face {name} size="var(--face)" /></span>
       {/each}
     </div>
     <div class="said">
@@ -95,7 +95,8 @@
     align-items: end;
     justify-content: center;
     gap: var(--s4);
-    height: 5rem;
+    --face: clamp(3.25rem, min(13svh - 3rem, 5vw), 5.5rem);
+    height: calc(var(--face) * 1.3 + var(--s3));
     padding-bottom: var(--s3);
   }
   .seat {
@@ -157,6 +158,7 @@
     overflow: hidden;
     font-size: var(--text-m);
     line-height: 1.28;
+    white-space: pre-line;
   }
   .plate {
     display: grid;
