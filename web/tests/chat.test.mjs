@@ -1,25 +1,25 @@
-// A table for two: signing up, talking, coming back.
+// A talk for two: as a guest and with an account, short and long, and coming back to it.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, guest as signUp, lines, PASSWORD, say, sitDown } from './guest.mjs';
-import { openBrowser, Server, until } from './support.mjs';
+import { answered, box, cardOf, goTo, lengthen, lines, newcomer, PASSWORD, press, say, signIn, signUp, sitDown, UNHURRIED, yourTalks } from './guest.mjs';
+import { faultsOf, openBrowser, Server, until, visit } from './support.mjs';
 
 let server;
 let browser;
 before(async () => {
-  server = await Server.start(['companions']);
+  server = await Server.start(['companions'], [], UNHURRIED);
   browser = await openBrowser();
 });
-const guest = (options) => signUp(browser, server, options);
+const member = (options) => newcomer(browser, server, options);
 after(async () => {
   await browser?.close();
   await server?.end();
 });
 
 test('somebody signs up, talks, reloads, and finds the talk again', async () => {
-  const page = await guest();
+  const page = await member();
   assert.equal(await page.evaluate(() => document.cookie), '', 'the cookie is out of reach for scripts');
   await sitDown(page);
   await say(page, 'Good evening. <img src=x onerror=alert(1)>');
@@ -27,27 +27,36 @@ test('somebody signs up, talks, reloads, and finds the talk again', async () => 
   await page.waitForURL(/\/chat\/[0-9a-f-]{36}\/[0-9a-f-]{36}$/);
   const before = await lines(page);
   assert.deepEqual(before[0], ['user', 'Good evening. <img src=x onerror=alert(1)>']);
+  await page.keyboard.type('Half a thought');
   await page.reload();
   await until('the lines of before', async () => (await lines(page)).length === before.length);
   assert.deepEqual(await lines(page), before);
+  assert.equal(await box(page).inputValue(), 'Half a thought');
   await say(page, 'What are you building?');
   await answered(page, 2);
-  await page.getByRole('link', { name: 'Back to all characters' }).click();
-  await page.getByRole('complementary', { name: 'Your talks' }).getByRole('link', { name: /Tony Stark/ }).click();
+  await page.getByRole('link', { name: 'Back to your talks' }).click();
+  await yourTalks(page).getByRole('link', { name: /Tony Stark/ }).click();
   await until('the whole talk', async () => (await lines(page)).length === 4);
+  const address = page.url();
+  await goTo(page, 'Talks');
+  await sitDown(page);
+  assert.equal(page.url(), address, 'their card goes on with the last talk');
+  await goTo(page, 'Home');
+  await page.getByRole('link', { name: /^Go on with Tony Stark/ }).click();
+  await page.waitForURL(address);
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
 
 test('a look at a character opens no connection and makes no session; a line does', async () => {
-  const page = await guest();
+  const page = await member();
   const sockets = [];
   page.on('websocket', (socket) => socket.url().includes('/ws/') && sockets.push(socket.url()));
-  await page.goto(server.url + (await page.getByRole('link', { name: /^Tony Stark/ }).getAttribute('href')));
+  await sitDown(page);
   await page.getByText('Tony Stark is here').waitFor();
   const sessions = await page.evaluate(async () => (await (await fetch('/me/sessions')).json()).items);
   assert.deepEqual([sockets, sessions], [[], []]);
-  await say(page, 'Is this seat taken?');
+  await press(page, 'Tell me about armour.');
   await answered(page, 1);
   await page.goto(`${server.url}/chat/${crypto.randomUUID()}`);
   await page.getByRole('heading', { name: 'Nobody is here' }).waitFor();
@@ -56,29 +65,31 @@ test('a look at a character opens no connection and makes no session; a line doe
 });
 
 test('a server that is killed and comes back: what was typed meanwhile is said once, and answered', async () => {
-  const page = await guest();
+  const page = await member();
   await sitDown(page);
   await say(page, 'One.');
   await answered(page, 1);
+  await yourTalks(page).getByText('One.').waitFor();
+  await page.keyboard.type('Two, into');
   await server.kill();
   await page.getByText('trying again').waitFor();
-  await say(page, 'Two, into the dark.');
-  await page.locator('li.line.waiting').waitFor();
-  await page.getByRole('link', { name: 'Back to all characters' }).click();
-  await page.getByRole('complementary', { name: 'Your talks' }).getByRole('link', { name: /Tony Stark/ }).click();
-  await page.locator('li.line.waiting').waitFor();
+  await page.keyboard.type(' the dark.\n');
+  await page.locator('li.line.unsent').waitFor();
+  await page.getByRole('link', { name: 'Back to your talks' }).click();
+  await yourTalks(page).getByRole('link', { name: /Tony Stark/ }).click();
+  await page.locator('li.line.unsent').waitFor();
   await server.run();
   await answered(page, 2);
   const users = (await lines(page)).filter(([role]) => role === 'user').map(([, text]) => text);
   assert.deepEqual(users, ['One.', 'Two, into the dark.']);
   await page.reload();
   await until('the same after a reload', async () => (await lines(page)).length === 4);
-  assert.deepEqual(page.faults, []);
+  assert.deepEqual(page.faults.filter((fault) => !fault.startsWith('WebSocket connection')), []);
   await page.context().close();
 });
 
 test('a connection over which nothing comes is given up, and the first answer is told over the next one', async () => {
-  const page = await guest();
+  const page = await member();
   let connections = 0;
   await page.routeWebSocket(/\/ws\//, (here) => {
     const there = here.connectToServer();
@@ -95,7 +106,7 @@ test('a connection over which nothing comes is given up, and the first answer is
   await until('the answer on disk', () =>
     page.evaluate(async () => {
       const { items } = await (await fetch('/me/sessions')).json();
-      return items[0].lines === 2;
+      return items[0]?.lines === 2;
     }),
   );
   assert.deepEqual(await lines(page), []);
@@ -106,12 +117,12 @@ test('a connection over which nothing comes is given up, and the first answer is
 });
 
 test('a line that is refused goes back to where it was written', async () => {
-  const page = await guest();
+  const page = await member();
   await sitDown(page);
   const long = '€'.repeat(4_000);
   await say(page, long);
   await page.getByRole('alert').getByText('too long').waitFor();
-  assert.equal(await page.getByLabel(/^Say something to/).inputValue(), long);
+  assert.equal(await box(page).inputValue(), long);
   await say(page, 'Short.');
   await answered(page, 1);
   assert.equal((await lines(page)).length, 2);
@@ -119,7 +130,7 @@ test('a line that is refused goes back to where it was written', async () => {
 });
 
 test('lines that came too fast are said again one after another, each as often as it was refused', async () => {
-  const page = await guest();
+  const page = await member();
   const heard = [];
   await page.routeWebSocket(/\/ws\//, (here) => {
     const tell = (frame) => here.send(JSON.stringify(frame));
@@ -127,7 +138,7 @@ test('lines that came too fast are said again one after another, each as often a
       const { id, content } = JSON.parse(text);
       heard.push(content);
       if (heard.length < 3) tell({ type: 'error', code: 'too_fast', message: 'Wait a moment.', retry_after: 1 });
-      else tell({ type: 'echo', id, content, timestamp: new Date().toISOString() });
+      else tell({ type: 'echo', id, content, order: heard.length, role: 'user', timestamp: new Date().toISOString() });
     });
     tell({ type: 'connection', session_id: crypto.randomUUID(), character: 'Tony Stark' });
   });
@@ -140,7 +151,7 @@ test('lines that came too fast are said again one after another, each as often a
 });
 
 test('older talks stay in the list when something is said, and empty ones hide none', async () => {
-  const page = await guest();
+  const page = await member();
   const talk = (title, lines) => ({ id: crypto.randomUUID(), character_id: crypto.randomUUID(), character: 'Somebody', title, lines, updated_at: '2026-01-01T00:00:00Z' });
   const empty = Array.from({ length: 50 }, () => talk('', 0));
   const parts = {
@@ -152,7 +163,7 @@ test('older talks stay in the list when something is said, and empty ones hide n
     route.fulfill({ json: parts[new URL(route.request().url()).searchParams.get('cursor') ?? ''] }),
   );
   await page.reload();
-  const talks = page.getByRole('complementary', { name: 'Your talks' });
+  const talks = yourTalks(page);
   await talks.getByText('The first').waitFor();
   await talks.getByRole('button', { name: 'Older talks' }).click();
   await talks.getByText('The second').waitFor();
@@ -166,27 +177,31 @@ test('older talks stay in the list when something is said, and empty ones hide n
   await page.context().close();
 });
 
+async function deleteTalk(page) {
+  await page.getByRole('button', { name: /^This talk/ }).click();
+  await press(page, 'Delete this talk');
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click();
+}
+
 test('who signed out and in again in one tab can go on in the other', async () => {
-  const page = await guest();
+  const page = await member();
   await sitDown(page);
   await say(page, 'Remember this.');
   await answered(page, 1);
   const other = await page.context().newPage();
-  await other.goto(`${server.url}/chat`);
-  await other.getByRole('button', { name: 'Sign out' }).click();
-  await other.getByLabel('Username').fill(page.username);
-  await other.getByLabel('Password').fill(PASSWORD);
-  await other.getByRole('button', { name: 'Sign in' }).click();
-  await other.getByRole('heading', { level: 1, name: /^Good to see you/ }).waitFor();
-  const talks = page.getByRole('complementary', { name: 'Your talks' });
-  await talks.getByRole('button', { name: 'Delete the talk with Tony Stark' }).click();
-  await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click();
+  await other.goto(`${server.url}/you`);
+  await press(other, 'Sign out');
+  await page.getByRole('heading', { level: 2, name: 'Sign in' }).waitFor();
+  assert.equal(await page.getByText('Remember this.').count(), 0);
+  await signIn(other, page.username);
+  const talks = yourTalks(page);
+  await deleteTalk(page);
   await talks.getByText('None yet.').waitFor();
   await page.context().close();
 });
 
 test('two tabs of one talk say the same', async () => {
-  const page = await guest();
+  const page = await member();
   await sitDown(page);
   await say(page, 'Here is one tab.');
   await answered(page, 1);
@@ -201,22 +216,20 @@ test('two tabs of one talk say the same', async () => {
 });
 
 test('a wrong password is told, a talk is deleted, and who signs out is out', async () => {
-  const page = await guest();
+  const page = await member();
   await sitDown(page);
   await say(page, 'Forget this.');
   await answered(page, 1);
-  const talks = page.getByRole('complementary', { name: 'Your talks' });
-  await talks.getByRole('button', { name: 'Delete the talk with Tony Stark' }).click();
-  await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click();
+  const talks = yourTalks(page);
+  await deleteTalk(page);
   await talks.getByText('None yet.').waitFor();
-  await talks.getByRole('button', { name: 'Sign out' }).click();
-  await page.getByLabel('Username').fill(page.username);
-  await page.getByLabel('Password').fill('not the one');
-  await page.getByRole('button', { name: 'Sign in' }).click();
+  await goTo(page, 'You');
+  await press(page, 'Sign out');
+  await signIn(page, page.username, 'not the one');
   await page.getByRole('alert').waitFor();
-  await page.getByLabel('Password').fill(PASSWORD);
-  await page.getByRole('button', { name: 'Sign in' }).click();
-  await page.getByRole('heading', { level: 1, name: /^Good to see you/ }).waitFor();
+  await signIn(page, page.username);
+  await page.getByRole('button', { name: 'Sign out' }).waitFor();
+  await goTo(page, 'Talks');
   await talks.getByText('None yet.').waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
@@ -232,18 +245,19 @@ const colourOf = (picture) =>
   });
 
 test('a talk is given another title, all that is kept is saved, and the account goes with everything', async () => {
-  const page = await guest();
+  const page = await member();
   await sitDown(page);
   await say(page, 'What do you do about rust?');
   await answered(page, 1);
-  const talks = page.getByRole('complementary', { name: 'Your talks' });
-  await talks.getByRole('button', { name: 'Give the talk with Tony Stark another title' }).click();
+  const talks = yourTalks(page);
+  await talks.getByText('rust').waitFor();
+  await page.getByRole('button', { name: /^This talk/ }).click();
   await page.getByLabel('What is it about?').fill('<b>Rust</b> & other enemies');
   await page.keyboard.press('Enter');
   await talks.getByText('<b>Rust</b> & other enemies').waitFor();
   await page.reload();
   await talks.getByText('<b>Rust</b> & other enemies').waitFor();
-  await talks.getByRole('button', { name: 'Your account' }).click();
+  await goTo(page, 'You');
   const saving = page.waitForEvent('download');
   await page.getByRole('link', { name: 'Save it all' }).click();
   const saved = await saving;
@@ -257,44 +271,52 @@ test('a talk is given another title, all that is kept is saved, and the account 
   await sure.getByRole('alert').waitFor();
   await sure.getByLabel('Your password').fill(PASSWORD);
   await sure.getByRole('button', { name: 'Delete' }).click();
-  await page.getByLabel('Username').fill(page.username);
-  await page.getByLabel('Password').fill(PASSWORD);
-  await page.getByRole('button', { name: 'Sign in' }).click();
+  await sure.waitFor({ state: 'detached' });
+  await signIn(page, page.username);
   await page.getByRole('alert').waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
 
-test('somebody makes a character from a card, talks with them, and deletes them', async () => {
-  const page = await guest();
+test('somebody makes a character from a card, talks with them, changes and deletes them', async () => {
+  const page = await member();
   const name = `Ada ${page.username}`;
   await page.getByRole('button', { name: 'Make a character' }).click();
   const sheet = page.getByRole('dialog');
+  await sheet.getByLabel('A character card (PNG or JSON)').setInputFiles({ name: 'no.json', mimeType: 'application/json', buffer: Buffer.from('{}') });
+  await sheet.locator('.card').getByText('There is no character card').waitFor();
+  await sheet.getByLabel('Name', { exact: true }).fill('Half');
+  await page.keyboard.press('Escape');
+  await press(page, 'Make a character');
+  assert.equal(await sheet.getByLabel('Name', { exact: true }).inputValue(), 'Half', 'closing it throws nothing away');
   await sheet.getByLabel('A character card (PNG or JSON)').setInputFiles({ name: 'ada.png', mimeType: 'image/png', buffer: card(name, [120, 160, 90]) });
   await sheet.getByText('Read from ada.png').waitFor();
   assert.equal(await sheet.getByLabel('Name', { exact: true }).inputValue(), name);
   await sheet.getByRole('button', { name: 'Make them' }).click();
   await sheet.waitFor({ state: 'detached' });
-  await until('the newcomer in the cast', async () => {
-    await page.getByRole('link', { name: new RegExp(`^${name}`) }).click();
-    const came = await page.getByText(`${name} is at the table`).waitFor({ timeout: 3_000 }).then(() => true, () => false);
-    if (!came) await page.goto(`${server.url}/chat`);
-    return came;
-  });
+  await sitDown(page, name);
   await page.getByText('Yours is the green one.').waitFor();
-  const painted = page.getByRole('link', { name: new RegExp(`^${name}`) }).locator('img');
+  const painted = cardOf(page, name).locator('img');
   // The cast knows of it within a second or two.
   await until('the picture of the card', async () => {
     await page.goto(`${server.url}/chat`);
     await painted.first().waitFor();
     return (await colourOf(painted)) === '120,160,90';
   });
-  await page.getByRole('link', { name: new RegExp(`^${name}`) }).click();
+  await sitDown(page, name);
   await say(page, 'One.');
   await answered(page, 1);
-  const stranger = await guest();
+  const stranger = await member();
   assert.equal(await stranger.getByRole('link', { name: new RegExp(`^${name}`) }).count(), 0, 'private is private');
-  await page.goto(`${server.url}/chat`);
+  await goTo(page, 'You');
+  await press(page, `Edit ${name}`);
+  await until('what was written', async () => (await sheet.getByLabel('What they say first').inputValue()) !== '');
+  await sheet.getByLabel('What they say first').fill('Mine is the blue one.');
+  await sheet.getByRole('button', { name: 'Save' }).click();
+  await sheet.waitFor({ state: 'detached' });
+  await page.getByRole('link', { name }).click();
+  await page.getByText('Mine is the blue one.').waitFor();
+  await goTo(page, 'You');
   await page.getByRole('button', { name: `Delete ${name}` }).click();
   await page.getByRole('alertdialog').getByRole('button', { name: 'Delete' }).click();
   await page.getByRole('button', { name: `Delete ${name}` }).waitFor({ state: 'detached' });
@@ -304,7 +326,7 @@ test('somebody makes a character from a card, talks with them, and deletes them'
 });
 
 test('whoever has the address of an unlisted character meets them, and finds nothing of who made them', async () => {
-  const page = await guest({ permissions: ['clipboard-read', 'clipboard-write'] });
+  const page = await member({ permissions: ['clipboard-read', 'clipboard-write'] });
   const name = `Bo ${page.username}`;
   await page.getByRole('button', { name: 'Make a character' }).click();
   const sheet = page.getByRole('dialog');
@@ -314,32 +336,111 @@ test('whoever has the address of an unlisted character meets them, and finds not
   await sheet.getByLabel('Whoever has the address').check();
   await sheet.getByRole('button', { name: 'Make them' }).click();
   await sheet.waitFor({ state: 'detached' });
+  await goTo(page, 'You');
   await page.getByRole('button', { name: `Copy the address of ${name}` }).click();
   const address = await page.evaluate(() => navigator.clipboard.readText());
   assert.match(address, /\/chat\/[0-9a-f-]{36}$/);
   await page.getByRole('link', { name: new RegExp(`^${name}`) }).click();
-  await page.getByText(`${name} is at the table`).waitFor();
   await say(page, 'Good morning, bees.');
   await answered(page, 1);
   const own = page.url();
   assert.notEqual(own, address);
 
-  const friend = await guest();
+  const friend = await member();
   await friend.goto(own);
   await friend.getByRole('button', { name: `Sit down with ${name}` }).click();
   await friend.getByText(`Mind the bees, ${friend.called}.`).waitFor();
   await friend.getByRole('heading', { level: 1, name }).waitFor();
-  const box = friend.getByLabel(`Say something to ${name}`);
-  await box.focus();
+  await friend.keyboard.type('Good day.\n');
   await friend.waitForURL(/\/chat\/[0-9a-f-]{36}\/[0-9a-f-]{36}$/);
-  assert.ok(await box.evaluate((element) => element === document.activeElement));
+  assert.ok(await box(friend).evaluate((element) => element === document.activeElement));
 
-  await page.getByRole('button', { name: 'Sign out' }).click();
-  await page.getByLabel('Username').fill(friend.username);
-  await page.getByLabel('Password').fill(PASSWORD);
-  await page.getByRole('button', { name: 'Sign in' }).click();
-  await page.getByRole('link', { name: /^Tony Stark/ }).waitFor();
-  assert.equal(await page.getByText(name).count(), 0);
+  await goTo(page, 'You');
+  await press(page, 'Sign out');
+  await page.getByLabel('Username').waitFor();
+  await page.goto(address);
+  await page.getByRole('heading', { level: 1, name }).waitFor();
+  await signIn(page, friend.username);
+  await box(page).waitFor();
+  await goTo(page, 'Talks');
+  await cardOf(page, 'Tony Stark').waitFor();
+  await yourTalks(page).getByText('Good day.').waitFor();
+  assert.deepEqual([await cardOf(page, name).count(), await page.getByText('Good morning, bees.').count()], [0, 0]);
   await friend.context().close();
+  await page.context().close();
+});
+
+test('a guest says ten lines without an account, and keeps them and what they were writing', async () => {
+  const page = await visit(browser, `${server.url}/talks`);
+  await sitDown(page, 'Ines Okafor');
+  for (let said = 1; said <= 10; said += 1) {
+    await page.getByText(`with ${11 - said} line`).waitFor();
+    await say(page, `Number ${said}.`);
+    await answered(page, said);
+  }
+  await page.getByText('used up').waitFor();
+  await say(page, 'Number eleven.');
+  await press(page, 'Keep this talk');
+  await signUp(page, 'was-a-guest', 'Gus');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await page.getByText('Ines Okafor is at the table').waitFor();
+  assert.equal(await box(page).inputValue(), 'Number eleven.');
+  await press(page, 'Say it');
+  await answered(page, 11);
+
+  const again = await visit(browser, `${server.url}/talks`);
+  await sitDown(again, 'Bruno Tallow');
+  await say(again, 'On another day.');
+  await answered(again, 1);
+  await box(again).fill('And then');
+  await press(again, 'Keep this talk');
+  await press(again, 'I have an account');
+  await signIn(again, 'was-a-guest');
+  await until('both talks', async () => (await yourTalks(again).getByRole('listitem').count()) === 2);
+  await answered(again, 1);
+  assert.equal(await box(again).inputValue(), 'And then');
+  assert.deepEqual([...page.faults, ...again.faults], []);
+  await Promise.all([page, again].map((one) => one.context().close()));
+});
+
+test('of a long talk a part is on the page, and every line is reached: by scrolling, by search and by its link', async () => {
+  const page = await member({ permissions: ['clipboard-read', 'clipboard-write'] });
+  await sitDown(page);
+  await say(page, 'Żółw 我喜欢茶 was the first word.');
+  await answered(page, 1);
+  await lengthen(page, 150);
+  await page.reload();
+  const log = page.getByRole('log');
+  const shown = (text) => log.getByText(text, { exact: true });
+  await shown('Line 150.').waitFor();
+  const seen = new Set();
+  await until('the first line', async () => {
+    const now = await lines(page);
+    assert.ok(now.length <= 140, `${now.length} lines at once`);
+    for (const [role, text] of now) if (role === 'user') seen.add(text);
+    await log.evaluate((list) => list.scrollBy(0, -2_000));
+    return now[0][1].startsWith('Żółw');
+  });
+  assert.equal(seen.size, 151);
+  await press(page, 'To the latest');
+  await shown('Line 150.').waitFor();
+
+  await page.goto(`${server.url}/search?q=zołw 茶`);
+  await page.getByRole('region', { name: 'Said in your talks' }).getByRole('link', { name: /^You/ }).waitFor();
+  assert.deepEqual(await faultsOf(page, 'search'), []);
+  await page.getByRole('region', { name: 'Said in your talks' }).getByRole('link', { name: /^You/ }).click();
+  await page.locator('li.marked', { hasText: 'the first word' }).waitFor();
+  const line = page.locator('li.line', { has: page.getByText('Line 9.', { exact: true }) });
+  await line.getByRole('button', { name: 'More' }).click();
+  await line.getByRole('button', { name: 'Copy a link' }).click();
+  await page.goto(await page.evaluate(() => navigator.clipboard.readText()));
+  await page.locator('li.marked', { hasText: 'Line 9.' }).waitFor();
+  await say(page, 'Back at the end.');
+  await shown('Back at the end.').waitFor();
+  await goTo(page, 'Talks');
+  await page.getByRole('searchbox', { name: 'Search your talks' }).fill('tomatoes');
+  await page.keyboard.press('Enter');
+  await page.getByRole('region', { name: 'Characters' }).getByRole('link', { name: /^Ines Okafor/ }).waitFor();
+  assert.deepEqual(page.faults, []);
   await page.context().close();
 });

@@ -1,38 +1,79 @@
-// Somebody at the table for two, as the browser tests drive them.
+// Somebody who comes to talk, as the browser tests drive them.
 import { until, visit } from './support.mjs';
 
 export const PASSWORD = 'two wet umbrellas';
 let people = 0;
 
-/** A page on which somebody new has signed up. */
-export async function guest(browser, server, options) {
+export const press = (page, name) => page.getByRole('button', { name, exact: true }).last().click();
+export const goTo = (page, entry) => page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: entry }).click();
+export const yourTalks = (page) => page.getByRole('complementary', { name: 'Your talks' });
+export const box = (page) => page.locator('#words');
+
+/** Fills in the form of a new account, and sends it. */
+export async function signUp(page, username, name) {
+  await page.getByLabel('Username').fill(username);
+  await page.getByLabel('What they call you').fill(name);
+  await page.getByLabel('Password').fill(PASSWORD);
+  await press(page, 'Sign up');
+}
+
+export async function signIn(page, username, password = PASSWORD) {
+  await page.getByLabel('Username').fill(username);
+  await page.getByLabel('Password').fill(password);
+  await page.locator('form').getByRole('button', { name: 'Sign in' }).click();
+}
+
+/** A page on which somebody new has signed up, at their talks. */
+export async function newcomer(browser, server, options) {
   people += 1;
-  const page = await visit(browser, `${server.url}/chat`, options);
+  const page = await visit(browser, `${server.url}/you`, options);
   page.username = `guest${people}`;
   page.called = `Visitor ${people}`;
-  await page.getByRole('button', { name: 'I am new here' }).click();
-  await page.getByLabel('Username').fill(page.username);
-  await page.getByLabel('What they call you').fill(page.called);
-  await page.getByLabel('Password').fill(PASSWORD);
-  await page.getByRole('button', { name: 'Sign up' }).click();
+  await press(page, 'I am new here');
+  await signUp(page, page.username, page.called);
+  await page.getByRole('button', { name: 'Sign out' }).waitFor();
+  await goTo(page, 'Talks');
   await page.getByRole('heading', { level: 1, name: `Good to see you, ${page.called}` }).waitFor();
   return page;
 }
 
+export const cardOf = (page, name) => page.getByRole('region', { name: 'Who would you like' }).getByRole('link', { name: new RegExp(`^${name}`) });
+
 export async function sitDown(page, name = 'Tony Stark') {
-  await page.getByRole('link', { name: new RegExp(`^${name}`) }).first().click();
-  await page.getByRole('heading', { level: 1, name }).waitFor();
-  await page.getByText(`${name} is at the table`).waitFor();
+  await cardOf(page, name).click();
+  await page.getByLabel(`Say something to ${name}`).waitFor();
 }
 
 export async function say(page, text) {
-  await page.getByLabel(/^Say something to/).fill(text);
+  await box(page).fill(text);
   await page.keyboard.press('Enter');
 }
 
+/** The lines on the page that the server has, as role and words. */
 export const lines = (page) =>
-  page.locator('li.line:not(.growing):not(.typing):not(.waiting)').evaluateAll((all) =>
-    all.filter((line) => line.querySelector('.when')).map((line) => [line.classList.contains('ai') ? 'ai' : 'user', line.querySelector('.words').textContent]),
-  );
+  page.locator('li.line.said[id]').evaluateAll((all) => all.map((line) => [line.classList.contains('ai') ? 'ai' : 'user', line.querySelector('.words')?.textContent]));
 const answers = async (page) => (await lines(page)).filter(([role]) => role === 'ai').length;
 export const answered = (page, count) => until(`${count} answers`, async () => (await answers(page)) >= count);
+
+/** For a server that `lengthen` is to talk with. */
+export const UNHURRIED = { PARLOR_LIMITS__LINES_PER_MINUTE: '1000000' };
+
+/** Says `Line 1.` and so on in the talk for two that the page shows, each once the one before is answered. */
+export const lengthen = (page, count) =>
+  page.evaluate(
+    (last) =>
+      new Promise((done, fail) => {
+        const [, , character, session] = location.pathname.split('/');
+        const socket = new WebSocket(`ws://${location.host}/ws/${character}?session=${session}`);
+        let said = 0;
+        socket.onmessage = ({ data }) => {
+          const { type, message } = JSON.parse(data);
+          if (type === 'error') fail(new Error(message));
+          if (type !== 'connection' && type !== 'ai_response') return;
+          said += 1;
+          if (said <= last) socket.send(JSON.stringify({ content: `Line ${said}.` }));
+          else done(socket.close());
+        };
+      }),
+    count,
+  );

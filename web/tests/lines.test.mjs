@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
-import { answered, guest, lines, say, sitDown } from './guest.mjs';
+import { answered, lines, newcomer, press, say, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 /** What the model says next; after a comma it says no more, and null is a refusal to pay. */
@@ -33,11 +33,10 @@ after(async () => {
   model.close();
 });
 
-const press = (page, name) => page.getByRole('button', { name, exact: true }).last().click();
 const lastIs = (page, text) => until(text, async () => (await lines(page)).at(-1)?.[1] === text);
 
 test('a line is played, answered anew, continued, edited, stopped, deleted and branched from', async () => {
-  const page = await guest(browser, server);
+  const page = await newcomer(browser, server);
   await press(page, 'Make a character');
   await page.getByLabel('Name', { exact: true }).fill('Orla');
   await page.getByLabel('Who they are, and how they talk').fill('An innkeeper.');
@@ -47,7 +46,7 @@ test('a line is played, answered anew, continued, edited, stopped, deleted and b
   await say(page, 'Good evening.');
   await lastIs(page, 'She sets down the glass. You are late.\n\nEat.');
   assert.equal(await page.locator('.words em').textContent(), 'She sets down the glass.');
-  await press(page, 'Answer anew');
+  await press(page, 'Another answer');
   await page.getByText('2 of 2').waitFor();
   await press(page, 'Continue');
   await lastIs(page, 'The kitchen is closed. But there is bread.');
@@ -62,7 +61,7 @@ test('a line is played, answered anew, continued, edited, stopped, deleted and b
 
   replies.push('Once there was a miller who had three daughters and a mill by the river, '.repeat(4));
   await say(page, 'Tell me a story.');
-  await page.locator('.growing').waitFor();
+  await page.locator('.line.typing .words').waitFor();
   await press(page, 'Stop');
   await answered(page, 2);
   assert.match((await lines(page))[3][1], /^Once there was.*…$/);
@@ -74,7 +73,7 @@ test('a line is played, answered anew, continued, edited, stopped, deleted and b
   await lastIs(page, 'Tell me a story.');
 
   const address = page.url();
-  await page.locator('li.line.ai').getByRole('button', { name: 'More' }).click();
+  await page.locator('li.line.ai[id]').getByRole('button', { name: 'More' }).click();
   await press(page, 'Branch off here');
   await until('another talk', async () => page.url() !== address && (await lines(page)).length === 2);
   assert.deepEqual(page.faults, []);
@@ -82,7 +81,7 @@ test('a line is played, answered anew, continued, edited, stopped, deleted and b
 });
 
 test('a stand-in is replaced, memory is corrected, and check-ins end with one click', async () => {
-  const page = await guest(browser, server, { viewport: { width: 390, height: 844 } });
+  const page = await newcomer(browser, server, { viewport: { width: 390, height: 844 } });
   await sitDown(page);
   replies.push(null, 'Bees are small engines.');
   await say(page, 'I keep bees.');

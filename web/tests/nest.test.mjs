@@ -5,7 +5,7 @@ import { copyFile, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
-import { PASSWORD } from './guest.mjs';
+import { goTo, press, signUp } from './guest.mjs';
 import { binary, faultsOf, openBrowser, SCHEMES, Server, sizesFor, until, visit, worldFile } from './support.mjs';
 
 const run = promisify(execFile);
@@ -59,40 +59,40 @@ const parlor = (...args) => run(binary, [...args, '--data-dir', server.folder, '
 const give = (page, ...more) => parlor('seed', world, '--account', page.username, ...more);
 const talk = () => parlor('generate', world, '--json');
 
+const part = (page, name) => page.getByRole('group', { name: 'Your nest' }).getByRole('button', { name }).click();
+const atHome = (page) => page.locator('.purse').waitFor();
+
 /** A page of somebody new at the nest, with so many companions, after so many runs. */
 async function nester({ companions = 0, coins = 0, runs = 0, clock = false, ...options } = {}) {
   people += 1;
-  const page = await visit(browser, `${server.url}/chatroom`, options);
+  const page = await visit(browser, `${server.url}/you`, options);
   page.username = `nester${people}`;
   page.sockets = 0;
   // One tells of a sign-out, on every page.
   page.on('websocket', (socket) => (page.sockets += socket.url().endsWith('/me/watch') ? 0 : 1));
   page.on('request', (request) => (page.sockets += request.resourceType() === 'eventsource' ? 1 : 0));
-  await page.getByRole('button', { name: 'I am new here' }).click();
-  await page.getByLabel('Username').fill(page.username);
-  await page.getByLabel('What they call you').fill(`Nester ${people}`);
-  await page.getByLabel('Password').fill(PASSWORD);
-  await page.getByRole('button', { name: 'Sign up' }).click();
-  await page.getByRole('heading', { level: 1, name: 'While you were away' }).waitFor();
+  await press(page, 'I am new here');
+  await signUp(page, page.username, `Nester ${people}`);
+  await page.getByRole('button', { name: 'Sign out' }).waitFor();
   if (companions > 0) await give(page, '--companions', String(companions), '--coins', String(coins));
   for (let i = 0; i < runs; i += 1) await talk();
   if (clock) {
     await page.clock.install();
     await page.clock.pauseAt(Date.now() + 1_000);
   }
-  if (companions > 0) await page.goto(`${server.url}/chatroom`);
-  await page.getByRole('heading', { level: 1, name: 'While you were away' }).waitFor();
+  await page.goto(`${server.url}/chatroom`);
+  await (companions > 0 ? atHome(page) : page.getByRole('form', { name: 'Who moves in first?' }).waitFor());
   return page;
 }
 
 const script = (page) => page.getByRole('log').locator('li:not(.typing) .words').allTextContents();
-const badge = (page) => page.getByRole('navigation').getByRole('link', { name: /The nest/ });
+const badge = (page) => page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: /Home/ });
 
 test('the latest conversation is typed and said line by line, skipped and replayed, without a socket (CL-38 to CL-45, CL-67)', async () => {
   const page = await nester({ companions: 5, runs: 1, clock: true });
   const said = (await (await page.request.get(`${server.url}/api/chatroom/conversations?limit=1`)).json()).items[0];
-  await page.locator('.nook .people li').first().waitFor();
-  assert.equal(await page.locator('.nook .people li').count(), said.participants.length);
+  await page.locator('.scene .people li').first().waitFor();
+  assert.equal(await page.locator('.scene .people li').count(), said.participants.length);
   assert.deepEqual(await script(page), []);
   await page.locator('.script .typing').waitFor();
   assert.equal(await page.locator('.script .typing .from').textContent(), said.messages[0].from);
@@ -101,9 +101,9 @@ test('the latest conversation is typed and said line by line, skipped and replay
   await until('the first line', async () => (await script(page)).length === 1);
   assert.deepEqual(await script(page), [said.messages[0].text]);
   assert.equal(await page.locator('.script .typing').count(), 0, 'there is time to read');
-  for (let ms = 0; ms < 2_600 && (await page.locator('.script .typing').count()) === 0; ms += 100) await page.clock.runFor(100);
+  for (let ms = 0; ms < 5_000 && (await page.locator('.script .typing').count()) === 0; ms += 100) await page.clock.runFor(100);
   await page.locator('.script .typing').waitFor();
-  await page.getByRole('button', { name: 'Hold on' }).click();
+  await page.getByRole('button', { name: 'Pause' }).click();
   await page.clock.runFor(60_000);
   assert.equal((await script(page)).length, 1, 'it waits');
   await page.getByRole('button', { name: 'Go on' }).click();
@@ -112,29 +112,32 @@ test('the latest conversation is typed and said line by line, skipped and replay
   await page.getByRole('button', { name: 'Skip' }).click();
   assert.deepEqual(await script(page), said.messages.map(({ text }) => text));
   for (const { name, moodAfter } of said.participants) {
-    await page.locator('.stage .upshot li').filter({ hasText: name }).getByText(moodAfter, { exact: true }).last().waitFor();
+    await page.locator('.player .upshot li').filter({ hasText: name }).getByText(moodAfter, { exact: true }).last().waitFor();
   }
   await until('the badge to go', async () => !/not heard/.test(await badge(page).textContent()));
   await page.getByRole('button', { name: 'Replay' }).click();
   assert.deepEqual(await script(page), []);
-  for (const _ of said.messages) await page.clock.runFor(3_700);
-  await page.locator('.stage .upshot').waitFor();
+  for (const _ of said.messages) await page.clock.runFor(6_100);
+  await page.locator('.player .upshot').waitFor();
   assert.deepEqual(await script(page), said.messages.map(({ text }) => text));
   assert.equal(page.sockets, 0, 'nothing stays open');
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
 
-test('somebody new chooses who moves in; others come along, talk soon, and are in a team (CL-92)', async () => {
-  const page = await nester();
-  const choice = page.getByRole('region', { name: 'Who moves in first?' });
-  await choice.getByRole('listitem').filter({ hasText: 'Mossy' }).getByText('between a turtle and a garden').waitFor();
-  await choice.getByRole('button', { name: 'Choose Mossy' }).click();
-  await page.locator('.nook .people li').first().waitFor();
-  assert.equal(await choice.count(), 0);
+test('a stranger sees a sample, and chooses at sign-up who moves in; others come along, talk soon, and are in a team (CL-92)', async () => {
+  const page = await visit(browser, `${server.url}/`);
+  await page.getByText('A made-up sample').waitFor();
+  await until('a line of the sample', async () => (await script(page)).length > 0);
+  await press(page, 'Choose your first companion');
+  await page.getByRole('radio', { name: 'Mossy' }).check();
+  await page.getByText('between a turtle and a garden').waitFor();
+  await signUp(page, 'first-nester', 'Nester');
+  await page.getByRole('link', { name: /^Join in/ }).waitFor();
+  await part(page, 'Companions');
   const feelings = page.getByRole('region', { name: 'How everybody feels' });
   assert.equal(await feelings.getByRole('listitem').count(), 8);
-  const faces = await feelings.locator('.critter').evaluateAll((all) => all.map((one) => one.outerHTML));
+  const faces = await feelings.locator('.avatar').evaluateAll((all) => all.map((one) => one.outerHTML));
   assert.equal(new Set(faces).size, 8, 'no two look alike');
   const team = page.getByRole('region', { name: 'Your team' });
   const members = () => team.locator('li:not(.free) .name').allTextContents();
@@ -153,22 +156,19 @@ test('somebody new chooses who moves in; others come along, talk soon, and are i
   await page.context().close();
 });
 
-test('who comes from the Coffee House leaves its connection behind (CL-67)', async () => {
+test('who comes back to the nest has it at once, and no connection (CL-66, CL-67)', async () => {
   const page = await nester({ companions: 2 });
-  await page.getByRole('link', { name: 'Conversations' }).click();
-  await page.getByRole('link', { name: /The nest/ }).click();
-  await page.getByRole('heading', { level: 1, name: 'While you were away' }).waitFor();
-  assert.equal(await page.locator('.mark.live').count(), 0);
-  // What was seen last is there at once, also while the server does not answer (CL-66).
-  await page.getByRole('link', { name: 'Conversations' }).click();
+  await goTo(page, 'You');
   await page.route('**/api/chatroom/**', () => undefined);
-  await page.getByRole('link', { name: /The nest/ }).click();
-  await page.getByRole('heading', { level: 1, name: 'While you were away' }).waitFor();
+  await goTo(page, 'Home');
+  await atHome(page);
+  assert.deepEqual([page.sockets, await page.locator('.mark.live').count()], [0, 0]);
   await page.context().close();
 });
 
 test('ten conversations of before are there, collapsed, and are read when they are opened (CL-41, CL-42, CL-46)', async () => {
   const page = await nester({ companions: 40, runs: 12, reducedMotion: 'reduce' });
+  await part(page, 'Before');
   const past = page.getByRole('region', { name: 'What they said before' });
   assert.equal(await past.locator('details').count(), 10);
   assert.equal(await past.locator('details[open]').count(), 0);
@@ -184,12 +184,16 @@ test('ten conversations of before are there, collapsed, and are read when they a
   assert.equal(await page.evaluate(() => document.activeElement?.id), 'stage-title');
   await page.getByRole('button', { name: 'To the latest' }).click();
   await page.getByRole('button', { name: 'Skip' }).click();
+  await part(page, 'Before');
+  await press(page, 'Mark all as heard');
+  await until('the badge to go', async () => !/not heard/.test(await badge(page).textContent()));
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
 
 test('a runaway is won back for coins, or it gets harder (CL-43, CL-47, CL-73 to CL-76)', async () => {
   const page = await nester({ companions: 8, coins: 70, reducedMotion: 'reduce' });
+  await part(page, 'Companions');
   const woods = page.getByRole('region', { name: 'Out in the woods' });
   await woods.getByText('Everybody is at home.').waitFor();
   const gone = await until('a runaway', async () => {
@@ -227,6 +231,7 @@ test('a runaway is won back for coins, or it gets harder (CL-43, CL-47, CL-73 to
 
 test('moods of all companions and of a week, and meditation mends them (CL-40, CL-48, CL-90)', async () => {
   const page = await nester({ companions: 3, runs: 2, reducedMotion: 'reduce' });
+  await part(page, 'Companions');
   const feelings = page.getByRole('region', { name: 'How everybody feels' });
   const moods = await (await page.request.get(`${server.url}/api/chatroom/moods`)).json();
   assert.equal(await feelings.getByRole('listitem').count(), moods.companions.length);
@@ -239,6 +244,7 @@ test('moods of all companions and of a week, and meditation mends them (CL-40, C
   }
   const { name } = moods.companions[0];
   await feelings.getByRole('button', { name: `Let ${name} meditate` }).click();
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Meditate' }).click();
   await feelings.getByText('Meditates until').waitFor();
   await page.context().close();
 });
@@ -249,7 +255,7 @@ test('a server that can’t be reached is told, and asked again by itself', asyn
   await page.reload();
   await page.getByRole('heading', { name: 'The nest is out of reach' }).waitFor();
   await page.unroute('**/api/chatroom/**');
-  await page.getByRole('heading', { level: 1, name: 'While you were away' }).waitFor();
+  await atHome(page);
   await page.context().close();
 });
 
@@ -264,24 +270,26 @@ for (const scheme of SCHEMES) {
       }
     };
     const visitor = await visit(browser, `${server.url}/chatroom`, options);
-    await visitor.getByRole('button', { name: 'Sign in' }).waitFor();
-    await look(visitor, 'sign-in');
+    await visitor.locator('.upshot').waitFor();
+    await look(visitor, 'sample');
     await visitor.context().close();
     const newcomer = await nester(options);
     await look(newcomer, 'empty');
     await give(newcomer, '--companions', '3');
     await newcomer.reload();
     await newcomer.getByRole('heading', { name: 'Nothing was said yet' }).waitFor();
-    await look(newcomer, 'quiet');
+    await part(newcomer, 'Companions');
+    await look(newcomer, 'companions');
     await newcomer.context().close();
     const page = await nester({ companions: 9, coins: 40, runs: 7, ...options });
-    await page.locator('.stage .upshot').waitFor();
+    await page.locator('.player .upshot').waitFor();
     await look(page, 'ended');
     await page.getByRole('button', { name: 'Replay' }).click();
-    await page.locator('.script li.live:not(.typing)').nth(1).waitFor();
+    await page.locator('.script li.said').nth(1).waitFor();
     await page.locator('.script .typing').waitFor();
-    await page.getByRole('button', { name: 'Hold on' }).click();
+    await page.getByRole('button', { name: 'Pause' }).click();
     await look(page, 'playing');
+    await part(page, 'Before');
     await page.locator('.past summary').first().click();
     await page.locator('.past summary').first().scrollIntoViewIfNeeded();
     await look(page, 'past');

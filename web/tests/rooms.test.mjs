@@ -1,39 +1,25 @@
 // Several people and characters at one table; joining in; and the pages that show who knows what.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { PASSWORD } from './guest.mjs';
-import { faultsOf, openBrowser, Server, until, visit } from './support.mjs';
+import { answered, box, lines, newcomer, press, say, signUp } from './guest.mjs';
+import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: 'dark', reducedMotion: 'reduce' };
 
 let server;
 let browser;
 before(async () => {
-  [server, browser] = await Promise.all([Server.start(['friends']), openBrowser()]);
+  [server, browser] = await Promise.all([Server.start(['friends'], [], QUIET), openBrowser()]);
 });
 after(async () => {
   await browser?.close();
   await server?.end();
 });
 
-const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 const log = (page) => page.getByRole('log');
 const said = (page, text) => page.locator('li.line.said:not(.ai)', { hasText: text });
 const seat = (page, list, name) => page.getByRole('list', { name: list }).getByText(name, { exact: true });
 const seated = (page) => page.getByText('At the table with').waitFor();
-
-async function signUp(page, username, name) {
-  await press(page, 'I am new here');
-  await page.getByLabel('Username').fill(username);
-  await page.getByLabel('What they call you').fill(name);
-  await page.getByLabel('Password').fill(PASSWORD);
-  await press(page, 'Sign up');
-}
-
-async function say(page, text) {
-  await page.locator('textarea').fill(text);
-  await page.keyboard.press('Enter');
-}
 
 /** A conversation of the world, once something was said in it. */
 async function conversation() {
@@ -43,15 +29,16 @@ async function conversation() {
 }
 
 test('two people share a room, and each gets only what they were there to hear', async () => {
-  const ann = await visit(browser, `${server.url}/rooms`, { reducedMotion: 'reduce' });
-  await signUp(ann, 'ann', 'Ann');
+  const ann = await newcomer(browser, server, { reducedMotion: 'reduce' });
+  await press(ann, 'A table for several');
   await ann.getByRole('checkbox', { name: /^Ross/ }).check();
   await ann.getByRole('checkbox', { name: /^Rachel/ }).check();
   await ann.getByLabel('Title').fill('<b>Kitchen</b>');
-  await press(ann, 'Make the room');
+  await press(ann, 'Sit down together');
   await ann.getByRole('heading', { level: 1, name: '<b>Kitchen</b>' }).waitFor();
   const link = await ann.getByLabel('Invitation link').inputValue();
   const bob = await visit(browser, link, PHONE);
+  await press(bob, 'I am new here');
   await signUp(bob, 'bob', 'Bob');
   await seated(bob);
   await seat(ann, 'At the table', 'Bob').waitFor();
@@ -78,18 +65,30 @@ test('two people share a room, and each gets only what they were there to hear',
   await server.kill();
   await ann.getByText('trying again').waitFor();
   await say(ann, 'Bob, into the dark.');
-  await ann.locator('li.line.waiting').waitFor();
+  await ann.locator('li.line.unsent').waitFor();
   await server.run();
   await said(ann, 'into the dark').waitFor();
   await seated(bob);
-  await say(bob, 'Ann, still here.');
+  await say(bob, `${ann.called}, still here.`);
   await said(ann, 'still here').waitFor();
   assert.equal(await said(ann, 'into the dark').count(), 1);
+
+  await said(ann, 'still here').getByRole('button', { name: 'More' }).click();
+  assert.equal(await said(ann, 'still here').getByRole('button', { name: 'Edit' }).count(), 0, 'it is somebody else’s');
+  await said(ann, 'into the dark').getByRole('button', { name: 'More' }).click();
+  await said(ann, 'into the dark').getByRole('button', { name: 'Edit' }).click();
+  await ann.getByLabel('The words of this line').fill('Bob, into the light.');
+  await press(ann, 'Keep these words');
+  await said(ann, 'into the light').waitFor();
+  await said(ann, 'cellar').getByRole('button', { name: 'More' }).click();
+  await said(ann, 'cellar').getByRole('button', { name: 'Who knows this?' }).click();
+  await ann.getByRole('dialog').getByText('Never: it was a whisper.').waitFor();
+  await ann.keyboard.press('Escape');
 
   await press(ann, 'Revoke it');
   await press(ann, 'Remove Bob');
   await press(ann, 'Remove');
-  await bob.getByRole('heading', { name: 'You have no seat in this room' }).waitFor();
+  await bob.getByRole('heading', { name: 'You have no seat at this table' }).waitFor();
   await bob.goto(link);
   await bob.getByRole('heading', { name: 'This invitation is no longer good' }).waitFor();
   // The browser complains of each attempt to reach the server that was killed.
@@ -97,19 +96,35 @@ test('two people share a room, and each gets only what they were there to hear',
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });
 
-test('looking at a conversation opens no connection; joining in does, after signing up', async () => {
+test('looking at a conversation opens no connection; joining in does, as a guest, with all that a talk offers', async () => {
   const { id, first } = await conversation();
   const page = await visit(browser, `${server.url}/conversations`, { reducedMotion: 'reduce' });
   const sockets = [];
   page.on('websocket', (socket) => socket.url().includes('/ws/') && sockets.push(socket.url()));
   await page.goto(`${server.url}/conversations/${id}`);
-  await page.getByRole('link', { name: /^Join in/ }).click();
-  await page.getByRole('heading', { level: 1, name: 'Join in' }).waitFor();
+  await page.getByRole('link', { name: /^Join in/ }).waitFor();
   assert.deepEqual(sockets, []);
-  await signUp(page, 'cleo', 'Cleo');
+  await page.getByRole('link', { name: /^Join in/ }).click();
   await seated(page);
   await seat(page, 'At the table', first.from).waitFor();
   await page.getByRole('heading', { name: 'Behind your back' }).waitFor();
+  await page.goto(`${server.url}/talks?world=friends&with=joey`);
+  await press(page, 'Talk with Joey');
+  await box(page).waitFor();
+  await say(page, 'Are you hungry?');
+  await answered(page, 1);
+  await page.getByText('with 9 lines left').waitFor();
+  await press(page, 'Another answer');
+  await page.getByText('2 of 2').waitFor();
+  await press(page, 'The answer before');
+  await page.getByText('1 of 2').waitFor();
+  const [address, before] = [page.url(), await lines(page)];
+  await press(page, 'Branch off here');
+  await until('another talk', async () => page.url() !== address && (await lines(page)).length === 2);
+  assert.deepEqual(await lines(page), before);
+  await press(page, 'Delete this line');
+  await press(page, 'Delete');
+  await until('one line', async () => (await lines(page)).length === 1);
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });

@@ -1,7 +1,7 @@
-// The table for two in every size and light: readable, reachable, and nothing that sticks out.
+// Talks and the room in every size and light: readable, reachable, and nothing that sticks out.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, guest, say, sitDown } from './guest.mjs';
+import { answered, newcomer, say, sitDown } from './guest.mjs';
 import { drawn, faultsOf, openBrowser, SCHEMES, Server, sizesFor, visit } from './support.mjs';
 
 let server;
@@ -26,13 +26,13 @@ async function looks(page, name, scheme) {
 }
 
 for (const scheme of SCHEMES) {
-  test(`the table by ${scheme}: no violation of accessibility, nothing sticks out`, async () => {
+  test(`talks by ${scheme}: no violation of accessibility, nothing sticks out`, async () => {
     const options = { colorScheme: scheme, reducedMotion: 'reduce' };
-    const visitor = await visit(browser, `${server.url}/chat`, options);
+    const visitor = await visit(browser, `${server.url}/you`, options);
     await visitor.getByRole('button', { name: 'Sign in' }).waitFor();
     const problems = await looks(visitor, 'sign-in', scheme);
     await visitor.context().close();
-    const page = await guest(browser, server, options);
+    const page = await newcomer(browser, server, options);
     await drawn(page);
     problems.push(...(await looks(page, 'gallery', scheme)));
     await page.getByRole('button', { name: 'Make a character' }).click();

@@ -4,7 +4,6 @@
 import { flushSync, tick, untrack } from 'svelte';
 import { ask, client, csrf, describe, Refusal } from './api/client';
 import type { components } from './api/schema';
-import { casts } from './casts.svelte';
 import { worlds } from './worlds.svelte';
 import { clearDrafts, handOverDrafts } from './you/drafts';
 
@@ -175,10 +174,7 @@ class Me {
   #be({ account, csrf: token, signUp }: SignedIn): void {
     this.signUp = signUp;
     // What somebody may do in the worlds depends on who it is.
-    if (this.ready && this.account?.id !== account?.id && worlds.all !== null) {
-      void worlds.load();
-      casts.forget();
-    }
+    if (this.ready && this.account?.id !== account?.id && worlds.all !== null) void worlds.load();
     this.account = account ?? null;
     csrf.token = token ?? null;
     this.ready = true;
