@@ -49,6 +49,13 @@ export async function say(page, text) {
   await page.keyboard.press('Enter');
 }
 
+/** Presses one of the tools of the last line. */
+export async function doWithLast(page, name) {
+  const more = page.locator('li.line[id]').last().getByRole('button', { name: 'More' });
+  if ((await more.getAttribute('aria-expanded')) === 'false') await more.click();
+  await press(page, name);
+}
+
 /** The lines on the page that the server has, as role and words. */
 export const lines = (page) =>
   page.locator('li.line.said[id]').evaluateAll((all) => all.map((line) => [line.classList.contains('ai') ? 'ai' : 'user', line.querySelector('.words')?.textContent]));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
-import { answered, lines, newcomer, press, say, sitDown } from './guest.mjs';
+import { answered, doWithLast, lines, newcomer, press, say, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until } from './support.mjs';
 
 /** What the model says next; after a comma it says no more, and null is a refusal to pay. */
@@ -48,12 +48,12 @@ test('a line is played, answered anew, continued, edited, stopped, deleted and b
   assert.equal(await page.locator('.words em').textContent(), 'She sets down the glass.');
   await press(page, 'Another answer');
   await page.getByText('2 of 2').waitFor();
-  await press(page, 'Continue');
+  await doWithLast(page, 'Continue');
   await lastIs(page, 'The kitchen is closed. But there is bread.');
   await press(page, 'The answer before');
   await page.getByText('1 of 2').waitFor();
   assert.deepEqual(await faultsOf(page, 'line-tools'), []);
-  await press(page, 'Edit');
+  await doWithLast(page, 'Edit');
   await page.getByLabel('The words of this line').fill('Welcome.');
   assert.deepEqual(await faultsOf(page, 'line-editor'), []);
   await press(page, 'Keep these words');
@@ -65,7 +65,7 @@ test('a line is played, answered anew, continued, edited, stopped, deleted and b
   await press(page, 'Stop');
   await answered(page, 2);
   assert.match((await lines(page))[3][1], /^Once there was.*…$/);
-  await press(page, 'Delete this line');
+  await doWithLast(page, 'Delete this line');
   await press(page, 'Delete');
   await page.getByRole('alertdialog').waitFor({ state: 'detached' });
   await lastIs(page, 'Tell me a story.');

@@ -1,7 +1,7 @@
 // Several people and characters at one table; joining in; and the pages that show who knows what.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, box, lines, newcomer, press, say, signUp } from './guest.mjs';
+import { answered, box, doWithLast, lines, newcomer, press, say, signUp } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: 'dark', reducedMotion: 'reduce' };
@@ -119,10 +119,10 @@ test('looking at a conversation opens no connection; joining in does, as a guest
   await press(page, 'The answer before');
   await page.getByText('1 of 2').waitFor();
   const [address, before] = [page.url(), await lines(page)];
-  await press(page, 'Branch off here');
+  await doWithLast(page, 'Branch off here');
   await until('another talk', async () => page.url() !== address && (await lines(page)).length === 2);
   assert.deepEqual(await lines(page), before);
-  await press(page, 'Delete this line');
+  await doWithLast(page, 'Delete this line');
   await press(page, 'Delete');
   await until('one line', async () => (await lines(page)).length === 1);
   assert.deepEqual(page.faults, []);

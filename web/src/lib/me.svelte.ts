@@ -1,7 +1,7 @@
 // Who is signed in on this page. The cookie that says so is out of reach for scripts; what changes
 // something sends a token beside it, which only this page knows.
 
-import { flushSync, tick, untrack } from 'svelte';
+import { flushSync, tick } from 'svelte';
 import { ask, client, csrf, describe, Refusal } from './api/client';
 import type { components } from './api/schema';
 import { worlds } from './worlds.svelte';
@@ -237,11 +237,20 @@ class Me {
 
 export const me = new Me();
 
+/** Makes something that outlives whatever asked for it first; state that a derived makes itself, it would never hear of. */
+export function detached<T>(make: () => T): T {
+  let made!: T;
+  $effect.root(() => {
+    made = make();
+  });
+  return made;
+}
+
 /** Gives one thing for whoever is here, and a new one for the next: nobody finds anything of who was here before. */
 export function perVisitor<T>(make: () => T): () => T {
   let kept: { visitor: string; thing: T } | null = null;
   return () => {
-    if (kept?.visitor !== me.visitor) kept = { visitor: me.visitor, thing: untrack(make) };
+    if (kept?.visitor !== me.visitor) kept = { visitor: me.visitor, thing: detached(make) };
     return kept.thing;
   };
 }

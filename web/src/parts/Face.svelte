@@ -34,7 +34,7 @@
 </script>
 
 <span class="face t{tint(name, 6)}" style:--size={size} aria-hidden="true">
-  {#if picture}<img src={picture} alt="" />{:else}{initials(name)}{/if}
+  {#if picture}<img src={picture} alt="" />{:else if card}<img class="uncut" src={card} alt="" />{:else}{initials(name)}{/if}
 </span>
 
 <style>
@@ -53,6 +53,14 @@
   img {
     width: 100%;
     height: 100%;
+  }
+  /* As it came, for the moment until it is cut out. */
+  .uncut {
+    width: var(--size);
+    height: var(--size);
+    border-radius: 50%;
+    object-fit: cover;
+    object-position: 50% 20%;
   }
   .t0 {
     background: var(--tint-0);

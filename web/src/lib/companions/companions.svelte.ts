@@ -1,10 +1,9 @@
 // What somebody's companions said, how they feel, and who ran away. Asked for when it is wanted: nothing
 // stays open for it.
 
-import { untrack } from 'svelte';
 import { ask, client, describe, Refusal } from '../api/client';
 import type { components } from '../api/schema';
-import { me, perVisitor } from '../me.svelte';
+import { detached, me, perVisitor } from '../me.svelte';
 import { unread } from '../unread.svelte';
 import { uuid } from '../uuid';
 import { noteAlike } from './marks.svelte';
@@ -34,7 +33,7 @@ const kept = perVisitor(() => new Map<string, Companions>());
 /** Those of whoever is here now. */
 export function companionsOf(world: string): Companions {
   const all = kept();
-  const companions = all.get(world) ?? untrack(() => new Companions(world));
+  const companions = all.get(world) ?? detached(() => new Companions(world));
   all.set(world, companions);
   return companions;
 }

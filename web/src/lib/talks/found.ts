@@ -6,6 +6,7 @@ import { mayEnter } from '../front';
 import { me } from '../me.svelte';
 import { to } from '../route';
 import { anchorOf } from './lines';
+import { plainOf } from './marks';
 
 export interface FoundLine {
   id: string;
@@ -37,7 +38,7 @@ async function askOwn(q: string): Promise<{ own: FoundLine[]; isComplete: boolea
     id: lineId,
     path: `${kind === 'chat' ? to.chatWith(characterId ?? '', talkId) : to.room(talkId)}#${anchorOf(lineId)}`,
     speaker: kind === 'chat' && role === 'user' ? 'You' : speaker,
-    place: title ?? '',
+    place: plainOf(title ?? ''),
     text: content,
     at,
   }));

@@ -63,7 +63,7 @@
   <h2 id="feelings-title">How everybody feels</h2>
   <p class="tally">
     {#each tally as { mood, count } (mood)}
-      <span class="part {mood}" style:flex-grow={count}>{count}<span class="hidden-text"> {mood}</span></span>
+      <span class="part {mood}" style:flex-grow={count}>{count} {mood}</span>
     {/each}
   </p>
   <p class="soft small hint">Each time a companion is hurt they get a strike. With several, they may run away.</p>
@@ -151,7 +151,7 @@
     font-weight: 600;
   }
   .part {
-    min-width: 2rem;
+    white-space: nowrap;
     padding-inline: var(--s2);
     text-align: center;
     background: light-dark(#d9dfd7, #3a4a41);

@@ -49,7 +49,7 @@
       <path class="pot" d="M236 118l-5-22h28l-5 22Z" /><path class="leaf" d="M245 96c-18-8-18-24-14-32c12 6 16 18 14 32ZM246 96c14-6 22-18 18-30c-12 4-20 16-18 30Z" />
       <path class="jar" d="M662 118V90q0-6 6-6h20q6 0 6 6v28Z" /><path class="book2" d="M716 118l8-38 13 3-8 35Z" /><path class="book1" d="M742 118V86h12v32Z" />
     </g>
-    <path class="bunting" d="M-60 18Q160 70 372 24M528 24Q740 70 960 18" />
+    <path class="bunting" d="M-1350 14Q-1125 60 -900 14Q-675 60 -450 14Q-225 60 0 14Q225 60 450 14Q675 60 900 14Q1125 60 1350 14Q1575 60 1800 14" />
     <ellipse class="rug" cx="450" cy="290" rx="320" ry="38" /><ellipse class="rug-in" cx="450" cy="290" rx="292" ry="28" />
   </svg>
   <ul class="people n{people.length}">

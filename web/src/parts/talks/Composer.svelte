@@ -1,7 +1,7 @@
 <script lang="ts">
   import SendHorizontal from '@lucide/svelte/icons/send-horizontal';
   import Square from '@lucide/svelte/icons/square';
-  import type { Snippet } from 'svelte';
+  import { tick, type Snippet } from 'svelte';
   import type { Talk } from '../../lib/talks/talk.svelte';
 
   interface Props {
@@ -31,7 +31,7 @@
 
   /** One can begin to type at once, except where that would raise a keyboard over the talk. */
   function takeFocus(box: HTMLElement): void {
-    if (matchMedia('(pointer: fine)').matches && location.hash === '') box.focus({ preventScroll: true });
+    if (matchMedia('(pointer: fine)').matches && location.hash === '') void tick().then(() => box.focus({ preventScroll: true }));
   }
 
   function pressed(event: KeyboardEvent): void {

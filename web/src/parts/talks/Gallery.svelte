@@ -30,10 +30,10 @@
     <h2 id="gallery-title">Who would you like to sit with?</h2>
     <div class="buttons">
       {#if me.account && withTables.length > 0}
-        <button type="button" class="button" onclick={() => (opened = 'table')}><Users size={18} aria-hidden="true" /> A table for several</button>
+        <button type="button" class="button small" onclick={() => (opened = 'table')}><Users size={16} aria-hidden="true" /> A table for several</button>
       {/if}
       {#if me.account && !me.isGuest && open.some(hasChat)}
-        <button type="button" class="button" onclick={() => (opened = 'character')}><Plus size={18} aria-hidden="true" /> Make a character</button>
+        <button type="button" class="button small" onclick={() => (opened = 'character')}><Plus size={16} aria-hidden="true" /> Make a character</button>
       {/if}
     </div>
   </div>
@@ -61,7 +61,7 @@
     flex-wrap: wrap;
     align-items: center;
     justify-content: space-between;
-    gap: var(--s2) var(--s3);
+    gap: var(--s2);
   }
   h2 {
     font-size: var(--text-l);

@@ -18,10 +18,12 @@
   interface Props {
     talk: Talk;
     line: TalkLine;
+    /** All of them are out; else only those for another answer. */
+    isOpen: boolean;
     /** What takes more than a press. */
     onwant: (what: 'edit' | 'delete' | 'knows') => void;
   }
-  let { talk, line, onwant }: Props = $props();
+  let { talk, line, isOpen, onwant }: Props = $props();
 
   const isAway = $derived(talk.state !== 'live');
   const isHeld = $derived(isAway || talk.isBusy);
@@ -35,43 +37,59 @@
   const copier = (text: string) => async () => (copied = (await copy(text)) ? text : null);
 </script>
 
-{#snippet tool(Icon: Component<{ size: number; 'aria-hidden': 'true' }>, label: string, onclick: () => unknown, isOff = false)}
+{#snippet tool(Icon: Component<{ size: number; 'aria-hidden': 'true' }>, label: string, onclick: () => unknown, isOff = false, isPlain = false)}
   <!-- A button that is disabled would lose the focus while its answer is written. -->
-  <button type="button" class="icon-button" aria-label={label} title={label} aria-disabled={isOff} onclick={() => isOff || onclick()}><Icon size={16} aria-hidden="true" /></button>
+  <button type="button" title={isPlain ? label : undefined} aria-disabled={isOff} onclick={() => isOff || onclick()}>
+    <Icon size={15} aria-hidden="true" /><span class:hidden-text={isPlain}>{label}</span>
+  </button>
 {/snippet}
 
-<div class="tools" role="group" aria-label="Do something with this line">
+<div class="tools" class:open={isOpen} role="group" aria-label="Do something with this line">
   {#if line.versions && may('choose')}
     {@const { count, chosen } = line.versions}
-    {@render tool(ChevronLeft, 'The answer before', choose(chosen - 1), isHeld || chosen === 0)}
-    <span class="soft figure version">{chosen + 1} of {count}</span>
-    {@render tool(ChevronRight, 'The next answer', choose(chosen + 1), isHeld || chosen === count - 1)}
+    {@render tool(ChevronLeft, 'The answer before', choose(chosen - 1), isHeld || chosen === 0, true)}
+    <span class="figure">{chosen + 1} of {count}</span>
+    {@render tool(ChevronRight, 'The next answer', choose(chosen + 1), isHeld || chosen === count - 1, true)}
   {/if}
   {#if may('regenerate')}{@render tool(RefreshCw, 'Another answer', send('regenerate'), isHeld)}{/if}
-  {#if may('continue')}{@render tool(ChevronsRight, 'Continue', send('continue'), isHeld)}{/if}
-  {#if may('edit')}{@render tool(Pencil, 'Edit', () => onwant('edit'), isAway)}{/if}
-  {@render tool(copied === line.text ? Check : Copy, copied === line.text ? 'Copied' : 'Copy', copier(line.text))}
-  {@render tool(copied === address ? Check : Link, copied === address ? 'Link copied' : 'Copy a link to this line', copier(address))}
-  {#if may('branch')}{@render tool(GitBranch, 'Branch off here', send('branch'), isAway)}{/if}
-  {@render tool(Ear, 'Who knows this?', () => onwant('knows'))}
-  {#if may('delete')}{@render tool(Trash2, 'Delete this line', () => onwant('delete'), isAway)}{/if}
+  {#if isOpen}
+    {#if may('continue')}{@render tool(ChevronsRight, 'Continue', send('continue'), isHeld)}{/if}
+    {#if may('edit')}{@render tool(Pencil, 'Edit', () => onwant('edit'), isAway)}{/if}
+    {@render tool(copied === line.text ? Check : Copy, copied === line.text ? 'Copied' : 'Copy', copier(line.text))}
+    {@render tool(copied === address ? Check : Link, copied === address ? 'Link copied' : 'Copy a link', copier(address))}
+    {#if may('branch')}{@render tool(GitBranch, 'Branch off here', send('branch'), isAway)}{/if}
+    {@render tool(Ear, 'Who knows this?', () => onwant('knows'))}
+    {#if may('delete')}{@render tool(Trash2, 'Delete this line', () => onwant('delete'), isAway)}{/if}
+  {/if}
 </div>
 
 <style>
-  .tools {
+  .tools,
+  button {
     display: flex;
     flex-wrap: wrap;
     align-items: center;
   }
-  .icon-button {
-    width: 2rem;
-    height: 2rem;
+  .open {
+    flex-basis: 100%;
+    padding: var(--s1);
+    border: 1px solid var(--line);
+    border-radius: var(--round-m);
+    background: var(--panel);
   }
-  .icon-button[aria-disabled='true'] {
+  button {
+    position: relative;
+    gap: var(--s1);
+    min-height: 2rem;
+    padding-inline: var(--s2);
+    border-radius: var(--round-s);
+    color: var(--ink);
+  }
+  button:hover {
+    background: color-mix(in srgb, var(--ink) 8%, transparent);
+  }
+  button[aria-disabled='true'] {
     cursor: not-allowed;
-    opacity: 0.4;
-  }
-  .version {
-    font-size: var(--text-xs);
+    opacity: 0.45;
   }
 </style>

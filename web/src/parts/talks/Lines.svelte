@@ -64,7 +64,7 @@
   {@const name = seating?.from ?? company.name}
   {@const anew = talk.rewriting?.line === line.id ? talk.rewriting.text : null}
   {@const audience = seating && table && audienceInShort(seating, table.members)}
-  {@const hasTools = line.id === last?.id && line.role === 'ai'}
+  {@const isLastAnswer = line.id === last?.id && line.role === 'ai'}
   {#snippet editor()}<LineEditor {talk} {line} onclose={() => closeEditor(line)} />{/snippet}
   <Line
     id={anchorOf(line.id)}
@@ -82,12 +82,10 @@
     <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
     {#if audience}<span class="audience">· {audience.words} <Names names={audience.names} /></span>{/if}
     {#if line.isFallback}<span>· Scripted, since the language model gave no answer</span>{/if}
-    {#if !hasTools}
-      <button type="button" class="icon-button more" aria-label="More" title="More" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
-        <Ellipsis size={16} aria-hidden="true" />
-      </button>
-    {/if}
-    {#if hasTools || opened === line.id}<LineTools {talk} {line} onwant={(what) => (wanted = { what, line })} />{/if}
+    <button type="button" class="more" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
+      <Ellipsis size={16} aria-hidden="true" /><span class:hidden-text={!isLastAnswer}>More</span>
+    </button>
+    {#if isLastAnswer || opened === line.id}<LineTools {talk} {line} isOpen={opened === line.id} onwant={(what) => (wanted = { what, line })} />{/if}
   </Line>
   {#if line.help}<li class="help"><HelpNote text={line.help} /></li>{/if}
 {/snippet}
@@ -138,8 +136,18 @@
 
 <style>
   .more {
-    width: 2rem;
-    height: 1.5rem;
+    position: relative;
+    display: flex;
+    align-items: center;
+    gap: var(--s1);
+    min-height: 1.75rem;
+    padding-inline: var(--s2);
+    border-radius: var(--round-s);
+  }
+  .more:hover,
+  .more[aria-expanded='true'] {
+    background: color-mix(in srgb, var(--ink) 8%, transparent);
+    color: var(--ink);
   }
   .help {
     justify-self: center;

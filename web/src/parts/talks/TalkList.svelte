@@ -9,8 +9,10 @@
   let { talks, current = null }: { talks: readonly ListedTalk[]; current?: string | null } = $props();
 
   /** What a talk is about, where that is more than whom it is with; else its last words. */
-  function subjectOf({ kind, name, title, last }: ListedTalk): string {
-    if (title !== '' && (kind === 'chat' || !title.includes(name))) return title;
+  function subjectOf(talk: ListedTalk): string {
+    const { title, last } = talk;
+    const isNames = talk.kind === 'room' && talk.others.some(({ name }) => title.split(', ').includes(name));
+    if (title !== '' && !isNames) return plainOf(title);
     return last ? plainOf(last.content) : 'Nothing was said yet';
   }
 </script>

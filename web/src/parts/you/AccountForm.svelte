@@ -60,11 +60,15 @@
   }
 </script>
 
+{#snippet starters()}
+  {#if isNew && nest}
+    <Starters world={nest.name} legend={needsStarter ? 'Your first companion' : `A first companion in ${nest.title}, if you like`} isRequired={needsStarter} bind:chosen={starter} bind:name={starterName} />
+  {/if}
+{/snippet}
+
 <form onsubmit={send} aria-labelledby="sign-in-title">
   <svelte:element this={`h${level}`} id="sign-in-title" class="title">{isNew ? 'New here' : 'Sign in'}</svelte:element>
-  {#if isNew && nest}
-    <Starters world={nest.name} legend="Your first companion{needsStarter ? '' : ', if you like'}" isRequired={needsStarter} bind:chosen={starter} bind:name={starterName} />
-  {/if}
+  {#if needsStarter}{@render starters()}{/if}
   <div>
     <label class="label" for="username">Username</label>
     <input id="username" class="field" required minlength="3" maxlength="64" autocomplete="username" autocapitalize="none" spellcheck="false" bind:value={username} />
@@ -97,6 +101,7 @@
       <input id="invitation" class="field" required maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" bind:value={invitation} />
     </div>
   {/if}
+  {#if !needsStarter}{@render starters()}{/if}
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <button type="submit" class="button primary" disabled={busy}>{busy ? 'One moment …' : isNew ? 'Sign up' : 'Sign in'}</button>
   {#if me.signUp === 'closed'}
