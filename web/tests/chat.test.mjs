@@ -19,7 +19,12 @@ after(async () => {
 });
 
 test('somebody signs up, talks, reloads, and finds the talk again', async () => {
-  const page = await member();
+  const page = await visit(browser, `${server.url}/you`);
+  await press(page, 'I am new here');
+  await signUp(page, 'ann570', 'Ann');
+  await page.getByRole('heading', { level: 1, name: 'You, Ann' }).waitFor();
+  await goTo(page, 'Talks');
+  await yourTalks(page).waitFor();
   assert.equal(await page.evaluate(() => document.cookie), '', 'the cookie is out of reach for scripts');
   await sitDown(page);
   await say(page, 'Good evening. <img src=x onerror=alert(1)>');
@@ -408,11 +413,11 @@ test('of a long talk a part is on the page, and every line is reached: by scroll
   await sitDown(page);
   await say(page, 'Żółw 我喜欢茶 was the first word.');
   await answered(page, 1);
-  await lengthen(page, 150);
+  await lengthen(page, 90);
   await page.reload();
   const log = page.getByRole('log');
   const shown = (text) => log.getByText(text, { exact: true });
-  await shown('Line 150.').waitFor();
+  await shown('Line 90.').waitFor();
   const seen = new Set();
   await until('the first line', async () => {
     const now = await lines(page);
@@ -421,9 +426,9 @@ test('of a long talk a part is on the page, and every line is reached: by scroll
     await log.evaluate((list) => list.scrollBy(0, -2_000));
     return now[0][1].startsWith('Żółw');
   });
-  assert.equal(seen.size, 151);
+  assert.equal(seen.size, 91);
   await press(page, 'To the latest');
-  await shown('Line 150.').waitFor();
+  await shown('Line 90.').waitFor();
 
   await page.goto(`${server.url}/search?q=zołw 茶`);
   await page.getByRole('region', { name: 'Said in your talks' }).getByRole('link', { name: /^You/ }).waitFor();

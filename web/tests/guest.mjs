@@ -23,16 +23,18 @@ export async function signIn(page, username, password = PASSWORD) {
   await page.locator('form').getByRole('button', { name: 'Sign in' }).click();
 }
 
-/** A page on which somebody new has signed up, at their talks. */
+/** A page of somebody who has just made an account, at their talks. */
 export async function newcomer(browser, server, options) {
   people += 1;
-  const page = await visit(browser, `${server.url}/you`, options);
-  page.username = `guest${people}`;
-  page.called = `Visitor ${people}`;
-  await press(page, 'I am new here');
-  await signUp(page, page.username, page.called);
-  await page.getByRole('button', { name: 'Sign out' }).waitFor();
-  await goTo(page, 'Talks');
+  const account = { username: `guest${people}`, password: PASSWORD };
+  const called = `Visitor ${people}`;
+  await server.post('/register', { ...account, name: called });
+  const headers = { 'content-type': 'application/json', origin: server.url, 'user-agent': 'Mozilla/5.0 (X11; Linux x86_64) Chrome/140.0' };
+  const answer = await fetch(`${server.url}/session`, { method: 'POST', headers, body: JSON.stringify(account) });
+  const [, name, value] = /^([^=]+)=([^;]*)/.exec(answer.headers.get('set-cookie'));
+  const cookies = [{ name, value, domain: '127.0.0.1', path: '/', expires: -1, httpOnly: true, secure: false, sameSite: 'Lax' }];
+  const page = await visit(browser, `${server.url}/talks`, { ...options, storageState: { cookies, origins: [] } });
+  Object.assign(page, { username: account.username, called });
   await page.getByRole('heading', { level: 1, name: `Good to see you, ${page.called}` }).waitFor();
   return page;
 }

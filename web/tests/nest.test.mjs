@@ -5,13 +5,12 @@ import { copyFile, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
-import { goTo, press, signUp } from './guest.mjs';
+import { goTo, newcomer, press, signUp } from './guest.mjs';
 import { binary, faultsOf, openBrowser, SCHEMES, Server, sizesFor, until, visit, worldFile } from './support.mjs';
 
 const run = promisify(execFile);
 let server;
 let browser;
-let people = 0;
 let world;
 
 /** A world in which everybody falls out and runs away soon. */
@@ -64,16 +63,11 @@ const atHome = (page) => page.locator('.purse').waitFor();
 
 /** A page of somebody new at the nest, with so many companions, after so many runs. */
 async function nester({ companions = 0, coins = 0, runs = 0, clock = false, ...options } = {}) {
-  people += 1;
-  const page = await visit(browser, `${server.url}/you`, options);
-  page.username = `nester${people}`;
+  const page = await newcomer(browser, server, options);
   page.sockets = 0;
   // One tells of a sign-out, on every page.
   page.on('websocket', (socket) => (page.sockets += socket.url().endsWith('/me/watch') ? 0 : 1));
   page.on('request', (request) => (page.sockets += request.resourceType() === 'eventsource' ? 1 : 0));
-  await press(page, 'I am new here');
-  await signUp(page, page.username, `Nester ${people}`);
-  await page.getByRole('button', { name: 'Sign out' }).waitFor();
   if (companions > 0) await give(page, '--companions', String(companions), '--coins', String(coins));
   for (let i = 0; i < runs; i += 1) await talk();
   if (clock) {
@@ -273,14 +267,14 @@ for (const scheme of SCHEMES) {
     await visitor.locator('.upshot').waitFor();
     await look(visitor, 'sample');
     await visitor.context().close();
-    const newcomer = await nester(options);
-    await look(newcomer, 'empty');
-    await give(newcomer, '--companions', '3');
-    await newcomer.reload();
-    await newcomer.getByRole('heading', { name: 'Nothing was said yet' }).waitFor();
-    await part(newcomer, 'Companions');
-    await look(newcomer, 'companions');
-    await newcomer.context().close();
+    const beginner = await nester(options);
+    await look(beginner, 'empty');
+    await give(beginner, '--companions', '3');
+    await beginner.reload();
+    await beginner.getByRole('heading', { name: 'Nothing was said yet' }).waitFor();
+    await part(beginner, 'Companions');
+    await look(beginner, 'companions');
+    await beginner.context().close();
     const page = await nester({ companions: 9, coins: 40, runs: 7, ...options });
     await page.locator('.player .upshot').waitFor();
     await look(page, 'ended');

@@ -31,7 +31,7 @@
 
   /** One can begin to type at once, except where that would raise a keyboard over the talk. */
   function takeFocus(box: HTMLElement): void {
-    if (matchMedia('(pointer: fine)').matches && location.hash === '') void tick().then(() => box.focus({ preventScroll: true }));
+    if (!matchMedia('(pointer: coarse)').matches && location.hash === '') void tick().then(() => box.focus({ preventScroll: true }));
   }
 
   function pressed(event: KeyboardEvent): void {
