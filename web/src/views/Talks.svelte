@@ -40,6 +40,14 @@
     const [list, people] = [talkList(), gallery()];
     if (isKnown) untrack(() => void Promise.all([list.load(), worlds.all?.some(hasChat) && people.load()]));
   });
+  // A talk that is left may have lines that the list does not know of.
+  let wasOpen = false;
+  $effect(() => {
+    void current;
+    const isNow = isOpen;
+    untrack(() => wasOpen && isKnown && void talkList().load());
+    wasOpen = isNow;
+  });
   // What could not be loaded is asked for again.
   $effect(() => {
     const failed = [talkList(), gallery()].filter(({ error }) => error !== null);

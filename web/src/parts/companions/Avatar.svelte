@@ -39,11 +39,14 @@
 
 <style>
   .avatar {
-    position: relative;
-    display: block;
+    display: grid;
+    grid-template: 100% / 100%;
     flex: none;
     width: var(--size);
     height: var(--size);
+  }
+  .avatar > :global(*) {
+    grid-area: 1 / 1;
   }
   img {
     display: block;
@@ -53,9 +56,7 @@
     object-fit: cover;
   }
   .own-mark {
-    position: absolute;
-    bottom: 0;
-    left: 0;
+    align-self: end;
     width: max(30%, 1rem);
   }
   circle {

@@ -21,13 +21,16 @@
 
 <style>
   form {
-    position: relative;
-    display: flex;
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
     align-items: center;
   }
+  form > :global(*) {
+    grid-area: 1 / 1;
+  }
   form > :global(svg) {
-    position: absolute;
-    left: var(--s3);
+    z-index: 1;
+    margin-left: var(--s3);
     color: var(--ink-soft);
     pointer-events: none;
   }

@@ -22,34 +22,28 @@
 {:else}
   {@const shown = of.others.slice(0, FACES_MAX)}
   <span class="faces" style:--side={size}>
-    {#each shown as who (who.seat)}<span class="one"><MemberFace world={of.world} {who} size={shown.length > 1 ? `calc(${size} * 0.64)` : size} /></span>{/each}
+    {#each shown as who (who.seat)}<span class="one"><MemberFace world={of.world} {who} size={shown.length > 1 ? `calc(${size} * ${shown.length > 2 ? 0.56 : 0.66})` : size} /></span>{/each}
   </span>
 {/if}
 
 <style>
   .faces {
-    position: relative;
-    display: block;
+    display: grid;
     flex: none;
     width: var(--side);
     height: var(--side);
   }
   .one {
-    position: absolute;
-    top: 0;
-    left: 0;
+    grid-area: 1 / 1;
+    place-self: start;
   }
   .one:nth-child(2) {
-    inset: auto 0 0 auto;
+    place-self: end;
   }
   .one:nth-child(3) {
-    inset: auto auto 0 -6%;
+    place-self: end start;
   }
   .one:first-child:nth-last-child(3) {
-    left: 18%;
-    top: -6%;
-  }
-  .one:nth-child(2):nth-last-child(2) {
-    right: -6%;
+    justify-self: center;
   }
 </style>
