@@ -1,6 +1,6 @@
 <script lang="ts">
   import { AlertDialog } from 'bits-ui';
-  import { describe } from '../lib/api/client';
+  import { plainly } from '../lib/api/plain';
 
   interface Props {
     title: string;
@@ -27,7 +27,7 @@
       await drop(password);
       onclose();
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     } finally {
       busy = false;
     }

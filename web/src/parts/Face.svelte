@@ -24,12 +24,12 @@
     picture = drawn;
     if (drawn !== null || from === undefined) return;
     // Without its picture a face still has its letters.
+    let isCurrent = true;
     portrait(wanted, from).then(
-      (painted) => {
-        if (wanted === name && from === card) picture = painted;
-      },
+      (painted) => isCurrent && (picture = painted),
       () => undefined,
     );
+    return () => (isCurrent = false);
   });
 </script>
 

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { describe, isPassing, Refusal } from '../lib/api/client';
+  import { isPassing, Refusal } from '../lib/api/client';
+  import { plainly } from '../lib/api/plain';
   import { me } from '../lib/me.svelte';
   import { rooms } from '../lib/talks/rooms';
   import { to } from '../lib/route';
@@ -55,8 +56,8 @@
       onaction={toTalks}
     />
   {:else if isPassing(failure)}
-    <Notice level={1} urgent title="You have no seat yet" text={describe(failure)} action="Try again" onaction={takeSeat} />
+    <Notice level={1} urgent title="You have no seat yet" text={plainly(failure)} action="Try again" onaction={takeSeat} />
   {:else}
-    <Notice level={1} urgent title="There is no seat for you" text={describe(failure)} action="Your talks" onaction={toTalks} />
+    <Notice level={1} urgent title="There is no seat for you" text={plainly(failure)} action="Your talks" onaction={toTalks} />
   {/if}
 </WhoIsHere>

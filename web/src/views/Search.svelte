@@ -2,7 +2,6 @@
   import { untrack } from 'svelte';
   import { hasChat } from '../lib/front';
   import { heading } from '../lib/heading';
-  import { feed } from '../lib/live/feed.svelte';
   import { me } from '../lib/me.svelte';
   import { router } from '../lib/router.svelte';
   import { askLines, type FoundLines } from '../lib/talks/found';
@@ -14,11 +13,9 @@
   import { worlds } from '../lib/worlds.svelte';
   import FoundLineList from '../parts/talks/FoundLineList.svelte';
   import PersonCards from '../parts/talks/PersonCards.svelte';
-  import SearchBox from '../parts/talks/SearchBox.svelte';
+  import SearchBox from '../parts/SearchBox.svelte';
   import TalkList from '../parts/talks/TalkList.svelte';
 
-  /** It is searched when no key has come for so long. */
-  const PAUSE_MS = 250;
   const PEOPLE_FIRST = 6;
 
   const q = $derived(router.query.get('q')?.trim() ?? '');
@@ -39,7 +36,6 @@
   });
 
   entitle(() => [q, 'Search']);
-  feed.leave();
 
   $effect(() => {
     if (untrack(() => q) === '') box?.querySelector('input')?.focus();
@@ -47,11 +43,6 @@
   $effect(() => {
     const asked = q;
     untrack(() => typed.trim() !== asked && (typed = asked));
-  });
-  $effect(() => {
-    const wanted = typed.trim();
-    const timer = setTimeout(() => wanted !== q && router.ask({ q: wanted }), PAUSE_MS);
-    return () => clearTimeout(timer);
   });
   $effect(() => {
     const [list, characters] = [talkList(), gallery()];
@@ -69,7 +60,7 @@
 
 <div class="page search">
   <h1 class="page-title" use:heading>Search</h1>
-  <div class="box" bind:this={box}><SearchBox label="Characters, talks and lines" bind:value={typed} /></div>
+  <div class="box" bind:this={box}><SearchBox label="Characters, talks and lines" bind:value={typed} asTyped onfind={(words) => router.ask({ q: words })} /></div>
   <p class="soft" role="status">{outcome}</p>
   {#if lines?.failure}<p role="alert">{lines.failure} <button type="button" class="button small" onclick={() => (round += 1)}>Try again</button></p>{/if}
   {#if people.length > 0}
@@ -105,6 +96,9 @@
   }
   .box {
     margin-block: var(--s4) var(--s3);
+  }
+  .box :global(form) {
+    max-width: none;
   }
   section {
     margin-top: var(--s5);

@@ -2,7 +2,6 @@
   import { untrack } from 'svelte';
   import { hasChat } from '../lib/front';
   import { heading } from '../lib/heading';
-  import { feed } from '../lib/live/feed.svelte';
   import { me } from '../lib/me.svelte';
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
@@ -30,8 +29,6 @@
   const isOpen = $derived(character !== null || current !== null);
   const target = $derived(isOpen ? null : targetOf(router.query));
   const isKnown = $derived(me.ready && me.account !== null && worlds.all !== null);
-
-  feed.leave();
 
   $effect(() => {
     if (!isOpen) document.title = 'Talks · Parlor';

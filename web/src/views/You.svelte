@@ -4,7 +4,6 @@
   import { describe } from '../lib/api/client';
   import { hasChat } from '../lib/front';
   import { heading } from '../lib/heading';
-  import { feed } from '../lib/live/feed.svelte';
   import { me } from '../lib/me.svelte';
   import { to } from '../lib/route';
   import { entitle } from '../lib/title.svelte';
@@ -27,7 +26,6 @@
   const mayOperate = $derived(worlds.all?.some((world) => world.mayOperate) ?? false);
 
   entitle(() => ['You']);
-  feed.leave();
 
   function signOut(): void {
     failure = null;

@@ -1,7 +1,8 @@
 // What somebody's companions said, how they feel, and who ran away. Asked for when it is wanted: nothing
 // stays open for it.
 
-import { ask, client, describe, Refusal } from '../api/client';
+import { ask, client, Refusal } from '../api/client';
+import { plainly } from '../api/plain';
 import type { components } from '../api/schema';
 import { detached, me, perVisitor } from '../me.svelte';
 import { unread } from '../unread.svelte';
@@ -186,6 +187,6 @@ export class Companions {
   }
 
   #failed(error: unknown): void {
-    if (!me.isSignedOutBy(error)) this.error = describe(error);
+    if (!me.isSignedOutBy(error)) this.error = plainly(error);
   }
 }

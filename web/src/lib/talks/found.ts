@@ -1,6 +1,7 @@
 // Lines that have some words: in a person's own talks, and in the worlds that they may look into.
 
-import { ask, client, describe, isPassing, type World } from '../api/client';
+import { ask, client, isPassing, type World } from '../api/client';
+import { plainly } from '../api/plain';
 import { questions } from '../api/questions';
 import { mayEnter } from '../front';
 import { me } from '../me.svelte';
@@ -62,7 +63,7 @@ async function askPublic(q: string, worlds: readonly World[]): Promise<FoundLine
 export async function askLines(q: string, worlds: readonly World[]): Promise<FoundLines> {
   let failure: string | null = null;
   const failed = (error: unknown): null => {
-    if (isPassing(error)) failure = describe(error);
+    if (isPassing(error)) failure = plainly(error);
     return null;
   };
   const [own, open] = await Promise.all([askOwn(q).catch(failed), askPublic(q, worlds).catch(failed)]);

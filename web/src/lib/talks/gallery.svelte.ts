@@ -1,6 +1,7 @@
 // The characters that one can have a talk for two with, and one's own among them.
 
-import { ask, client, describe, Refusal } from '../api/client';
+import { ask, client, Refusal } from '../api/client';
+import { plainly } from '../api/plain';
 import type { components } from '../api/schema';
 import { casts } from '../casts.svelte';
 import { me, perVisitor } from '../me.svelte';
@@ -48,7 +49,7 @@ class Gallery {
       this.all = await askGallery();
       this.error = null;
     } catch (error) {
-      if (!me.isSignedOutBy(error)) this.error = describe(error);
+      if (!me.isSignedOutBy(error)) this.error = plainly(error);
     }
   }
 

@@ -1,6 +1,6 @@
 // All talks of a person, for two and at tables, the latest first.
 
-import { describe } from '../api/client';
+import { plainly } from '../api/plain';
 import { names } from '../format';
 import { hasChat } from '../front';
 import { me, perVisitor } from '../me.svelte';
@@ -111,7 +111,7 @@ class TalkList {
       await load();
       this.error = null;
     } catch (error) {
-      if (!me.isSignedOutBy(error)) this.error = describe(error);
+      if (!me.isSignedOutBy(error)) this.error = plainly(error);
     }
   }
 }

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { describe } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import type { Companions } from '../../lib/companions/companions.svelte';
   import Starters from './Starters.svelte';
 
@@ -17,7 +17,7 @@
     try {
       if (chosen !== null) await owned.choose(chosen, name.trim());
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     }
   }
 </script>

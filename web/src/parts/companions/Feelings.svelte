@@ -2,7 +2,7 @@
   import Flower2 from '@lucide/svelte/icons/flower-2';
   import Star from '@lucide/svelte/icons/star';
   import Zap from '@lucide/svelte/icons/zap';
-  import { describe } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import type { Creature, Companions } from '../../lib/companions/companions.svelte';
   import { LEVEL, week, weekInWords } from '../../lib/companions/week';
   import { clock } from '../../lib/clock.svelte';
@@ -52,7 +52,7 @@
     try {
       await how(creature);
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     } finally {
       busy = null;
     }

@@ -2,18 +2,19 @@
   import type { World } from '../../lib/api/client';
   import { companionsOf } from '../../lib/companions/companions.svelte';
   import { me } from '../../lib/me.svelte';
+  import Later from '../Later.svelte';
   import WhoIsHere from '../you/WhoIsHere.svelte';
-  import OwnNest from './OwnNest.svelte';
   import SampleNest from './SampleNest.svelte';
 
   /** The nest as a stage with its column: one's own, or a sample for whoever has no account. */
   let { world }: { world: World } = $props();
 
+  const loadOwn = () => import('./OwnNest.svelte');
   const owned = $derived(companionsOf(world.name));
 </script>
 
 <WhoIsHere level={2}>
   {#key owned}
-    {#if me.account === null || me.isGuest}<SampleNest {world} />{:else}<OwnNest {owned} />{/if}
+    {#if me.account === null || me.isGuest}<SampleNest {world} />{:else}<Later load={loadOwn} props={{ owned }} />{/if}
   {/key}
 </WhoIsHere>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Coins from '@lucide/svelte/icons/coins';
   import { tick, untrack } from 'svelte';
-  import { describe } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import { clock } from '../../lib/clock.svelte';
   import type { Companions, Talk } from '../../lib/companions/companions.svelte';
   import { Playback } from '../../lib/companions/playback.svelte';
@@ -92,7 +92,7 @@
 
   function readAll(): void {
     failure = null;
-    owned.readAll().catch((error: unknown) => (failure = describe(error)));
+    owned.readAll().catch((error: unknown) => (failure = plainly(error)));
   }
 </script>
 

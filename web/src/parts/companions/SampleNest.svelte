@@ -1,6 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { describe, type World } from '../../lib/api/client';
+  import type { World } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import { askCandidates, type Candidate } from '../../lib/companions/companions.svelte';
   import { Playback } from '../../lib/companions/playback.svelte';
   import { sampleOf } from '../../lib/companions/sample';
@@ -28,7 +29,7 @@
 
   $effect(() => {
     if (kinds !== null) return;
-    const load = (): void => void askCandidates(world.name).then((all) => (kinds = all), (error: unknown) => (failure = describe(error)));
+    const load = (): void => void askCandidates(world.name).then((all) => (kinds = all), (error: unknown) => (failure = plainly(error)));
     load();
     const timer = setInterval(load, RETRY_MS);
     return () => clearInterval(timer);

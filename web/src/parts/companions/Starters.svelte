@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { describe } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import { askCandidates, type Candidate } from '../../lib/companions/companions.svelte';
   import Avatar from './Avatar.svelte';
 
@@ -27,7 +27,7 @@
       kinds = await askCandidates(of);
       failure = null;
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     }
   }
 </script>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { onMount, untrack } from 'svelte';
-  import { describe } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import Sheet from '../Sheet.svelte';
 
@@ -23,7 +23,7 @@
       await act();
       outcome = { part, text: done, failed: false };
     } catch (error) {
-      outcome = { part, text: describe(error), failed: true };
+      outcome = { part, text: plainly(error), failed: true };
     }
   }
 

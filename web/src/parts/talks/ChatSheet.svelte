@@ -1,6 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { describe } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
   import { talkList } from '../../lib/talks/list.svelte';
@@ -28,7 +28,7 @@
       await talkList().rename(session, title.trim());
       onclose();
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     }
   }
 

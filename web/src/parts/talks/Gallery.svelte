@@ -8,7 +8,6 @@
   import { worlds } from '../../lib/worlds.svelte';
   import Later from '../Later.svelte';
   import PersonCards from './PersonCards.svelte';
-  import SearchBox from './SearchBox.svelte';
 
   /** Of one world among several so many are shown at first; of the only one, or of those found, more. */
   const FIRST_OF_EACH = 6;
@@ -37,7 +36,7 @@
       {/if}
     </div>
   </div>
-  <div class="find"><SearchBox label="Find by name or interest" bind:value={typed} /></div>
+  <input class="field find" type="search" dir="auto" aria-label="Find by name or interest" placeholder="Find by name or interest" autocomplete="off" bind:value={typed} />
   {#if gallery().error}<p role="alert">{gallery().error} <button type="button" class="button small" onclick={() => gallery().load()}>Try again</button></p>{/if}
   {#each groups as { world, people } (world.name)}
     <div class="group">

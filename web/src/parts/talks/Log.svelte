@@ -2,7 +2,7 @@
   import ArrowDown from '@lucide/svelte/icons/arrow-down';
   import ArrowUpToLine from '@lucide/svelte/icons/arrow-up-to-line';
   import { flushSync, untrack, type Snippet } from 'svelte';
-  import { describe } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import { router } from '../../lib/router.svelte';
   import { anchorOf, lineOfHash, type TalkLine } from '../../lib/talks/lines';
   import type { Talk } from '../../lib/talks/talk.svelte';
@@ -95,7 +95,7 @@
       await request();
       return true;
     } catch (error) {
-      talk.failure = describe(error);
+      talk.failure = plainly(error);
       return false;
     } finally {
       isLoading = false;

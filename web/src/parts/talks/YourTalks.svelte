@@ -1,8 +1,9 @@
 <script lang="ts">
   import { to } from '../../lib/route';
+  import { router } from '../../lib/router.svelte';
   import { talkList } from '../../lib/talks/list.svelte';
   import { matches } from '../../lib/talks/search';
-  import SearchBox from './SearchBox.svelte';
+  import SearchBox from '../SearchBox.svelte';
   import TalkList from './TalkList.svelte';
 
   /** `current` is the id of the talk that is open. */
@@ -16,7 +17,7 @@
 
 <aside class="talks" aria-labelledby="talks-title">
   <h2 id="talks-title">Your talks</h2>
-  <SearchBox label="Search your talks" bind:value={typed} />
+  <SearchBox label="Search your talks" bind:value={typed} onfind={(words) => words !== '' && router.go(to.search(words))} />
   <div class="list">
     {#if list.error}
       <p class="none" role="alert">{list.error} <button type="button" class="button small" onclick={() => list.load()}>Try again</button></p>

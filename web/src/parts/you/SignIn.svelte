@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { describe } from '../../lib/api/client';
+  import { plainly } from '../../lib/api/plain';
   import { heading } from '../../lib/heading';
   import { me } from '../../lib/me.svelte';
   import AccountForm from './AccountForm.svelte';
@@ -22,7 +22,7 @@
   let failure = $state<string | null>(null);
 
   function beGuest(): void {
-    me.beGuest().catch((error: unknown) => (failure = describe(error)));
+    me.beGuest().catch((error: unknown) => (failure = plainly(error)));
   }
 </script>
 

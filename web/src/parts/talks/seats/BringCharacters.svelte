@@ -1,6 +1,6 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
-  import { describe } from '../../../lib/api/client';
+  import { plainly } from '../../../lib/api/plain';
   import { rooms, type Room } from '../../../lib/talks/rooms';
   import { worlds } from '../../../lib/worlds.svelte';
   import CharacterPicker from './CharacterPicker.svelte';
@@ -27,7 +27,7 @@
       isOpen = false;
       opener?.focus();
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     } finally {
       busy = false;
     }

@@ -1,5 +1,6 @@
 <script lang="ts">
-  import { describe, type World } from '../../../lib/api/client';
+  import type { World } from '../../../lib/api/client';
+  import { plainly } from '../../../lib/api/plain';
   import { plural } from '../../../lib/format';
   import { hasCompanions } from '../../../lib/front';
   import type { Member } from '../../../lib/talks/rooms';
@@ -39,7 +40,7 @@
     try {
       all = await askCandidates(world);
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     }
   }
 

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { describe } from '../../../lib/api/client';
+  import { plainly } from '../../../lib/api/plain';
   import { invitationLinks, rooms } from '../../../lib/talks/rooms';
 
   interface Props {
@@ -32,7 +32,7 @@
       onchange(link !== undefined);
       renewer?.focus();
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     }
   }
 

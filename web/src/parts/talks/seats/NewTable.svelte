@@ -1,5 +1,6 @@
 <script lang="ts">
-  import { describe, type World } from '../../../lib/api/client';
+  import type { World } from '../../../lib/api/client';
+  import { plainly } from '../../../lib/api/plain';
   import { rooms } from '../../../lib/talks/rooms';
   import { to } from '../../../lib/route';
   import { router } from '../../../lib/router.svelte';
@@ -34,7 +35,7 @@
       onclose();
       router.go(to.room(room.id));
     } catch (error) {
-      failure = describe(error);
+      failure = plainly(error);
     } finally {
       busy = false;
     }
