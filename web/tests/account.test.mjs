@@ -41,7 +41,7 @@ test('after signing out the way back shows nothing of who was here', async () =>
   await signInForm(other);
   await page.goBack({ waitUntil: 'commit' });
   assert.equal(await page.getByText('This stays between us.').isVisible(), false);
-  await signInForm(page);
+  await page.getByText('Been here before?').waitFor();
   assert.equal(await page.getByText('This stays between us.').count(), 0);
   assert.deepEqual(page.faults, []);
   await page.context().close();

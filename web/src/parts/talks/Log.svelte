@@ -35,8 +35,10 @@
   const isAtStart = $derived(view.start === 0 && !talk.hasEarlier);
   const wanted = $derived(lineOfHash(router.hash));
 
+  // The box grows with its text. Waiting for the heights would leave a moment in which a window that was moved looks
+  // like a reader who scrolled.
   $effect(() => {
-    void [listHeight, linesHeight, shown];
+    void [listHeight, linesHeight, shown, talk.draft];
     untrack(toEnd);
   });
   $effect(() => {
