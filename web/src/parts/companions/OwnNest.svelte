@@ -51,7 +51,11 @@
   // The conversation of the address, or else the latest, begins by itself, once.
   $effect(() => {
     const first = owned.talks.find(({ id }) => id === router.query.get('talk')) ?? newest;
-    if (first) untrack(() => playback === null && play(first));
+    if (first && part === 'latest') untrack(() => playback === null && play(first));
+  });
+  // What nobody can read does not go on, and does not count as heard.
+  $effect(() => {
+    if (part !== 'latest') untrack(() => playback?.pause());
   });
   // What is new is asked for when somebody comes back to look, or the badge tells of it.
   $effect(() => {

@@ -109,4 +109,12 @@
     text-overflow: ellipsis;
     white-space: nowrap;
   }
+  @media (width < 30rem) {
+    .detail {
+      display: none;
+    }
+    li {
+      justify-content: space-between;
+    }
+  }
 </style>

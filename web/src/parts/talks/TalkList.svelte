@@ -23,11 +23,11 @@
       <a href={talk.path} aria-current={talk.id === current ? 'true' : undefined}>
         <TalkFace of={talk} size="2.75rem" />
         <span class="text">
-          <span class="name two-lines">{talk.name}</span>
-          <span class="second soft">
-            <span class="title" dir="auto">{subjectOf(talk)}</span>
-            <time class="figure" datetime={talk.at} title={fullTime(talk.at)}>{ago(talk.at, Math.max(clock.now, Date.parse(talk.at)))}</time>
+          <span class="first">
+            <span class="name two-lines">{talk.name}</span>
+            <time class="soft figure" datetime={talk.at} title={fullTime(talk.at)}>{ago(talk.at, Math.max(clock.now, Date.parse(talk.at)))}</time>
           </span>
+          <span class="soft title" dir="auto">{subjectOf(talk)}</span>
         </span>
       </a>
     </li>
@@ -57,13 +57,14 @@
   .name {
     font-weight: 500;
   }
-  .second {
+  .first {
     display: flex;
     align-items: baseline;
     justify-content: space-between;
     gap: var(--s2);
   }
   .title {
+    display: block;
     overflow: hidden;
     font-size: var(--text-s);
     text-overflow: ellipsis;
