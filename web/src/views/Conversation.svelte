@@ -6,7 +6,7 @@
   import { plainly } from '../lib/api/plain';
   import { asJsonLines, asMarkdown, download } from '../lib/conversations/export';
   import { heading } from '../lib/heading';
-  import { feed } from '../lib/live/feed.svelte';
+  import { events } from '../lib/live/events.svelte';
   import { fullTime, names, plural } from '../lib/format';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
@@ -44,7 +44,7 @@
   });
   entitle(() => [conversation ? names(conversation.participants) : 'Conversation', world?.title]);
   $effect(() => {
-    if (feed.gaps > 0) untrack(() => void talk?.load());
+    if (events.gaps > 0) untrack(() => void talk?.load());
   });
   // A permalink shows its line; else the newest line of a talk that goes on is in view.
   $effect(() => {
@@ -125,7 +125,7 @@
         <p class="state soft" role="status" bind:this={end}>
           {#if active}
             <Ear size={18} strokeWidth={1.75} aria-hidden="true" />
-            {feed.state === 'live' ? 'They are still talking: new lines appear here.' : 'Not live: new lines come once the server is back.'}
+            {events.state === 'live' ? 'They are still talking: new lines appear here.' : 'Not live: new lines come once the server is back.'}
           {:else}
             They have finished.
           {/if}

@@ -5,7 +5,7 @@
   import { casts } from '../lib/casts.svelte';
   import { count, plural } from '../lib/format';
   import { heading } from '../lib/heading';
-  import { feed } from '../lib/live/feed.svelte';
+  import { events } from '../lib/live/events.svelte';
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
   import { PAGE, FeedPosts, type Which } from '../lib/feed/posts.svelte';
@@ -46,7 +46,7 @@
     untrack(() => here?.hold(busy));
   });
   $effect(() => {
-    if (feed.gaps > 0) untrack(() => void stream?.look());
+    if (events.gaps > 0) untrack(() => void stream?.look());
   });
   entitle(() => [name === null ? 'Posts' : `Posts of ${name}`, world.title]);
 

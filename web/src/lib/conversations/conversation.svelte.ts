@@ -3,7 +3,7 @@
 import { ask, client, type Conversation, type Message } from '../api/client';
 import { plainly } from '../api/plain';
 import { questions } from '../api/questions';
-import { feed } from '../live/feed.svelte';
+import { events } from '../live/events.svelte';
 import type { Happening } from '../live/happening';
 
 /** Lines that are on the page. */
@@ -26,7 +26,7 @@ export class LiveConversation {
   #gone = false;
 
   constructor(readonly id: string) {
-    this.#stop = feed.listen((happenings) => this.#take(happenings));
+    this.#stop = events.listen((happenings) => this.#take(happenings));
     void this.load();
   }
 
@@ -41,7 +41,7 @@ export class LiveConversation {
       const conversation = await ask(client.GET('/api/conversations/{id}', { params }));
       if (this.#gone) return;
       // Before the lines are asked for, so that none falls between.
-      feed.follow(conversation.world);
+      events.follow(conversation.world);
       this.conversation = conversation;
       const messages = await this.all();
       if (this.#gone) return;

@@ -6,7 +6,7 @@ import type { List } from '../api/client';
 import { plainly } from '../api/plain';
 import { questions, type Post, type Profile, type Trend } from '../api/questions';
 import { plural } from '../format';
-import { feed } from '../live/feed.svelte';
+import { events } from '../live/events.svelte';
 import type { Happening } from '../live/happening';
 
 /** Which posts: of anybody, on somebody's feed, or on their timeline. */
@@ -47,8 +47,8 @@ export class FeedPosts {
     readonly world: string,
     readonly which: Which,
   ) {
-    this.#stop = feed.listen((happenings) => this.#hear(happenings));
-    feed.follow(world);
+    this.#stop = events.listen((happenings) => this.#hear(happenings));
+    events.follow(world);
     void this.look();
   }
 

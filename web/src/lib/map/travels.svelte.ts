@@ -2,7 +2,7 @@
 
 import { isPassing } from '../api/client';
 import { plainly } from '../api/plain';
-import { feed } from '../live/feed.svelte';
+import { events } from '../live/events.svelte';
 import type { Happening, Move } from '../live/happening';
 import { Reader } from '../reading/reader.svelte';
 import { askScenes, look } from '../world/questions';
@@ -68,8 +68,8 @@ export class Travels {
     /** Nobody wants to see movement. */
     readonly calm: () => boolean,
   ) {
-    this.#stop = feed.listen((happenings) => this.#take(happenings));
-    feed.follow(world);
+    this.#stop = events.listen((happenings) => this.#take(happenings));
+    events.follow(world);
     void this.load();
     void this.#arrive();
     this.#asking = setInterval(() => void this.load(), ASK_EVERY_MS);

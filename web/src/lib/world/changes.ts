@@ -2,7 +2,7 @@
 
 import { announcer } from '../announce.svelte';
 import { ask, client } from '../api/client';
-import { feed } from '../live/feed.svelte';
+import { events } from '../live/events.svelte';
 import { worlds } from '../worlds.svelte';
 
 export async function setPaused(world: string, isPaused: boolean): Promise<void> {
@@ -12,7 +12,7 @@ export async function setPaused(world: string, isPaused: boolean): Promise<void>
 
 /** Keeps the list of worlds as the live events tell; ends with the returned function. */
 export const followChanges = (): (() => void) =>
-  feed.listen((happenings) => {
+  events.listen((happenings) => {
     for (const change of happenings) {
       if (change.what !== 'world') continue;
       const world = worlds.named(change.world);

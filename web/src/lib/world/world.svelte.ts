@@ -5,7 +5,7 @@ import { ask, type Conversation, client, isPassing, type Message } from '../api/
 import { plainly } from '../api/plain';
 import { casts } from '../casts.svelte';
 import { names } from '../format';
-import { feed } from '../live/feed.svelte';
+import { events } from '../live/events.svelte';
 import type { Happening } from '../live/happening';
 import { Reader } from '../reading/reader.svelte';
 import { askConversation, askConversations, askLatest, askLines, isTalk, look } from './questions';
@@ -51,8 +51,8 @@ export class LiveWorld {
     readonly name: string,
     readonly showsMoods: boolean,
   ) {
-    this.#stop = feed.listen((happenings) => this.#take(happenings));
-    feed.follow(name);
+    this.#stop = events.listen((happenings) => this.#take(happenings));
+    events.follow(name);
     void this.load();
   }
 
@@ -123,7 +123,7 @@ export class LiveWorld {
 
   #keepAlive(ms: number): void {
     this.#later('look', ms, async () => {
-      const isQuiet = this.reader.isIdle && this.active.length === 0 && !document.hidden && feed.state === 'live';
+      const isQuiet = this.reader.isIdle && this.active.length === 0 && !document.hidden && events.state === 'live';
       const replay = isQuiet ? await this.#look() : null;
       if (replay !== null) await this.#play(replay);
       const hasNothing = isQuiet && this.reader.isIdle && this.active.length === 0;

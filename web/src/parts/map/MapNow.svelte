@@ -2,7 +2,7 @@
   import { untrack } from 'svelte';
   import type { World } from '../../lib/api/client';
   import { plainly } from '../../lib/api/plain';
-  import { feed } from '../../lib/live/feed.svelte';
+  import { events } from '../../lib/live/events.svelte';
   import { beginRun } from '../../lib/map/places';
   import { Travels } from '../../lib/map/travels.svelte';
   import { theme } from '../../lib/theme.svelte';
@@ -41,7 +41,7 @@
     };
   });
   $effect(() => {
-    if (feed.gaps > 0) untrack(() => void travels.load());
+    if (events.gaps > 0) untrack(() => void travels.load());
   });
 
   function begin(): void {

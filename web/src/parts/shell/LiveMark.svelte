@@ -1,15 +1,15 @@
 <script lang="ts">
-  import { feed } from '../../lib/live/feed.svelte';
+  import { events } from '../../lib/live/events.svelte';
   import { timeOfDay } from '../../lib/format';
 
   const said = $derived.by(() => {
-    switch (feed.state) {
+    switch (events.state) {
       case 'live':
         return 'Live';
       case 'lost':
-        return feed.lostAt === null
+        return events.lostAt === null
           ? 'Not live, trying again'
-          : `Not live since ${timeOfDay(new Date(feed.lostAt).toISOString())}`;
+          : `Not live since ${timeOfDay(new Date(events.lostAt).toISOString())}`;
       case 'connecting':
         return 'Connecting';
       case 'asleep':
@@ -21,7 +21,7 @@
 </script>
 
 <!-- Told by words and shape, not by colour alone; a screen reader hears of changes. -->
-<p class="mark {feed.state}" role="status">
+<p class="mark {events.state}" role="status">
   {#if said}<span class="dot" aria-hidden="true"></span><span class="said">{said}</span>{/if}
 </p>
 

@@ -3,7 +3,7 @@
   import type { Character, Message, World } from '../../lib/api/client';
   import { casts } from '../../lib/casts.svelte';
   import { names } from '../../lib/format';
-  import { feed } from '../../lib/live/feed.svelte';
+  import { events } from '../../lib/live/events.svelte';
   import { LiveWorld } from '../../lib/world/world.svelte';
   import Later from '../Later.svelte';
   import Column from '../reading/Column.svelte';
@@ -42,7 +42,7 @@
 
   $effect(() => () => live.leave());
   $effect(() => {
-    if (feed.gaps > 0 && live.ready) untrack(() => void live.load());
+    if (events.gaps > 0 && live.ready) untrack(() => void live.load());
   });
 </script>
 

@@ -2,7 +2,7 @@
 
 import { EVENTS, parse, type Happening } from './happening';
 
-export type FeedState = 'idle' | 'connecting' | 'live' | 'lost' | 'asleep';
+export type ConnectionState = 'idle' | 'connecting' | 'live' | 'lost' | 'asleep';
 type Listener = (happenings: readonly Happening[]) => void;
 
 /** What waits to be handed on, at most; beyond it listeners are told to look anew. */
@@ -14,9 +14,9 @@ const HIDDEN_MS_MAX = 5 * 60_000;
 const RETRY_MS_MIN = 1_000;
 const RETRY_MS_MAX = 15_000;
 
-class Feed {
+class LiveEvents {
   /** Whether what is shown is what happens. */
-  state = $state<FeedState>('idle');
+  state = $state<ConnectionState>('idle');
   /** When the connection was lost. */
   lostAt = $state<number | null>(null);
   /** Grows whenever events were missed for good: whoever shows lists asks for them again. */
@@ -166,4 +166,4 @@ class Feed {
   }
 }
 
-export const feed = new Feed();
+export const events = new LiveEvents();
