@@ -22,7 +22,9 @@ const NEWS_MAX = 4;
 
 /** The latest first. What can't be asked for is left out: none of it is lost by that. */
 export async function askNews(worlds: readonly World[]): Promise<News[]> {
-  const asked = [...(worlds.some(hasChat) ? [askCheckIns()] : []), ...worlds.filter(hasCompanions).map(askCompanions)];
+  // A nest that is the only world is Home itself, and tells its own news.
+  const nests = worlds.length > 1 ? worlds.filter(hasCompanions) : [];
+  const asked = [...(worlds.some(hasChat) ? [askCheckIns()] : []), ...nests.map(askCompanions)];
   const news = (await Promise.allSettled(asked)).flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
   return news.sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, NEWS_MAX);
 }
