@@ -57,7 +57,7 @@
   }
   .own-mark {
     align-self: end;
-    width: max(30%, 1rem);
+    width: clamp(0.875rem, 30%, 2.25rem);
   }
   circle {
     stroke: #fffaf0;
