@@ -121,7 +121,11 @@ impl Relay {
                 () = tokio::time::sleep(wait), if !waiting.is_empty() => {
                     self.send_due(&mut waiting).await;
                 }
-                _ = sweep.tick(), if !self.options.sweeps.is_empty() => self.sweep().await,
+                _ = sweep.tick(), if !self.options.sweeps.is_empty() => {
+                    self.sweep().await;
+                    // With a slow store the next sweep is due at once, and would win every time.
+                    self.send_due(&mut waiting).await;
+                }
                 _ = tidy.tick() => told(runner.clear_left().await),
             }
         }
