@@ -239,6 +239,7 @@ impl<'a> Operation<'a> {
             .replace("{id}", id)
             .replace("{line}", &anns.line)
             .replace("{seat}", "1")
+            .replace("{kind}", "delay")
             .replace("{username}", "ann")
             .replace("{creatureId}", &nobody);
         for hole in ["{slug}", "{character}", "{name}"] {

@@ -6,6 +6,8 @@
 //! | [`AmqpBus`] (feature `amqp`) | RabbitMQ and other AMQP 0-9-1 brokers | yes | yes |
 //! | [`KafkaBus`] (feature `kafka`) | Apache Kafka | yes | yes |
 //!
+//! [`faulty::FaultyBus`] stands in front of any of them and acts out the faults that are switched on.
+//!
 //! # Adding a bus
 //! A module here behind a feature, a type that implements [`parlor_ports::bus::Bus`], and in
 //! `tests/it` one line, `parlor_testkit::bus_conformance!(make)`, which runs every promise of the port
@@ -16,6 +18,7 @@
 pub mod amqp;
 #[cfg(feature = "embedded")]
 pub mod embedded;
+pub mod faulty;
 #[cfg(feature = "kafka")]
 pub mod kafka;
 

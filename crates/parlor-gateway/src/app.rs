@@ -6,7 +6,7 @@ use crate::api::chat::{self, check_ins, memories, sessions, talk};
 use crate::api::companions::{self, team};
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
-use crate::api::operations::{dead_letters, health, inboxes, inspect, roles, stats, usage};
+use crate::api::operations::{dead_letters, faults, health, inboxes, inspect, roles, stats, usage};
 use crate::api::{
     bonds, catalogue, characters, compat, conversations, events, feeds, knows, lists, look,
     messages, profile, rooms, search, travel, v1, worlds,
@@ -235,6 +235,7 @@ fn api() -> OpenApiRouter<AppState> {
         .merge(travel::router())
         .merge(roles::router())
         .merge(dead_letters::router())
+        .merge(faults::router())
         .merge(stats::router())
         .merge(companions::router())
         .merge(team::router())

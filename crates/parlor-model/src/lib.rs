@@ -20,6 +20,7 @@ pub mod encoding;
 pub mod envelope;
 pub mod feed;
 pub mod id;
+pub mod injected_fault;
 pub mod json_schema;
 pub mod latency;
 pub mod line_changes;

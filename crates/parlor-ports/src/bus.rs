@@ -6,6 +6,7 @@
 //! restart of its process; then the outbox row of an envelope stays until the delivery is settled.
 
 use crate::error::PortResult;
+use crate::faults::FaultSwitches;
 use crate::server::ServerReport;
 use crate::store::StoreIdentity;
 use async_trait::async_trait;
@@ -223,6 +224,19 @@ pub trait Bus: Send + Sync {
     /// Retryable when the bus is away; then some may be gone.
     async fn remove(&self, world: &Slug, inboxes: &[String]) -> PortResult<()>;
 
+    /// Takes away all that was declared for a world, with what waits there and its dead letters.
+    ///
+    /// # Errors
+    /// Retryable when the bus is away; then some of it may be gone.
+    async fn tear_down(&self, topology: &Topology) -> PortResult<()> {
+        self.remove(&topology.world, &queues_of(topology)).await
+    }
+
+    /// The switches of faults, where this server was started for them.
+    fn faults(&self) -> Option<&FaultSwitches> {
+        None
+    }
+
     /// Forgets inboxes that somebody else looks after, and leaves them where they are: they are not made
     /// again after a reconnect, and nothing more is sent there from here.
     fn forget(&self, world: &Slug, inboxes: &[String]);
@@ -300,4 +314,11 @@ pub fn dead_letter_id(content: &Result<Arc<Envelope>, ForeignMessage>) -> EventI
             &foreign.body,
         )),
     }
+}
+
+/// The inboxes of a topology, and where its dead letters lie.
+#[must_use]
+pub fn queues_of(topology: &Topology) -> Vec<String> {
+    let inboxes = topology.inboxes.iter().map(|binding| binding.inbox.clone());
+    inboxes.chain([topology.dead_letters.clone()]).collect()
 }

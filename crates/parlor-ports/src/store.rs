@@ -351,6 +351,9 @@ pub struct StoreIdentity {
 /// What an operator and the commands need.
 #[async_trait]
 pub trait Upkeep: Send + Sync {
+    /// The process is about to end: a store that lets writes wait for each other stops doing so.
+    fn hurry(&self) {}
+
     /// For people: `sqlite`, `postgres`.
     fn name(&self) -> &'static str;
 

@@ -45,6 +45,8 @@ mod row;
 mod schema;
 mod statement;
 mod store;
+mod transfer;
 mod travel;
 
+pub use schema::schema_version;
 pub use store::{PostgresOptions, PostgresStore};

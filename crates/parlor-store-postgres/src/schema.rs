@@ -33,6 +33,28 @@ fn migration(file: &'static File<'static>) -> Migration {
     )
 }
 
+/// The number of the latest migration that this program has.
+#[must_use]
+pub fn schema_version() -> i64 {
+    MIGRATIONS
+        .iter()
+        .map(|migration| migration.version)
+        .max()
+        .unwrap_or_default()
+}
+
+/// The tables that the migrations make, in that order.
+pub(crate) fn tables() -> Vec<&'static str> {
+    let mut migrations: Vec<_> = MIGRATIONS.iter().collect();
+    migrations.sort_by_key(|migration| migration.version);
+    let lines = migrations
+        .into_iter()
+        .flat_map(|migration| migration.sql.as_str().lines());
+    lines
+        .filter_map(|line| line.strip_prefix("CREATE TABLE ")?.split(' ').next())
+        .collect()
+}
+
 /// One process migrates at a time.
 const LOCK_SQL: &str = "SELECT pg_advisory_xact_lock(hashtextextended('parlor migrations', 0))";
 

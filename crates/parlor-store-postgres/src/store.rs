@@ -7,6 +7,7 @@ use crate::error::{is_disconnect, port_error};
 use crate::pooler::{self, Connector};
 use parking_lot::Mutex;
 use parlor_model::Clock;
+use parlor_ports::faults::FaultSwitches;
 use parlor_ports::{PortError, PortResult};
 use sqlx::postgres::{PgConnectOptions, PgConnection, PgPool, PgPoolOptions};
 use sqlx::{ConnectOptions, Connection, SqlStr};
@@ -68,6 +69,7 @@ pub struct PostgresStore {
     pub(crate) schema: Option<Arc<str>>,
     pub(crate) recent: Arc<Recent>,
     pub(crate) bundles: Arc<Bundles>,
+    pub(crate) faults: Option<Arc<FaultSwitches>>,
     answer_timeout: Duration,
     connector: Arc<Connector>,
     /// `host:port/database`, for messages.
@@ -104,11 +106,18 @@ impl PostgresStore {
             schema: options.schema.map(Into::into),
             recent: Arc::default(),
             bundles: Arc::default(),
+            faults: None,
             answer_timeout: options.answer_timeout,
             connector: Arc::new(connector),
             place,
             broken_at,
         })
+    }
+
+    /// The same store, which commits no step while these switches say that the disk is full.
+    #[must_use]
+    pub fn with_faults(self, faults: Option<Arc<FaultSwitches>>) -> Self {
+        Self { faults, ..self }
     }
 
     /// Makes a connection of its own, outside the pool.

@@ -23,7 +23,7 @@
 //! **Lines that are not kept** (`?lines=passing`) never come to the database: [`ephemeral`].
 //!
 //! Where to change what: a column in `migrations/` (a new file; an applied one never changes),
-//! [`codec`] and the queries beside it; a query in the module of its trait. Hot queries are in the
+//! [`codec`] and the queries beside it, and [`transfer`] where PostgreSQL has it otherwise; a query in the module of its trait. Hot queries are in the
 //! test that reads their plan (`plan.rs`).
 
 mod any_result;
@@ -42,11 +42,14 @@ mod migrate;
 mod options;
 #[cfg(test)]
 mod plan;
+mod ration;
 mod readers;
 mod store;
+mod transfer;
 mod travel;
 mod writer;
 
 pub use backup::{backup, check_file};
 pub use options::{LineRetention, Location, SqliteOptions};
 pub use store::SqliteStore;
+pub use transfer::{PostgresRows, import_dump};

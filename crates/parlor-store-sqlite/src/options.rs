@@ -36,6 +36,9 @@ pub struct SqliteOptions {
     pub readers: usize,
     /// Whether what is said is kept.
     pub lines: LineRetention,
+    /// Writes as little as it can, for a memory card: commits of a busy server wait for each other, and what roles
+    /// tell of themselves stays in memory.
+    pub spares_disk: bool,
 }
 
 impl SqliteOptions {
@@ -47,6 +50,7 @@ impl SqliteOptions {
             synchronous_full: false,
             readers: READERS,
             lines: LineRetention::Kept,
+            spares_disk: false,
         }
     }
 

@@ -8,7 +8,9 @@ use crate::options::{LineRetention, Location, SqliteOptions};
 use crate::readers::{ReadWork, Readers};
 use crate::writer::{Tx, Writer};
 use parlor_model::Clock;
+use parlor_ports::faults::FaultSwitches;
 use parlor_ports::recent_messages::RecentMessages;
+use parlor_ports::store::Upkeep;
 use parlor_ports::{PortError, PortResult};
 use rusqlite::Connection;
 use std::sync::Arc;
@@ -23,6 +25,9 @@ pub struct SqliteStore {
     pub(crate) recent: Arc<RecentMessages>,
     /// What is said, where it is not kept.
     pub(crate) ephemeral: Option<Arc<EphemeralStore>>,
+    /// Where roles tell of themselves, if not here: in memory, to spare the disk.
+    roles: Option<Arc<Self>>,
+    faults: Option<Arc<FaultSwitches>>,
     options: SqliteOptions,
 }
 
@@ -39,22 +44,49 @@ impl SqliteStore {
             Location::File(path) => format!("open '{}'", path.display()),
         };
         let chosen = options.clone();
+        let roles = if options.spares_disk {
+            let roles = Box::pin(Self::open(SqliteOptions::memory(), clock.clone())).await?;
+            roles.migrate().await?;
+            Some(Arc::new(roles))
+        } else {
+            None
+        };
         let passes = options.lines == LineRetention::Passing;
         let ephemeral = passes.then(|| Arc::new(EphemeralStore::new(clock.clone())));
-        tokio::task::spawn_blocking(move || Writer::start(connect::writer(&chosen)?, clock))
-            .await
-            .map_err(|error| PortError::terminal(&doing, error))?
-            .map(|writer| Self {
-                writer,
-                readers: match &options.location {
-                    Location::Memory => None,
-                    Location::File(path) => Some(Readers::new(path.clone(), options.readers)),
-                },
-                recent: Arc::default(),
-                ephemeral,
-                options,
-            })
-            .map_err(|fault| fault.at(&doing))
+        tokio::task::spawn_blocking(move || {
+            Writer::start(connect::writer(&chosen)?, clock, chosen.spares_disk)
+        })
+        .await
+        .map_err(|error| PortError::terminal(&doing, error))?
+        .map(|writer| Self {
+            writer,
+            readers: match &options.location {
+                Location::Memory => None,
+                Location::File(path) => Some(Readers::new(path.clone(), options.readers)),
+            },
+            recent: Arc::default(),
+            ephemeral,
+            roles,
+            faults: None,
+            options,
+        })
+        .map_err(|fault| fault.at(&doing))
+    }
+
+    /// The same store, which refuses to write while these switches say that the disk is full.
+    #[must_use]
+    pub fn with_faults(self, faults: Option<Arc<FaultSwitches>>) -> Self {
+        Self { faults, ..self }
+    }
+
+    /// Refuses while the disk is said to be full.
+    pub(crate) fn has_room(&self) -> PortResult<()> {
+        self.faults.as_ref().map_or(Ok(()), |faults| faults.disk())
+    }
+
+    /// The store in which roles tell of themselves.
+    pub(crate) fn of_roles(&self) -> &Self {
+        self.roles.as_deref().unwrap_or(self)
     }
 
     /// True for a file.
@@ -86,6 +118,7 @@ impl SqliteStore {
         doing: &str,
         mut work: impl FnMut(&mut Tx<'_>) -> Result<T> + Send + 'static,
     ) -> PortResult<T> {
+        self.has_room()?;
         let work = Box::new(move |tx: &mut Tx<'_>| work(tx).map(AnyResult::new));
         let result = self.writer.write(work).await;
         result.map(AnyResult::take).map_err(|fault| fault.at(doing))

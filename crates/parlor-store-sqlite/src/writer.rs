@@ -5,12 +5,14 @@ use crate::checkpoints::Checkpoints;
 use crate::codec;
 use crate::erase::{self, Eraser, Turn};
 use crate::fault::{Fault, Result};
+use crate::ration::CommitRation;
 use foldhash::{HashMap, HashMapExt};
 use parking_lot::MutexGuard;
 use parlor_model::Clock;
 use rusqlite::{Connection, OptionalExtension, params};
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::{mpsc, oneshot, watch};
 
 /// Requests that may wait; more callers wait outside.
@@ -125,17 +127,24 @@ enum WriteRequest {
 pub(crate) struct Writer {
     requests: mpsc::Sender<WriteRequest>,
     commits: watch::Receiver<u64>,
+    /// Commits are held to a [`CommitRation`].
+    is_rationed: Arc<AtomicBool>,
 }
 
 impl Writer {
     /// Starts the thread, and for a file those that move its log and erase what was deleted.
-    pub(crate) fn start(conn: Connection, clock: Arc<dyn Clock>) -> Result<Self> {
+    pub(crate) fn start(
+        conn: Connection,
+        clock: Arc<dyn Clock>,
+        spares_disk: bool,
+    ) -> Result<Self> {
         let file = conn.path().filter(|path| !path.is_empty()).map(Path::new);
         let turn = Turn::default();
         let checkpoints = file.map(Checkpoints::start);
         let eraser = file.map(|path| Eraser::start(path, turn.clone()));
         let (requests, inbox) = mpsc::channel(QUEUE_MAX);
         let (notify, commits) = watch::channel(0);
+        let is_rationed = Arc::new(AtomicBool::new(spares_disk));
         let service = Service {
             checkpoints: checkpoints.transpose()?,
             eraser: eraser.transpose()?,
@@ -144,12 +153,23 @@ impl Writer {
             clock,
             notify,
             worlds: HashMap::new(),
+            ration: CommitRation::new(),
+            is_rationed: is_rationed.clone(),
         };
         std::thread::Builder::new()
             .name("parlor-sqlite".to_owned())
             .spawn(move || service.run(inbox))
             .map_err(|error| Fault::Away(format!("no thread for the writer: {error}")))?;
-        Ok(Self { requests, commits })
+        Ok(Self {
+            requests,
+            commits,
+            is_rationed,
+        })
+    }
+
+    /// From now on no commit waits to spare the disk.
+    pub(crate) fn hurry(&self) {
+        self.is_rationed.store(false, Ordering::Relaxed);
     }
 
     /// Runs `work` in a transaction, perhaps with others', and gives its result after the commit.
@@ -207,6 +227,8 @@ struct Service {
     /// Worlds keep their number for ever; forgotten when a transaction is undone, as it may have
     /// made one.
     worlds: HashMap<String, i64>,
+    ration: CommitRation,
+    is_rationed: Arc<AtomicBool>,
 }
 
 /// Why a transaction was undone.
@@ -221,6 +243,10 @@ impl Service {
     fn run(mut self, mut inbox: mpsc::Receiver<WriteRequest>) {
         let mut group = Vec::with_capacity(GROUP_MAX);
         while let Some(first) = inbox.blocking_recv() {
+            let is_rationed = self.is_rationed.load(Ordering::Relaxed);
+            if is_rationed {
+                std::thread::sleep(self.ration.wait(std::time::Instant::now()));
+            }
             let mut next = Some(first);
             let mut other = None;
             while let Some(request) = next.take() {
@@ -233,7 +259,12 @@ impl Service {
                 }
             }
             if !group.is_empty() {
+                let changes = self.conn.total_changes();
                 self.write(&mut group);
+                // Most requests of a quiet server only look whether there is something to do.
+                if is_rationed && self.conn.total_changes() > changes {
+                    self.ration.spend(std::time::Instant::now());
+                }
             }
             match other {
                 Some(WriteRequest::Alone(work)) => {

@@ -35,6 +35,8 @@ pub(super) enum Rule {
 
 pub(super) const RULES: &[(&str, Rule)] = &[
     ("DELETE /api/characters/id/{id}", Owner),
+    ("DELETE /api/faults", Operator),
+    ("DELETE /api/faults/{kind}", Operator),
     ("DELETE /api/worlds/{world}/characters/{slug}", Operator),
     ("DELETE /me", SignedIn),
     ("DELETE /me/check-ins/{id}", Owner),
@@ -68,6 +70,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /api/dead-letters", Look),
     ("GET /api/directory", Look),
     ("GET /api/events", Look),
+    ("GET /api/faults", Public),
     ("GET /api/feeds/{name}", Look),
     ("GET /api/feeds/{name}/profile", Look),
     ("GET /api/messages/{id}", Public),
@@ -169,6 +172,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /validate", SignedIn),
     ("PUT /api/characters/id/{id}/picture", Owner),
     ("PUT /api/chatroom/team", SignedIn),
+    ("PUT /api/faults/{kind}", Operator),
     ("PUT /me/check-ins/{id}", Owner),
     ("PUT /me/memories/{id}", Owner),
     ("PUT /me/password", SignedIn),

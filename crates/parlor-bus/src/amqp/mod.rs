@@ -125,6 +125,13 @@ impl Bus for AmqpBus {
         topology::delete(&session.connection, inboxes).await
     }
 
+    async fn tear_down(&self, topology: &Topology) -> PortResult<()> {
+        self.remove(&topology.world, &parlor_ports::bus::queues_of(topology))
+            .await?;
+        let session = self.core.session(Some(OUTAGE_MAX)).await?;
+        topology::delete_exchange(&session.connection, &topology.exchange).await
+    }
+
     fn forget(&self, world: &Slug, inboxes: &[String]) {
         self.core.topologies.lock().forget(world, inboxes);
     }

@@ -4,7 +4,8 @@ use super::fault;
 use super::wire::{long, short};
 use futures::{TryStreamExt, stream};
 use lapin::options::{
-    ExchangeDeclareOptions, QueueBindOptions, QueueDeclareOptions, QueueDeleteOptions,
+    ExchangeDeclareOptions, ExchangeDeleteOptions, QueueBindOptions, QueueDeclareOptions,
+    QueueDeleteOptions,
 };
 use lapin::types::{AMQPValue, FieldTable, MAX_SHORT_STRING_LENGTH, ShortString};
 use lapin::{Channel, Connection};
@@ -202,6 +203,19 @@ pub(super) async fn delete(connection: &Connection, inboxes: &[String]) -> PortR
             let deleted = channel.queue_delete(short(inbox), QueueDeleteOptions::default());
             async { deleted.await.map(|_| ()) }
         })
+        .await
+        .map_err(failed)
+}
+
+/// Deletes an exchange, unless it is the broker's own.
+pub(super) async fn delete_exchange(connection: &Connection, name: &str) -> PortResult<()> {
+    if name.is_empty() || name.starts_with("amq.") {
+        return Ok(());
+    }
+    let failed = |error| fault::passing("can't delete an exchange", &error);
+    let channel = connection.create_channel().await.map_err(failed)?;
+    channel
+        .exchange_delete(short(name), ExchangeDeleteOptions::default())
         .await
         .map_err(failed)
 }

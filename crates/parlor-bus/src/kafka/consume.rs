@@ -332,6 +332,15 @@ impl ConsumerContext for RebalanceListener {
 
     /// Partitions come, with what their last owner had settled out of order.
     fn post_rebalance(&self, consumer: &BaseConsumer<Self>, rebalance: &Rebalance<'_>) {
+        let held = consumer
+            .assignment()
+            .map(|list| places(&list))
+            .unwrap_or_default();
+        let held: Vec<_> = held
+            .iter()
+            .map(|(topic, partition)| format!("{topic}/{partition}"))
+            .collect();
+        tracing::info!(bus = "kafka", group = %self.0.group, "has {} partitions now: {}", held.len(), held.join(" "));
         let Rebalance::Assign(list) = rebalance else {
             return;
         };

@@ -42,6 +42,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
         pace: None,
         trigger: Trigger::default(),
         schedule: None,
+        faults: Vec::new(),
         routing: Routing {
             prefix: String::new(),
             inbox: InboxKind::Character,

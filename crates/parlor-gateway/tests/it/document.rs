@@ -208,6 +208,8 @@ async fn every_route_of_the_api_is_documented() {
         names,
         [
             "DELETE /api/characters/id/{id}",
+            "DELETE /api/faults",
+            "DELETE /api/faults/{kind}",
             "DELETE /api/worlds/{world}/characters/{slug}",
             "DELETE /me",
             "DELETE /me/check-ins/{id}",
@@ -241,6 +243,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/dead-letters",
             "GET /api/directory",
             "GET /api/events",
+            "GET /api/faults",
             "GET /api/feeds/{name}",
             "GET /api/feeds/{name}/profile",
             "GET /api/messages/{id}",
@@ -344,6 +347,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /validate",
             "PUT /api/characters/id/{id}/picture",
             "PUT /api/chatroom/team",
+            "PUT /api/faults/{kind}",
             "PUT /me/check-ins/{id}",
             "PUT /me/memories/{id}",
             "PUT /me/password",
@@ -386,6 +390,8 @@ async fn every_operation_answers_as_documented() {
             // Nobody here talks with people.
             || ["/characters/id/", "/memories/", "/check-ins/"].iter().any(|part| operation.path.contains(part))
             || good.text.contains("no_talks_here")
+            // It was not started for faults.
+            || (operation.path.starts_with("/api/faults") && operation.method != "GET")
             || operation.path.starts_with("/me/rooms")
             || (operation.path == "/api/characters" && operation.method == "POST")
             || good.status.is_success();

@@ -84,6 +84,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
             ..Trigger::default()
         },
         schedule: None,
+        faults: Vec::new(),
         routing: Routing {
             prefix: String::new(),
             inbox: InboxKind::Character,

@@ -62,6 +62,9 @@ pub struct WorldFile {
     /// When a world with start = "cron" starts conversations.
     #[schemars(with = "ScheduleTable")]
     pub schedule: Option<ScheduleTable>,
+    /// What goes wrong on purpose, on a server that was started with --faults.
+    #[schemars(length(max = 100))]
+    pub faults: Vec<crate::injected_fault::FaultTable>,
 }
 
 /// [world]: name, title, rules of entry.

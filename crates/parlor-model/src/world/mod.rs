@@ -26,6 +26,7 @@ pub use visiting::{Face, Stage, Visiting, WhenWatched};
 
 use crate::card::{Card, Visibility};
 use crate::crisis::CrisisHelp;
+use crate::injected_fault::InjectedFault;
 use crate::name::{Name, Slug};
 use crate::prompt::Setting;
 use chrono::{DateTime, Utc};
@@ -56,6 +57,8 @@ pub struct World {
     pub trigger: Trigger,
     /// The times at which it starts, where its trigger goes by them.
     pub schedule: Option<Schedule>,
+    /// What goes wrong on purpose, where the server allows that.
+    pub faults: Vec<InjectedFault>,
     /// Names on the bus.
     pub routing: Routing,
     /// What a character remembers.
@@ -352,6 +355,8 @@ pub struct WorldParts {
     pub trigger: Trigger,
     /// See [`World::schedule`].
     pub schedule: Option<Schedule>,
+    /// See [`World::faults`].
+    pub faults: Vec<InjectedFault>,
     /// See [`World::routing`].
     pub routing: Routing,
     /// See [`World::memory`].
@@ -393,6 +398,7 @@ impl World {
             pace: parts.pace,
             trigger: parts.trigger,
             schedule: parts.schedule,
+            faults: parts.faults,
             routing: parts.routing,
             memory: parts.memory,
             mechanics: parts.mechanics,

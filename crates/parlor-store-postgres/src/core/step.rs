@@ -117,6 +117,9 @@ impl StepStore for PostgresStore {
         if steps.iter().all(Effects::is_empty) {
             return Ok(vec![CommitOutcome::Applied; steps.len()]);
         }
+        self.faults
+            .as_ref()
+            .map_or(Ok(()), |faults| faults.disk())?;
         self.renew_partitions().await;
         if steps.iter().any(Effects::is_journey) {
             return self.commit_journeys(steps).await;

@@ -26,29 +26,31 @@ const LOOK_AFTER: &str = "INSERT INTO presence (id, report, began_at, supervised
 impl Presence for SqliteStore {
     async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()> {
         let (json, began) = (encode(report), codec::micros(report.started_at));
-        self.write("keep what a role tells", move |tx| {
-            forget(tx, now)?;
-            tx.conn.prepare_cached(BEAT)?.execute(params![
-                bytes(&id),
-                json,
-                began,
-                codec::micros(now)
-            ])?;
-            Ok(())
-        })
-        .await
+        self.of_roles()
+            .write("keep what a role tells", move |tx| {
+                forget(tx, now)?;
+                tx.conn.prepare_cached(BEAT)?.execute(params![
+                    bytes(&id),
+                    json,
+                    began,
+                    codec::micros(now)
+                ])?;
+                Ok(())
+            })
+            .await
     }
 
     async fn leave(&self, id: Uuid) -> PortResult<()> {
-        self.write("let a role leave", move |tx| {
-            let alone = "DELETE FROM presence WHERE id = ?1 AND supervised_at IS NULL";
-            let supervised = "UPDATE presence SET ended = 1 WHERE id = ?1";
-            for sql in [alone, supervised] {
-                tx.conn.prepare_cached(sql)?.execute(params![bytes(&id)])?;
-            }
-            Ok(())
-        })
-        .await
+        self.of_roles()
+            .write("let a role leave", move |tx| {
+                let alone = "DELETE FROM presence WHERE id = ?1 AND supervised_at IS NULL";
+                let supervised = "UPDATE presence SET ended = 1 WHERE id = ?1";
+                for sql in [alone, supervised] {
+                    tx.conn.prepare_cached(sql)?.execute(params![bytes(&id)])?;
+                }
+                Ok(())
+            })
+            .await
     }
 
     async fn look_after(
@@ -60,52 +62,56 @@ impl Presence for SqliteStore {
             .iter()
             .map(|(id, report)| (*id, encode(report), codec::micros(report.started_at)))
             .collect();
-        self.write("look after roles", move |tx| {
-            forget(tx, now)?;
-            let mut keep = tx.conn.prepare_cached(LOOK_AFTER)?;
-            let now = codec::micros(now);
-            roles
-                .iter()
-                .map(|(id, json, began)| {
-                    let values = params![bytes(id), json, began, now];
-                    Ok(wanted(keep.query_row(values, |row| row.get(0))?))
-                })
-                .collect()
-        })
-        .await
+        self.of_roles()
+            .write("look after roles", move |tx| {
+                forget(tx, now)?;
+                let mut keep = tx.conn.prepare_cached(LOOK_AFTER)?;
+                let now = codec::micros(now);
+                roles
+                    .iter()
+                    .map(|(id, json, began)| {
+                        let values = params![bytes(id), json, began, now];
+                        Ok(wanted(keep.query_row(values, |row| row.get(0))?))
+                    })
+                    .collect()
+            })
+            .await
     }
 
     async fn give_up(&self, ids: &[Uuid]) -> PortResult<()> {
         let ids = ids.to_vec();
-        self.write("forget roles", move |tx| {
-            let mut delete = tx
-                .conn
-                .prepare_cached("DELETE FROM presence WHERE id = ?1")?;
-            for id in &ids {
-                delete.execute(params![bytes(id)])?;
-            }
-            Ok(())
-        })
-        .await
+        self.of_roles()
+            .write("forget roles", move |tx| {
+                let mut delete = tx
+                    .conn
+                    .prepare_cached("DELETE FROM presence WHERE id = ?1")?;
+                for id in &ids {
+                    delete.execute(params![bytes(id)])?;
+                }
+                Ok(())
+            })
+            .await
     }
 
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>> {
-        self.read("list roles", move |conn| roles(conn, limit))
+        self.of_roles()
+            .read("list roles", move |conn| roles(conn, limit))
             .await
     }
 
     async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
-        self.write("keep what is wanted of a role", move |tx| {
-            let set = "UPDATE presence SET stopped = ?2 WHERE id = ?1 RETURNING 1";
-            let stopped = wanted == DesiredState::Stopped;
-            let known = tx
-                .conn
-                .prepare_cached(set)?
-                .query_row(params![bytes(&id), stopped], |_| Ok(()))
-                .optional()?;
-            Ok(known.is_some())
-        })
-        .await
+        self.of_roles()
+            .write("keep what is wanted of a role", move |tx| {
+                let set = "UPDATE presence SET stopped = ?2 WHERE id = ?1 RETURNING 1";
+                let stopped = wanted == DesiredState::Stopped;
+                let known = tx
+                    .conn
+                    .prepare_cached(set)?
+                    .query_row(params![bytes(&id), stopped], |_| Ok(()))
+                    .optional()?;
+                Ok(known.is_some())
+            })
+            .await
     }
 }
 

@@ -54,6 +54,7 @@ impl StepStore for SqliteStore {
             return Ok(Vec::new());
         }
         if let Some(ephemeral) = &self.ephemeral {
+            self.has_room()?;
             return ephemeral.commit(steps).map_err(|fault| fault.at(DOING));
         }
         let steps: Vec<_> = steps

@@ -19,6 +19,10 @@ const KEY_LIFE: TimeDelta = TimeDelta::days(1);
 
 #[async_trait]
 impl Upkeep for SqliteStore {
+    fn hurry(&self) {
+        self.writer.hurry();
+    }
+
     fn name(&self) -> &'static str {
         "sqlite"
     }

@@ -1,6 +1,7 @@
 //! What operators look at and control.
 
 pub(crate) mod dead_letters;
+pub(crate) mod faults;
 pub(crate) mod health;
 pub(crate) mod inboxes;
 pub(crate) mod inspect;

@@ -5,6 +5,7 @@ use super::cast::{self, CheckedCast};
 use super::document::Document;
 use super::findings::{Diagnosis, Findings, list, nearest, shorten};
 use super::{Vocabulary, crisis, dialects, faces, places, routes};
+use crate::injected_fault::{FaultTable, InjectedFault};
 use crate::json_schema::escape;
 use crate::name::Slug;
 use crate::world::file::{LlmTable, ScheduleTable, WorldFile};
@@ -49,6 +50,7 @@ impl CheckContext<'_> {
         self.mechanics(&file.mechanics, &dialects, &cast, findings);
         self.sessions(&file.mechanics, file.world.access, findings);
         let schedule = self.schedule(file.schedule.as_ref(), file.trigger.start, findings);
+        let faults = self.faults(&file.faults, findings);
         let topics = self.topics(&file.topics, findings);
         self.model(file.llm.model.as_deref(), "/llm/model", findings);
         let crisis = crisis::check(self, &file.crisis, findings);
@@ -74,6 +76,7 @@ impl CheckContext<'_> {
                 port: file.trigger.port,
             },
             schedule,
+            faults,
             routing: routing?,
             memory: Memory {
                 window: file.memory.window,
@@ -208,6 +211,20 @@ impl CheckContext<'_> {
             checked.push(topic);
         }
         checked
+    }
+
+    fn faults(&self, tables: &[FaultTable], findings: &mut Findings) -> Vec<InjectedFault> {
+        let mut faults = Vec::new();
+        for (index, table) in tables.iter().enumerate() {
+            match table.checked() {
+                Ok(fault) => faults.push(fault),
+                Err(wrong) => findings
+                    .add(self.at(&format!("/faults/{index}/{}", wrong.key)), || {
+                        wrong.to_string()
+                    }),
+            }
+        }
+        faults
     }
 
     fn schedule(

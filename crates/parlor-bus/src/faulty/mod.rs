@@ -1,0 +1,185 @@
+//! A bus in front of another one, which acts out the faults that are switched on. The broker behind it, and whoever
+//! shares that, notice nothing. It keeps the port's promise that what was accepted is delivered at least once.
+
+mod subscription;
+
+use self::subscription::FaultySubscription;
+use async_trait::async_trait;
+use bytes::Bytes;
+use parlor_model::Slug;
+use parlor_model::injected_fault::FaultKind;
+use parlor_model::world::Topology;
+use parlor_ports::bus::{
+    Bus, BusCapabilities, DeadLetter, InboxStatus, OutgoingEnvelope, Ownership, SubscribeOptions,
+    Subscription,
+};
+use parlor_ports::faults::FaultSwitches;
+use parlor_ports::server::ServerReport;
+use parlor_ports::store::StoreIdentity;
+use parlor_ports::{PortError, PortResult};
+use std::sync::Arc;
+use std::time::Duration;
+
+/// How often the switches are looked at by whoever waits for one.
+const LOOK_EVERY: Duration = Duration::from_millis(50);
+
+/// A bus that fails on request.
+pub struct FaultyBus {
+    inner: Arc<dyn Bus>,
+    link: BrokerLink,
+}
+
+/// The way to the broker, as the switches have it.
+#[derive(Clone)]
+struct BrokerLink {
+    switches: Arc<FaultSwitches>,
+}
+
+impl BrokerLink {
+    fn is_on(&self, kind: FaultKind) -> bool {
+        self.switches.on(kind).is_some()
+    }
+
+    fn is_down(&self) -> bool {
+        self.is_on(FaultKind::Cut) || self.is_on(FaultKind::BrokerAway)
+    }
+
+    async fn until(&self, is_over: impl Fn() -> bool) {
+        while !is_over() {
+            tokio::time::sleep(LOOK_EVERY).await;
+        }
+    }
+
+    /// What comes before each call: a cut network lets it wait, a broker that is away refuses it.
+    async fn reach(&self) -> PortResult<()> {
+        self.until(|| !self.is_on(FaultKind::Cut)).await;
+        if self.is_on(FaultKind::BrokerAway) {
+            return Err(PortError::retryable(
+                "the broker is away",
+                "the fault 'broker-away' is switched on",
+            ));
+        }
+        Ok(())
+    }
+}
+
+impl FaultyBus {
+    /// Stands in front of `inner`.
+    #[must_use]
+    pub fn new(inner: Arc<dyn Bus>, switches: Arc<FaultSwitches>) -> Self {
+        Self {
+            inner,
+            link: BrokerLink { switches },
+        }
+    }
+
+    /// Nobody sends again what a bus without a disk has refused, so it is taken, and sent when the broker is back. Until
+    /// then it is safe in the outbox.
+    fn publish_later(&self, batch: Vec<OutgoingEnvelope>) {
+        let (inner, link) = (self.inner.clone(), self.link.clone());
+        tokio::spawn(async move {
+            link.until(|| !link.is_down()).await;
+            inner.publish(&batch).await
+        });
+    }
+}
+
+#[async_trait]
+impl Bus for FaultyBus {
+    async fn publish(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
+        if let Err(away) = self.link.reach().await {
+            if self.inner.capabilities().durable {
+                return vec![Err(away); batch.len()];
+            }
+            self.publish_later(batch.to_vec());
+            return vec![Ok(()); batch.len()];
+        }
+        let results = self.inner.publish(batch).await;
+        let doubled = batch
+            .iter()
+            .filter(|_| self.link.switches.hits(FaultKind::Double).is_some());
+        let doubled: Vec<_> = doubled.cloned().collect();
+        if !doubled.is_empty() {
+            self.inner.publish(&doubled).await;
+        }
+        results
+    }
+
+    async fn subscribe(&self, options: SubscribeOptions) -> PortResult<Box<dyn Subscription>> {
+        Ok(Box::new(FaultySubscription::new(
+            self.inner.subscribe(options).await?,
+            self.link.clone(),
+        )))
+    }
+
+    async fn ping(&self) -> PortResult<()> {
+        self.link.reach().await?;
+        self.inner.ping().await
+    }
+
+    fn faults(&self) -> Option<&FaultSwitches> {
+        Some(&self.link.switches)
+    }
+
+    // All else is as ever, so that one can look at the inboxes while something is wrong.
+
+    fn capabilities(&self) -> BusCapabilities {
+        self.inner.capabilities()
+    }
+
+    async fn declare(&self, topology: &Topology) -> PortResult<()> {
+        self.inner.declare(topology).await
+    }
+
+    async fn claim(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
+        self.inner.claim(mark, store).await
+    }
+
+    async fn owner(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
+        self.inner.owner(mark, store).await
+    }
+
+    async fn disown(&self, mark: &str) -> PortResult<()> {
+        self.inner.disown(mark).await
+    }
+
+    async fn remove(&self, world: &Slug, inboxes: &[String]) -> PortResult<()> {
+        self.inner.remove(world, inboxes).await
+    }
+
+    async fn tear_down(&self, topology: &Topology) -> PortResult<()> {
+        self.inner.tear_down(topology).await
+    }
+
+    fn forget(&self, world: &Slug, inboxes: &[String]) {
+        self.inner.forget(world, inboxes);
+    }
+
+    async fn note(&self, to: &str, correlation: Option<&str>, body: Bytes) -> PortResult<()> {
+        self.inner.note(to, correlation, body).await
+    }
+
+    async fn inboxes(&self, names: &[String]) -> PortResult<Vec<InboxStatus>> {
+        self.inner.inboxes(names).await
+    }
+
+    async fn server_report(&self) -> PortResult<ServerReport> {
+        self.inner.server_report().await
+    }
+
+    async fn dead_letters(&self, world: &Slug, limit: usize) -> PortResult<Vec<DeadLetter>> {
+        self.inner.dead_letters(world, limit).await
+    }
+
+    async fn replay_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64> {
+        self.inner.replay_dead_letters(world, ids).await
+    }
+
+    async fn drop_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64> {
+        self.inner.drop_dead_letters(world, ids).await
+    }
+
+    async fn close(&self) {
+        self.inner.close().await;
+    }
+}

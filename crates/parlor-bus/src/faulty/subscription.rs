@@ -1,0 +1,118 @@
+//! What faults do to messages on their way to a consumer, and to acknowledgements on their way back.
+
+use super::{BrokerLink, LOOK_EVERY};
+use async_trait::async_trait;
+use parlor_model::injected_fault::FaultKind;
+use parlor_ports::PortResult;
+use parlor_ports::bus::{Delivery, Settler, Subscription, Verdict};
+use std::sync::Arc;
+use tokio::time::{Instant, sleep, timeout};
+
+/// A delivery on its way.
+struct HeldDelivery {
+    delivery: Delivery,
+    /// The fault that holds it, and until when.
+    hit: Option<(FaultKind, Instant)>,
+}
+
+pub(super) struct FaultySubscription {
+    inner: Box<dyn Subscription>,
+    link: BrokerLink,
+    /// At most as many as may be unsettled.
+    held: Vec<HeldDelivery>,
+}
+
+impl FaultySubscription {
+    pub(super) fn new(inner: Box<dyn Subscription>, link: BrokerLink) -> Self {
+        Self {
+            inner,
+            link,
+            held: Vec::new(),
+        }
+    }
+
+    fn hold(&mut self, delivery: Delivery) {
+        let kinds = [
+            FaultKind::Lose,
+            FaultKind::Slow,
+            FaultKind::Reorder,
+            FaultKind::Delay,
+        ];
+        let fault = kinds
+            .into_iter()
+            .find_map(|kind| self.link.switches.hits(kind));
+        let hit = fault.map(|fault| (fault.kind, Instant::now() + fault.by.unwrap_or_default()));
+        self.held.push(HeldDelivery { delivery, hit });
+    }
+
+    /// Takes those that are not held any more; one that was lost goes back to the broker.
+    fn arrived(&mut self, max: usize) -> Vec<Delivery> {
+        let (now, link) = (Instant::now(), &self.link);
+        let is_free = |held: &mut HeldDelivery| {
+            held.hit
+                .is_none_or(|(kind, until)| until <= now || !link.is_on(kind))
+        };
+        let (mut arrived, mut lost) = (Vec::new(), Vec::new());
+        for HeldDelivery { delivery, hit } in self.held.extract_if(.., is_free).take(max) {
+            match hit {
+                Some((FaultKind::Lose, _)) => lost.push((delivery, Verdict::Release)),
+                _ => arrived.push(delivery),
+            }
+        }
+        if !lost.is_empty() {
+            let settler = self.inner.settler();
+            tokio::spawn(async move { settler.settle(lost).await });
+        }
+        arrived
+    }
+}
+
+#[async_trait]
+impl Subscription for FaultySubscription {
+    async fn next(&mut self, max: usize) -> PortResult<Vec<Delivery>> {
+        loop {
+            self.link.until(|| !self.link.is_down()).await;
+            let arrived = self.arrived(max);
+            if !arrived.is_empty() {
+                return Ok(arrived);
+            }
+            let is_slow = self.link.is_on(FaultKind::Slow);
+            let most = if is_slow { 1 } else { max };
+            let more = if self.held.is_empty() {
+                self.inner.next(most).await?
+            } else if is_slow {
+                sleep(LOOK_EVERY).await;
+                Vec::new()
+            } else {
+                timeout(LOOK_EVERY, self.inner.next(most))
+                    .await
+                    .unwrap_or(Ok(Vec::new()))?
+            };
+            more.into_iter().for_each(|delivery| self.hold(delivery));
+        }
+    }
+
+    fn settler(&self) -> Arc<dyn Settler> {
+        Arc::new(FaultySettler {
+            inner: self.inner.settler(),
+            link: self.link.clone(),
+        })
+    }
+}
+
+struct FaultySettler {
+    inner: Arc<dyn Settler>,
+    link: BrokerLink,
+}
+
+#[async_trait]
+impl Settler for FaultySettler {
+    /// A broker that is away hears no acknowledgement, and hands the message out again.
+    async fn settle(&self, mut ends: Vec<(Delivery, Verdict)>) -> PortResult<()> {
+        if self.link.reach().await.is_err() {
+            ends.iter_mut()
+                .for_each(|(_, verdict)| *verdict = Verdict::Release);
+        }
+        self.inner.settle(ends).await
+    }
+}

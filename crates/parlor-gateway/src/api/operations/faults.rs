@@ -1,0 +1,205 @@
+//! Faults to switch on, on a server that was started for them.
+
+use crate::extract::{JsonBody, KnownFields, Path};
+use crate::operator::Operator;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use axum::http::StatusCode;
+use chrono::{DateTime, Utc};
+use parlor_model::injected_fault::{FaultKind, FaultTable};
+use parlor_model::world::Pace;
+use parlor_ports::faults::{FaultPeriod, FaultSwitches};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+pub(crate) fn router() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(list_faults, end_faults))
+        .routes(routes!(begin_fault, end_fault))
+}
+
+/// The faults of a server.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Faults {
+    /// It was started with `--faults`.
+    enabled: bool,
+    /// One for each kind; none where they are not enabled.
+    items: Vec<FaultState>,
+}
+
+/// A kind of fault, and whether it is on.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct FaultState {
+    /// `delay`, `double`, `reorder`, `lose`, `cut`, `disk-full`, `slow` or `broker-away`.
+    kind: String,
+    /// What it does.
+    about: String,
+    /// It is on now.
+    on: bool,
+    /// Seconds until it ends by itself, while it is on.
+    seconds_left: Option<i64>,
+    /// Seconds until it begins, where a world file has it still to come.
+    seconds_ahead: Option<i64>,
+    /// How long it holds a message.
+    by: Option<String>,
+    /// Which share of the messages it hits.
+    share: Option<f64>,
+}
+
+/// How a fault is to be; all of it may be left out.
+#[derive(Debug, Default, Deserialize, ToSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schema(example = json!({"for": "20s"}))]
+pub(crate) struct FaultRequest {
+    /// How long it lasts: 30s unless told, 60m at most.
+    #[serde(rename = "for")]
+    lasts: Option<String>,
+    /// How long `delay`, `reorder`, `lose` and `slow` hold a message.
+    by: Option<String>,
+    /// Which share of the messages `delay`, `double`, `reorder` and `lose` hit: above 0, up to 1.
+    share: Option<f64>,
+}
+
+impl KnownFields for FaultRequest {
+    const NAMES: &'static [&'static str] = &["for", "by", "share"];
+}
+
+/// Faults
+///
+/// Which can be switched on, and which are.
+#[utoipa::path(get, path = "/api/faults", tag = "operation",
+    responses((status = 200, body = Faults, description = "As it is now.")))]
+async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
+    faults(&app)
+}
+
+/// Switch a fault on
+///
+/// In the place of one of its kind. It hits all worlds of this server, and ends by itself.
+#[utoipa::path(put, path = "/api/faults/{kind}", tag = "operation",
+    params(("kind" = String, Path, description = "As the list has it.", example = "delay")),
+    request_body = FaultRequest,
+    responses(
+        (status = 200, body = Faults, description = "It is on."),
+        (status = 400, description = "`invalid_json`, `unknown_field`, `wrong_type`"),
+        (status = 403, description = "`cross_site`, `not_operator`, `ops_off`"),
+        (status = 404, description = "`unknown_fault`"),
+        (status = 409, description = "`faults_off`"),
+        (status = 413, description = "`body_too_large`"),
+        (status = 415, description = "`not_json`"),
+        (status = 422, description = "`invalid_fault`"),
+    ))]
+async fn begin_fault(
+    _: Operator,
+    State(app): State<AppState>,
+    Path(kind): Path<String>,
+    JsonBody(FaultRequest { lasts, by, share }): JsonBody<FaultRequest>,
+) -> Result<Json<Faults>, Problem> {
+    let (kind, switches) = (kind_named(&kind)?, switches(&app)?);
+    let fault = FaultTable {
+        kind,
+        after: None,
+        lasts,
+        by,
+        share,
+    }
+    .checked();
+    let fault = fault.map_err(|wrong| Problem::refused("invalid_fault", wrong.to_string()))?;
+    switches.switch_off(Some(kind));
+    switches.plan(fault);
+    tracing::warn!(
+        fault = kind.name(),
+        seconds = fault.lasts.as_secs(),
+        "a fault was switched on"
+    );
+    Ok(faults(&app))
+}
+
+/// End a fault
+///
+/// Also where it is still to come.
+#[utoipa::path(delete, path = "/api/faults/{kind}", tag = "operation",
+    params(("kind" = String, Path, description = "As the list has it.", example = "delay")),
+    responses(
+        (status = 200, body = Faults, description = "It is off."),
+        (status = 403, description = "`cross_site`, `not_operator`, `ops_off`"),
+        (status = 404, description = "`unknown_fault`"),
+        (status = 409, description = "`faults_off`"),
+    ))]
+async fn end_fault(
+    _: Operator,
+    State(app): State<AppState>,
+    Path(kind): Path<String>,
+) -> Result<Json<Faults>, Problem> {
+    let kind = kind_named(&kind)?;
+    switches(&app)?.switch_off(Some(kind));
+    Ok(faults(&app))
+}
+
+/// End all faults
+///
+/// Those that are still to come, too.
+#[utoipa::path(delete, path = "/api/faults", tag = "operation",
+    responses(
+        (status = 200, body = Faults, description = "All are off."),
+        (status = 403, description = "`cross_site`, `not_operator`, `ops_off`"),
+        (status = 409, description = "`faults_off`"),
+    ))]
+async fn end_faults(_: Operator, State(app): State<AppState>) -> Result<Json<Faults>, Problem> {
+    switches(&app)?.switch_off(None);
+    Ok(faults(&app))
+}
+
+fn switches(app: &AppState) -> Result<&FaultSwitches, Problem> {
+    let detail = "this server was not started for faults: start one with parlor up --faults";
+    app.options
+        .bus
+        .faults()
+        .ok_or_else(|| Problem::new(StatusCode::CONFLICT, "faults_off", detail))
+}
+
+fn kind_named(name: &str) -> Result<FaultKind, Problem> {
+    FaultKind::named(name)
+        .map_err(|detail| Problem::new(StatusCode::NOT_FOUND, "unknown_fault", detail))
+}
+
+fn faults(app: &AppState) -> Json<Faults> {
+    let periods = app.options.bus.faults().map(FaultSwitches::periods);
+    let now = app.options.clock.now();
+    let items = periods
+        .as_ref()
+        .map(|periods| FaultKind::ALL.map(|kind| state(kind, periods, now)));
+    Json(Faults {
+        enabled: items.is_some(),
+        items: items.into_iter().flatten().collect(),
+    })
+}
+
+fn state(kind: FaultKind, periods: &[FaultPeriod], now: DateTime<Utc>) -> FaultState {
+    let next = periods
+        .iter()
+        .filter(|period| period.fault.kind == kind)
+        .min_by_key(|period| period.from);
+    let on = next.is_some_and(|period| period.from <= now);
+    let seconds_until = |time: DateTime<Utc>| ((time - now).num_milliseconds() + 999) / 1000;
+    FaultState {
+        kind: kind.name().to_owned(),
+        about: kind.about().to_owned(),
+        on,
+        seconds_left: next
+            .filter(|_| on)
+            .map(|period| seconds_until(period.until)),
+        seconds_ahead: next
+            .filter(|_| !on)
+            .map(|period| seconds_until(period.from)),
+        by: next
+            .and_then(|period| period.fault.by)
+            .map(|by| Pace::new(by).to_string()),
+        share: next.and_then(|period| period.fault.share),
+    }
+}

@@ -1,0 +1,254 @@
+//! Faults that somebody switches on, to see what a server does about them.
+
+use crate::world::Pace;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+
+/// How long a fault lasts where nobody says.
+const LASTS_USUALLY: Duration = Duration::from_secs(30);
+/// No fault is for ever.
+const LASTS_MAX: Duration = Duration::from_hours(1);
+/// Longest time for which a message is held.
+const BY_MAX: Duration = Duration::from_mins(1);
+
+/// What goes wrong.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum FaultKind {
+    /// Messages arrive late.
+    #[default]
+    Delay,
+    /// Messages arrive twice.
+    Double,
+    /// Some messages are overtaken by later ones.
+    Reorder,
+    /// Messages get lost on their way to a consumer, until the broker hands them out again.
+    Lose,
+    /// The network to the broker is cut: no answer, and no error.
+    Cut,
+    /// The disk is full: nothing can be stored.
+    DiskFull,
+    /// Consumers take one message at a time, and take their time.
+    Slow,
+    /// The broker is gone, and refuses everything.
+    BrokerAway,
+}
+
+impl FaultKind {
+    /// All there are.
+    pub const ALL: [Self; 8] = [
+        Self::Delay,
+        Self::Double,
+        Self::Reorder,
+        Self::Lose,
+        Self::Cut,
+        Self::DiskFull,
+        Self::Slow,
+        Self::BrokerAway,
+    ];
+
+    /// What files, commands and routes call it.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        self.words().0
+    }
+
+    /// What it does, for people.
+    #[must_use]
+    pub fn about(self) -> &'static str {
+        self.words().1
+    }
+
+    fn words(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Delay => ("delay", "messages arrive late"),
+            Self::Double => ("double", "messages arrive twice"),
+            Self::Reorder => ("reorder", "some messages are overtaken by later ones"),
+            Self::Lose => (
+                "lose",
+                "messages get lost on their way, until the broker hands them out again",
+            ),
+            Self::Cut => (
+                "cut",
+                "the network to the broker is cut: no answer, and no error",
+            ),
+            Self::DiskFull => ("disk-full", "the disk is full: nothing can be stored"),
+            Self::Slow => (
+                "slow",
+                "consumers take one message at a time, and take their time",
+            ),
+            Self::BrokerAway => ("broker-away", "the broker is gone, and refuses everything"),
+        }
+    }
+
+    /// The kind of this name.
+    ///
+    /// # Errors
+    /// There is none; says which there are.
+    pub fn named(name: &str) -> Result<Self, String> {
+        Self::ALL
+            .into_iter()
+            .find(|kind| kind.name() == name)
+            .ok_or_else(|| {
+                let hint =
+                    crate::world::check::suggest(name, "the faults", Self::ALL.map(Self::name));
+                format!("there is no such fault: {}", hint.unwrap_or_default())
+            })
+    }
+
+    /// For how long it holds a message, and which share of them it hits, unless told otherwise; `None` where that
+    /// means nothing for this kind.
+    fn usual(self) -> (Option<Duration>, Option<f64>) {
+        let seconds = |seconds| Some(Duration::from_secs_f32(seconds));
+        match self {
+            Self::Delay => (seconds(2.0), Some(1.0)),
+            Self::Double => (None, Some(1.0)),
+            Self::Reorder => (seconds(2.0), Some(0.5)),
+            Self::Lose => (seconds(5.0), Some(0.25)),
+            Self::Slow => (seconds(0.5), None),
+            Self::Cut | Self::DiskFull | Self::BrokerAway => (None, None),
+        }
+    }
+}
+
+/// A fault, checked.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct InjectedFault {
+    /// What goes wrong.
+    pub kind: FaultKind,
+    /// How long after it was asked for it begins.
+    pub after: Duration,
+    /// How long until it ends by itself.
+    pub lasts: Duration,
+    /// How long it holds a message, where it does.
+    pub by: Option<Duration>,
+    /// Which share of the messages it hits, where not all alike.
+    pub share: Option<f64>,
+}
+
+/// [[faults]]: something that goes wrong on purpose, on a server that was started with --faults. It hits all
+/// worlds of that server.
+#[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["kind"]))]
+pub struct FaultTable {
+    /// What goes wrong.
+    pub kind: FaultKind,
+    /// How long after the server's start it begins ("10s"). Default: at once.
+    #[schemars(with = "String")]
+    pub after: Option<String>,
+    /// How long it lasts, at most "60m". Default: "30s".
+    #[serde(rename = "for")]
+    #[schemars(with = "String")]
+    pub lasts: Option<String>,
+    /// How long "delay", "reorder", "lose" and "slow" hold a message, at most "1m".
+    #[schemars(with = "String")]
+    pub by: Option<String>,
+    /// Which share of the messages "delay", "double", "reorder" and "lose" hit: above 0, up to 1.
+    #[schemars(with = "f64")]
+    pub share: Option<f64>,
+}
+
+/// What is wrong with one value of a fault.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("'{key}' {problem}")]
+pub struct InvalidFault {
+    /// Which.
+    pub key: &'static str,
+    problem: String,
+}
+
+impl FaultTable {
+    /// The fault that it describes.
+    ///
+    /// # Errors
+    /// A value is out of range, or means nothing for this kind.
+    pub fn checked(&self) -> Result<InjectedFault, InvalidFault> {
+        let (by, share) = self.kind.usual();
+        let needless = [
+            ("by", self.by.is_some() && by.is_none()),
+            ("share", self.share.is_some() && share.is_none()),
+        ];
+        if let Some((key, _)) = needless.into_iter().find(|(_, is)| *is) {
+            let problem = format!(
+                "means nothing for the fault '{}': leave it out",
+                self.kind.name()
+            );
+            return Err(InvalidFault { key, problem });
+        }
+        if self
+            .share
+            .is_some_and(|share| !(share > 0.0 && share <= 1.0))
+        {
+            let problem = "must be above 0 and at most 1: 0.25 is every fourth message".to_owned();
+            return Err(InvalidFault {
+                key: "share",
+                problem,
+            });
+        }
+        Ok(InjectedFault {
+            kind: self.kind,
+            after: time("after", self.after.as_deref(), LASTS_MAX)?.unwrap_or_default(),
+            lasts: time("for", self.lasts.as_deref(), LASTS_MAX)?.unwrap_or(LASTS_USUALLY),
+            by: time("by", self.by.as_deref(), BY_MAX)?.or(by),
+            share: self.share.or(share),
+        })
+    }
+}
+
+fn time(
+    key: &'static str,
+    text: Option<&str>,
+    max: Duration,
+) -> Result<Option<Duration>, InvalidFault> {
+    let read = |text: &str| {
+        let time = text
+            .parse()
+            .map(Pace::duration)
+            .ok()
+            .filter(|time| *time <= max);
+        time.ok_or_else(|| InvalidFault {
+            key,
+            problem: format!(
+                "must be a time with its unit, as 500ms or 20s, and at most {}m",
+                max.as_secs() / 60
+            ),
+        })
+    };
+    text.map(read).transpose()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_kind_has_one_name_everywhere() {
+        for kind in FaultKind::ALL {
+            assert_eq!(serde_json::json!(kind), kind.name());
+            assert_eq!(FaultKind::named(kind.name()), Ok(kind));
+        }
+        assert!(FaultKind::named("duble").unwrap_err().contains("'double'"));
+    }
+
+    #[test]
+    fn what_is_wrong_with_a_fault_is_named() {
+        for (fault, key) in [
+            ("kind = 'cut'\nshare = 0.5", "share"),
+            ("kind = 'lose'\nshare = 25", "share"),
+            ("kind = 'double'\nby = '1s'", "by"),
+            ("kind = 'slow'\nfor = '61m'", "for"),
+            ("kind = 'slow'\nafter = '10'", "after"),
+        ] {
+            assert_eq!(
+                toml::from_str::<FaultTable>(fault)
+                    .unwrap()
+                    .checked()
+                    .unwrap_err()
+                    .key,
+                key
+            );
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! Which faults are switched on in this process. Bus and store look here and act them out.
+
+use crate::error::{PortError, PortResult};
+use chrono::{DateTime, Utc};
+use parking_lot::Mutex;
+use parlor_model::Clock;
+use parlor_model::injected_fault::{FaultKind, InjectedFault};
+use std::sync::Arc;
+
+/// A fault with its time.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct FaultPeriod {
+    /// What.
+    pub fault: InjectedFault,
+    /// When it begins.
+    pub from: DateTime<Utc>,
+    /// When it ends.
+    pub until: DateTime<Utc>,
+    /// Shares of a message that it has not hit yet.
+    owed: f64,
+}
+
+/// The switches of a server that was started for faults.
+pub struct FaultSwitches {
+    clock: Arc<dyn Clock>,
+    periods: Mutex<Vec<FaultPeriod>>,
+}
+
+impl FaultSwitches {
+    /// All off.
+    #[must_use]
+    pub fn new(clock: Arc<dyn Clock>) -> Self {
+        Self {
+            clock,
+            periods: Mutex::default(),
+        }
+    }
+
+    /// Adds a fault, which begins after its `after`.
+    pub fn plan(&self, fault: InjectedFault) {
+        let from = self.clock.now() + fault.after;
+        self.periods.lock().push(FaultPeriod {
+            fault,
+            from,
+            until: from + fault.lasts,
+            owed: 0.0,
+        });
+    }
+
+    /// Ends the faults of one kind, or all; those still to come as well.
+    pub fn switch_off(&self, kind: Option<FaultKind>) {
+        self.periods
+            .lock()
+            .retain(|period| kind.is_some_and(|kind| kind != period.fault.kind));
+    }
+
+    /// Those that are on or still to come.
+    #[must_use]
+    pub fn periods(&self) -> Vec<FaultPeriod> {
+        let (now, mut periods) = (self.clock.now(), self.periods.lock());
+        periods.retain(|period| period.until > now);
+        periods.clone()
+    }
+
+    /// The fault of this kind, while it is on.
+    #[must_use]
+    pub fn on(&self, kind: FaultKind) -> Option<InjectedFault> {
+        self.with_current(kind, |period| Some(period.fault))
+    }
+
+    /// The fault of this kind, if it hits the next message. No dice: a share of 0.25 hits every fourth one.
+    #[must_use]
+    pub fn hits(&self, kind: FaultKind) -> Option<InjectedFault> {
+        self.with_current(kind, |period| {
+            period.owed += period.fault.share.unwrap_or(1.0);
+            (period.owed >= 1.0).then(|| {
+                period.owed -= 1.0;
+                period.fault
+            })
+        })
+    }
+
+    /// What a store asks before it writes.
+    ///
+    /// # Errors
+    /// Retryable while the disk is said to be full.
+    pub fn disk(&self) -> PortResult<()> {
+        match self.on(FaultKind::DiskFull) {
+            Some(_) => Err(PortError::retryable(
+                "can't write",
+                "the disk is full (the fault 'disk-full' is switched on)",
+            )),
+            None => Ok(()),
+        }
+    }
+
+    fn with_current(
+        &self,
+        kind: FaultKind,
+        ask: impl FnOnce(&mut FaultPeriod) -> Option<InjectedFault>,
+    ) -> Option<InjectedFault> {
+        let (now, mut periods) = (self.clock.now(), self.periods.lock());
+        periods
+            .iter_mut()
+            .find(|period| period.fault.kind == kind && (period.from..period.until).contains(&now))
+            .and_then(ask)
+    }
+}

@@ -1,0 +1,167 @@
+//! Taking in everything that another kind of store has kept.
+
+use crate::store::PostgresStore;
+use chrono::{DateTime, Utc};
+use parlor_ports::transfer::{RowSource, TableShape};
+use parlor_ports::{PortError, PortResult};
+use sqlx::{AssertSqlSafe, Connection, Error, PgConnection, SqlStr};
+
+const WHAT: &str = "can't take in the backup";
+
+/// The tables of this schema in the order in which they were made, so each after those that it refers to; their columns.
+const COLUMNS_SQL: &str = "
+SELECT t.relname::text, c.attname::text, format_type(c.atttypid, NULL), c.attidentity <> ''
+FROM pg_class t JOIN pg_attribute c ON c.attrelid = t.oid
+WHERE t.relnamespace = current_schema()::text::regnamespace AND t.relkind IN ('r', 'p') AND NOT t.relispartition
+    AND t.relname = ANY ($1) AND c.attnum > 0 AND NOT c.attisdropped
+ORDER BY array_position($1, t.relname::text), c.attnum";
+/// They have a row from the start.
+const NEVER_EMPTY: [&str; 2] = ["identity", "words_done"];
+/// What is committed from now on comes after all of it.
+const BATCHES_SQL: &str = "
+SELECT setval('change_batches', 1 + GREATEST(0, (SELECT max(seq) FROM messages), (SELECT max(seq) FROM happenings),
+    (SELECT max(seq) FROM conversations)) / 65536)";
+const MONTHS_SQL: &str =
+    "SELECT DISTINCT date_trunc('month', created_at, 'UTC') FROM messages_default";
+
+impl PostgresStore {
+    /// Fills the tables, which must be up to date, with all rows of `source` or with none. `replace` forgets what they hold.
+    ///
+    /// # Errors
+    /// They are not empty, or a row does not fit.
+    pub async fn take_in(&self, source: &dyn RowSource, replace: bool) -> PortResult<()> {
+        let failed = |error: Error| self.failed(WHAT, &error);
+        let mut connection = self.private_connection(WHAT).await?;
+        let begin = self
+            .begin_lent()
+            .unwrap_or_else(|| SqlStr::from_static("BEGIN"));
+        let mut transaction = connection.begin_with(begin).await.map_err(failed)?;
+        let (tables, counters) = shapes(&mut transaction).await.map_err(failed)?;
+        if !replace
+            && let Some(table) = first_with_rows(&mut transaction, &tables)
+                .await
+                .map_err(failed)?
+        {
+            let why = format!(
+                "the store is not empty ({table}): stop the servers and say --replace, which forgets what is in it"
+            );
+            return Err(PortError::terminal("nothing was changed", why));
+        }
+        let names: Vec<_> = tables.iter().map(|table| table.name.as_str()).collect();
+        run(&mut transaction, format!("TRUNCATE {}", names.join(", ")))
+            .await
+            .map_err(failed)?;
+        for table in &tables {
+            self.copy(&mut transaction, table, source).await?;
+        }
+        for (table, column) in counters {
+            let sql = format!(
+                "SELECT setval(pg_get_serial_sequence('{table}', '{column}'), max({column})) FROM {table}"
+            );
+            run(&mut transaction, sql).await.map_err(failed)?;
+        }
+        run(
+            &mut transaction,
+            format!("{BATCHES_SQL}; ANALYZE {}", names.join(", ")),
+        )
+        .await
+        .map_err(failed)?;
+        let months: Vec<DateTime<Utc>> = sqlx::query_scalar(MONTHS_SQL)
+            .fetch_all(&mut *transaction)
+            .await
+            .map_err(failed)?;
+        transaction.commit().await.map_err(failed)?;
+        for month in months {
+            self.ensure_partition(month).await?;
+        }
+        Ok(())
+    }
+
+    async fn copy(
+        &self,
+        connection: &mut PgConnection,
+        table: &TableShape,
+        source: &dyn RowSource,
+    ) -> PortResult<()> {
+        let failed = |error: Error| self.failed(&format!("{WHAT}'s {}", table.name), &error);
+        let columns: Vec<_> = table
+            .columns
+            .iter()
+            .map(|(name, _)| format!("\"{name}\""))
+            .collect();
+        let sql = format!("COPY {} ({}) FROM STDIN", table.name, columns.join(", "));
+        let mut copy = connection.copy_in_raw(&sql).await.map_err(failed)?;
+        let mut pieces = source.rows(table);
+        while let Some(piece) = pieces.recv().await {
+            copy.send(piece?).await.map_err(failed)?;
+        }
+        copy.finish().await.map(drop).map_err(failed)
+    }
+
+    /// Makes the schema that this store works in anew, without tables; or only takes it away.
+    ///
+    /// # Errors
+    /// The store has no schema of its own, or may not do that.
+    pub async fn reset_schema(&self, anew: bool) -> PortResult<()> {
+        const WHAT: &str = "can't make or drop a schema";
+        let schema = self
+            .schema
+            .as_deref()
+            .ok_or_else(|| PortError::terminal(WHAT, "none is named"))?;
+        let make = if anew {
+            format!("CREATE SCHEMA {schema}")
+        } else {
+            String::new()
+        };
+        let mut connection = self.private_connection(WHAT).await?;
+        let sql = format!("DROP SCHEMA IF EXISTS {schema} CASCADE; {make}");
+        run(&mut connection, sql)
+            .await
+            .map_err(|error| self.failed(WHAT, &error))
+    }
+}
+
+/// Parlor's tables, and table and column of each number that counts by itself.
+async fn shapes(
+    connection: &mut PgConnection,
+) -> Result<(Vec<TableShape>, Vec<(String, String)>), Error> {
+    let query = sqlx::query_as(COLUMNS_SQL).bind(crate::schema::tables());
+    let columns: Vec<(String, String, String, bool)> = query.fetch_all(connection).await?;
+    let (mut tables, mut counters) = (Vec::<TableShape>::new(), Vec::new());
+    for (name, column, kind, counts) in columns {
+        counters.extend(counts.then(|| (name.clone(), column.clone())));
+        match tables.last_mut().filter(|table| table.name == name) {
+            Some(table) => table.columns.push((column, kind)),
+            None => tables.push(TableShape {
+                name,
+                columns: vec![(column, kind)],
+            }),
+        }
+    }
+    Ok((tables, counters))
+}
+
+async fn first_with_rows<'t>(
+    connection: &mut PgConnection,
+    tables: &'t [TableShape],
+) -> Result<Option<&'t str>, Error> {
+    for name in tables
+        .iter()
+        .map(|table| table.name.as_str())
+        .filter(|name| !NEVER_EMPTY.contains(name))
+    {
+        let sql = AssertSqlSafe(format!("SELECT EXISTS (SELECT FROM {name})"));
+        if sqlx::query_scalar(sql).fetch_one(&mut *connection).await? {
+            return Ok(Some(name));
+        }
+    }
+    Ok(None)
+}
+
+/// Runs statements in which only names of our own stand.
+async fn run(connection: &mut PgConnection, sql: String) -> Result<(), Error> {
+    sqlx::raw_sql(AssertSqlSafe(sql))
+        .execute(connection)
+        .await
+        .map(drop)
+}

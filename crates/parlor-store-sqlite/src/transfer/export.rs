@@ -1,0 +1,109 @@
+//! The rows of a database, as PostgreSQL's tables take them.
+
+use crate::fault::{Fault, Result};
+use crate::migrate;
+use crate::transfer::{copy_text, functions};
+use parking_lot::Mutex;
+use parlor_ports::PortResult;
+use parlor_ports::transfer::{RowSource, TableShape};
+use rusqlite::Connection;
+use std::path::Path;
+use std::sync::Arc;
+use tokio::sync::mpsc::{Receiver, Sender, channel};
+
+/// Tables that stay empty.
+const LEFT_EMPTY: [&str; 4] = [
+    "line_words",
+    "word_counts",
+    "word_volumes",
+    "outbox_bundles",
+];
+const PIECE_BYTES: usize = 256 << 10;
+const PIECES_AHEAD: usize = 4;
+
+/// A database that nobody else uses, to be read for PostgreSQL.
+pub struct PostgresRows(Arc<Mutex<Connection>>);
+
+impl PostgresRows {
+    /// Opens it, and brings its tables up to date. Blocks.
+    ///
+    /// # Errors
+    /// It can't be read, or is of a newer program.
+    pub fn open(file: &Path) -> PortResult<Self> {
+        let open = || -> Result<Connection> {
+            let mut conn = Connection::open(file)?;
+            migrate::migrate(&mut conn)?;
+            functions::add_to(&conn)?;
+            conn.execute_batch(include_str!("to_postgres.sql"))?;
+            Ok(conn)
+        };
+        let conn = open().map_err(|fault| fault.at("read the backup"))?;
+        Ok(Self(Arc::new(Mutex::new(conn))))
+    }
+}
+
+impl RowSource for PostgresRows {
+    fn rows(&self, table: &TableShape) -> Receiver<PortResult<Vec<u8>>> {
+        let (pieces, receiver) = channel(PIECES_AHEAD);
+        let (conn, table) = (self.0.clone(), table.clone());
+        if !LEFT_EMPTY.contains(&table.name.as_str()) {
+            tokio::task::spawn_blocking(move || {
+                if let Err(fault) = send_rows(&conn.lock(), &table, &pieces) {
+                    // Whoever is gone has an error of their own.
+                    let _ = pieces
+                        .blocking_send(Err(fault.at(&format!("read the backup's {}", table.name))));
+                }
+            });
+        }
+        receiver
+    }
+}
+
+fn send_rows(
+    conn: &Connection,
+    table: &TableShape,
+    pieces: &Sender<PortResult<Vec<u8>>>,
+) -> Result<()> {
+    let send = |piece: String| {
+        pieces
+            .blocking_send(Ok(piece.into_bytes()))
+            .map_err(|_| Fault::Closed)
+    };
+    let mut statement = conn.prepare(&query(conn, table)?)?;
+    let mut rows = statement.query([])?;
+    let mut piece = String::new();
+    while let Some(row) = rows.next()? {
+        for (at, (name, kind)) in table.columns.iter().enumerate() {
+            copy_text::write_field(&mut piece, row.get_ref(at)?, kind)
+                .ok_or_else(|| Fault::Refused(format!("a value of '{name}' is no {kind}")))?;
+            piece.push(if at + 1 == table.columns.len() {
+                '\n'
+            } else {
+                '\t'
+            });
+        }
+        if piece.len() >= PIECE_BYTES {
+            send(std::mem::take(&mut piece))?;
+        }
+    }
+    send(piece)
+}
+
+fn query(conn: &Connection, table: &TableShape) -> Result<String> {
+    let view = format!("postgres_{}", table.name);
+    let has_view = conn
+        .prepare("SELECT 1 FROM sqlite_temp_schema WHERE name = ?1")?
+        .exists([&view])?;
+    let column = |(name, _): &(String, String)| {
+        match name.as_str() {
+        "world" => "iif(typeof(t.world) = 'integer', (SELECT name FROM worlds WHERE id = t.world), t.world)".to_owned(),
+        name => format!("t.\"{name}\""),
+    }
+    };
+    let columns: Vec<_> = table.columns.iter().map(column).collect();
+    let source = if has_view { &view } else { &table.name };
+    Ok(format!(
+        "SELECT {} FROM \"{source}\" AS t",
+        columns.join(", ")
+    ))
+}

@@ -1,0 +1,123 @@
+//! Functions for the views: between a value as one store has it and as the other does. Each gives null for null.
+
+use crate::transfer::copy_text;
+use parlor_model::session::character_id;
+use parlor_model::{Slug, envelope, redelivery};
+use rusqlite::functions::FunctionFlags;
+use rusqlite::types::{Value, ValueRef};
+use rusqlite::{Connection, Error};
+use uuid::Uuid;
+
+/// Numbers that stand for words ([`crate::codec`]), by what they say.
+const WORDS: [(&str, &[&str]); 9] = [
+    (
+        "conversation",
+        &["duet", "side", "group", "scene", "feed", "session"],
+    ),
+    ("status", &["ACTIVE", "CLOSED"]),
+    ("message", &["line", "aside", "scene"]),
+    ("role", &["ai", "user"]),
+    (
+        "happening",
+        &["opened", "closed", "resumed", "paused", "paced", "moved"],
+    ),
+    ("state", &["sent", "arrived"]),
+    ("mover", &["start", "script", "model", "hand"]),
+    ("post", &["post", "reply", "repost"]),
+    (
+        "event",
+        &[
+            envelope::TYPE_OPENING,
+            envelope::TYPE_SAID,
+            envelope::TYPE_OVERHEARD,
+            redelivery::TYPE_AGAIN,
+            envelope::TYPE_WROTE,
+            envelope::TYPE_ANSWERED,
+            envelope::TYPE_ARRIVAL,
+        ],
+    ),
+];
+
+/// Of a first argument that is not null, and a second one that is a text, or empty; `None`: it is no such value.
+type Conversion = fn(ValueRef<'_>, &str) -> Option<Value>;
+
+const FUNCTIONS: [(&str, Conversion); 10] = [
+    ("word", |number, of| {
+        let word = words(of)?.get(usize::try_from(number.as_i64().ok()?).ok()?)?;
+        Some((*word).to_owned().into())
+    }),
+    ("code", |word, of| {
+        let at = words(of)?
+            .iter()
+            .position(|known| word.as_str().is_ok_and(|word| word == *known))?;
+        i64::try_from(at).ok().map(Value::from)
+    }),
+    ("uuid_text", |id, _| {
+        Some(
+            Uuid::from_slice(id.as_blob().ok()?)
+                .ok()?
+                .to_string()
+                .into(),
+        )
+    }),
+    ("rfc3339", |micros, _| {
+        copy_text::rfc3339(micros.as_i64().ok()?).map(Value::from)
+    }),
+    ("json_names", |lines, _| {
+        let names = lines.as_str().ok()?.split_terminator('\n');
+        Some(serde_json::Value::from_iter(names).to_string().into())
+    }),
+    ("character_id", |world, character| {
+        let id = character_id(
+            &Slug::new(world.as_str().ok()?).ok()?,
+            &Slug::new(character).ok()?,
+        );
+        Some(id.to_string().into())
+    }),
+    ("names", |array, _| {
+        copy_text::lines_of(array.as_str().ok()?).map(Value::from)
+    }),
+    // These three are called as the types of columns are.
+    ("as_integer", |field, _| match field {
+        ValueRef::Integer(number) => Some(number.into()),
+        _ => copy_text::integer(field.as_str().ok()?).map(Value::from),
+    }),
+    ("as_real", |field, _| {
+        field.as_str().ok()?.parse::<f64>().ok().map(Value::from)
+    }),
+    ("as_blob", |field, _| {
+        copy_text::bytes(field.as_str().ok()?).map(Value::from)
+    }),
+];
+
+fn words(of: &str) -> Option<&'static [&'static str]> {
+    WORDS
+        .iter()
+        .find(|(name, _)| *name == of)
+        .map(|(_, words)| *words)
+}
+
+/// Lets a connection's statements call them.
+pub(super) fn add_to(conn: &Connection) -> rusqlite::Result<()> {
+    let flags = FunctionFlags::SQLITE_UTF8
+        | FunctionFlags::SQLITE_DETERMINISTIC
+        | FunctionFlags::SQLITE_INNOCUOUS;
+    for (name, convert) in FUNCTIONS {
+        conn.create_scalar_function(name, -1, flags, move |call| {
+            let second = if call.len() > 1 {
+                call.get_raw(1).as_str().unwrap_or_default()
+            } else {
+                ""
+            };
+            match call.get_raw(0) {
+                ValueRef::Null => Ok(Value::Null),
+                first => convert(first, second).ok_or_else(|| {
+                    Error::UserFunctionError(
+                        format!("a value is not what {name}({second}) takes").into(),
+                    )
+                }),
+            }
+        })?;
+    }
+    Ok(())
+}

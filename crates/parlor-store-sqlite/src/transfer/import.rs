@@ -1,0 +1,148 @@
+//! A new database, made of a dump of PostgreSQL.
+
+use crate::fault::{Fault, Result};
+use crate::migrate;
+use crate::transfer::{copy_text, functions};
+use parlor_ports::PortResult;
+use rusqlite::{Connection, params_from_iter};
+use std::io::BufRead;
+use std::path::Path;
+
+/// Every table that is filled, in the order in which they were made.
+const TABLES: &str = "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND name NOT GLOB 'sqlite_*'
+    AND name NOT GLOB 'line_words*' AND name NOT IN ('word_counts', 'word_volumes', 'words_done', 'erasures') ORDER BY rowid";
+/// The latest migration of PostgreSQL's that a dump has had.
+const VERSION: &str = "SELECT max(as_integer(version)) FROM dump._sqlx_migrations";
+
+/// Writes what `script` holds into the empty file `to`. The script is the data of a dump as `pg_restore` prints it, of a
+/// schema whose latest migration is `version`. `scratch` is another empty file, which holds all of it afterwards. Blocks.
+///
+/// # Errors
+/// The dump is none of Parlor's, or of another release, or the files can't be written.
+pub fn import_dump(
+    script: impl BufRead,
+    version: i64,
+    to: &Path,
+    scratch: &Path,
+) -> PortResult<()> {
+    import(script, version, to, scratch).map_err(|fault| fault.at("take in a dump of PostgreSQL"))
+}
+
+fn import(script: impl BufRead, version: i64, to: &Path, scratch: &Path) -> Result<()> {
+    let mut conn = Connection::open(to)?;
+    migrate::migrate(&mut conn)?;
+    functions::add_to(&conn)?;
+    conn.execute("ATTACH ?1 AS dump", [scratch.to_string_lossy()])?;
+    // What breaks off is thrown away.
+    conn.execute_batch("PRAGMA main.journal_mode = OFF; PRAGMA dump.journal_mode = OFF; PRAGMA dump.synchronous = OFF")?;
+    let tx = conn.transaction()?;
+    read_script(&tx, script)?;
+    check_version(&tx, version)?;
+    tx.execute_batch(include_str!("from_postgres.sql"))?;
+    let tables = tx
+        .prepare(TABLES)?
+        .query_map([], |row| row.get(0))?
+        .collect::<rusqlite::Result<Vec<String>>>()?;
+    for table in tables {
+        fill(&tx, &table).map_err(|fault| Fault::Refused(format!("{table}: {fault}")))?;
+    }
+    Ok(tx.commit()?)
+}
+
+/// Puts the rows of each `COPY` into a table of that name in `dump`.
+fn read_script(conn: &Connection, script: impl BufRead) -> Result<()> {
+    let mut insert = None;
+    for line in script.lines() {
+        let line = line.map_err(|error| Fault::Refused(format!("it can't be read: {error}")))?;
+        match &mut insert {
+            Some(_) if line == copy_text::END => insert = None,
+            Some(statement) => drop(rusqlite::Statement::execute(
+                statement,
+                params_from_iter(copy_text::read_row(&line)),
+            )?),
+            None => {
+                let Some((table, columns)) = copy_head(&line) else {
+                    continue;
+                };
+                let (names, values) = (columns.join(", "), vec!["?"; columns.len()].join(", "));
+                conn.execute(
+                    &format!("CREATE TABLE IF NOT EXISTS dump.{table} ({names})"),
+                    [],
+                )?;
+                insert = Some(conn.prepare(&format!(
+                    "INSERT INTO dump.{table} ({names}) VALUES ({values})"
+                ))?);
+            }
+        }
+    }
+    match insert {
+        Some(_) => Err(Fault::Refused(
+            "it breaks off in the middle of a table".to_owned(),
+        )),
+        None => Ok(()),
+    }
+}
+
+/// Table and columns of `COPY public.worlds (slug, paused) FROM stdin;`, quoted. The months of `messages` are one table.
+fn copy_head(line: &str) -> Option<(String, Vec<String>)> {
+    let quoted = |name: &str| format!("\"{}\"", name.replace('"', ""));
+    let (table, columns) = line
+        .strip_prefix("COPY ")?
+        .strip_suffix(") FROM stdin;")?
+        .split_once(" (")?;
+    let table = table.rsplit('.').next()?;
+    let table = if table.starts_with("messages_") {
+        "messages"
+    } else {
+        table
+    };
+    Some((quoted(table), columns.split(", ").map(quoted).collect()))
+}
+
+fn check_version(conn: &Connection, known: i64) -> Result<()> {
+    let why = match conn.query_row(VERSION, [], |row| row.get::<_, i64>(0)) {
+        Ok(version) if version == known => return Ok(()),
+        Ok(version) if version > known => "a newer parlor has made it: use that one",
+        Ok(_) => {
+            "an older parlor has made it: restore it into PostgreSQL, which brings it up to date, and back up again"
+        }
+        Err(_) => "it holds no tables of Parlor's",
+    };
+    Err(Fault::Refused(why.to_owned()))
+}
+
+fn fill(conn: &Connection, table: &str) -> Result<()> {
+    let view = format!("from_{table}");
+    let has_view = conn
+        .prepare("SELECT 1 FROM sqlite_temp_schema WHERE name = ?1")?
+        .exists([&view])?;
+    let source = if has_view {
+        view
+    } else {
+        format!("dump.{table}")
+    };
+    let mut columns = conn.prepare("SELECT name, type FROM pragma_table_info(?1, 'main')")?;
+    let (mut names, mut values) = (Vec::new(), Vec::new());
+    for column in columns.query_map([table], |row| {
+        Ok((row.get::<_, String>(0)?, row.get::<_, String>(1)?))
+    })? {
+        let (name, kind) = column?;
+        values.push(match (name.as_str(), kind.as_str()) {
+            ("world", "INTEGER") => {
+                conn.execute(&format!("INSERT OR IGNORE INTO main.worlds (name) SELECT DISTINCT world FROM {source}"), [])?;
+                "(SELECT id FROM main.worlds WHERE name = t.world)".to_owned()
+            }
+            (_, "TEXT") => format!("t.\"{name}\""),
+            _ => format!("as_{kind}(t.\"{name}\")"),
+        });
+        names.push(format!("\"{name}\""));
+    }
+    let (names, values) = (names.join(", "), values.join(", "));
+    // A migration may have put a row there.
+    conn.execute(&format!("DELETE FROM main.{table}"), [])?;
+    conn.execute(
+        &format!("INSERT INTO main.{table} ({names}) SELECT {values} FROM {source} AS t"),
+        [],
+    )?;
+    Ok(())
+}
