@@ -102,6 +102,21 @@ test('operations show the inboxes of the cast and a role that is up', async () =
   await page.context().close();
 });
 
+test('operations switch faults on and off, on a server that was started for them', async (t) => {
+  const faulty = await Server.start(['friends'], ['--faults', '--no-start']);
+  t.after(() => faulty.stop());
+  const page = await visit(browser, `${faulty.url}/ops`);
+  const isReady = async () => (await fetch(`${faulty.url}/ready`)).ok;
+  await page.getByLabel('Each ends by itself after').selectOption('10m');
+  await page.getByRole('button', { name: /Switch on\sbroker-away/ }).click();
+  await page.getByText(/on for (600|5\d\d) s/).waitFor();
+  assert.equal(await isReady(), false);
+  await page.getByRole('button', { name: /End\sbroker-away/ }).click();
+  await until('the broker is back', isReady);
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
 test('who goes to another view by keyboard is at its heading', async () => {
   const page = await visit(browser, server.url);
   await live(page);

@@ -5,6 +5,7 @@
   import { heading } from '../lib/heading';
   import { router } from '../lib/router.svelte';
   import DeadLetters from '../parts/operations/DeadLetters.svelte';
+  import Faults from '../parts/operations/Faults.svelte';
   import Inboxes from '../parts/operations/Inboxes.svelte';
   import Roles from '../parts/operations/Roles.svelte';
   import Usage from '../parts/operations/Usage.svelte';
@@ -43,6 +44,7 @@
       <div><dd class="figure">{value}</dd><dt class="soft">{name}</dt></div>
     {/each}
   </dl>
+  <Faults mayOperate={desk.worlds.some(({ mayOperate }) => mayOperate)} />
   <Inboxes list={desk.inboxes} more={desk.more} history={desk.history} error={desk.errors.inboxes} />
   <Roles list={desk.roles} error={desk.errors.roles} onset={(id, wish) => desk.setRole(id, wish).catch((e) => Promise.reject(new Error(describe(e))))} />
   <DeadLetters worlds={desk.worlds} />

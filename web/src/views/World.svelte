@@ -44,6 +44,11 @@
     {#if view !== 'chatroom'}<Now {world} isMap={view === 'map'} />{/if}
   {:else if page.isOpen || isWatched(world)}
     <Later load={page.load} props={{ world }} as="page" />
+  {:else if world.stage === 'nest'}
+    <Notice level={1} title="What is said here is private" text="Only their owner hears what companions say.">
+      <a class="button primary" href="{to.world(world.name)}?show=before">What yours have said</a>
+      <a class="button" href={to.people(world.name)}>See who lives here</a>
+    </Notice>
   {:else}
     <Notice level={1} title="What is said here is private" text={world.talk ? 'Each talk belongs to whoever had it. Yours are kept under Talks.' : 'They talk among themselves, and not for visitors.'}>
       {#if world.talk}<a class="button primary" href={to.talks()}>Your talks</a>{/if}

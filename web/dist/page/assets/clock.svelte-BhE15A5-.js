@@ -1,1 +1,0 @@
-import{ct as e,ft as t,q as n,ut as r}from"./disclose-version-BV7_1HLw.js";var i=5e3,a=new class{#e=t(e(Date.now()));get now(){return n(this.#e)}set now(e){r(this.#e,e,!0)}constructor(){setInterval(()=>{document.hidden||(this.now=Date.now())},i)}};export{a as t};

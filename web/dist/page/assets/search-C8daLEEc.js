@@ -1,1 +1,0 @@
-import{i as e,r as t}from"./disclose-version-BV7_1HLw.js";import{t as n}from"./Icon-DztxHNWc.js";var r=new Set([`$$slots`,`$$events`,`$$legacy`]);function i(i,a){let o=t(a,r),s={name:`search`,size:24,node:[[`path`,{d:`m21 21-4.34-4.34`}],[`circle`,{cx:`11`,cy:`11`,r:`8`}]]};n(i,e(()=>o,{get icon(){return s}}))}export{i as t};
