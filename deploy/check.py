@@ -469,6 +469,23 @@ def kubernetes():
         cluster(f"minikube/{world} by Gateway API", world, objects)
 
 
+def lessons():
+    """What the lessons ask of a cluster is in the one that they start, and is replaced without a gap."""
+    by = {(o["kind"], o["metadata"]["name"]): o for o in render("minikube/chatter")}
+    labels = {o["spec"]["template"]["metadata"]["labels"].get("app") for o in by.values() if "template" in o.get("spec", {})}
+    for page in (ROOT / "docs/teaching").rglob("*.md"):
+        commands = "".join(re.findall(r"```sh untried\n(.*?)```", page.read_text(), re.S))
+        for label in re.findall(r"-l app=(\S+)", commands):
+            check(label in labels, page.name, f"no pod has the label app={label}")
+        for name in re.findall(r" ([a-z]+)-0\b", commands):
+            check(("StatefulSet", name) in by, page.name, f"there is no stateful set {name}")
+        for name in re.findall(r"deployment/(\S+)", commands):
+            spec = by.get(("Deployment", name), {}).get("spec", {})
+            containers = spec.get("template", {}).get("spec", {}).get("containers", [{}])
+            is_rolled = spec.get("strategy", {}).get("type") != "Recreate" and all("readinessProbe" in c for c in containers)
+            check(is_rolled, page.name, f"there is no deployment {name} that waits for its new pods")
+
+
 def cluster(overlay, world, objects):
     by = {(o["kind"], o["metadata"]["name"]): o for o in objects}
     check(len(by) == len(objects), overlay, "has an object twice")
@@ -731,7 +748,7 @@ def main():
         sys.exit(f"deploy/check: there is no binary at {BINARY}: cargo build -p parlor")
     if not (shutil.which("kustomize") or shutil.which("kubectl")):
         sys.exit("deploy/check: needs kubectl or kustomize (https://kubectl.docs.kubernetes.io/installation/)")
-    for part in (local, image, compose, kubernetes, observability, pages):
+    for part in (local, image, compose, kubernetes, lessons, observability, pages):
         part()
     for problem in problems:
         print(f"deploy/check: {problem}")

@@ -1,4 +1,4 @@
-//! Builds this crate again when a file comes to the bundled worlds, which are part of it; and has the linker make a
+//! Builds this crate again when a file comes to the bundled worlds or lessons, which are part of it; and has the linker make a
 //! release binary smaller, where it can.
 
 use std::env;
@@ -11,6 +11,7 @@ const SMALLER: [&str; 2] = ["-Wl,--icf=all", "-Wl,-z,pack-relative-relocs"];
 
 fn main() {
     println!("cargo::rerun-if-changed=../../worlds");
+    println!("cargo::rerun-if-changed=../../docs/teaching");
     // Packages are built with another profile, for other machines than this one.
     let is_for_here = env::var("HOST") == env::var("TARGET");
     if is_for_here && env::var("PROFILE").is_ok_and(|profile| profile == "release") {

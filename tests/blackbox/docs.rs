@@ -54,6 +54,11 @@ fn keeps_terminal(command: &str) -> bool {
     command.ends_with(" -f") || KEEPS_TERMINAL.iter().any(|keeps| command.contains(keeps))
 }
 
+/// `exit` leaves the shell of a lesson, which a stand-in does not open.
+fn stays_here(one: &CodeBox) -> bool {
+    one.text != "exit"
+}
+
 fn is_shell(one: &CodeBox) -> bool {
     one.info == "sh" || one.info == "sh again"
 }
@@ -76,7 +81,11 @@ fn commands(text: &str) -> Vec<String> {
 #[tokio::test]
 async fn every_box_asks_the_same_in_bash_and_in_zsh_and_ends_only_what_it_has_started() {
     let try_out = |(name, boxes): (String, Vec<CodeBox>)| async move {
-        let boxes: Vec<_> = boxes.into_iter().filter(is_shell).collect();
+        let boxes: Vec<_> = boxes
+            .into_iter()
+            .filter(is_shell)
+            .filter(stays_here)
+            .collect();
         let [bash, zsh] = ShellProgram::ALL.map(|program| DryRun::of(&boxes, program));
         let (bash, zsh) = (bash.await, zsh.await);
         let differ = bash.calls.symmetric_difference(&zsh.calls);

@@ -34,7 +34,7 @@ async fn a_store_of_every_data_format_opens_whole() {
     }
 }
 
-async fn marla_goes_on(api: &Api, format: &str) {
+pub(crate) async fn marla_goes_on(api: &Api, format: &str) {
     let has_changes = format >= "format-3";
     let text = |value: &Value| value.as_str().unwrap().to_owned();
     let login = json!({"username": "marla", "password": "two wet umbrellas"});

@@ -3,22 +3,28 @@
 
 use crate::binary::command;
 use crate::markdown::{CodeBox, boxes};
-use crate::shell::{Shell, ShellProgram, found};
+use crate::shell::{Shell, ShellProgram};
 use crate::wait::SOON;
 use std::ffi::OsString;
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
-/// Where the server of an exercise listens, for its reader.
-const SERVER: &str = "127.0.0.1:8000";
-/// Programs that an exercise may give addresses to.
-const PROGRAMS: [&str; 4] = ["parlor", "curl", "amqp-publish", "amqp-get"];
 /// How long a reader looks again before giving up.
 const PATIENCE: Duration = Duration::from_secs(90);
 /// Stands for whatever differs from time to time; alone on a line, for any lines.
 const ANYTHING: char = '…';
+
+/// How a step is typed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StepKind {
+    /// Once.
+    Once,
+    /// It only looks, and may be typed again until it shows what it should.
+    Again,
+    /// It fills the screen, and is ended by Ctrl-C when all that is told stands there.
+    Screen,
+}
 
 /// What is typed at once, and what is seen then.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,8 +33,8 @@ pub struct Step {
     pub line: usize,
     /// As it stands there.
     pub commands: String,
-    /// It only looks, and may be typed again until it shows what it should.
-    pub again: bool,
+    /// How it is typed.
+    pub kind: StepKind,
     /// What the reader is told to see; `None`: nothing is said of it.
     pub told: Option<String>,
 }
@@ -45,10 +51,14 @@ pub fn steps(markdown: &str) -> Vec<Step> {
     } in boxes(markdown)
     {
         match info.as_str() {
-            "sh" | "sh again" => steps.push(Step {
+            "sh" | "sh again" | "sh screen" => steps.push(Step {
                 line,
                 commands: text,
-                again: info != "sh",
+                kind: match info.as_str() {
+                    "sh" => StepKind::Once,
+                    "sh again" => StepKind::Again,
+                    _ => StepKind::Screen,
+                },
                 told: None,
             }),
             "text" => match steps.last_mut() {
@@ -129,7 +139,7 @@ fn number(text: &str) -> Option<(u64, &str)> {
     Some((digits.parse().ok()?, rest))
 }
 
-/// A reader at a terminal, on a machine where the usual addresses are those of this test.
+/// A reader at a terminal, with a home of their own.
 pub struct Reader {
     home: TempDir,
     /// Where programs are found.
@@ -137,26 +147,61 @@ pub struct Reader {
 }
 
 impl Reader {
-    /// Sits down. `addresses` are pairs: how an exercise calls a server, and where it is.
+    /// Sits down.
     ///
     /// # Panics
-    /// No port is free.
+    /// There is no directory to be had.
     #[must_use]
-    pub fn sit_down(addresses: &[(&str, &str)]) -> Self {
+    pub fn sit_down() -> Self {
         let home = tempfile::tempdir().expect("a test can have a directory");
-        let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port is free");
-        let server = listener.local_addr().expect("it has one").to_string();
-        let mut addresses = addresses.to_vec();
-        addresses.push((SERVER, &server));
-        let bin = home.path().join("bin");
-        std::fs::create_dir(&bin).expect("a test can write into its directory");
-        for program in PROGRAMS {
-            install(&bin, program, &addresses, &server);
+        // The shells that lessons open read these.
+        for (file, text) in [
+            (".bashrc", "PS1= PS2=; set +o emacs\n"),
+            (".zshrc", "PS1= PS2=; unsetopt zle prompt_sp\n"),
+        ] {
+            std::fs::write(home.path().join(file), text)
+                .expect("a test can write into its directory");
         }
-        let mut path = bin.into_os_string();
+        let program = PathBuf::from(command(home.path()).get_program());
+        let mut path = program
+            .parent()
+            .expect("it lies somewhere")
+            .as_os_str()
+            .to_owned();
         path.push(":");
         path.push(std::env::var_os("PATH").unwrap_or_default());
+        // Where `tests/needs` puts the trace viewer.
+        let cache = std::env::var("XDG_CACHE_HOME")
+            .or_else(|_| std::env::var("HOME").map(|home| format!("{home}/.cache")));
+        path.push(format!(
+            ":{}/parlor-tools/otel-tui/bin",
+            cache.unwrap_or_default()
+        ));
         Self { home, path }
+    }
+
+    /// Whether they have this program.
+    #[must_use]
+    pub fn has(&self, program: &str) -> bool {
+        std::env::split_paths(&self.path).any(|folder| folder.join(program).is_file())
+    }
+
+    /// Their home.
+    #[must_use]
+    pub fn home(&self) -> &Path {
+        self.home.path()
+    }
+
+    /// Opens a terminal.
+    pub async fn terminal(&self, program: ShellProgram) -> Shell {
+        let mut shell = Shell::open(program, self.home.path(), &self.path);
+        shell
+            .run(
+                &format!("export TERM=xterm-256color SHELL=$(command -v {program})"),
+                SOON,
+            )
+            .await;
+        shell
     }
 
     /// Goes through an exercise, in a shell that was opened for it.
@@ -165,8 +210,18 @@ impl Reader {
     /// Something else is seen than what was told, a command fails of which nothing is said, or something that the
     /// exercise has started is left running.
     pub async fn follow(&self, name: &str, markdown: &str, program: ShellProgram) {
-        let mut shell = Shell::open(program, self.home.path(), &self.path);
+        let mut shell = self.terminal(program).await;
         for step in steps(markdown) {
+            if step.kind == StepKind::Screen {
+                shell
+                    .watch(
+                        &step.commands,
+                        step.told.as_deref().unwrap_or_default(),
+                        PATIENCE,
+                    )
+                    .await;
+                continue;
+            }
             let began = Instant::now();
             loop {
                 let printed = shell.run(&step.commands, SOON * 4).await;
@@ -177,7 +232,7 @@ impl Reader {
                 if well {
                     break;
                 }
-                let patient = step.again && began.elapsed() < PATIENCE;
+                let patient = step.kind == StepKind::Again && began.elapsed() < PATIENCE;
                 assert!(
                     patient,
                     "{name}:{}: after\n\n{}\n\none should see\n\n{}\n\nbut sees in {program}\n\n{printed:#?}\n\n{}",
@@ -194,8 +249,14 @@ impl Reader {
 
     /// The ends of the logs that the exercise has written.
     fn logs(&self) -> String {
-        let files = std::fs::read_dir(self.home.path()).into_iter().flatten();
-        let paths = files.flatten().map(|entry| entry.path());
+        let within = |folder: PathBuf| {
+            std::fs::read_dir(folder)
+                .into_iter()
+                .flatten()
+                .flatten()
+                .map(|entry| entry.path())
+        };
+        let paths = within(self.home().join(".local/share/parlor/lessons")).flat_map(within);
         let logs = paths.filter(|path| path.extension().is_some_and(|e| e == "log"));
         logs.map(|path| {
             let text = std::fs::read_to_string(&path).unwrap_or_default();
@@ -204,37 +265,6 @@ impl Reader {
         })
         .collect()
     }
-}
-
-/// Puts a program in front of the one of this name, which is given the test's addresses for the usual ones.
-fn install(bin: &Path, program: &str, addresses: &[(&str, &str)], server: &str) {
-    let real = match program {
-        "parlor" => PathBuf::from(command(bin).get_program()),
-        other => match found(other) {
-            Some(path) => path,
-            None => return,
-        },
-    };
-    let leads: String = addresses
-        .iter()
-        .map(|(usual, here)| format!("  text=${{text//'{usual}'/'{here}'}}\n"))
-        .collect();
-    let script = format!(
-        "#!/bin/bash\n\
-         lead() {{\n  text=$1\n{leads}}}\n\
-         args=()\n\
-         for word in \"$@\"; do lead \"$word\"; args+=(\"$text\"); done\n\
-         for name in PARLOR_BUS PARLOR_STORE; do\n  \
-           [[ -v $name ]] && lead \"${{!name}}\" && export \"$name=$text\"\n\
-         done\n\
-         if [[ $1 == up ]]; then export PARLOR_LISTEN={server}; fi\n\
-         exec '{}' \"${{args[@]}}\"\n",
-        real.display()
-    );
-    let file = bin.join(program);
-    std::fs::write(&file, script).expect("a test can write into its directory");
-    let may_run = std::fs::Permissions::from_mode(0o755);
-    std::fs::set_permissions(&file, may_run).expect("it is the test's own");
 }
 
 #[cfg(test)]
@@ -247,8 +277,8 @@ mod tests {
         let steps = steps(file);
         assert_eq!(steps.len(), 2);
         assert_eq!((steps[0].line, steps[0].commands.as_str()), (2, "ls\nls"));
-        assert_eq!((steps[0].again, &steps[0].told), (false, &None));
-        assert!(steps[1].again);
+        assert_eq!((steps[0].kind, &steps[0].told), (StepKind::Once, &None));
+        assert_eq!(steps[1].kind, StepKind::Again);
         assert_eq!(steps[1].told.as_deref(), Some("PID\n…"));
     }
 

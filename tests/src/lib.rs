@@ -41,7 +41,7 @@ pub use collector::{Collector, Told};
 pub use dice::Dice;
 pub use dry_run::DryRun;
 pub use events::{Event, Events};
-pub use exercise::{Reader, Step, agrees, steps};
+pub use exercise::{Reader, Step, StepKind, agrees, steps};
 pub use ledger::{Ledger, Talk, Tally};
 pub use log::Role;
 pub use markdown::{CodeBox, boxes};

@@ -1,14 +1,19 @@
 //! A shell at a terminal, into which somebody types, or pastes, what the docs say.
 
 use crate::wait::within;
+use parking_lot::Mutex;
 use pty_process::blocking::{Command, Pty, open};
 use std::ffi::OsStr;
 use std::fmt;
 use std::io::{Read, Write};
+use std::num::NonZeroU16;
 use std::path::{Path, PathBuf};
 use std::process::Child;
 use std::sync::Arc;
 use std::time::Duration;
+
+const ROWS: NonZeroU16 = NonZeroU16::new(40).unwrap();
+const COLUMNS: NonZeroU16 = NonZeroU16::new(160).unwrap();
 
 /// The shells that people have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,6 +61,8 @@ pub struct Printed {
 pub struct Shell {
     child: Child,
     terminal: Arc<Pty>,
+    /// What programs show that write to the terminal itself.
+    screen: Arc<Mutex<vt100::Parser>>,
     output: Printout,
     errors: Printout,
     typed: usize,
@@ -69,6 +76,9 @@ impl Shell {
     #[must_use]
     pub fn open(program: ShellProgram, home: &Path, path: &OsStr) -> Self {
         let (terminal, seat) = open().expect("the system has terminals");
+        terminal
+            .resize(pty_process::Size::new(ROWS.get(), COLUMNS.get()))
+            .expect("a terminal has a size");
         let file = found(&program.to_string());
         let file =
             file.unwrap_or_else(|| panic!("{program} is missing: apt-get install {program}"));
@@ -85,14 +95,18 @@ impl Shell {
             .expect("a shell can be started");
         let terminal = Arc::new(terminal);
         let echo = Arc::downgrade(&terminal);
-        // Somebody has to look at the screen, or it is full one day.
+        let screen = Arc::new(Mutex::new(vt100::Parser::new(ROWS, COLUMNS, 0)));
+        let shown = screen.clone();
         std::thread::spawn(move || {
             let mut bytes = [0; 4096];
-            while let Some(Ok(1..)) = echo.upgrade().map(|pty| (&*pty).read(&mut bytes)) {}
+            while let Some(Ok(read @ 1..)) = echo.upgrade().map(|pty| (&*pty).read(&mut bytes)) {
+                shown.lock().process(&bytes[..read]);
+            }
         });
         let shell = Self {
             child,
             terminal,
+            screen,
             output: Printout::new(home.join(format!(".{program}.out"))),
             errors: Printout::new(home.join(format!(".{program}.err"))),
             typed: 0,
@@ -106,6 +120,23 @@ impl Shell {
         (&*self.terminal)
             .write_all(keys.as_bytes())
             .expect("the terminal is there");
+    }
+
+    /// Starts a program that fills the screen, waits until each line of `told` stands somewhere on it, and presses Ctrl-C.
+    ///
+    /// # Panics
+    /// That does not come within `time`, or the program does not end.
+    pub async fn watch(&mut self, command: &str, told: &str, time: Duration) {
+        const END: &str = "--- end of the screen ---";
+        self.press(&format!("{command}; printf '\\n%s\\n' '{END}'\n"));
+        let is_shown = || async {
+            let screen = self.screen.lock().screen().contents();
+            told.lines().all(|line| screen.contains(line)).then_some(())
+        };
+        within(time, &format!("{command} shows\n{told}"), is_shown).await;
+        self.press("\u{3}");
+        let output = within(time, "it ends", || async { self.output.up_to(END) }).await;
+        self.output.read += output.len() + END.len() + 1;
     }
 
     /// Types commands as they stand, and waits for the end of the last one.

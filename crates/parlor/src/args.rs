@@ -140,6 +140,9 @@ pub(crate) struct UpArgs {
     /// again without any model
     #[arg(long, value_name = "FILE", conflicts_with = "split")]
     pub(crate) record: Option<PathBuf>,
+    /// Let faults be switched on, for teaching: by `parlor fault`, on the page /ops, by [[faults]] in a world file
+    #[arg(long, conflicts_with = "split")]
+    pub(crate) faults: bool,
     /// Refuse to start when the store's schema is not up to date, instead of migrating it
     #[arg(long)]
     pub(crate) no_migrate: bool,

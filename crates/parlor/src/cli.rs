@@ -132,7 +132,7 @@ pub(crate) enum Command {
     },
     /// Put a backup into the store, and let its conversations go on
     #[command(
-        after_help = "Example:\n  parlor restore parlor-2026-01-31.backup --replace\n\nStop the servers first."
+        after_help = "Example:\n  parlor restore parlor-2026-01-31.backup --replace\n\nStop the servers first. A backup of SQLite also goes into PostgreSQL, and the other way round."
     )]
     Restore {
         /// The backup
@@ -210,6 +210,21 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor dead-letters list\n  parlor dead-letters replay --all"
     )]
     DeadLetters(DeadLetters),
+    /// Switch a fault on or off, on a server that was started with --faults
+    #[command(
+        after_help = "Examples:\n  parlor fault\n  parlor fault broker-away --for 20s\n  parlor fault lose --share 0.5\n  parlor fault off"
+    )]
+    Fault(crate::commands::fault::FaultArgs),
+    /// Learn about queues: list the lessons, set one up afresh, check it
+    #[command(
+        after_help = "Examples:\n  parlor lesson\n  parlor lesson 2\n  parlor lesson check 2\n\nRabbitMQ, Kafka and PostgreSQL are those of --bus and --store, else the class's, else those of this machine."
+    )]
+    Lesson(crate::commands::lesson::LessonArgs),
+    /// Print what lets a server start with the machine
+    #[command(
+        after_help = "Example:\n  parlor service systemd friends --keep-going | sudo tee /etc/systemd/system/parlor.service\n\nThe server runs as you, in this directory, with its parlor.toml and .env."
+    )]
+    Service(crate::commands::service::ServiceArgs),
     /// Let the companions of a world talk, now, once
     #[command(
         after_help = "Examples:\n  parlor seed chatlings --users 1000 && parlor generate chatlings\n  parlor generate chatlings --percent 5 --dry-run\n  parlor generate chatlings --resume\n  parlor generate chatlings --account marla --runaway Ember"

@@ -22,6 +22,7 @@ mod worlds;
 use cli::{Cli, Command};
 use std::io::Write;
 use std::process::ExitCode;
+use telemetry::log_file::LogFile;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -85,6 +86,10 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         Command::Ready { server } => {
             commands::ready::run(&server_url(server.url.as_deref(), &cli.settings)).await
         }
+        Command::Fault(args) => {
+            let url = server_url(args.server.url.as_deref(), &cli.settings);
+            commands::fault::run(args, &url).await
+        }
         // Without a log, which would be written across the screen.
         Command::Top(args) => {
             let url = server_url(args.named_server(), &cli.settings);
@@ -98,8 +103,23 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
                 Command::Run(args) if !args.quiet => config.log_of_talkative(),
                 _ => config.settings.log.clone(),
             };
-            telemetry::logs(&log, config.settings.log_format)?;
-            with_settings(other, &config, &cli.settings).await
+            let settings = &config.settings;
+            let is_server = matches!(other, Command::Up(_) | Command::Run(_));
+            let file = settings.log_file.as_deref().filter(|_| is_server);
+            let log_file = file
+                .map(|file| LogFile::new(file, settings.log_bytes_max))
+                .transpose()?;
+            telemetry::logs(&log, settings.log_format, log_file)?;
+            if is_server {
+                commands::lesson::attend(
+                    matches!(other, Command::Up(_)).then_some(settings.listen),
+                );
+            }
+            let ended = with_settings(other, &config, &cli.settings).await;
+            if let (Err(error), Some(_)) = (&ended, file) {
+                tracing::error!("{error:#}");
+            }
+            ended
         }
     }
 }
@@ -161,6 +181,8 @@ async fn with_settings(
             commands::doctor::run(config, &worlds, &place, json).await
         }
         Command::DeadLetters(which) => commands::dead_letters::run(config, which).await,
+        Command::Lesson(args) => commands::lesson::run(config, args).await,
+        Command::Service(args) => commands::service::run(config, flags, &args),
         Command::Account(command) => commands::account::run(config, command).await,
         Command::Generate(args) => commands::generate::run(config, args).await,
         Command::Forecast(args) => commands::forecast::run(config, args).await,
@@ -208,6 +230,7 @@ async fn with_settings(
         | Command::New { .. }
         | Command::Check { .. }
         | Command::Load(_)
+        | Command::Fault(_)
         | Command::Ready { .. }
         | Command::Dialect(_)
         | Command::Experiment(_)

@@ -3,6 +3,7 @@
 
 mod postgres;
 mod rouse;
+mod transfer;
 
 use crate::config::{Config, redact};
 use crate::output::say;
@@ -87,10 +88,9 @@ pub(crate) async fn restore(
     if let Some(file) = file {
         match resolve::sqlite(&config.settings)? {
             Some(options) => to_sqlite(&options, file, replace)?,
-            None if check_file(file).is_ok() => bail!(
-                "'{}' is a backup of an SQLite store, and the store is PostgreSQL: see --store",
-                file.display()
-            ),
+            None if check_file(file).is_ok() => {
+                transfer::into_postgres(&config.settings, file, replace).await?
+            }
             None => postgres::load(&config.settings.store, file, replace).await?,
         }
         say(&format!("restored from {}", file.display()))?;
@@ -137,9 +137,10 @@ fn to_sqlite(options: &SqliteOptions, file: &Path, replace: bool) -> anyhow::Res
     let Location::File(path) = &options.location else {
         bail!("a store in memory can't be restored: set --store");
     };
-    if let Err(reason) = check_file(file) {
+    let is_dump = postgres::is_dump(file);
+    if !is_dump && let Err(reason) = check_file(file) {
         bail!(
-            "'{}' is no backup of an SQLite store: {reason}",
+            "'{}' is no backup of an SQLite store, nor of PostgreSQL: {reason}",
             file.display()
         );
     }
@@ -153,10 +154,12 @@ fn to_sqlite(options: &SqliteOptions, file: &Path, replace: bool) -> anyhow::Res
         private::create_dir(dir).with_context(|| format!("'{}' can't be made", dir.display()))?;
     }
     let part = beside(path, ".restoring");
-    let context = || format!("'{}' can't be written", part.display());
-    let mut copy = private::create(&part).with_context(context)?;
-    io::copy(&mut File::open(file)?, &mut copy).with_context(context)?;
-    copy.sync_all()?;
+    let part = if is_dump {
+        tokio::task::block_in_place(|| transfer::into_sqlite(file, part))?
+    } else {
+        ScratchFile::copy_of(file, part)?
+    };
+    File::open(&part.0)?.sync_all()?;
     // The log of the old database must not be applied to the new one.
     for tail in ["-wal", "-shm"] {
         match fs::remove_file(beside(path, tail)) {
@@ -164,7 +167,34 @@ fn to_sqlite(options: &SqliteOptions, file: &Path, replace: bool) -> anyhow::Res
             _ => {}
         }
     }
-    Ok(fs::rename(&part, path)?)
+    Ok(fs::rename(&part.0, path)?)
+}
+
+/// A file that only its owner can read, and that goes with this value.
+struct ScratchFile(PathBuf);
+
+impl ScratchFile {
+    /// An empty one, in the place of what an earlier try left.
+    fn create(path: PathBuf) -> anyhow::Result<Self> {
+        let emptied = private::create(&path).and_then(|file| file.set_len(0));
+        emptied.with_context(|| format!("'{}' can't be written", path.display()))?;
+        Ok(Self(path))
+    }
+
+    fn copy_of(file: &Path, path: PathBuf) -> anyhow::Result<Self> {
+        let copy = Self::create(path)?;
+        let mut to = private::create(&copy.0)?;
+        io::copy(&mut File::open(file)?, &mut to)
+            .with_context(|| format!("'{}' can't be written", copy.0.display()))?;
+        Ok(copy)
+    }
+}
+
+impl Drop for ScratchFile {
+    fn drop(&mut self) {
+        // It may have got its final name.
+        let _ = fs::remove_file(&self.0);
+    }
 }
 
 /// The same path with something behind it.

@@ -51,6 +51,7 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
         sweeps: args.role == RoleName::Relay,
         no_migrate: args.no_migrate,
         record: None,
+        has_faults: false,
     };
     let parts = wiring::assemble(config, purpose).await?;
     let lifecycle = Lifecycle::new()?;

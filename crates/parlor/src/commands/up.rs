@@ -10,7 +10,7 @@ use crate::server::presence::{self, RoleScope};
 use crate::server::transcript::transcript;
 use crate::server::wiring::{self, ProcessKind, ServerParts};
 use crate::server::workers::Starts;
-use crate::server::{chat, gauges, models, schedule};
+use crate::server::{chat, faults, gauges, models, schedule};
 use crate::telemetry::traces;
 use parlor_dialect::llm::ProviderKeys;
 use parlor_model::World;
@@ -33,9 +33,11 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         sweeps: true,
         no_migrate: args.no_migrate,
         record: args.record.as_deref(),
+        has_faults: args.faults,
     };
     let parts = wiring::assemble(config, purpose).await?;
     let lifecycle = Lifecycle::new()?;
+    faults::begin(&lifecycle, &parts.bus, &parts.worlds);
     let starts = Starts::of(!args.no_start, args.keep_going);
     banner(&parts, address, &config.keys()?, starts)?;
     if !args.quiet {
@@ -66,6 +68,11 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         _lock,
         ..
     } = parts;
+    let (ending, spared) = (lifecycle.shutdown.clone().cancelled_owned(), store.clone());
+    lifecycle.helper(async move {
+        ending.await;
+        spared.hurry();
+    });
     gauges::tell("all");
     let asked = runner.worlds().clone();
     lifecycle.helper(gauges::ask(
@@ -206,6 +213,12 @@ fn banner(
         redact(&parts.settings.bus),
         redact(&parts.settings.store)
     ))?;
+    if let Some(switches) = parts.bus.faults() {
+        let planned = switches.periods().len();
+        say(&format!(
+            "  faults     {planned} planned; more by `parlor fault`, or at http://{address}/ops"
+        ))?;
+    }
     let words = models::in_words(&parts.worlds, &parts.settings, keys);
     say(&format!("  dialects   {words}"))?;
     if let Some(world) = parts.worlds.first() {

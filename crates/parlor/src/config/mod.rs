@@ -27,9 +27,10 @@ use std::path::{Path, PathBuf};
 /// The libraries of the buses report what the buses handle themselves.
 const LIBRARIES: &str = "lapin=off,rdkafka=off,librdkafka=off";
 /// Settings that may have no value.
-const UNSET: [&str; 8] = [
+const UNSET: [&str; 9] = [
     "guests",
     "when_watched",
+    "log_file",
     "pace",
     "seed",
     "auth_addr",
@@ -38,10 +39,11 @@ const UNSET: [&str; 8] = [
     "deliveries_at",
 ];
 /// Variables of ours that are no settings.
-const NOT_SETTINGS: [&str; 6] = [
+const NOT_SETTINGS: [&str; 7] = [
     "PARLOR_API_KEY",
     "PARLOR_CONFIG",
     "PARLOR_INSTALL_TOOLS",
+    "PARLOR_LESSON",
     "PARLOR_TOKEN",
     "PARLOR_URL",
     "PARLOR_WEB_DIR",
@@ -91,6 +93,10 @@ pub(crate) struct Settings {
     pub(crate) llm_endpoints: Vec<String>,
     /// Directory for what the embedded default writes.
     pub(crate) data_dir: PathBuf,
+    /// A server with SQLite writes as little as it can, for a memory card; a busy one gets slower by it.
+    pub(crate) spare_disk: bool,
+    /// How long a server waits at its start for a broker or a database that is not there yet.
+    pub(crate) wait: Pace,
     /// Pause between lines; overrides the worlds' own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) pace: Option<Pace>,
@@ -142,6 +148,11 @@ pub(crate) struct Settings {
     pub(crate) log: String,
     /// Form of the log.
     pub(crate) log_format: LogFormat,
+    /// Where a server's log goes; none: to standard error.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) log_file: Option<PathBuf>,
+    /// How large that file and the one before it get together, in bytes.
+    pub(crate) log_bytes_max: u64,
     /// Limits of what comes in.
     pub(crate) limits: Limits,
     /// Figures of the adapters.
@@ -383,6 +394,8 @@ impl Settings {
             llm_concurrency_max: llm.concurrency_max,
             llm_endpoints: Vec::new(),
             data_dir,
+            spare_disk: false,
+            wait: Pace::NONE,
             pace: None,
             seed: None,
             listen: crate::addresses::USUAL,
@@ -403,6 +416,8 @@ impl Settings {
             web: true,
             log: format!("warn,{LIBRARIES}"),
             log_format: LogFormat::Text,
+            log_file: None,
+            log_bytes_max: 10 << 20,
             limits: Limits {
                 message_bytes: 10_000,
                 body_bytes: 1 << 20,
@@ -506,6 +521,7 @@ impl Layer {
     fn one(name: &str, key: &str, value: &str) -> Self {
         let parsed = match key {
             "seed"
+            | "log_bytes_max"
             | "limits.message_bytes"
             | "limits.body_bytes"
             | "limits.lines_per_minute"
@@ -522,7 +538,7 @@ impl Layer {
             "limits.cost_per_person_day" => value
                 .parse::<f64>()
                 .map_or_else(|_| Value::from(value), Value::from),
-            "web" | "guests" => value
+            "web" | "guests" | "spare_disk" => value
                 .parse::<bool>()
                 .map_or_else(|_| Value::from(value), Value::from),
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints" => {

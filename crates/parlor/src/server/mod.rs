@@ -4,6 +4,7 @@ pub(crate) mod auth;
 pub(crate) mod capabilities;
 pub(crate) mod catalogue;
 pub(crate) mod chat;
+pub(crate) mod faults;
 pub(crate) mod gateway;
 pub(crate) mod gauges;
 pub(crate) mod lifecycle;

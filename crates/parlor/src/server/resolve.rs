@@ -7,15 +7,20 @@ use parlor_bus::embedded::EmbeddedBus;
 use parlor_bus::kafka::KafkaBus;
 use parlor_cache::{MemoryCache, RedisCache};
 use parlor_model::Clock;
+use parlor_ports::PortError;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::Cache;
+use parlor_ports::faults::FaultSwitches;
 use parlor_ports::store::Store;
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
-use parlor_store_sqlite::{LineRetention, SqliteOptions, SqliteStore};
+use parlor_store_sqlite::{LineRetention, Location, SqliteOptions, SqliteStore};
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 /// The store's file in the data directory.
 const DATABASE_FILE: &str = "parlor.db";
+/// How often a server that is not there yet is asked.
+const TRY_EVERY: Duration = Duration::from_secs(1);
 
 /// Opens the store.
 ///
@@ -25,15 +30,59 @@ pub(crate) async fn store(
     settings: &Settings,
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Arc<dyn Store>> {
-    if let Some(options) = sqlite(settings)? {
-        return Ok(Arc::new(SqliteStore::open(options, clock).await?));
+    let settings = Settings {
+        spare_disk: false,
+        ..settings.clone()
+    };
+    store_of_server(&settings, clock, None).await
+}
+
+/// Opens the store for a process that runs for long: it may spare its disk, and have faults.
+///
+/// # Errors
+/// As [`store`].
+pub(crate) async fn store_of_server(
+    settings: &Settings,
+    clock: Arc<dyn Clock>,
+    faults: Option<Arc<FaultSwitches>>,
+) -> anyhow::Result<Arc<dyn Store>> {
+    if let Some(mut options) = sqlite(settings)? {
+        options.spares_disk = settings.spare_disk && options.location != Location::Memory;
+        return Ok(Arc::new(
+            SqliteStore::open(options, clock).await?.with_faults(faults),
+        ));
     }
     let options = PostgresOptions {
         connections_max: settings.tuning.store_connections,
         ..PostgresOptions::default()
     };
     let store = PostgresStore::connect(&settings.store, options, clock);
-    Ok(Arc::new(store.await?))
+    Ok(Arc::new(store.await?.with_faults(faults)))
+}
+
+/// Connects again and again, for at most `time`, while a server is not there yet.
+///
+/// # Errors
+/// That of the last try.
+pub(crate) async fn waiting<T, F: Future<Output = anyhow::Result<T>>>(
+    time: Duration,
+    connect: impl Fn() -> F,
+) -> anyhow::Result<T> {
+    let (began, mut has_told) = (Instant::now(), false);
+    loop {
+        match connect().await {
+            Err(error)
+                if began.elapsed() < time
+                    && error.downcast_ref().is_some_and(PortError::is_retryable) =>
+            {
+                if !std::mem::replace(&mut has_told, true) {
+                    tracing::warn!(%error, seconds = time.as_secs(), "waits for a server");
+                }
+                tokio::time::sleep(TRY_EVERY).await;
+            }
+            ended => return ended,
+        }
+    }
 }
 
 /// How to open the store, where it is SQLite; `None` where it is PostgreSQL.
@@ -72,6 +121,16 @@ pub(crate) async fn bus(
 ) -> anyhow::Result<Arc<dyn Bus>> {
     match settings.bus.as_str() {
         "embedded" => Ok(Arc::new(EmbeddedBus::new(store.clone(), clock))),
+        url => broker(url, clock).await,
+    }
+}
+
+/// Connects to a bus that is a server of its own.
+///
+/// # Errors
+/// As [`bus`].
+pub(crate) async fn broker(url: &str, clock: Arc<dyn Clock>) -> anyhow::Result<Arc<dyn Bus>> {
+    match url {
         url if url.starts_with("amqp://") || url.starts_with("amqps://") => {
             Ok(Arc::new(AmqpBus::connect(url, clock).await?))
         }

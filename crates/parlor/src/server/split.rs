@@ -62,6 +62,7 @@ pub(crate) async fn run(
         sweeps: false,
         no_migrate: args.no_migrate,
         record: None,
+        has_faults: false,
     };
     let parts = wiring::assemble(config, purpose).await?;
     let settings = &parts.settings;

@@ -7,6 +7,7 @@ use crate::server::models::{self, ModelUse};
 use crate::server::{chat, ownership, recording, resolve};
 use crate::{data_dir, telemetry, worlds};
 use anyhow::{Context, bail};
+use parlor_bus::faulty::FaultyBus;
 use parlor_dialect::llm::{Models, UsageMeter};
 use parlor_dialect::registry::{self, BuildOptions};
 use parlor_engine::Engine;
@@ -17,6 +18,7 @@ use parlor_ports::bus::Bus;
 use parlor_ports::cache::Cache;
 use parlor_ports::decision::DecisionModel;
 use parlor_ports::director::Director;
+use parlor_ports::faults::FaultSwitches;
 use parlor_ports::private;
 use parlor_ports::store::Store;
 use parlor_workers::replay::Recorder;
@@ -81,6 +83,8 @@ pub(crate) struct ProcessKind<'a> {
     pub(crate) no_migrate: bool,
     /// Records the run of its only world.
     pub(crate) record: Option<&'a Path>,
+    /// Lets faults be switched on.
+    pub(crate) has_faults: bool,
 }
 
 /// Puts a process together: everything is reachable, migrated and declared when it returns.
@@ -103,7 +107,14 @@ pub(crate) async fn assemble(
     let metrics = telemetry::metrics()?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let lock = lock(&settings)?;
-    let store = resolve::store(&settings, clock.clone()).await?;
+    let faults = purpose
+        .has_faults
+        .then(|| Arc::new(FaultSwitches::new(clock.clone())));
+    let wait = settings.wait.duration();
+    let store = resolve::waiting(wait, || {
+        resolve::store_of_server(&settings, clock.clone(), faults.clone())
+    })
+    .await?;
     migrate(&*store, purpose.no_migrate).await?;
     if !store.keeps_lines() {
         files.iter().try_for_each(|world| can_pass(world))?;
@@ -135,7 +146,10 @@ pub(crate) async fn assemble(
             }
         }
     }
-    let bus = resolve::bus(&settings, &store, clock.clone()).await?;
+    let mut bus = resolve::waiting(wait, || resolve::bus(&settings, &store, clock.clone())).await?;
+    if let Some(switches) = faults {
+        bus = Arc::new(FaultyBus::new(bus, switches));
+    }
     if purpose.apart && !(bus.capabilities().shared && store.is_shared()) {
         bail!(
             "roles can only run apart on a bus and a store that processes share: set --bus amqp://.. \

@@ -3,6 +3,8 @@
 use crate::config::redact;
 use anyhow::{Context, bail};
 use parlor_ports::private;
+use std::fs::File;
+use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 use std::process::Stdio;
 use tokio::process::Command;
@@ -66,6 +68,51 @@ async fn take_the_place(store: &str, file: &Path) -> anyhow::Result<()> {
     loaded.context("nothing was changed")
 }
 
+/// Whether a file begins as a dump does.
+pub(super) fn is_dump(file: &Path) -> bool {
+    let mut start = [0; 5];
+    File::open(file)
+        .and_then(|mut file| file.read_exact(&mut start))
+        .is_ok()
+        && &start == b"PGDMP"
+}
+
+/// Hands `read` the rows of a dump, as a script for `psql`. Needs no server. Blocks.
+pub(super) fn read_data(
+    file: &Path,
+    read: impl FnOnce(&mut dyn BufRead) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let mut unpack = std::process::Command::new("pg_restore");
+    unpack.args(["--data-only", "--file=-"]).arg(file);
+    let unpack = unpack
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
+    let mut child = unpack
+        .spawn()
+        .with_context(|| not_installed("pg_restore"))?;
+    let result = read(&mut BufReader::new(
+        child.stdout.take().context("pg_restore prints nothing")?,
+    ));
+    let ended = child.wait_with_output()?;
+    // Where `read` gave up first, it has ended by a signal.
+    if ended.status.code().is_some_and(|code| code != 0)
+        || (result.is_ok() && !ended.status.success())
+    {
+        bail!(
+            "nothing was changed: {}",
+            String::from_utf8_lossy(&ended.stderr).trim()
+        );
+    }
+    result.context("nothing was changed")
+}
+
+fn not_installed(program: &str) -> String {
+    format!(
+        "{program} can't be started: install PostgreSQL's client programs, as new as the server"
+    )
+}
+
 /// The program, told which database; the password is in its environment, which others can't see.
 fn command(program: &str, store: &str) -> Command {
     let (address, password) = without_password(store);
@@ -78,11 +125,10 @@ fn command(program: &str, store: &str) -> Command {
 }
 
 async fn run(program: &str, mut command: Command) -> anyhow::Result<()> {
-    let ended = command.output().await.with_context(|| {
-        format!(
-            "{program} can't be started: install PostgreSQL's client programs, as new as the server"
-        )
-    })?;
+    let ended = command
+        .output()
+        .await
+        .with_context(|| not_installed(program))?;
     if !ended.status.success() {
         let said = String::from_utf8_lossy(&ended.stderr);
         // What follows is the whole statement that failed.

@@ -1,0 +1,50 @@
+//! A backup of one kind of store, restored into the other kind.
+
+use super::{ScratchFile, postgres};
+use crate::config::Settings;
+use crate::data_dir;
+use anyhow::Context;
+use parlor_model::SystemClock;
+use parlor_ports::store::Upkeep;
+use parlor_store_postgres::{PostgresOptions, PostgresStore, schema_version};
+use parlor_store_sqlite::{PostgresRows, import_dump};
+use std::path::Path;
+use std::sync::Arc;
+
+/// Loads a backup of SQLite into PostgreSQL.
+pub(super) async fn into_postgres(
+    settings: &Settings,
+    file: &Path,
+    replace: bool,
+) -> anyhow::Result<()> {
+    let store = PostgresStore::connect(
+        &settings.store,
+        PostgresOptions::default(),
+        Arc::new(SystemClock),
+    )
+    .await?;
+    let dir = &settings.data_dir;
+    data_dir::make(dir).with_context(|| {
+        format!(
+            "the data directory '{}' can't be made: set --data-dir",
+            dir.display()
+        )
+    })?;
+    // A backup of an earlier release is brought up to date first, and must stay as it is.
+    let copy = ScratchFile::copy_of(file, dir.join("restoring.db"))?;
+    let rows = tokio::task::block_in_place(|| PostgresRows::open(&copy.0))?;
+    store.migrate().await?;
+    store.take_in(&rows, replace).await?;
+    store.close().await;
+    Ok(())
+}
+
+/// Makes a database of SQLite, at `to`, of a backup of PostgreSQL.
+pub(super) fn into_sqlite(file: &Path, to: std::path::PathBuf) -> anyhow::Result<ScratchFile> {
+    let dump = ScratchFile::create(super::beside(&to, ".dump"))?;
+    let database = ScratchFile::create(to)?;
+    postgres::read_data(file, |script| {
+        Ok(import_dump(script, schema_version(), &database.0, &dump.0)?)
+    })?;
+    Ok(database)
+}

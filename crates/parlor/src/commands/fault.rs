@@ -1,0 +1,97 @@
+//! `parlor fault`: switches a fault of a running server on or off, or lists them.
+
+use crate::ExitStatus;
+use crate::args::ServerArgs;
+use crate::output::say;
+use crate::render::plain;
+use anyhow::{Context, bail};
+use parlor_model::injected_fault::FaultKind;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::time::Duration;
+
+const ANSWER_WITHIN: Duration = Duration::from_secs(10);
+const OFF: &str = "off";
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct FaultArgs {
+    /// delay, double, reorder, lose, cut, disk-full, slow or broker-away; `off` ends one, or all; nothing lists them
+    #[arg(value_name = "FAULT", num_args = 0..=2)]
+    words: Vec<String>,
+    /// How long it lasts [default: 30s]
+    #[arg(long = "for", value_name = "TIME")]
+    lasts: Option<String>,
+    /// How long delay, reorder, lose and slow hold a message
+    #[arg(long, value_name = "TIME")]
+    by: Option<String>,
+    /// Which share of the messages delay, double, reorder and lose hit: 0.25 is every fourth
+    #[arg(long)]
+    share: Option<f64>,
+    #[command(flatten)]
+    pub(crate) server: ServerArgs,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct FaultLine {
+    kind: String,
+    about: String,
+    seconds_left: Option<u64>,
+    seconds_ahead: Option<u64>,
+}
+
+pub(crate) async fn run(args: FaultArgs, url: &str) -> anyhow::Result<ExitStatus> {
+    let client = reqwest::Client::builder()
+        .timeout(ANSWER_WITHIN)
+        .no_proxy()
+        .build()?;
+    let all = format!("{}/api/faults", url.trim_end_matches('/'));
+    let one = |name: &str| {
+        FaultKind::named(name)
+            .map(|kind| format!("{all}/{}", kind.name()))
+            .map_err(anyhow::Error::msg)
+    };
+    let words: Vec<_> = args.words.iter().map(String::as_str).collect();
+    let request = match words[..] {
+        [] => client.get(&all),
+        [OFF] => client.delete(&all),
+        [OFF, kind] | [kind, OFF] => client.delete(one(kind)?),
+        [kind] => client
+            .put(one(kind)?)
+            .json(&json!({"for": args.lasts, "by": args.by, "share": args.share})),
+        _ => {
+            bail!("name one fault at a time, and its time with --for: parlor fault delay --for 20s")
+        }
+    };
+    let answer = request.send().await;
+    let answer = answer.with_context(|| {
+        format!("nobody answers at {url}: start a server with parlor up --faults")
+    })?;
+    let answer: Value = answer
+        .json()
+        .await
+        .with_context(|| format!("what answers at {url} is no Parlor"))?;
+    if answer["enabled"] != true {
+        let detail = answer["detail"].as_str();
+        bail!(plain(detail.unwrap_or(
+            "this server was not started for faults: start one with parlor up --faults"
+        )));
+    }
+    let mut lines = Vec::<FaultLine>::deserialize(&answer["items"])?;
+    lines.retain(|line| words.is_empty() || line.seconds_left.or(line.seconds_ahead).is_some());
+    if lines.is_empty() {
+        say("all faults are off")?;
+    }
+    for line in lines {
+        let state = match (line.seconds_left, line.seconds_ahead) {
+            (Some(left), _) => format!("on for {left} s"),
+            (None, Some(ahead)) => format!("in {ahead} s"),
+            (None, None) => OFF.to_owned(),
+        };
+        say(&plain(&format!(
+            "{:<12} {state:<14} {}",
+            line.kind, line.about
+        )))?;
+    }
+    Ok(ExitStatus::Well)
+}

@@ -1,0 +1,80 @@
+//! What a process does that was started inside a lesson: it ends with it, and a server notes the goals that are reached.
+
+use super::attempt::Attempt;
+use crate::server::lifecycle::Lifecycle;
+use crate::{ExitStatus, addresses};
+use anyhow::Context;
+use rustix::process::{Signal, getpid, kill_process};
+use std::ffi::OsString;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+const LOOK_EVERY: Duration = Duration::from_millis(400);
+const ANSWER_WITHIN: Duration = Duration::from_secs(3);
+
+/// Lets this process end with the lesson that it was started in, if any. Whoever serves the API at `listen` looks out
+/// for the goals.
+pub(crate) fn attend(listen: Option<SocketAddr>) {
+    let Some(attempt) = Attempt::current() else {
+        return;
+    };
+    let attendance = attempt.attend();
+    tokio::spawn(async move {
+        let url = listen.map(addresses::url_of);
+        while attempt.is_open() {
+            tokio::time::sleep(LOOK_EVERY).await;
+            if let Some(url) = &url {
+                look_for_goals(&attempt, url).await;
+            }
+        }
+        // Held until the process is gone. A signal to itself can't fail.
+        std::mem::forget(attendance);
+        let _ = kill_process(getpid(), Signal::TERM);
+    });
+}
+
+/// Notes each goal that is reached by now, in their order. The lesson's server is at `url`.
+pub(super) async fn look_for_goals(attempt: &Attempt, url: &str) -> Option<()> {
+    let (lesson, progress) = (attempt.lesson().ok()?, attempt.progress());
+    for (number, goal) in lesson
+        .goals
+        .iter()
+        .enumerate()
+        .skip(progress.reached(lesson))
+    {
+        let seen = if goal.look.starts_with('/') {
+            let client = reqwest::Client::builder()
+                .timeout(ANSWER_WITHIN)
+                .no_proxy()
+                .tls_certs_only([])
+                .build()
+                .ok()?;
+            client
+                .get(format!("{url}{}", goal.look))
+                .send()
+                .await
+                .ok()?
+                .text()
+                .await
+                .ok()?
+        } else {
+            std::fs::read_to_string(attempt.folder.join(&goal.look)).ok()?
+        };
+        goal.is_met_by(&seen)
+            .then(|| progress.reach(number).ok())??;
+    }
+    Some(())
+}
+
+/// Runs another program until it ends, this process is told to, or the lesson is over.
+pub(super) async fn run(command: &[OsString]) -> anyhow::Result<ExitStatus> {
+    let (program, args) = command.split_first().context("name a program")?;
+    let lifecycle = Lifecycle::new()?;
+    attend(None);
+    let child = tokio::process::Command::new(program).args(args).spawn();
+    let mut child = child.with_context(|| format!("{} can't be started", program.display()))?;
+    tokio::select! {
+        ended = child.wait() => Ok(if ended?.success() { ExitStatus::Well } else { ExitStatus::FoundProblems }),
+        () = lifecycle.until_stopped() => child.kill().await.map(|()| ExitStatus::Well).map_err(Into::into),
+    }
+}

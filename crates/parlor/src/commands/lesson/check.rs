@@ -1,0 +1,149 @@
+//! Where a student stands: in one lesson, with a hint, and in all.
+
+use super::attempt::{Attempt, LessonProgress};
+use super::attendance::look_for_goals;
+use super::class::Membership;
+use super::course::{self, Lesson};
+use crate::ExitStatus;
+use crate::output::say;
+use crate::render::Terminal;
+use anyhow::Context;
+use std::path::Path;
+
+/// Lists the lessons, with what each needs and how far it is.
+pub(super) fn list(home: &Path) -> anyhow::Result<()> {
+    for lesson in course::all() {
+        let progress = attempt_at(home, lesson).map_or_else(
+            || LessonProgress::past(home, lesson),
+            |attempt| attempt.progress(),
+        );
+        let state = match (
+            progress.is_begun(),
+            progress.reached(lesson) == lesson.goals.len(),
+            progress.is_understood(),
+        ) {
+            (false, ..) => "",
+            (_, true, true) => "understood",
+            (_, true, false) if !lesson.goals.is_empty() => "done",
+            _ => "begun",
+        };
+        let needs: Vec<_> = lesson
+            .servers
+            .iter()
+            .map(|server| server.name())
+            .chain(lesson.programs.iter().map(String::as_str))
+            .collect();
+        say(format!(
+            "{:>2}  {:<36} {state:<10}  {}",
+            lesson.number,
+            lesson.title(),
+            needs.join(", ")
+        )
+        .trim_end())?;
+    }
+    say("\nBegin one with: parlor lesson 1")
+}
+
+/// The attempt that this shell is in, or else the latest one that is open.
+fn attempt_at(home: &Path, lesson: &Lesson) -> Option<Attempt> {
+    let is_it = |attempt: &Attempt| {
+        attempt.is_open()
+            && attempt
+                .lesson()
+                .is_ok_and(|its| its.number == lesson.number)
+    };
+    Attempt::current()
+        .filter(is_it)
+        .or_else(|| Attempt::all(home).into_iter().rfind(is_it))
+}
+
+/// Says which goals are reached, and asks the question or judges its `answer`.
+pub(super) async fn run(
+    home: &Path,
+    lesson: &Lesson,
+    answer: Option<&str>,
+) -> anyhow::Result<ExitStatus> {
+    let attempt = attempt_at(home, lesson);
+    if let (Some(current), Ok(url)) = (Attempt::current(), std::env::var("server")) {
+        look_for_goals(&current, &url).await;
+    }
+    let progress = attempt
+        .as_ref()
+        .map_or_else(|| LessonProgress::past(home, lesson), Attempt::progress);
+    say(&Terminal::stdout().bold(&format!("{}. {}", lesson.number, lesson.title())))?;
+    let is_well = match answer {
+        Some(letter) => judge(lesson, &progress, letter)?,
+        None => tell_goals(lesson, &progress, attempt.is_some())?,
+    };
+    let is_open = attempt.is_some();
+    if let Some(class) =
+        attempt.map_or_else(|| Membership::read(home), |attempt| attempt.record.class)
+    {
+        class.report(lesson, &progress, is_open).await;
+    }
+    Ok(if is_well {
+        ExitStatus::Well
+    } else {
+        ExitStatus::FoundProblems
+    })
+}
+
+/// True when all are reached.
+fn tell_goals(lesson: &Lesson, progress: &LessonProgress, is_open: bool) -> anyhow::Result<bool> {
+    let (number, reached) = (lesson.number, progress.reached(lesson));
+    for (at, goal) in lesson.goals.iter().enumerate() {
+        say(&format!(
+            "  {:<8} {}",
+            if at < reached { "done" } else { "not yet" },
+            goal.what
+        ))?;
+    }
+    match lesson.goals.get(reached) {
+        Some(goal) if is_open => say(&format!("Hint: {}", goal.hint))?,
+        Some(_) => say(&format!(
+            "Hint: only what is done inside the lesson counts. Begin it with: parlor lesson {number}"
+        ))?,
+        None if progress.is_understood() => say("Done and understood.")?,
+        None => {
+            say(if lesson.goals.is_empty() {
+                "What you do in a cluster can't be seen from here."
+            } else {
+                "Done."
+            })?;
+            say(&format!("\n{}", lesson.question))?;
+            for (letter, answer) in ('a'..).zip(&lesson.answers) {
+                say(&format!("  {letter}) {}", answer.text))?;
+            }
+            say(&format!(
+                "\nAnswer with its letter, as in: parlor lesson check {number} a"
+            ))?;
+        }
+    }
+    Ok(reached == lesson.goals.len())
+}
+
+/// True for the right answer.
+fn judge(lesson: &Lesson, progress: &LessonProgress, letter: &str) -> anyhow::Result<bool> {
+    let is_it = |(known, _): &(char, _)| {
+        letter
+            .trim_end_matches(')')
+            .eq_ignore_ascii_case(&known.to_string())
+    };
+    let (_, answer) = ('a'..)
+        .zip(&lesson.answers)
+        .find(is_it)
+        .context("answer with a, b or c")?;
+    if answer.right {
+        progress.understand()?;
+    }
+    say(&format!(
+        "{} {}",
+        if answer.right {
+            "Right."
+        } else {
+            "Not quite. Hint:"
+        },
+        answer.reply
+    ))?;
+    Ok(answer.right)
+}

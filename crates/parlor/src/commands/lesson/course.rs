@@ -1,0 +1,158 @@
+//! The lessons that the program holds: `docs/teaching`, with `lessons.toml` as its table of contents.
+
+use super::goal::Goal;
+use anyhow::bail;
+use include_dir::{Dir, include_dir};
+use parlor_model::world::check::suggest;
+use serde::Deserialize;
+use std::sync::LazyLock;
+
+static TEACHING: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../docs/teaching");
+/// Files from elsewhere that a lesson may bring.
+const BORROWED: [(&str, &str); 3] = [
+    (
+        "alerts.yaml",
+        include_str!("../../../../../deploy/observability/alerts.yaml"),
+    ),
+    (
+        "operations.json",
+        include_str!("../../../../../deploy/observability/dashboards/operations.json"),
+    ),
+    (
+        "store-away.md",
+        include_str!("../../../../../docs/runbooks/store-away.md"),
+    ),
+];
+/// What is typed in the place of a number, for the hint.
+const ACTIONS: [&str; 8] = [
+    "list", "check", "show", "end", "run", "join", "leave", "board",
+];
+
+static COURSE: LazyLock<Course> =
+    LazyLock::new(|| toml::from_str(file("lessons.toml")).expect("a test reads the lessons"));
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Course {
+    lessons: Vec<Lesson>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Lesson {
+    pub(super) number: u32,
+    file: String,
+    #[serde(default)]
+    pub(super) servers: Vec<NeededServer>,
+    /// Of each topic, on Kafka.
+    pub(super) partitions: Option<u32>,
+    /// What must be installed.
+    #[serde(default)]
+    pub(super) programs: Vec<String>,
+    /// What lies in its folder from the start.
+    #[serde(default)]
+    pub(super) files: Vec<String>,
+    /// What is to be done, in this order.
+    #[serde(default)]
+    pub(super) goals: Vec<Goal>,
+    pub(super) question: String,
+    pub(super) answers: Vec<LessonAnswer>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+pub(super) enum NeededServer {
+    #[serde(rename = "RabbitMQ")]
+    RabbitMq,
+    Kafka,
+    #[serde(rename = "PostgreSQL")]
+    Postgres,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct LessonAnswer {
+    pub(super) text: String,
+    #[serde(default)]
+    pub(super) right: bool,
+    /// What is said to who chooses it: why it is right, or a hint.
+    pub(super) reply: String,
+}
+
+impl NeededServer {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::RabbitMq => "RabbitMQ",
+            Self::Kafka => "Kafka",
+            Self::Postgres => "PostgreSQL",
+        }
+    }
+}
+
+impl Lesson {
+    pub(super) fn text(&self) -> &'static str {
+        file(&self.file)
+    }
+
+    /// Its heading, without the number.
+    pub(super) fn title(&self) -> &'static str {
+        let heading = self.text().lines().next().unwrap_or_default();
+        heading.split_once(". ").map_or(heading, |(_, title)| title)
+    }
+}
+
+pub(super) fn all() -> &'static [Lesson] {
+    &COURSE.lessons
+}
+
+/// The lesson of this number.
+///
+/// # Errors
+/// There is none.
+pub(super) fn find(number: &str) -> anyhow::Result<&'static Lesson> {
+    let Ok(wanted) = number.trim_end_matches('.').parse::<u32>() else {
+        let hint = suggest(number, "the commands", ACTIONS).unwrap_or_default();
+        bail!("'{number}' is no lesson's number (parlor lesson lists them): {hint}");
+    };
+    match all().iter().find(|lesson| lesson.number == wanted) {
+        Some(lesson) => Ok(lesson),
+        None => bail!(
+            "there is no lesson {wanted}: they go from 1 to {}, and parlor lesson lists them",
+            all().len()
+        ),
+    }
+}
+
+/// A file of the lessons; empty where there is none.
+pub(super) fn file(name: &str) -> &'static str {
+    let borrowed = BORROWED
+        .iter()
+        .find(|(known, _)| *known == name)
+        .map(|(_, text)| *text);
+    borrowed
+        .or_else(|| TEACHING.get_file(name)?.contents_utf8())
+        .unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_lesson_has_its_number_its_files_and_one_right_answer() {
+        for (number, lesson) in (1..).zip(all()) {
+            assert!(
+                lesson.number == number && lesson.text().starts_with(&format!("# {number}. ")),
+                "{number}"
+            );
+            assert!(
+                lesson.files.iter().all(|name| !file(name).is_empty()),
+                "{number}"
+            );
+            assert_eq!(
+                lesson.answers.iter().filter(|answer| answer.right).count(),
+                1,
+                "{number}"
+            );
+        }
+    }
+}

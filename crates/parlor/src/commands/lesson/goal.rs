@@ -1,0 +1,62 @@
+//! Something that a lesson wants done, and how that is seen.
+
+use serde::Deserialize;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Goal {
+    /// What has happened when it is reached.
+    pub(super) what: String,
+    pub(super) hint: String,
+    /// Where to look: a route of the lesson's server (with a slash in front), or a file in its folder.
+    pub(super) look: String,
+    /// Texts that stand there one after the other.
+    find: Vec<String>,
+    /// Bounds of the number that comes next.
+    at_least: Option<f64>,
+    at_most: Option<f64>,
+}
+
+impl Goal {
+    /// Whether it is reached, by what was seen where it looks.
+    pub(super) fn is_met_by(&self, seen: &str) -> bool {
+        let Some((first, others)) = self.find.split_first() else {
+            return true;
+        };
+        let ends = seen.match_indices(first.as_str()).filter_map(|(at, _)| {
+            others
+                .iter()
+                .try_fold(&seen[at + first.len()..], |rest, text| {
+                    Some(rest.split_once(text.as_str())?.1)
+                })
+        });
+        ends.into_iter().any(|rest| self.is_within_bounds(rest))
+    }
+
+    fn is_within_bounds(&self, rest: &str) -> bool {
+        let digits = rest.split(|c: char| !c.is_ascii_digit() && c != '.').next();
+        let number = digits.and_then(|digits| digits.parse::<f64>().ok());
+        self.at_least
+            .is_none_or(|least| number.is_some_and(|number| number >= least))
+            && self
+                .at_most
+                .is_none_or(|most| number.is_some_and(|number| number <= most))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_goal_is_met_by_any_number_that_follows_its_texts() {
+        let goal: Goal = toml::from_str(
+            "what = ''\nhint = ''\nlook = '/'\nfind = ['sloth', 'ready:']\nat_least = 7",
+        )
+        .unwrap();
+        assert!(goal.is_met_by("ann ready:0, sloth x ready:2, sloth ready:7}"));
+        assert!(
+            !goal.is_met_by("ann ready:9, sloth ready:6") && !goal.is_met_by("sloth ready:many")
+        );
+    }
+}

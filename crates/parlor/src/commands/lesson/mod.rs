@@ -1,0 +1,117 @@
+//! `parlor lesson`: the lessons of `docs/teaching`, each in a place of its own.
+//!
+//! An *attempt* is a folder with names, ports and a schema that nobody else has, and a shell whose variables say so
+//! (`attempt`, `shell`). Servers that are started there end with it, and note which *goals* they have seen reached
+//! (`attendance`); `check` reads those notes. A student who has joined a class tells its `board`.
+
+mod attempt;
+mod attendance;
+mod board;
+mod check;
+mod class;
+mod course;
+mod goal;
+mod servers;
+mod shell;
+mod text;
+
+pub(crate) use attendance::attend;
+
+use self::attempt::Attempt;
+use self::course::Lesson;
+use crate::ExitStatus;
+use crate::config::Config;
+use crate::output::say;
+use anyhow::Context;
+use std::ffi::OsString;
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct LessonArgs {
+    /// The lesson to set up; none: list them
+    #[arg(value_name = "NUMBER")]
+    lesson: Option<String>,
+    #[command(subcommand)]
+    action: Option<LessonAction>,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum LessonAction {
+    /// Say whether a lesson is done and understood, with a hint
+    Check {
+        /// Which [default: the one you are in]
+        #[arg(value_name = "NUMBER")]
+        lesson: Option<String>,
+        /// Your answer to its question: a, b or c
+        answer: Option<String>,
+    },
+    /// Print a lesson without setting it up
+    Show {
+        /// Which [default: the one you are in]
+        #[arg(value_name = "NUMBER")]
+        lesson: Option<String>,
+    },
+    /// Clean up the lesson you are in; outside of one, all that were left lying
+    End,
+    /// Run a program that ends with the lesson
+    Run {
+        #[arg(required = true, trailing_var_arg = true, allow_hyphen_values = true)]
+        command: Vec<OsString>,
+    },
+    /// Join a class: use its servers, and appear on its board
+    Join {
+        /// What the teacher's board has printed
+        address: String,
+        /// Your name on the board
+        #[arg(long)]
+        name: String,
+    },
+    /// Leave the class
+    Leave,
+    /// For the teacher: hand out the servers of --bus, --store and --kafka, and show who is where
+    Board {
+        /// The class's Kafka: kafka://host:9092
+        #[arg(long, value_name = "URL")]
+        kafka: Option<String>,
+    },
+}
+
+pub(crate) async fn run(config: &Config, args: LessonArgs) -> anyhow::Result<ExitStatus> {
+    let home = attempt::home(&config.settings)?;
+    match (args.action, args.lesson) {
+        (None, None) => check::list(&home)?,
+        (None, Some(word)) if word == "list" => check::list(&home)?,
+        (None, Some(number)) => shell::begin(config, &home, course::find(&number)?).await?,
+        (Some(LessonAction::Check { lesson, answer }), _) => {
+            // `check b`, inside a lesson.
+            let (lesson, answer) = match (lesson, answer) {
+                (Some(letter), None)
+                    if letter.len() == 1 && letter.starts_with(char::is_alphabetic) =>
+                {
+                    (None, Some(letter))
+                }
+                named => named,
+            };
+            return check::run(&home, named_or_current(lesson)?, answer.as_deref()).await;
+        }
+        (Some(LessonAction::Show { lesson }), _) => {
+            say(&text::for_terminal(named_or_current(lesson)?.text()))?
+        }
+        (Some(LessonAction::End), _) => shell::end(&home).await?,
+        (Some(LessonAction::Run { command }), _) => return attendance::run(&command).await,
+        (Some(LessonAction::Join { address, name }), _) => {
+            class::join(&home, &address, &name).await?
+        }
+        (Some(LessonAction::Leave), _) => class::leave(&home)?,
+        (Some(LessonAction::Board { kafka }), _) => board::serve(config, &home, kafka).await?,
+    }
+    Ok(ExitStatus::Well)
+}
+
+fn named_or_current(number: Option<String>) -> anyhow::Result<&'static Lesson> {
+    match number {
+        Some(number) => course::find(&number),
+        None => Attempt::current()
+            .context("say which lesson, as in: parlor lesson check 2")?
+            .lesson(),
+    }
+}

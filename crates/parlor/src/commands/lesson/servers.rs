@@ -1,0 +1,184 @@
+//! What an attempt has on the servers that a class shares: names on the broker, and a schema.
+
+use super::attempt::Attempt;
+use super::class::ClassServers;
+use super::course::{Lesson, NeededServer};
+use crate::config::bus_prefix::BusPrefix;
+use crate::config::{Settings, redact};
+use crate::server::resolve;
+use crate::worlds;
+use anyhow::Context;
+use parlor_model::{SystemClock, World};
+use parlor_ports::bus::Bus;
+use parlor_store_postgres::{PostgresOptions, PostgresStore};
+use serde::{Deserialize, Serialize};
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// For a server that was started a moment ago.
+const WAIT: Duration = Duration::from_secs(10);
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct LessonServers {
+    /// The attempt's: of its folder, its schema, and before its queues.
+    pub(super) name: String,
+    bus: Option<String>,
+    postgres: Option<String>,
+}
+
+impl LessonServers {
+    /// Those of the settings where they are of the right kind, else the class's, else this machine's.
+    pub(super) fn choose(settings: &Settings, class: &ClassServers, lesson: &Lesson) -> Self {
+        let choose = |server: NeededServer| {
+            let (set, scheme, of_class, usual) = match server {
+                NeededServer::RabbitMq => (
+                    &settings.bus,
+                    "amqp",
+                    &class.rabbitmq,
+                    "amqp://guest:guest@127.0.0.1:5672",
+                ),
+                NeededServer::Kafka => (
+                    &settings.bus,
+                    "kafka",
+                    &class.kafka,
+                    "kafka://127.0.0.1:9092",
+                ),
+                NeededServer::Postgres => (
+                    &settings.store,
+                    "postgres",
+                    &class.postgres,
+                    "postgres://postgres:parlor@127.0.0.1:5432/postgres",
+                ),
+            };
+            let url = Some(set)
+                .filter(|url| url.starts_with(scheme))
+                .or(of_class.as_ref());
+            lesson
+                .servers
+                .contains(&server)
+                .then(|| url.map_or(usual, String::as_str).to_owned())
+        };
+        let partitions = format!("partitions={}", lesson.partitions.unwrap_or(1));
+        let kafka = choose(NeededServer::Kafka).map(|url| with_query(&url, &partitions));
+        Self {
+            name: Attempt::new_name(lesson),
+            bus: choose(NeededServer::RabbitMq).or(kafka),
+            postgres: choose(NeededServer::Postgres),
+        }
+    }
+
+    /// Variables that lead a server there. A class has many processes, and PostgreSQL few connections.
+    pub(super) fn variables(&self) -> Vec<(&'static str, String)> {
+        let in_schema =
+            |url: &String| with_query(url, &format!("options[search_path]={}", self.name));
+        let mut variables = vec![
+            (
+                "PARLOR_BUS",
+                self.bus.clone().unwrap_or_else(|| "embedded".to_owned()),
+            ),
+            ("PARLOR_BUS_PREFIX", self.prefix()),
+            (
+                "PARLOR_STORE",
+                self.postgres
+                    .as_ref()
+                    .map_or_else(|| "sqlite".to_owned(), in_schema),
+            ),
+            ("PARLOR_TUNING__STORE_CONNECTIONS", "2".to_owned()),
+        ];
+        let kafka = self.bus.as_ref().and_then(|url| {
+            url.strip_prefix("kafka://")?
+                .split('?')
+                .next()?
+                .rsplit('@')
+                .next()
+        });
+        variables.extend(kafka.map(|hosts| ("kafka", hosts.to_owned())));
+        variables
+    }
+
+    fn prefix(&self) -> String {
+        self.bus
+            .as_ref()
+            .map(|_| format!("{}.", self.name.replace('_', "-")))
+            .unwrap_or_default()
+    }
+
+    /// Sees that they answer.
+    ///
+    /// # Errors
+    /// One does not; says what can be done.
+    pub(super) async fn reach(&self) -> anyhow::Result<()> {
+        let remedy = |url: &str, flag| {
+            format!(
+                "this lesson needs {}: start it, name another with {flag}, or join your class (parlor lesson join)",
+                redact(url)
+            )
+        };
+        if let Some(url) = &self.bus {
+            resolve::waiting(WAIT, || connect_bus(url))
+                .await
+                .with_context(|| remedy(url, "--bus"))?
+                .close()
+                .await;
+        }
+        if let Some(url) = &self.postgres {
+            resolve::waiting(WAIT, || self.connect_store(url))
+                .await
+                .with_context(|| remedy(url, "--store"))?;
+        }
+        Ok(())
+    }
+
+    /// Makes the schema.
+    pub(super) async fn prepare(&self) -> anyhow::Result<()> {
+        if let Some(url) = &self.postgres {
+            let made = self.connect_store(url).await?.reset_schema(true).await;
+            made.context(
+                "each attempt has a schema of its own: the user needs CREATE on the database",
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Takes away the schema, and all that the worlds in `folder` have on the broker.
+    pub(super) async fn clear(&self, folder: &Path) -> anyhow::Result<()> {
+        if let Some(url) = &self.bus {
+            let bus = connect_bus(url).await?;
+            let prefix = BusPrefix::try_from(self.prefix()).map_err(anyhow::Error::msg)?;
+            for world in prefix.on(worlds_in(folder)) {
+                bus.tear_down(&world.topology()).await?;
+                bus.disown(&world.owner_mark()).await?;
+            }
+            bus.close().await;
+        }
+        if let Some(url) = &self.postgres {
+            self.connect_store(url).await?.reset_schema(false).await?;
+        }
+        Ok(())
+    }
+
+    async fn connect_store(&self, url: &str) -> anyhow::Result<PostgresStore> {
+        let options = PostgresOptions {
+            schema: Some(self.name.clone()),
+            ..PostgresOptions::default()
+        };
+        Ok(PostgresStore::connect(url, options, Arc::new(SystemClock)).await?)
+    }
+}
+
+async fn connect_bus(url: &str) -> anyhow::Result<Arc<dyn Bus>> {
+    resolve::broker(url, Arc::new(SystemClock)).await
+}
+
+fn worlds_in(folder: &Path) -> Vec<Arc<World>> {
+    let files = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    let files = files
+        .filter_map(|file| file.path().into_os_string().into_string().ok())
+        .filter(|path| path.ends_with(".toml"));
+    files.filter_map(|name| worlds::load(&name).ok()).collect()
+}
+
+fn with_query(url: &str, pair: &str) -> String {
+    format!("{url}{}{pair}", if url.contains('?') { '&' } else { '?' })
+}

@@ -1,0 +1,246 @@
+//! Setting a lesson up, the shell in which it is done, and cleaning up after it.
+
+use super::attempt::{self, Attempt};
+use super::class::Membership;
+use super::course::Lesson;
+use super::servers::LessonServers;
+use super::text;
+use crate::config::Config;
+use crate::output::say;
+use crate::render::Terminal;
+use crate::server::wiring::random_id;
+use anyhow::{Context, bail};
+use std::fmt::Write as _;
+use std::io::IsTerminal;
+use std::net::{Ipv4Addr, TcpListener};
+use std::path::Path;
+use std::time::Duration;
+use tokio::signal::unix::{SignalKind, signal};
+
+/// Below the ports that systems hand out for outgoing connections.
+const PORTS: std::ops::Range<u16> = 20_000..30_000;
+const REPORT_EVERY: Duration = Duration::from_secs(5);
+/// Settings of the student's own, with which a lesson would show something else.
+const UNSET: [&str; 8] = [
+    "PARLOR_URL",
+    "PARLOR_CONFIG",
+    "PARLOR_PACE",
+    "PARLOR_OPS",
+    "PARLOR_LOG",
+    "PARLOR_LOG_FILE",
+    "PARLOR_SPARE_DISK",
+    "PARLOR_BUS_PASSWORD",
+];
+
+/// Sets a lesson up and prints it. At a terminal it opens a shell there, and cleans up when that ends.
+pub(super) async fn begin(
+    config: &Config,
+    home: &Path,
+    lesson: &'static Lesson,
+) -> anyhow::Result<()> {
+    if let Some(current) = Attempt::current().filter(Attempt::is_owned) {
+        bail!(
+            "you are in lesson {} still: leave it with exit",
+            current.lesson()?.number
+        );
+    }
+    if let Some(missing) = lesson
+        .programs
+        .iter()
+        .find(|program| !is_installed(program))
+    {
+        bail!(
+            "lesson {} needs the program {missing}: install it (docs/teaching/README.md says how)",
+            lesson.number
+        );
+    }
+    let class = Membership::read(home)
+        .map(|class| class.servers)
+        .unwrap_or_default();
+    let servers = LessonServers::choose(&config.settings, &class, lesson);
+    servers.reach().await?;
+    let abandoned = Attempt::all(home)
+        .into_iter()
+        .filter(|attempt| attempt.record.has_shell && !attempt.is_owned());
+    for attempt in abandoned.chain(Attempt::current()) {
+        attempt
+            .end()
+            .await
+            .unwrap_or_else(|error| eprintln!("note: {error:#}"));
+    }
+    let has_shell = std::io::stdin().is_terminal();
+    let (attempt, _owner) = Attempt::create(home, lesson, servers, has_shell)?;
+    let attended = enter(&attempt, lesson).await;
+    if has_shell || attended.is_err() {
+        attempt.end().await?;
+        attended?;
+        say(&format!(
+            "Lesson {} is cleaned up. parlor lesson shows where you stand.",
+            lesson.number
+        ))?;
+    }
+    Ok(())
+}
+
+async fn enter(attempt: &Attempt, lesson: &Lesson) -> anyhow::Result<()> {
+    attempt.record.servers.prepare().await?;
+    let variables = variables(attempt)?;
+    let script = attempt.own("enter");
+    std::fs::write(&script, script_of(&attempt.folder, &variables))?;
+    say(&text::for_terminal(lesson.text()))?;
+    let (terminal, script) = (Terminal::stdout(), quoted(&script.to_string_lossy()));
+    let server = variables
+        .iter()
+        .find(|(name, _)| *name == "server")
+        .map_or("", |(_, url)| url);
+    say(&terminal.bold(&format!(
+        "Lesson {} is set up; its server will be at {server}",
+        lesson.number
+    )))?;
+    report(attempt, lesson).await;
+    if !attempt.record.has_shell {
+        return say(&format!(
+            "Go there with\n\n. {script}\n\nand clean up afterwards with: parlor lesson end"
+        ));
+    }
+    say(&format!(
+        "Scroll up, and begin at the top. exit cleans up. A second terminal gets here with\n. {script}"
+    ))?;
+    run_shell(attempt, lesson, variables).await
+}
+
+async fn run_shell(
+    attempt: &Attempt,
+    lesson: &Lesson,
+    variables: Vec<(&'static str, String)>,
+) -> anyhow::Result<()> {
+    // Also when the window is closed there is cleaning up to do.
+    let (mut hangup, mut terminate) = (
+        signal(SignalKind::hangup())?,
+        signal(SignalKind::terminate())?,
+    );
+    let _interrupt = signal(SignalKind::interrupt())?;
+    let own = std::env::var("SHELL")
+        .ok()
+        .filter(|shell| shell.ends_with("/bash") || shell.ends_with("/zsh"));
+    let program = own.unwrap_or_else(|| "bash".to_owned());
+    let mut shell = tokio::process::Command::new(&program);
+    shell
+        .arg("-i")
+        .current_dir(&attempt.folder)
+        .envs(variables)
+        .kill_on_drop(true);
+    if program.ends_with("zsh") {
+        // Or it would refuse the first `exit`, for the sake of servers that end with the lesson anyway.
+        shell.args(["-o", "no_check_jobs"]);
+    }
+    for name in UNSET {
+        shell.env_remove(name);
+    }
+    let mut shell = shell.spawn().with_context(|| {
+        format!("the shell {program} can't be started: set SHELL to bash or zsh")
+    })?;
+    loop {
+        tokio::select! {
+            _ = shell.wait() => return Ok(()),
+            _ = hangup.recv() => return Ok(()),
+            _ = terminate.recv() => return Ok(()),
+            () = tokio::time::sleep(REPORT_EVERY) => report(attempt, lesson).await,
+        }
+    }
+}
+
+async fn report(attempt: &Attempt, lesson: &Lesson) {
+    if let Some(class) = attempt.record.class.as_ref().filter(|_| attempt.is_open()) {
+        class.report(lesson, &attempt.progress(), true).await;
+    }
+}
+
+/// Cleans up the attempt that this shell is in; outside of one, all at which nobody sits.
+pub(super) async fn end(home: &Path) -> anyhow::Result<()> {
+    let left = || {
+        Attempt::all(home)
+            .into_iter()
+            .filter(|attempt| !attempt.is_owned())
+            .collect()
+    };
+    let attempts: Vec<_> = Attempt::current().map_or_else(left, |current| vec![current]);
+    if attempts.is_empty() {
+        say("There is nothing to clean up.")?;
+    }
+    for attempt in attempts {
+        if attempt.is_owned() {
+            bail!("this lesson has a shell of its own: type exit there");
+        }
+        attempt.end().await?;
+        say(&format!(
+            "Lesson {} is cleaned up.",
+            attempt.lesson()?.number
+        ))?;
+    }
+    Ok(())
+}
+
+fn variables(attempt: &Attempt) -> anyhow::Result<Vec<(&'static str, String)>> {
+    let text = |path: &Path| path.to_string_lossy().into_owned();
+    let [port, spare, other] = free_ports()?;
+    let programs = std::env::current_exe()?
+        .parent()
+        .map(text)
+        .unwrap_or_default();
+    let mut variables = attempt.record.servers.variables();
+    variables.extend([
+        (attempt::VARIABLE, text(&attempt.folder)),
+        ("PARLOR_DATA_DIR", text(&attempt.own("data"))),
+        ("PARLOR_LISTEN", format!("127.0.0.1:{port}")),
+        ("PARLOR_CACHE", "memory".to_owned()),
+        ("PARLOR_LLM", "none".to_owned()),
+        (
+            "PATH",
+            format!("{programs}:{}", std::env::var("PATH").unwrap_or_default()),
+        ),
+        ("server", format!("http://127.0.0.1:{port}")),
+        ("spare_port", spare.to_string()),
+        ("other_port", other.to_string()),
+        (
+            "came_from",
+            text(&std::env::current_dir().unwrap_or_default()),
+        ),
+    ]);
+    Ok(variables)
+}
+
+fn free_ports() -> anyhow::Result<[u16; 3]> {
+    let first = PORTS.start + random_id().as_fields().1 % (PORTS.end - PORTS.start);
+    let free = (first..PORTS.end)
+        .chain(PORTS)
+        .filter(|port| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok());
+    free.take(3)
+        .collect::<Vec<_>>()
+        .try_into()
+        .ok()
+        .context("no port is free")
+}
+
+/// What another shell reads to be in the lesson.
+fn script_of(folder: &Path, variables: &[(&str, String)]) -> String {
+    let mut script = format!(
+        "unset {}\ncd {}\n",
+        UNSET.join(" "),
+        quoted(&folder.to_string_lossy())
+    );
+    for (name, value) in variables {
+        // Writing to a string can't fail.
+        let _ = writeln!(script, "export {name}={}", quoted(value));
+    }
+    script
+}
+
+fn quoted(word: &str) -> String {
+    format!("'{}'", word.replace('\'', r"'\''"))
+}
+
+fn is_installed(program: &str) -> bool {
+    std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default())
+        .any(|folder| folder.join(program).is_file())
+}

@@ -1,0 +1,58 @@
+//! A lesson's Markdown, for a terminal. What is to be typed stands at the left edge, so that it can be copied as it is.
+
+use crate::render::Terminal;
+
+pub(super) fn for_terminal(markdown: &str) -> String {
+    let terminal = Terminal::stdout();
+    let mut text = String::new();
+    // Between the fences are the boxes; each begins with its kind.
+    for (at, part) in markdown.split("\n```").enumerate() {
+        let (kind, lines) = part.split_once('\n').unwrap_or((part, ""));
+        if at % 2 == 0 {
+            part.lines()
+                .skip(usize::from(at > 0))
+                .for_each(|line| text += &prose(terminal, line));
+        } else if kind == "text" {
+            text += &terminal.dim("── you will see\n");
+            lines
+                .lines()
+                .for_each(|line| text += &terminal.dim(&format!("   {line}\n")));
+        } else if !is_start(lines) {
+            let note = match kind {
+                "sh again" => "── type, again if need be\n",
+                "sh untried" => "── type (nobody has tried this on a cluster)\n",
+                _ => "── type\n",
+            };
+            text += &format!("{}{}\n", terminal.dim(note), terminal.bold(lines));
+        }
+    }
+    text
+}
+
+/// True for the command that has printed all this.
+fn is_start(commands: &str) -> bool {
+    commands
+        .strip_prefix("parlor lesson ")
+        .is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
+/// A line without the addresses of its links.
+fn prose(terminal: Terminal, line: &str) -> String {
+    let (mut plain, mut rest) = (String::new(), line);
+    while let Some((before, link)) = rest.split_once("](")
+        && let (Some((before, words)), Some((_, after))) =
+            (before.rsplit_once('['), link.split_once(')'))
+    {
+        plain += &format!("{before}{words}");
+        rest = after;
+    }
+    plain += rest;
+    match plain
+        .trim_start_matches('#')
+        .strip_prefix(' ')
+        .filter(|_| plain.starts_with('#'))
+    {
+        Some(heading) => terminal.bold(heading) + "\n",
+        None => plain + "\n",
+    }
+}

@@ -1,0 +1,194 @@
+//! A server moves from SQLite to PostgreSQL and back, by backup and restore.
+
+use crate::orders;
+use crate::stored::marla_goes_on;
+use flate2::read::GzDecoder;
+use parlor_blackbox::{Api, Database, Ended, Server, command, ended, until};
+use rusqlite::types::ValueRef;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::path::Path;
+use std::process::Command;
+
+const WORLDS: [&str; 5] = [
+    "friends",
+    "hogwarts",
+    "street.toml",
+    "chatlings",
+    "companions",
+];
+/// Numbers by which SQLite's tables refer to each other, and who had a row in hand.
+const NUMBERED_ANEW: [&str; 7] = [
+    "seq",
+    "world",
+    "conversation",
+    "session",
+    "room",
+    "move",
+    "taken_at",
+];
+const STREET: &str = "[world]\nname = 'street'\n[mechanics.bots]\ncount = 4\n[mechanics.feed]\nposts_per_hour = 3600.0\nreads_per_hour = 3600.0\nlike = 0.9\nfollow = 0.9";
+const AWKWARD: &str = "a\\N\t\"b\" {c,d} \\. 张伟 🙂";
+
+/// A home server's directory, with one of its stores.
+struct Installation<'a> {
+    dir: &'a Path,
+    store: &'a str,
+}
+
+impl Installation<'_> {
+    fn command(&self, args: &[&str]) -> Command {
+        let mut parlor = command(self.dir);
+        parlor
+            .args(args)
+            .args(["--data-dir=.", "--store", self.store])
+            .env("PATH", std::env::var_os("PATH").unwrap());
+        parlor
+    }
+
+    async fn parlor(&self, args: &[&str]) -> Ended {
+        ended(self.command(args)).await
+    }
+
+    async fn up(&self, pace: &str) -> (Server, Api) {
+        let mut up = self.command(&["up", "--quiet", "--listen=0", "--pace", pace]);
+        up.args(WORLDS);
+        let mut server = Server::start(self.store, up);
+        let api = server.ready().await.api().await;
+        (server, api)
+    }
+
+    async fn said(&self) -> Vec<String> {
+        let mut said = Vec::new();
+        for world in &WORLDS[..3] {
+            said.push(
+                self.parlor(&["export", "--audience", "--world", world])
+                    .await
+                    .well(),
+            );
+        }
+        said
+    }
+
+    async fn move_to(&self, other: &Self, file: &str) {
+        let _ = self.parlor(&["backup", file]).await.well();
+        let _ = other.parlor(&["restore", file]).await.well();
+        assert_eq!(other.said().await, self.said().await);
+    }
+}
+
+/// Begins a conversation, and kills the server in the middle of it, once all worlds have something to move.
+async fn killed_in_mid_talk(mut server: Server, api: &Api) -> String {
+    until("bots have posted", || async {
+        api.get("/api/posts?world=street").await.json["items"] != json!([])
+    })
+    .await;
+    let id = api.start("friends", &json!({"message": AWKWARD})).await;
+    api.until_lines(&id, 2).await;
+    server.kill();
+    id
+}
+
+async fn goes_on_to_its_end(api: &Api, id: &str) {
+    api.closed(id).await;
+    let lines = api.lines(id).await;
+    assert_eq!(orders(&lines), (1..=10).collect::<Vec<_>>());
+    assert!(
+        lines[0]["text"]
+            .as_str()
+            .unwrap()
+            .ends_with("{c,d} \\. 张伟 🙂"),
+        "{}",
+        lines[0]
+    );
+}
+
+/// The rows of each table, but for the index of words.
+fn tables(file: &Path) -> BTreeMap<String, Vec<String>> {
+    let database = rusqlite::Connection::open(file).unwrap();
+    let names = "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB '*word*' AND name NOT GLOB 'sqlite_*'
+        AND name NOT IN ('worlds', 'erasures', 'outbox')";
+    let rows = |name: String| {
+        let mut all = database.prepare(&format!("SELECT * FROM {name}")).unwrap();
+        let kept: Vec<_> = (0..all.column_count())
+            .filter(|at| !NUMBERED_ANEW.contains(&all.column_name(*at).unwrap()))
+            .collect();
+        let rows = all.query_map([], |row| {
+            Ok(kept
+                .iter()
+                .map(|at| comparable(row.get_ref_unwrap(*at)))
+                .collect())
+        });
+        let mut rows: Vec<String> = rows.unwrap().map(Result::unwrap).collect();
+        rows.sort();
+        (name, rows)
+    };
+    database
+        .prepare(names)
+        .unwrap()
+        .query_map([], |row| row.get(0))
+        .unwrap()
+        .map(|name| rows(name.unwrap()))
+        .collect()
+}
+
+/// PostgreSQL spells JSON its own way, and keeps an opinion as the short number that it is.
+fn comparable(value: ValueRef<'_>) -> String {
+    match value {
+        ValueRef::Text(text) => match serde_json::from_slice::<Value>(text) {
+            Ok(mut json) => {
+                json.sort_all_objects();
+                format!("{json}|")
+            }
+            Err(_) => format!("{}|", String::from_utf8_lossy(text)),
+        },
+        ValueRef::Real(number) => format!("{number:.5}|"),
+        other => format!("{other:?}|"),
+    }
+}
+
+#[tokio::test]
+async fn a_server_moves_to_postgresql_and_back_with_all_that_it_has() {
+    let (dir, database) = (tempfile::tempdir().unwrap(), Database::fresh().await);
+    let dir = dir.path();
+    let stored =
+        File::open(Path::new(env!("CARGO_MANIFEST_DIR")).join("stored/format-5.db.gz")).unwrap();
+    std::io::copy(
+        &mut GzDecoder::new(stored),
+        &mut File::create(dir.join("parlor.db")).unwrap(),
+    )
+    .unwrap();
+    std::fs::write(dir.join("street.toml"), STREET).unwrap();
+    let at = |store| Installation { dir, store };
+    let (home, postgres) = (at("sqlite"), at(&database.url));
+
+    let (server, api) = home.up("300ms").await;
+    let first = killed_in_mid_talk(server, &api).await;
+    home.move_to(&postgres, "home.backup").await;
+    let twice = postgres.parlor(&["restore", "home.backup"]).await;
+    assert!(
+        twice.code == Some(2) && twice.err.contains("--replace"),
+        "{twice:?}"
+    );
+    let _ = postgres
+        .parlor(&["restore", "home.backup", "--replace"])
+        .await
+        .well();
+    postgres
+        .move_to(&at("sqlite:back.db"), "untouched.backup")
+        .await;
+    let (before, after) = (tables(&dir.join("parlor.db")), tables(&dir.join("back.db")));
+    for (table, rows) in before {
+        assert_eq!(rows, after[&table], "{table}");
+    }
+
+    let (server, api) = postgres.up("300ms").await;
+    marla_goes_on(&api, "format-5").await;
+    goes_on_to_its_end(&api, &first).await;
+    let second = killed_in_mid_talk(server, &api).await;
+    let again = at("sqlite:again.db");
+    postgres.move_to(&again, "used.backup").await;
+    let (_server, api) = again.up("100ms").await;
+    goes_on_to_its_end(&api, &second).await;
+}
