@@ -75,6 +75,14 @@ async fn a_service_waits_for_its_broker_has_a_log_of_its_own_and_writes_nothing_
     let api = server.ready().await.api().await;
     api.closed(&api.start("friends", &json!({})).await).await;
 
+    let mut doctor = command(dir.path());
+    doctor.args(["doctor", "--data-dir=data", "--url", &api.base]);
+    let told = ended(doctor).await.out;
+    assert!(
+        told.contains("ok   gateway") && !told.contains("FAIL roles"),
+        "{told}"
+    );
+
     // Two reports of the role come and go, and the database's log stays as it is.
     let size = || {
         dir.path()

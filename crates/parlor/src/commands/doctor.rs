@@ -118,10 +118,13 @@ pub(crate) async fn run(
         )),
     }
     findings.extend(models::findings(config, &worlds).await);
+    // A server that spares its disk keeps what its roles tell to itself.
+    let may_be_untold = gateway.ok && config.settings.store.starts_with("sqlite");
     findings.push(gateway);
     let kept = kept.as_ref().map(|(store, known)| (&**store, known));
     if let Some((store, known)) = kept
         && store.is_shared()
+        && (known.up().next().is_some() || !may_be_untold)
     {
         findings.extend(roles::findings(known, &worlds, &config.settings));
     }

@@ -21,7 +21,7 @@ use tokio::signal::unix::{SignalKind, signal};
 const PORTS: std::ops::Range<u16> = 20_000..30_000;
 const REPORT_EVERY: Duration = Duration::from_secs(5);
 /// Settings of the student's own, with which a lesson would show something else.
-const UNSET: [&str; 8] = [
+const UNSET: [&str; 11] = [
     "PARLOR_URL",
     "PARLOR_CONFIG",
     "PARLOR_PACE",
@@ -30,6 +30,9 @@ const UNSET: [&str; 8] = [
     "PARLOR_LOG_FILE",
     "PARLOR_SPARE_DISK",
     "PARLOR_BUS_PASSWORD",
+    "PARLOR_BUS_PASSWORD_FILE",
+    "PARLOR_STORE_PASSWORD",
+    "PARLOR_STORE_PASSWORD_FILE",
 ];
 
 /// Sets a lesson up and prints it. At a terminal it opens a shell there, and cleans up when that ends.
