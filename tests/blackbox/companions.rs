@@ -102,7 +102,14 @@ async fn a_person_signs_up_and_talks_with_tony_stark_cc36_cc45() {
     }
     assert!(!server.log().contains("an administrator looked"));
     scratch.parlor(&["account", "promote", "ben"]).await;
-    let seen = [mine, said];
+    // Only her own list shows the last line.
+    let mut listed = mine;
+    listed["items"][0]
+        .as_object_mut()
+        .unwrap()
+        .remove("last")
+        .unwrap();
+    let seen = [listed, said];
     for (look, seen) in looks.iter().zip(seen) {
         assert_eq!(
             ben.get(&api, look).await.expect(200)["items"],

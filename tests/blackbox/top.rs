@@ -19,7 +19,7 @@ async fn top_shows_bots_their_inboxes_and_what_they_say_rc20() {
     top.shows("chatter.").await;
     top.shows("Who is there 20").await;
     top.press("2");
-    top.shows("gibberish").await;
+    top.shows("banter").await;
     top.press("3");
     top.shows("goes on").await;
     // Nobody finishes before one listens.
