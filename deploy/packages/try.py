@@ -110,7 +110,7 @@ def ask(path: str) -> str | None:
 
 def page_is_whole() -> bool:
     """The page, and the script that it names."""
-    script = re.search(r'<script type="module" crossorigin src="(/assets/[^"]+)"', ask("/") or "")
+    script = re.search(r'<script [^>]*src="(/assets/[^"]+)"', ask("/") or "")
     return bool(script and ask(script[1]))
 
 

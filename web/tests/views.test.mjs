@@ -104,7 +104,7 @@ test('operations show the inboxes of the cast and a role that is up', async () =
 
 test('operations switch faults on and off, on a server that was started for them', async (t) => {
   const faulty = await Server.start(['friends'], ['--faults', '--no-start']);
-  t.after(() => faulty.stop());
+  t.after(() => faulty.end());
   const page = await visit(browser, `${faulty.url}/ops`);
   const isReady = async () => (await fetch(`${faulty.url}/ready`)).ok;
   await page.getByLabel('Each ends by itself after').selectOption('10m');
