@@ -147,7 +147,16 @@ impl LessonServers {
             let bus = connect_bus(url).await?;
             let prefix = BusPrefix::try_from(self.prefix()).map_err(anyhow::Error::msg)?;
             for world in prefix.on(worlds_in(folder)) {
-                bus.tear_down(&world.topology()).await?;
+                // Bots are in no file. Those of lessons share an inbox, so any name leads there.
+                let mut topology = world.topology();
+                if world.has_bots() {
+                    topology.inboxes.extend(
+                        world
+                            .topology_of_bots(std::slice::from_ref(&world.name))
+                            .inboxes,
+                    );
+                }
+                bus.tear_down(&topology).await?;
                 bus.disown(&world.owner_mark()).await?;
             }
             bus.close().await;
