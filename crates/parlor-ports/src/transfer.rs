@@ -14,7 +14,7 @@ pub struct TableShape {
 }
 
 /// Has the rows of a whole store.
-pub trait RowSource: Send + Sync {
+pub trait TableSource: Send + Sync {
     /// The rows of one table, in pieces. An error is the last piece.
     fn rows(&self, table: &TableShape) -> Receiver<PortResult<Vec<u8>>>;
 }

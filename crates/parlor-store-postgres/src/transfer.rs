@@ -2,7 +2,7 @@
 
 use crate::store::PostgresStore;
 use chrono::{DateTime, Utc};
-use parlor_ports::transfer::{RowSource, TableShape};
+use parlor_ports::transfer::{TableShape, TableSource};
 use parlor_ports::{PortError, PortResult};
 use sqlx::{AssertSqlSafe, Connection, Error, PgConnection, SqlStr};
 
@@ -29,7 +29,7 @@ impl PostgresStore {
     ///
     /// # Errors
     /// They are not empty, or a row does not fit.
-    pub async fn take_in(&self, source: &dyn RowSource, replace: bool) -> PortResult<()> {
+    pub async fn take_in(&self, source: &dyn TableSource, replace: bool) -> PortResult<()> {
         let failed = |error: Error| self.failed(WHAT, &error);
         let mut connection = self.private_connection(WHAT).await?;
         let begin = self
@@ -81,7 +81,7 @@ impl PostgresStore {
         &self,
         connection: &mut PgConnection,
         table: &TableShape,
-        source: &dyn RowSource,
+        source: &dyn TableSource,
     ) -> PortResult<()> {
         let failed = |error: Error| self.failed(&format!("{WHAT}'s {}", table.name), &error);
         let columns: Vec<_> = table

@@ -5,7 +5,7 @@ use crate::migrate;
 use crate::transfer::{copy_text, functions};
 use parking_lot::Mutex;
 use parlor_ports::PortResult;
-use parlor_ports::transfer::{RowSource, TableShape};
+use parlor_ports::transfer::{TableShape, TableSource};
 use rusqlite::Connection;
 use std::path::Path;
 use std::sync::Arc;
@@ -42,7 +42,7 @@ impl PostgresRows {
     }
 }
 
-impl RowSource for PostgresRows {
+impl TableSource for PostgresRows {
     fn rows(&self, table: &TableShape) -> Receiver<PortResult<Vec<u8>>> {
         let (pieces, receiver) = channel(PIECES_AHEAD);
         let (conn, table) = (self.0.clone(), table.clone());
