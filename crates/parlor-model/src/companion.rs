@@ -222,6 +222,27 @@ pub struct Tie {
     pub affinity: i8,
 }
 
+impl Tie {
+    /// Ties as stores keep them: three bytes a pair.
+    #[must_use]
+    pub fn to_bytes(ties: &[Self]) -> Vec<u8> {
+        ties.iter()
+            .flat_map(|tie| [tie.a, tie.b, tie.affinity.cast_unsigned()])
+            .collect()
+    }
+
+    /// Reads what [`Self::to_bytes`] wrote.
+    #[must_use]
+    pub fn from_bytes(bytes: &[u8]) -> Vec<Self> {
+        let tie = |&[a, b, affinity]: &[u8; 3]| Self {
+            a,
+            b,
+            affinity: affinity.cast_signed(),
+        };
+        bytes.as_chunks().0.iter().map(tie).collect()
+    }
+}
+
 /// Conversations that companions remember, at most.
 pub const PAST_TALKS_MAX: usize = 16;
 
@@ -405,5 +426,13 @@ mod tests {
         }
         assert!("glad".parse::<Mood>().is_err());
         assert!("Easy".parse::<Difficulty>().is_err());
+    }
+
+    #[test]
+    fn ties_come_back_as_they_were() {
+        let tie = |a, b, affinity| Tie { a, b, affinity };
+        let given = [tie(0, 199, -100), tie(3, 4, 100)];
+        assert_eq!(Tie::from_bytes(&Tie::to_bytes(&given)), given);
+        assert_eq!(Tie::from_bytes(&[]), []);
     }
 }

@@ -58,6 +58,17 @@ pub struct TalkDetails {
     pub coins: u32,
 }
 
+impl Default for TalkDetails {
+    /// A talk about a topic, in which nothing else happened.
+    fn default() -> Self {
+        Self {
+            about: "topic".to_owned(),
+            conflict: false,
+            coins: 0,
+        }
+    }
+}
+
 /// A sentence for somebody.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Notice {
@@ -350,6 +361,19 @@ pub fn companion_id(world: &Slug, owner: AccountId, number: u8) -> Uuid {
 }
 
 impl Attempt {
+    /// What is kept of it once it is paid for, which leaves these coins.
+    #[must_use]
+    pub fn made(&self, coins: u64) -> AttemptMade {
+        AttemptMade {
+            companion: self.companion,
+            success: self.succeeds,
+            difficulty: self.difficulty,
+            price: self.price,
+            coins,
+            text: self.text.clone(),
+        }
+    }
+
     /// The key of its payment.
     #[must_use]
     pub fn payment_key(&self) -> String {

@@ -25,6 +25,11 @@ pub struct Cursor {
 impl Cursor {
     /// Before everything.
     pub const START: Self = Self { major: 0, minor: 0 };
+    /// Where a list begins that is ordered by time, newest first ([`Page::of_times`]).
+    pub const NEWEST: Self = Self {
+        major: i64::MAX,
+        minor: 0,
+    };
 }
 
 impl fmt::Display for Cursor {
@@ -51,6 +56,27 @@ impl FromStr for Cursor {
 }
 
 impl<T> Page<T> {
+    /// The only page of a list with nothing in it.
+    #[must_use]
+    pub fn empty() -> Self {
+        Self {
+            items: Vec::new(),
+            next: None,
+        }
+    }
+
+    /// A page from what was read, each item with its place: up to one more than `limit`, which shows that the list
+    /// goes on.
+    #[must_use]
+    pub fn of_items(mut items: Vec<(Cursor, T)>, limit: u32) -> Self {
+        let more = items.len() > limit as usize;
+        items.truncate(limit as usize);
+        Self {
+            next: items.last().filter(|_| more).map(|(cursor, _)| *cursor),
+            items: items.into_iter().map(|(_, item)| item).collect(),
+        }
+    }
+
     /// A page of a list that is ordered by time, newest first, from what was read: up to one more
     /// than `limit`. Its cursor is a time (microseconds) and how many of that time have been shown;
     /// `from` is the one that it was read from.

@@ -95,6 +95,18 @@ pub enum DesiredState {
     Stopped,
 }
 
+impl DesiredState {
+    /// From the flag that stores keep.
+    #[must_use]
+    pub fn stopped_if(stopped: bool) -> Self {
+        if stopped {
+            Self::Stopped
+        } else {
+            Self::Running
+        }
+    }
+}
+
 /// How a role is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RoleStatus {

@@ -227,3 +227,13 @@ impl NewLine {
         Some(row)
     }
 }
+
+/// A page of [`Sessions::sessions`] from up to `limit` sessions, each with its place. A full page may go on.
+#[must_use]
+pub fn sessions_page(found: Vec<(Session, i64)>, limit: u32) -> Page<Session> {
+    let last = found.last().filter(|_| found.len() == limit as usize);
+    Page {
+        next: last.map(|&(_, minor)| Cursor { major: 0, minor }),
+        items: found.into_iter().map(|(session, _)| session).collect(),
+    }
+}

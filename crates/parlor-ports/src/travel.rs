@@ -196,3 +196,15 @@ pub trait Journeys: Send + Sync {
     /// Retryable when the store is away.
     async fn relieve(&self, waits: EventId, start: Move, sends: OutboxRow) -> PortResult<bool>;
 }
+
+/// Where a journey goes on when only the run with this number is wanted. A cursor is the number of a run and that of a
+/// move in it; one of another run gives way to the beginning of this one.
+#[must_use]
+pub fn within_run(after: Cursor, run: i64) -> Cursor {
+    let minor = if after.major == run || after.major == 0 {
+        after.minor
+    } else {
+        0
+    };
+    Cursor { major: run, minor }
+}
