@@ -224,6 +224,15 @@ impl Transaction {
         within(limit, PgTransactionManager::commit(&mut self.0.connection)).await
     }
 
+    /// Commits when there is something to keep, and rolls back otherwise.
+    pub(crate) async fn commit_if(self, keep: bool) -> Result<(), Error> {
+        if keep {
+            self.commit().await
+        } else {
+            self.rollback().await
+        }
+    }
+
     pub(crate) async fn rollback(mut self) -> Result<(), Error> {
         let limit = self.0.answer_timeout;
         within(

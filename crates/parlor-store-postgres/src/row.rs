@@ -7,7 +7,7 @@ use parlor_model::{
     MessageKind, Slug, SpeakerRole,
 };
 use sqlx::postgres::PgRow;
-use sqlx::{Error, Row};
+use sqlx::{Decode, Error, Postgres, Row, Type};
 
 /// The columns of a conversation in the order that [`conversation`] reads them; the table is `c`.
 macro_rules! conversation_columns {
@@ -27,6 +27,30 @@ macro_rules! message_columns {
     };
 }
 pub(crate) use {conversation_columns, message_columns};
+
+/// Reads the first column.
+pub(crate) fn first<T>(row: &PgRow) -> Result<T, Error>
+where
+    T: for<'r> Decode<'r, Postgres> + Type<Postgres>,
+{
+    row.try_get(0)
+}
+
+/// Reads a count, size or version, which are never negative.
+pub(crate) fn number(row: &PgRow, at: usize) -> Result<u64, Error> {
+    let number: i64 = row.try_get(at)?;
+    Ok(u64::try_from(number).unwrap_or(0))
+}
+
+/// Reads a world and its version.
+pub(crate) fn version(row: &PgRow) -> Result<(Slug, u64), Error> {
+    Ok((slug(row.try_get(0)?)?, number(row, 1)?))
+}
+
+/// A count as a `bigint`, as large as that can be.
+pub(crate) fn bigint(count: impl TryInto<i64>) -> i64 {
+    count.try_into().unwrap_or(i64::MAX)
+}
 
 /// Reads a column of display names.
 pub(crate) fn names(row: &PgRow, at: usize) -> Result<Vec<Name>, Error> {
@@ -138,7 +162,7 @@ pub(crate) fn message_kind_text(kind: MessageKind) -> &'static str {
     }
 }
 
-fn speaker_role(text: &str) -> Result<SpeakerRole, Error> {
+pub(crate) fn speaker_role(text: &str) -> Result<SpeakerRole, Error> {
     Ok(match text {
         "ai" => SpeakerRole::Ai,
         "user" => SpeakerRole::User,

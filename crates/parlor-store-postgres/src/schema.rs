@@ -78,11 +78,12 @@ impl PostgresStore {
     /// Names of the migrations that are not applied.
     pub(crate) async fn schema_pending(&self) -> PortResult<Vec<String>> {
         const WHAT: &str = "can't look at the schema";
-        let mut transaction = self.begin(WHAT).await?;
-        let applied = applied(&mut transaction)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        self.give_up(WHAT, transaction).await?;
+        let applied = self.with_transaction(WHAT, |mut transaction| async move {
+            let applied = applied(&mut transaction).await?;
+            transaction.rollback().await?;
+            Ok(applied)
+        });
+        let applied = applied.await?;
         if let Some(version) = applied
             .keys()
             .find(|version| !MIGRATIONS.version_exists(**version))

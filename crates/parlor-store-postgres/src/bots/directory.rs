@@ -1,7 +1,7 @@
 //! Bots that come and go.
 
 use crate::connection::TimedConnection;
-use crate::row::slug;
+use crate::row::{first, number, slug, version};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -95,81 +95,55 @@ ORDER BY c.seq LIMIT $3";
 impl Directory for PostgresStore {
     async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>> {
         const WHAT: &str = "can't take bots into the directory";
-        let mut transaction = self.begin(WHAT).await?;
-        let taken = put_in(&mut transaction, world, lease, bots)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        transaction
-            .commit()
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(bots
-            .iter()
-            .map(|b| taken.contains(b.name.as_str()))
-            .collect())
+        self.with_transaction(WHAT, |mut transaction| async move {
+            let taken = put_in(&mut transaction, world, lease, bots).await?;
+            transaction.commit().await?;
+            Ok(bots
+                .iter()
+                .map(|b| taken.contains(b.name.as_str()))
+                .collect())
+        })
+        .await
     }
 
     async fn renew_lease(&self, lease: Lease) -> PortResult<bool> {
-        const WHAT: &str = "can't renew a lease of bots";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query(RENEW_SQL)
+        let renew = sqlx::query(RENEW_SQL)
             .bind(lease.host)
             .bind(lease.now)
-            .bind(lease.until)
-            .execute(&mut *connection)
-            .await
-            .map(|done| done.rows_affected() > 0)
-            .map_err(|error| self.failed(WHAT, &error))
+            .bind(lease.until);
+        self.changed("can't renew a lease of bots", renew).await
     }
 
     async fn let_go(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64> {
-        const WHAT: &str = "can't let bots leave";
-        let mut transaction = self.begin(WHAT).await?;
-        let left = take_out(&mut transaction, world, host, names)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        transaction
-            .commit()
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(left)
+        self.with_transaction("can't let bots leave", |mut transaction| async move {
+            let left = take_out(&mut transaction, world, host, names).await?;
+            transaction.commit().await?;
+            Ok(left)
+        })
+        .await
     }
 
     async fn sweep_directory(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>> {
-        const WHAT: &str = "can't sweep the directory";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(GONE_SQL)
-            .bind(now)
-            .fetch_all(&mut *transaction)
-            .await
-            .map_err(failed)?;
-        let gone: Vec<_> = rows
-            .iter()
-            .map(bot)
-            .collect::<Result<_, Error>>()
-            .map_err(failed)?;
-        let worlds: BTreeSet<&Slug> = gone.iter().map(|(world, _)| world).collect();
-        for world in worlds {
-            advance(&mut transaction, world).await.map_err(failed)?;
-        }
-        transaction.commit().await.map_err(failed)?;
-        Ok(gone)
+        self.with_transaction("can't sweep the directory", |mut transaction| async move {
+            let rows = sqlx::query(GONE_SQL)
+                .bind(now)
+                .fetch_all(&mut *transaction)
+                .await?;
+            let gone: Vec<_> = rows.iter().map(bot).collect::<Result<_, Error>>()?;
+            let worlds: BTreeSet<&Slug> = gone.iter().map(|(world, _)| world).collect();
+            for world in worlds {
+                advance(&mut transaction, world).await?;
+            }
+            transaction.commit().await?;
+            Ok(gone)
+        })
+        .await
     }
 
     async fn directory_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
-        const WHAT: &str = "can't read versions of directories";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(VERSIONS_SQL)
-            .fetch_all(&mut *connection)
+        let list = sqlx::query(VERSIONS_SQL);
+        self.rows("can't read versions of directories", list, version)
             .await
-            .map_err(failed)?;
-        let versions = rows.iter().map(|row| {
-            let world: String = row.try_get(0)?;
-            Ok((slug(&world)?, number(row, 1)?))
-        });
-        versions.collect::<Result<_, Error>>().map_err(failed)
     }
 
     async fn bots(
@@ -179,19 +153,13 @@ impl Directory for PostgresStore {
         after: Option<&Slug>,
         limit: u32,
     ) -> PortResult<Vec<BotRecord>> {
-        const WHAT: &str = "can't list bots";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(LIST_SQL)
+        let list = sqlx::query(LIST_SQL)
             .bind(world.as_str())
             .bind(after.map_or("", Slug::as_str))
             .bind(now)
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
+            .bind(i64::from(limit));
+        self.rows("can't list bots", list, |row| Ok(bot(row)?.1))
             .await
-            .map_err(failed)?;
-        let bots = rows.iter().map(|row| Ok(bot(row)?.1));
-        bots.collect::<Result<_, Error>>().map_err(failed)
     }
 
     async fn bot(
@@ -200,44 +168,28 @@ impl Directory for PostgresStore {
         name: &Slug,
         now: DateTime<Utc>,
     ) -> PortResult<Option<BotRecord>> {
-        const WHAT: &str = "can't look for a bot";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let row = sqlx::query(FIND_SQL)
+        let find = sqlx::query(FIND_SQL)
             .bind(world.as_str())
             .bind(name.as_str())
-            .bind(now)
-            .fetch_optional(&mut *connection)
+            .bind(now);
+        self.row("can't look for a bot", find, |row| Ok(bot(row)?.1))
             .await
-            .map_err(failed)?;
-        let found = row.map(|row| Ok(bot(&row)?.1));
-        found.transpose().map_err(failed)
     }
 
     async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64> {
-        const WHAT: &str = "can't count bots";
-        let mut connection = self.connection(WHAT).await?;
-        let count: Result<i64, _> = sqlx::query_scalar(COUNT_SQL)
-            .bind(world.as_str())
-            .bind(now)
-            .fetch_one(&mut *connection)
-            .await;
-        count
-            .map(|count| u64::try_from(count).unwrap_or(0))
-            .map_err(|error| self.failed(WHAT, &error))
+        let count = sqlx::query(COUNT_SQL).bind(world.as_str()).bind(now);
+        self.one_row("can't count bots", count, |row| number(row, 0))
+            .await
     }
 
     async fn busy(&self, world: &Slug) -> PortResult<HashMap<Name, u32>> {
-        const WHAT: &str = "can't count who talks";
-        let mut connection = self.connection(WHAT).await?;
-        let rows: Vec<(String, i64)> = sqlx::query_as(BUSY_SQL)
-            .bind(world.as_str())
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let counted =
-            |(name, count): (String, _)| (name.into(), u32::try_from(count).unwrap_or(u32::MAX));
-        Ok(rows.into_iter().map(counted).collect())
+        let busy = |row: &PgRow| {
+            let talks = u32::try_from(number(row, 1)?).unwrap_or(u32::MAX);
+            Ok((Name::from(row.try_get::<&str, _>(0)?), talks))
+        };
+        let count = sqlx::query(BUSY_SQL).bind(world.as_str());
+        let counted = self.rows("can't count who talks", count, busy).await?;
+        Ok(counted.into_iter().collect())
     }
 
     async fn silent(
@@ -246,65 +198,48 @@ impl Directory for PostgresStore {
         before: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<ConversationId>> {
-        const WHAT: &str = "can't look for silence";
-        let mut connection = self.connection(WHAT).await?;
-        let ids: Vec<Uuid> = sqlx::query_scalar(SILENT_SQL)
+        let id = |row: &PgRow| first(row).map(ConversationId);
+        let list = sqlx::query(SILENT_SQL)
             .bind(world.as_str())
             .bind(before)
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(ids.into_iter().map(ConversationId).collect())
+            .bind(i64::from(limit));
+        self.rows("can't look for silence", list, id).await
     }
 
     async fn take_in_hand(&self, world: &Slug, host: Uuid, events: &[EventId]) -> PortResult<()> {
-        const WHAT: &str = "can't note what is in hand";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query(TAKE_IN_HAND_SQL)
+        let note = sqlx::query(TAKE_IN_HAND_SQL)
             .bind(world.as_str())
             .bind(host)
-            .bind(events.iter().map(|event| event.0).bind_iter())
-            .execute(&mut *connection)
-            .await
-            .map(drop)
-            .map_err(|error| self.failed(WHAT, &error))
+            .bind(events.iter().map(|event| event.0).bind_iter());
+        self.execute("can't note what is in hand", note).await
     }
 
     async fn put_down(&self, events: &[EventId]) -> PortResult<()> {
-        const WHAT: &str = "can't note what is done";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query("DELETE FROM in_hand WHERE event = ANY ($1)")
-            .bind(events.iter().map(|event| event.0).bind_iter())
-            .execute(&mut *connection)
-            .await
-            .map(drop)
-            .map_err(|error| self.failed(WHAT, &error))
+        let note = sqlx::query("DELETE FROM in_hand WHERE event = ANY ($1)")
+            .bind(events.iter().map(|event| event.0).bind_iter());
+        self.execute("can't note what is done", note).await
     }
 
     async fn count_lost(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, u64)>> {
-        const WHAT: &str = "can't count lost messages";
-        let mut connection = self.connection(WHAT).await?;
-        let rows: Vec<(String, i64)> = sqlx::query_as(COUNT_LOST_SQL)
-            .bind(now)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let counted = |(world, count): (String, i64)| {
-            Some((Slug::new(&world).ok()?, u64::try_from(count).unwrap_or(0)))
-        };
-        Ok(rows.into_iter().filter_map(counted).collect())
+        self.with_connection("can't count lost messages", |mut connection| async move {
+            let rows: Vec<(String, i64)> = sqlx::query_as(COUNT_LOST_SQL)
+                .bind(now)
+                .fetch_all(&mut *connection)
+                .await?;
+            let counted = |(world, count): (String, i64)| {
+                Some((Slug::new(&world).ok()?, u64::try_from(count).unwrap_or(0)))
+            };
+            Ok(rows.into_iter().filter_map(counted).collect())
+        })
+        .await
     }
 
     async fn lost(&self, worlds: &[Slug]) -> PortResult<u64> {
-        const WHAT: &str = "can't read how many messages are lost";
-        let mut connection = self.connection(WHAT).await?;
-        let lost: i64 = sqlx::query_scalar(LOST_SQL)
-            .bind(worlds.iter().map(Slug::as_str).bind_iter())
-            .fetch_one(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(u64::try_from(lost).unwrap_or(0))
+        let sum = sqlx::query(LOST_SQL).bind(worlds.iter().map(Slug::as_str).bind_iter());
+        self.one_row("can't read how many messages are lost", sum, |row| {
+            number(row, 0)
+        })
+        .await
     }
 }
 
@@ -373,10 +308,4 @@ fn bot(row: &PgRow) -> Result<(Slug, BotRecord), Error> {
         last_seen: row.try_get(6)?,
     };
     Ok((slug(&world)?, record))
-}
-
-/// Counts and versions are never negative.
-fn number(row: &PgRow, column: usize) -> Result<u64, Error> {
-    let number: i64 = row.try_get(column)?;
-    Ok(u64::try_from(number).unwrap_or(0))
 }

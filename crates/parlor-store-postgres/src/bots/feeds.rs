@@ -139,16 +139,8 @@ impl Feeds for PostgresStore {
     }
 
     async fn find_post(&self, world: &Slug, id: MessageId) -> PortResult<Option<Post>> {
-        const WHAT: &str = "can't find a post";
-        let mut connection = self.connection(WHAT).await?;
-        let row = sqlx::query(FIND_SQL)
-            .bind(world.as_str())
-            .bind(id.0)
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let found = row.map(|row| read(&row)).transpose();
-        found.map_err(|error| self.failed(WHAT, &error))
+        let find = sqlx::query(FIND_SQL).bind(world.as_str()).bind(id.0);
+        self.row("can't find a post", find, read).await
     }
 
     async fn posts(
@@ -158,8 +150,6 @@ impl Feeds for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Post>> {
-        const WHAT: &str = "can't list posts";
-        let mut connection = self.connection(WHAT).await?;
         let sql = match which {
             PostFilter::All => ALL_SQL,
             PostFilter::Of(_) => OF_SQL,
@@ -175,9 +165,12 @@ impl Feeds for PostgresStore {
             PostFilter::Of(name) | PostFilter::FollowedBy(name) => query.bind(name.as_str()),
             PostFilter::RepliesTo(id) => query.bind(id.0),
         };
-        let rows = query.fetch_all(&mut *connection).await;
-        let page = rows.and_then(|rows| page(&rows, limit));
-        page.map_err(|error| self.failed(WHAT, &error))
+        let post = |row: &PgRow| {
+            let major = row.try_get(0)?;
+            Ok((Cursor { major, minor: 0 }, read(row)?))
+        };
+        let posts = self.rows("can't list posts", query, post).await?;
+        Ok(Page::of_items(posts, limit))
     }
 
     async fn posted_words(
@@ -187,22 +180,13 @@ impl Feeds for PostgresStore {
         until: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<Words>> {
-        const WHAT: &str = "can't read what was posted";
-        let mut connection = self.connection(WHAT).await?;
-        let rows: Result<Vec<(String, String)>, _> = sqlx::query_as(WORDS_SQL)
+        let words = |row: &PgRow| Ok((slug(row.try_get(0)?)?, row.try_get(1)?));
+        let list = sqlx::query(WORDS_SQL)
             .bind(world.as_str())
             .bind(from)
             .bind(until)
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await;
-        let words = rows.and_then(|rows| {
-            let words = rows.into_iter();
-            words
-                .map(|(author, body)| Ok((slug(&author)?, body)))
-                .collect()
-        });
-        words.map_err(|error| self.failed(WHAT, &error))
+            .bind(i64::from(limit));
+        self.rows("can't read what was posted", list, words).await
     }
 
     async fn like_post(
@@ -212,18 +196,12 @@ impl Feeds for PostgresStore {
         post: MessageId,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        const WHAT: &str = "can't like a post";
-        let mut connection = self.connection(WHAT).await?;
-        let liked = sqlx::query(LIKE_SQL)
+        let like = sqlx::query(LIKE_SQL)
             .bind(post.0)
             .bind(world.as_str())
             .bind(who.as_str())
-            .bind(now)
-            .execute(&mut *connection)
-            .await;
-        liked
-            .map(|done| done.rows_affected() > 0)
-            .map_err(|error| self.failed(WHAT, &error))
+            .bind(now);
+        self.changed("can't like a post", like).await
     }
 
     async fn set_follows(
@@ -234,8 +212,6 @@ impl Feeds for PostgresStore {
         follows: bool,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        const WHAT: &str = "can't change who follows whom";
-        let mut connection = self.connection(WHAT).await?;
         let sql = if follows { FOLLOW_SQL } else { UNFOLLOW_SQL };
         let mut query = sqlx::query(sql)
             .bind(world.as_str())
@@ -244,53 +220,43 @@ impl Feeds for PostgresStore {
         if follows {
             query = query.bind(now).bind(i64::from(FOLLOWING_MAX));
         }
-        let changed = query.execute(&mut *connection).await;
-        changed
-            .map(|done| done.rows_affected() > 0)
-            .map_err(|error| self.failed(WHAT, &error))
+        self.changed("can't change who follows whom", query).await
     }
 
     async fn follows(&self, world: &Slug, who: &Slug, whom: &[Slug]) -> PortResult<Vec<Slug>> {
-        const WHAT: &str = "can't read who follows whom";
-        let mut connection = self.connection(WHAT).await?;
-        let names: Result<Vec<String>, _> = sqlx::query_scalar(FOLLOWS_SQL)
+        let name = |row: &PgRow| slug(row.try_get(0)?);
+        let list = sqlx::query(FOLLOWS_SQL)
             .bind(world.as_str())
             .bind(who.as_str())
-            .bind(whom.iter().map(Slug::as_str).bind_iter())
-            .fetch_all(&mut *connection)
-            .await;
-        let followed = names.and_then(|names| names.iter().map(|name| slug(name)).collect());
-        followed.map_err(|error| self.failed(WHAT, &error))
+            .bind(whom.iter().map(Slug::as_str).bind_iter());
+        self.rows("can't read who follows whom", list, name).await
     }
 
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts> {
-        const WHAT: &str = "can't read how somebody stands";
-        let mut connection = self.connection(WHAT).await?;
-        let row = sqlx::query(STANDING_SQL)
-            .bind(world.as_str())
-            .bind(name.as_str())
-            .fetch_one(&mut *connection)
-            .await;
-        let standing = row.and_then(|row| {
+        let counts = |row: &PgRow| {
             Ok(FeedCounts {
                 following: count(row.try_get(0)?)?,
                 followers: count(row.try_get(1)?)?,
                 posts: count(row.try_get(2)?)?,
             })
-        });
-        standing.map_err(|error| self.failed(WHAT, &error))
+        };
+        let read = sqlx::query(STANDING_SQL)
+            .bind(world.as_str())
+            .bind(name.as_str());
+        self.one_row("can't read how somebody stands", read, counts)
+            .await
     }
 
     async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties> {
         const WHAT: &str = "can't read whom somebody knows";
-        let mut connection = self.connection(WHAT).await?;
-        let follows = names(&mut connection, KNOWN_SQL, (world, name, limit)).await;
-        let follows = follows.map_err(|error| self.failed(WHAT, &error))?;
-        let followed_by = names(&mut connection, FOLLOWED_BY_SQL, (world, name, limit)).await;
-        Ok(Ties {
-            follows,
-            followed_by: followed_by.map_err(|error| self.failed(WHAT, &error))?,
+        self.with_connection(WHAT, |mut connection| async move {
+            let of = (world, name, limit);
+            Ok(Ties {
+                follows: names(&mut connection, KNOWN_SQL, of).await?,
+                followed_by: names(&mut connection, FOLLOWED_BY_SQL, of).await?,
+            })
         })
+        .await
     }
 }
 
@@ -378,22 +344,5 @@ fn read(row: &PgRow) -> Result<Post, Error> {
         replies: count(row.try_get(5)?)?,
         reposts: count(row.try_get(6)?)?,
         message: message(row, POST_MESSAGE)?,
-    })
-}
-
-/// A page of rows, of which there is one more than the page holds where the list goes on.
-fn page(rows: &[PgRow], limit: u32) -> Result<Page<Post>, Error> {
-    let shown = usize::try_from(limit).unwrap_or(usize::MAX);
-    let items: Vec<_> = rows
-        .iter()
-        .take(shown)
-        .map(read)
-        .collect::<Result<_, _>>()?;
-    let last = rows.get(..shown).and_then(<[PgRow]>::last);
-    let more = last.filter(|_| rows.len() > shown);
-    let next = more.map(|row| row.try_get(0)).transpose()?;
-    Ok(Page {
-        items,
-        next: next.map(|major| Cursor { major, minor: 0 }),
     })
 }

@@ -1,5 +1,6 @@
 //! What is kept of a person, for their export.
 
+use super::accounts::payment;
 use crate::companions::time_of;
 use crate::row::slug;
 use crate::store::PostgresStore;
@@ -29,28 +30,27 @@ WHERE account = $1 AND made_at <= $2 ORDER BY made_at DESC, key LIMIT $4 OFFSET 
 impl Belongings for PostgresStore {
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>> {
         const WHAT: &str = "can't list the worlds of somebody's companions";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let homes: Vec<(String, DateTime<Utc>)> = sqlx::query_as(HOMES_SQL)
-            .bind(owner.0)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let arrivals: Vec<(String, Uuid, DateTime<Utc>)> = sqlx::query_as(ARRIVALS_SQL)
-            .bind(owner.0)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let home = |(world, since): (String, DateTime<Utc>)| {
-            let here = arrivals.iter().filter(|(of, ..)| *of == world);
-            Ok(Home {
-                arrivals: here.map(|(_, id, came)| (*id, *came)).collect(),
-                world: slug(&world)?,
-                since,
-            })
-        };
-        let homes = homes.into_iter().map(home);
-        homes.collect::<Result<_, Error>>().map_err(failed)
+        self.with_connection(WHAT, |mut connection| async move {
+            let homes: Vec<(String, DateTime<Utc>)> = sqlx::query_as(HOMES_SQL)
+                .bind(owner.0)
+                .fetch_all(&mut *connection)
+                .await?;
+            let arrivals: Vec<(String, Uuid, DateTime<Utc>)> = sqlx::query_as(ARRIVALS_SQL)
+                .bind(owner.0)
+                .fetch_all(&mut *connection)
+                .await?;
+            let home = |(world, since): (String, DateTime<Utc>)| {
+                let here = arrivals.iter().filter(|(of, ..)| *of == world);
+                Ok(Home {
+                    arrivals: here.map(|(_, id, came)| (*id, *came)).collect(),
+                    world: slug(&world)?,
+                    since,
+                })
+            };
+            let homes = homes.into_iter().map(home);
+            homes.collect()
+        })
+        .await
     }
 
     async fn attempts(
@@ -67,7 +67,7 @@ impl Belongings for PostgresStore {
                 at: row.try_get(2)?,
             })
         };
-        let from = from(after);
+        let from = after.unwrap_or(Cursor::NEWEST);
         let found = self.part(ATTEMPTS_SQL, owner, from, limit, attempt).await?;
         Ok(Page::of_times(found, limit, from, |attempt| attempt.at))
     }
@@ -78,26 +78,12 @@ impl Belongings for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Payment>> {
-        let payment = |row: &PgRow| {
-            Ok(Payment {
-                key: row.try_get(0)?,
-                coins: row.try_get(1)?,
-                made_at: row.try_get(2)?,
-            })
-        };
-        let from = from(after);
+        let from = after.unwrap_or(Cursor::NEWEST);
         let found = self.part(PAYMENTS_SQL, owner, from, limit, payment).await?;
         Ok(Page::of_times(found, limit, from, |payment| {
             payment.made_at
         }))
     }
-}
-
-fn from(after: Option<Cursor>) -> Cursor {
-    after.unwrap_or(Cursor {
-        major: i64::MAX,
-        minor: 0,
-    })
 }
 
 impl PostgresStore {
@@ -110,17 +96,11 @@ impl PostgresStore {
         limit: u32,
         read: impl Fn(&PgRow) -> Result<T, Error> + Send,
     ) -> PortResult<Vec<T>> {
-        const WHAT: &str = "can't list what somebody has";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(list)
+        let list = sqlx::query(list)
             .bind(owner.0)
             .bind(time_of(from))
             .bind(from.minor)
-            .bind(i64::from(limit) + 1)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let found: Result<_, Error> = rows.iter().map(read).collect();
-        found.map_err(|error| self.failed(WHAT, &error))
+            .bind(i64::from(limit) + 1);
+        self.rows("can't list what somebody has", list, read).await
     }
 }

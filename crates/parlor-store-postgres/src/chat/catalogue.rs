@@ -1,7 +1,7 @@
 //! Characters that come to a world while its server runs.
 
 use crate::connection::TimedConnection;
-use crate::row::slug;
+use crate::row::{bigint, first, number, slug, version};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -105,17 +105,13 @@ impl Catalogue for PostgresStore {
         requester: Requester,
         now: DateTime<Utc>,
     ) -> PortResult<PutResult> {
-        const WHAT: &str = "can't keep a character";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let put = put(&mut transaction, entry, (over, requester), now).await;
-        let put = put.map_err(failed)?;
-        if matches!(put, PutResult::Added | PutResult::Replaced) {
-            transaction.commit().await.map_err(failed)?;
-        } else {
-            self.give_up(WHAT, transaction).await?;
-        }
-        Ok(put)
+        self.with_transaction("can't keep a character", |mut transaction| async move {
+            let put = put(&mut transaction, entry, (over, requester), now).await?;
+            let is_kept = matches!(put, PutResult::Added | PutResult::Replaced);
+            transaction.commit_if(is_kept).await?;
+            Ok(put)
+        })
+        .await
     }
 
     async fn remove_character(
@@ -124,103 +120,68 @@ impl Catalogue for PostgresStore {
         slug: &Slug,
         owner: Option<Uuid>,
     ) -> PortResult<bool> {
-        const WHAT: &str = "can't take out a character";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        advance(&mut transaction, world).await.map_err(failed)?;
-        let removed: i64 = sqlx::query_scalar(REMOVE_SQL)
-            .bind(world.as_str())
-            .bind(slug.as_str())
-            .bind(owner)
-            .fetch_one(transaction.patient())
-            .await
-            .map_err(failed)?;
-        if removed == 0 {
-            self.give_up(WHAT, transaction).await?;
-            return Ok(false);
-        }
-        for journey in REMOVE_JOURNEY_SQL {
-            let journey = sqlx::query(journey)
+        self.with_transaction("can't take out a character", |mut transaction| async move {
+            advance(&mut transaction, world).await?;
+            let removed: i64 = sqlx::query_scalar(REMOVE_SQL)
                 .bind(world.as_str())
-                .bind(slug.as_str());
-            journey.execute(&mut *transaction).await.map_err(failed)?;
-        }
-        transaction.commit().await.map_err(failed)?;
-        Ok(true)
+                .bind(slug.as_str())
+                .bind(owner)
+                .fetch_one(transaction.patient())
+                .await?;
+            if removed == 0 {
+                transaction.rollback().await?;
+                return Ok(false);
+            }
+            for journey in REMOVE_JOURNEY_SQL {
+                let journey = sqlx::query(journey)
+                    .bind(world.as_str())
+                    .bind(slug.as_str());
+                journey.execute(&mut *transaction).await?;
+            }
+            transaction.commit().await?;
+            Ok(true)
+        })
+        .await
     }
 
     async fn characters_of(&self, owner: Uuid) -> PortResult<Vec<OwnedCharacter>> {
-        const WHAT: &str = "can't list somebody's characters";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(OWNED_SQL)
-            .bind(owner)
-            .fetch_all(&mut *connection)
+        let list = sqlx::query(OWNED_SQL).bind(owner);
+        self.rows("can't list somebody's characters", list, owned)
             .await
-            .map_err(failed)?;
-        let owned: Result<_, Error> = rows.iter().map(owned).collect();
-        owned.map_err(failed)
     }
 
     async fn catalogue_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
-        const WHAT: &str = "can't read versions of catalogues";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(VERSIONS_SQL)
-            .fetch_all(&mut *connection)
+        let list = sqlx::query(VERSIONS_SQL);
+        self.rows("can't read versions of catalogues", list, version)
             .await
-            .map_err(failed)?;
-        let versions = rows.iter().map(|row| {
-            let world: String = row.try_get(0)?;
-            Ok((slug(&world)?, number(row, 1)?))
-        });
-        versions.collect::<Result<_, Error>>().map_err(failed)
     }
 
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>> {
-        const WHAT: &str = "can't list a catalogue";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(LIST_SQL)
-            .bind(world.as_str())
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let listed: Result<_, Error> = rows.iter().map(listed).collect();
-        listed.map_err(failed)
+        let list = sqlx::query(LIST_SQL).bind(world.as_str());
+        self.rows("can't list a catalogue", list, listed).await
     }
 
     async fn kept_card(&self, world: &Slug, slug: &Slug) -> PortResult<Option<KeptCard>> {
-        const WHAT: &str = "can't read a card";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let row = sqlx::query(CARD_SQL)
-            .bind(world.as_str())
-            .bind(slug.as_str())
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let card = row.map(|row| {
+        let card = |row: &PgRow| {
             Ok(KeptCard {
                 address: self::slug(row.try_get(3)?)?,
-                version: number(&row, 0)?,
+                version: number(row, 0)?,
                 card: row.try_get(1)?,
                 picture: row.try_get(2)?,
             })
-        });
-        card.transpose().map_err(failed)
+        };
+        let find = sqlx::query(CARD_SQL)
+            .bind(world.as_str())
+            .bind(slug.as_str());
+        self.row("can't read a card", find, card).await
     }
 
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>> {
-        const WHAT: &str = "can't read a picture";
-        let mut connection = self.connection(WHAT).await?;
-        let found: Option<Option<Vec<u8>>> = sqlx::query_scalar(PICTURE_SQL)
+        let find = sqlx::query(PICTURE_SQL)
             .bind(world.as_str())
-            .bind(slug.as_str())
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(found.flatten())
+            .bind(slug.as_str());
+        let found = self.row("can't read a picture", find, first::<Option<Vec<u8>>>);
+        Ok(found.await?.flatten())
     }
 }
 
@@ -250,8 +211,8 @@ async fn put(
         .bind(&entry.name)
         .bind(version)
         .bind(now)
-        .bind(length(entry.card.len()))
-        .bind(entry.picture.as_ref().map(|picture| length(picture.len())))
+        .bind(bigint(entry.card.len()))
+        .bind(entry.picture.as_ref().map(|picture| bigint(picture.len())))
         .bind(&entry.card)
         .bind(entry.picture.as_deref())
         .bind(folded)
@@ -343,14 +304,4 @@ fn listed(row: &PgRow) -> Result<CatalogueListing, Error> {
         owner: row.try_get(7)?,
         is_apart: row.try_get(8)?,
     })
-}
-
-/// Counts, sizes and versions are never negative.
-fn number(row: &PgRow, column: usize) -> Result<u64, Error> {
-    let number: i64 = row.try_get(column)?;
-    Ok(u64::try_from(number).unwrap_or(0))
-}
-
-fn length(bytes: usize) -> i64 {
-    i64::try_from(bytes).unwrap_or(i64::MAX)
 }

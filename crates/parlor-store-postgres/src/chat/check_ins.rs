@@ -48,7 +48,7 @@ impl CheckIns for PostgresStore {
             .bind(of.owner)
             .bind(of.world.as_str())
             .bind(of.character.as_str());
-        self.changed("can't end a check-in", end).await.map(drop)
+        self.execute("can't end a check-in", end).await
     }
 
     async fn check_ins(&self, owner: Uuid) -> PortResult<Vec<KeptCheckIn>> {

@@ -1,6 +1,6 @@
 //! Guests.
 
-use crate::row::count;
+use crate::row::{count, first};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -50,10 +50,8 @@ const HAND_OVER_SQL: [&str; 2] = [
 impl Guests for PostgresStore {
     async fn predates_guests(&self) -> PortResult<bool> {
         let read = sqlx::query("SELECT predates_guests FROM identity");
-        let found = self.rows("can't read how old the store is", read, |row| {
-            row.try_get(0)
-        });
-        Ok(found.await?.pop().unwrap_or(true))
+        let found = self.row("can't read how old the store is", read, first);
+        Ok(found.await?.unwrap_or(true))
     }
 
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool> {
@@ -67,8 +65,8 @@ impl Guests for PostgresStore {
 
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {
         let read = sqlx::query(LINES_SQL).bind(guest.0);
-        let found = self.rows("can't read a guest", read, |row| count(row.try_get(0)?));
-        Ok(found.await?.pop())
+        self.row("can't read a guest", read, |row| count(row.try_get(0)?))
+            .await
     }
 
     async fn spend_as_guest(
@@ -100,47 +98,38 @@ impl Guests for PostgresStore {
             .bind(account.username.folded())
             .bind(&account.name)
             .bind(&password.0);
-        let mut transaction = self.begin(WHAT).await?;
-        match register.execute(&mut *transaction).await {
-            Ok(done) if done.rows_affected() > 0 => {
-                let committed = transaction.commit().await;
-                committed.map_err(|error| self.failed(WHAT, &error))?;
-                Ok(CreateResult::Created)
-            }
-            Err(error)
-                if !error
-                    .as_database_error()
-                    .is_some_and(|error| error.is_unique_violation()) =>
-            {
-                Err(self.failed(WHAT, &error))
-            }
-            _ => {
-                self.give_up(WHAT, transaction).await?;
-                Ok(CreateResult::Taken)
-            }
-        }
+        self.with_transaction(WHAT, |mut transaction| async move {
+            let is_made = match register.execute(&mut *transaction).await {
+                Err(sqlx::Error::Database(error)) if error.is_unique_violation() => false,
+                done => done?.rows_affected() > 0,
+            };
+            transaction.commit_if(is_made).await?;
+            Ok(if is_made {
+                CreateResult::Created
+            } else {
+                CreateResult::Taken
+            })
+        })
+        .await
     }
 
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()> {
         const WHAT: &str = "can't hand a guest's talks over";
-        let failed = |error| self.failed(WHAT, &error);
-        let mut transaction = self.begin(WHAT).await?;
-        let lock = sqlx::query("SELECT FROM guests WHERE account = $1 FOR UPDATE").bind(guest.0);
-        if lock
-            .fetch_optional(&mut *transaction)
-            .await
-            .map_err(failed)?
-            .is_some()
-        {
-            for statement in HAND_OVER_SQL {
-                let statement = sqlx::query(statement)
-                    .bind(guest.0)
-                    .bind(to.id.0)
-                    .bind(to.username.as_str());
-                statement.execute(&mut *transaction).await.map_err(failed)?;
+        self.with_transaction(WHAT, |mut transaction| async move {
+            let lock =
+                sqlx::query("SELECT FROM guests WHERE account = $1 FOR UPDATE").bind(guest.0);
+            if lock.fetch_optional(&mut *transaction).await?.is_some() {
+                for statement in HAND_OVER_SQL {
+                    let statement = sqlx::query(statement)
+                        .bind(guest.0)
+                        .bind(to.id.0)
+                        .bind(to.username.as_str());
+                    statement.execute(&mut *transaction).await?;
+                }
             }
-        }
-        transaction.commit().await.map_err(failed)
+            transaction.commit().await
+        })
+        .await
     }
 
     async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>> {

@@ -1,12 +1,12 @@
 //! Invitations to sign up.
 
+use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
 use parlor_ports::invitations::Invitations;
 use parlor_ports::keys::KeyDigest;
-use sqlx::Row;
 
 const ADD_SQL: &str =
     "INSERT INTO invitations (digest, expires_at) VALUES ($1, $2) ON CONFLICT DO NOTHING";
@@ -16,14 +16,11 @@ const TAKE_SQL: &str = "DELETE FROM invitations WHERE digest = $1 RETURNING expi
 impl Invitations for PostgresStore {
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()> {
         let add = sqlx::query(ADD_SQL).bind(&code.0[..]).bind(expires_at);
-        self.changed("can't keep an invitation", add)
-            .await
-            .map(drop)
+        self.execute("can't keep an invitation", add).await
     }
 
     async fn take_invitation(&self, code: &KeyDigest) -> PortResult<Option<DateTime<Utc>>> {
         let take = sqlx::query(TAKE_SQL).bind(&code.0[..]);
-        let taken = self.rows("can't use an invitation", take, |row| row.try_get(0));
-        Ok(taken.await?.pop())
+        self.row("can't use an invitation", take, first).await
     }
 }

@@ -28,10 +28,8 @@ const USE_SQL: &str =
 #[async_trait]
 impl ApiKeys for PostgresStore {
     async fn add_key(&self, record: &KeyRecord, digest: &KeyDigest) -> PortResult<bool> {
-        const WHAT: &str = "can't keep a key";
         let worlds: Vec<_> = record.worlds.iter().map(Slug::to_string).collect();
-        let mut connection = self.connection(WHAT).await?;
-        let done = sqlx::query(ADD_SQL)
+        let add = sqlx::query(ADD_SQL)
             .bind(&record.prefix)
             .bind(&digest.0[..])
             .bind(&record.name)
@@ -40,67 +38,29 @@ impl ApiKeys for PostgresStore {
             .bind(record.expires_at)
             .bind(record.revoked_at)
             .bind(record.last_used_at)
-            .bind(record.signs_in)
-            .execute(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(done.rows_affected() > 0)
+            .bind(record.signs_in);
+        self.changed("can't keep a key", add).await
     }
 
     async fn key(&self, prefix: &str) -> PortResult<Option<(KeyRecord, KeyDigest)>> {
-        const WHAT: &str = "can't look for a key";
-        let mut connection = self.connection(WHAT).await?;
-        let row = sqlx::query(FIND_SQL)
-            .bind(prefix)
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let found = row.map(|row| Ok((record(&row)?, KeyDigest(row.try_get(7)?))));
-        found
-            .transpose()
-            .map_err(|error: Error| self.failed(WHAT, &error))
+        let key = |row: &PgRow| Ok((record(row)?, KeyDigest(row.try_get(7)?)));
+        let find = sqlx::query(FIND_SQL).bind(prefix);
+        self.row("can't look for a key", find, key).await
     }
 
     async fn keys(&self, limit: u32) -> PortResult<Vec<KeyRecord>> {
-        const WHAT: &str = "can't list keys";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(LIST_SQL)
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let records: Result<Vec<_>, Error> = rows.iter().map(record).collect();
-        records.map_err(|error| self.failed(WHAT, &error))
+        let list = sqlx::query(LIST_SQL).bind(i64::from(limit));
+        self.rows("can't list keys", list, record).await
     }
 
     async fn revoke_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<bool> {
-        const WHAT: &str = "can't revoke a key";
-        self.change(WHAT, REVOKE_SQL, prefix, now).await
+        let revoke = sqlx::query(REVOKE_SQL).bind(prefix).bind(now);
+        self.changed("can't revoke a key", revoke).await
     }
 
     async fn use_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<()> {
-        const WHAT: &str = "can't keep the use of a key";
-        self.change(WHAT, USE_SQL, prefix, now).await.map(|_| ())
-    }
-}
-
-impl PostgresStore {
-    /// Changes the key with this prefix; false when there is none.
-    async fn change(
-        &self,
-        what: &str,
-        sql: &'static str,
-        prefix: &str,
-        now: DateTime<Utc>,
-    ) -> PortResult<bool> {
-        let mut connection = self.connection(what).await?;
-        sqlx::query(sql)
-            .bind(prefix)
-            .bind(now)
-            .execute(&mut *connection)
-            .await
-            .map(|done| done.rows_affected() > 0)
-            .map_err(|error| self.failed(what, &error))
+        let note = sqlx::query(USE_SQL).bind(prefix).bind(now);
+        self.execute("can't keep the use of a key", note).await
     }
 }
 

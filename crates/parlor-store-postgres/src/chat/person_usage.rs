@@ -32,8 +32,8 @@ impl PersonUsageStore for PostgresStore {
             .bind(usage.spent.tokens_in.cast_signed())
             .bind(usage.spent.tokens_out.cast_signed())
             .bind(usage.spent.cost_micros.cast_signed());
-        let added = self.changed("can't count what somebody asked of a model", add);
-        added.await.map(drop)
+        self.execute("can't count what somebody asked of a model", add)
+            .await
     }
 
     async fn person_usage(

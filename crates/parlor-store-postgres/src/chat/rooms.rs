@@ -1,6 +1,6 @@
 //! Rooms.
 
-use crate::row::{count, slug};
+use crate::row::{count, first, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -94,7 +94,7 @@ impl RoomStore for PostgresStore {
 
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
         let one = sqlx::query(ONE_SQL).bind(id.0);
-        Ok(self.rows("can't read a room", one, room).await?.pop())
+        self.row("can't read a room", one, room).await
     }
 
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>> {
@@ -137,15 +137,12 @@ impl RoomStore for PostgresStore {
     async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>> {
         let one = sqlx::query("SELECT line FROM room_lines WHERE room_id = $1 AND id = $2");
         let one = one.bind(room.0).bind(id.0);
-        Ok(self
-            .rows("can't read a line of a room", one, line)
-            .await?
-            .pop())
+        self.row("can't read a line of a room", one, line).await
     }
 
     async fn delete_room(&self, id: ConversationId) -> PortResult<()> {
         let delete = sqlx::query("DELETE FROM rooms WHERE id = $1").bind(id.0);
-        self.changed("can't delete a room", delete).await.map(drop)
+        self.execute("can't delete a room", delete).await
     }
 
     async fn renew_room_host(
@@ -155,8 +152,7 @@ impl RoomStore for PostgresStore {
         until: DateTime<Utc>,
     ) -> PortResult<Vec<Uuid>> {
         let renew = sqlx::query(RENEW_HOST_SQL).bind(host).bind(now).bind(until);
-        self.rows("can't note who holds rooms", renew, |row| row.try_get(0))
-            .await
+        self.rows("can't note who holds rooms", renew, first).await
     }
 }
 

@@ -38,13 +38,13 @@ impl SessionEdits for PostgresStore {
             })
         };
         let find = sqlx::query(STATE_SQL).bind(id.0);
-        let found = self.rows("can't read how it stands with a session", find, state);
-        Ok(found.await?.pop())
+        self.row("can't read how it stands with a session", find, state)
+            .await
     }
 
     async fn stop_session(&self, id: ConversationId) -> PortResult<()> {
         let stop = sqlx::query(STOP_SQL).bind(id.0);
-        self.changed("can't stop an answer", stop).await.map(drop)
+        self.execute("can't stop an answer", stop).await
     }
 
     async fn replace_line(&self, replacement: &LineReplacement) -> PortResult<bool> {

@@ -2,18 +2,19 @@
 
 use crate::connection::TimedConnection;
 use crate::row::{
-    conversation_status, conversation_status_text, count, slug, speaker_role_text, strange,
+    conversation_status, conversation_status_text, count, first, slug, speaker_role,
+    speaker_role_text, strange,
 };
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::session::character_id;
-use parlor_model::{
-    ConversationId, LineChanges, MessageId, OutboxRow, Session, SessionLine, SpeakerRole,
-};
+use parlor_model::{ConversationId, LineChanges, MessageId, OutboxRow, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
-use parlor_ports::sessions::{AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter, Sessions};
+use parlor_ports::sessions::{
+    AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter, Sessions, sessions_page,
+};
 use sqlx::postgres::{PgArguments, PgBindIterExt, PgRow};
 use sqlx::query::Query;
 use sqlx::types::Json;
@@ -134,9 +135,7 @@ impl Sessions for PostgresStore {
         session: &Session,
         lease_until: DateTime<Utc>,
     ) -> PortResult<bool> {
-        const WHAT: &str = "can't begin a session";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query_scalar(BEGIN_SQL)
+        let begin = sqlx::query(BEGIN_SQL)
             .bind(session.id.0)
             .bind(session.world.as_str())
             .bind(session.character.as_str())
@@ -150,10 +149,8 @@ impl Sessions for PostgresStore {
             .bind(session.updated_at)
             .bind(session.ended_at)
             .bind(lease_until)
-            .bind(session.address.as_str())
-            .fetch_one(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))
+            .bind(session.address.as_str());
+        self.one_row("can't begin a session", begin, first).await
     }
 
     async fn resume_session(
@@ -163,17 +160,12 @@ impl Sessions for PostgresStore {
         now: DateTime<Utc>,
         lease_until: DateTime<Utc>,
     ) -> PortResult<Option<Session>> {
-        const WHAT: &str = "can't take up a session";
-        let mut connection = self.connection(WHAT).await?;
-        let row = sqlx::query(RESUME_SQL)
+        let resume = sqlx::query(RESUME_SQL)
             .bind(id.0)
             .bind(owner)
             .bind(now)
-            .bind(lease_until)
-            .fetch_optional(&mut *connection)
-            .await;
-        let resumed = row.and_then(|row| row.as_ref().map(session).transpose());
-        resumed.map_err(|error| self.failed(WHAT, &error))
+            .bind(lease_until);
+        self.row("can't take up a session", resume, session).await
     }
 
     async fn renew_sessions(
@@ -181,70 +173,42 @@ impl Sessions for PostgresStore {
         ids: &[ConversationId],
         lease_until: DateTime<Utc>,
     ) -> PortResult<Vec<(ConversationId, u32)>> {
-        const WHAT: &str = "can't renew sessions";
         if ids.is_empty() {
             return Ok(Vec::new());
         }
-        let mut connection = self.connection(WHAT).await?;
-        let rows: Result<Vec<(Uuid, i64)>, Error> = sqlx::query_as(RENEW_SQL)
+        let renewed = |row: &PgRow| Ok((ConversationId(row.try_get(0)?), count(row.try_get(1)?)?));
+        let renew = sqlx::query(RENEW_SQL)
             .bind(ids.iter().map(|id| id.0).bind_iter())
-            .bind(lease_until)
-            .fetch_all(&mut *connection)
-            .await;
-        let renewed = rows.and_then(|rows| {
-            let rows = rows.into_iter();
-            rows.map(|(id, lines)| Ok((ConversationId(id), count(lines)?)))
-                .collect()
-        });
-        renewed.map_err(|error| self.failed(WHAT, &error))
+            .bind(lease_until);
+        self.rows("can't renew sessions", renew, renewed).await
     }
 
     async fn close_session(&self, id: ConversationId, now: DateTime<Utc>) -> PortResult<bool> {
-        const WHAT: &str = "can't close a session";
-        let mut connection = self.connection(WHAT).await?;
-        let closed = sqlx::query(CLOSE_SQL)
-            .bind(id.0)
-            .bind(now)
-            .execute(&mut *connection)
-            .await;
-        closed
-            .map(|done| done.rows_affected() > 0)
-            .map_err(|error| self.failed(WHAT, &error))
+        let close = sqlx::query(CLOSE_SQL).bind(id.0).bind(now);
+        self.changed("can't close a session", close).await
     }
 
     async fn close_ended_sessions(&self, now: DateTime<Utc>, limit: u32) -> PortResult<u32> {
-        const WHAT: &str = "can't close sessions";
-        let mut connection = self.connection(WHAT).await?;
-        let closed = sqlx::query(CLOSE_ENDED_SQL)
+        let close = sqlx::query(CLOSE_ENDED_SQL)
             .bind(now)
-            .bind(i64::from(limit))
-            .execute(&mut *connection)
-            .await;
-        closed
-            .map(|done| u32::try_from(done.rows_affected()).unwrap_or(u32::MAX))
-            .map_err(|error| self.failed(WHAT, &error))
+            .bind(i64::from(limit));
+        let closed = self.count_changed("can't close sessions", close).await?;
+        Ok(u32::try_from(closed).unwrap_or(u32::MAX))
     }
 
     async fn append_lines(&self, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>> {
-        const WHAT: &str = "can't add lines to sessions";
         if lines.is_empty() {
             return Ok(Vec::new());
         }
-        let mut connection = self.connection(WHAT).await?;
-        append(&mut connection, &lines)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))
+        self.with_connection("can't add lines to sessions", |mut connection| async move {
+            append(&mut connection, &lines).await
+        })
+        .await
     }
 
     async fn session(&self, id: ConversationId) -> PortResult<Option<Session>> {
-        const WHAT: &str = "can't look for a session";
-        let mut connection = self.connection(WHAT).await?;
-        let row = sqlx::query(FIND_SQL)
-            .bind(id.0)
-            .fetch_optional(&mut *connection)
-            .await;
-        let found = row.and_then(|row| row.as_ref().map(session).transpose());
-        found.map_err(|error| self.failed(WHAT, &error))
+        let find = sqlx::query(FIND_SQL).bind(id.0);
+        self.row("can't look for a session", find, session).await
     }
 
     async fn sessions(
@@ -253,23 +217,16 @@ impl Sessions for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Session>> {
-        const WHAT: &str = "can't list sessions";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(LIST_SQL)
+        let with = filter.with.as_ref();
+        let placed = |row: &PgRow| Ok((session(row)?, row.try_get(PLACE)?));
+        let list = sqlx::query(LIST_SQL)
             .bind(filter.owner)
             .bind(after.map_or(i64::MAX, |cursor| cursor.minor))
-            .bind(filter.with.as_ref().map(|(world, _)| world.as_str()))
-            .bind(
-                filter
-                    .with
-                    .as_ref()
-                    .map(|(_, character)| character.as_str()),
-            )
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await;
-        rows.and_then(|rows| page(&rows, limit))
-            .map_err(|error| self.failed(WHAT, &error))
+            .bind(with.map(|(world, _)| world.as_str()))
+            .bind(with.map(|(_, character)| character.as_str()))
+            .bind(i64::from(limit));
+        let found = self.rows("can't list sessions", list, placed).await?;
+        Ok(sessions_page(found, limit))
     }
 
     async fn session_lines(
@@ -278,16 +235,12 @@ impl Sessions for PostgresStore {
         after: u32,
         limit: u32,
     ) -> PortResult<Vec<SessionLine>> {
-        const WHAT: &str = "can't read lines of a session";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(LINES_SQL)
+        let list = sqlx::query(LINES_SQL)
             .bind(id.0)
             .bind(i64::from(after))
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await;
-        rows.and_then(|rows| rows.iter().map(|row| Ok(line(row)?.1)).collect())
-            .map_err(|error| self.failed(WHAT, &error))
+            .bind(i64::from(limit));
+        let read = |row: &PgRow| Ok(line(row)?.1);
+        self.rows("can't read lines of a session", list, read).await
     }
 
     async fn session_line(
@@ -295,36 +248,24 @@ impl Sessions for PostgresStore {
         id: ConversationId,
         line: MessageId,
     ) -> PortResult<Option<SessionLine>> {
-        const WHAT: &str = "can't read a line of a session";
-        let mut connection = self.connection(WHAT).await?;
-        let row = sqlx::query(ONE_LINE_SQL)
-            .bind(id.0)
-            .bind(line.0)
-            .fetch_optional(&mut *connection)
-            .await;
-        let found = row.and_then(|row| row.as_ref().map(self::line).transpose());
-        found
-            .map(|found| found.map(|(_, line)| line))
-            .map_err(|error| self.failed(WHAT, &error))
+        let find = sqlx::query(ONE_LINE_SQL).bind(id.0).bind(line.0);
+        let found = self.row("can't read a line of a session", find, self::line);
+        Ok(found.await?.map(|(_, line)| line))
     }
 
     async fn lines_since(
         &self,
         seen: &[(ConversationId, u32)],
     ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
-        const WHAT: &str = "can't read new lines of sessions";
         if seen.is_empty() {
             return Ok(Vec::new());
         }
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(SINCE_SQL)
+        let list = sqlx::query(SINCE_SQL)
             .bind(seen.iter().map(|(id, _)| id.0).bind_iter())
             .bind(seen.iter().map(|(_, order)| i64::from(*order)).bind_iter())
-            .bind(i64::from(LINES_SINCE_MAX))
-            .fetch_all(&mut *connection)
-            .await;
-        rows.and_then(|rows| rows.iter().map(line).collect())
-            .map_err(|error| self.failed(WHAT, &error))
+            .bind(i64::from(LINES_SINCE_MAX));
+        self.rows("can't read new lines of sessions", list, line)
+            .await
     }
 
     async fn rename_session(
@@ -333,42 +274,25 @@ impl Sessions for PostgresStore {
         owner: Uuid,
         title: &str,
     ) -> PortResult<bool> {
-        const WHAT: &str = "can't rename a session";
-        let mut connection = self.connection(WHAT).await?;
-        let renamed = sqlx::query(RENAME_SQL)
-            .bind(id.0)
-            .bind(owner)
-            .bind(title)
-            .execute(&mut *connection)
-            .await;
-        renamed
-            .map(|done| done.rows_affected() > 0)
-            .map_err(|error| self.failed(WHAT, &error))
+        let rename = sqlx::query(RENAME_SQL).bind(id.0).bind(owner).bind(title);
+        self.changed("can't rename a session", rename).await
     }
 
     async fn delete_session(&self, id: ConversationId, owner: Uuid) -> PortResult<bool> {
-        const WHAT: &str = "can't delete a session";
-        let mut connection = self.connection(WHAT).await?;
-        let deleted = sqlx::query(DELETE_SQL)
-            .bind(owner)
-            .bind(id.0)
-            .fetch_optional(&mut *connection)
-            .await;
-        deleted
-            .map(|gone| gone.is_some())
-            .map_err(|error| self.failed(WHAT, &error))
+        let delete = sqlx::query(DELETE_SQL).bind(owner).bind(id.0);
+        let deleted = self.row("can't delete a session", delete, |_| Ok(()));
+        Ok(deleted.await?.is_some())
     }
 
     async fn delete_sessions_of(&self, owner: Uuid) -> PortResult<Vec<ConversationId>> {
-        const WHAT: &str = "can't delete sessions";
-        let mut connection = self.connection(WHAT).await?;
-        let deleted: Result<Vec<Uuid>, Error> = sqlx::query_scalar(DELETE_ALL_SQL)
-            .bind(owner)
-            .fetch_all(connection.patient())
-            .await;
-        deleted
-            .map(|ids| ids.into_iter().map(ConversationId).collect())
-            .map_err(|error| self.failed(WHAT, &error))
+        self.with_connection("can't delete sessions", |mut connection| async move {
+            let deleted: Vec<Uuid> = sqlx::query_scalar(DELETE_ALL_SQL)
+                .bind(owner)
+                .fetch_all(connection.patient())
+                .await?;
+            Ok(deleted.into_iter().map(ConversationId).collect())
+        })
+        .await
     }
 }
 
@@ -399,7 +323,7 @@ async fn append(
             AppendResult::Known(SessionLine {
                 id: new.id,
                 order,
-                role: role(row.try_get(3)?)?,
+                role: speaker_role(row.try_get(3)?)?,
                 fallback: row.try_get(4)?,
                 changes: LineChanges::default(),
                 at: row.try_get(5)?,
@@ -504,26 +428,6 @@ impl Tell {
     }
 }
 
-fn role(text: &str) -> Result<SpeakerRole, Error> {
-    match text {
-        "ai" => Ok(SpeakerRole::Ai),
-        "user" => Ok(SpeakerRole::User),
-        other => Err(strange("role", other)),
-    }
-}
-
-fn page(rows: &[PgRow], limit: u32) -> Result<Page<Session>, Error> {
-    let items: Vec<_> = rows.iter().map(session).collect::<Result<_, _>>()?;
-    let next = match rows.last() {
-        Some(last) if rows.len() == limit as usize => Some(Cursor {
-            major: 0,
-            minor: last.try_get(PLACE)?,
-        }),
-        _ => None,
-    };
-    Ok(Page { items, next })
-}
-
 fn session(row: &PgRow) -> Result<Session, Error> {
     Ok(Session {
         id: ConversationId(row.try_get(0)?),
@@ -548,7 +452,7 @@ pub(super) fn line(row: &PgRow) -> Result<(ConversationId, SessionLine), Error> 
         SessionLine {
             id: MessageId(row.try_get(1)?),
             order: count(row.try_get(2)?)?,
-            role: role(row.try_get(3)?)?,
+            role: speaker_role(row.try_get(3)?)?,
             text: row.try_get(4)?,
             fallback: row.try_get(5)?,
             at: row.try_get(6)?,

@@ -34,7 +34,7 @@ impl Webhooks for PostgresStore {
             .bind(&webhook.url)
             .bind(&webhook.secret)
             .bind(webhook.world.as_ref().map(Slug::as_str));
-        self.changed("can't keep a webhook", add).await.map(drop)
+        self.execute("can't keep a webhook", add).await
     }
 
     async fn webhooks(&self) -> PortResult<Vec<Webhook>> {
@@ -85,7 +85,7 @@ impl Webhooks for PostgresStore {
     async fn settle_deliveries(&self, ends: &[(i64, Option<DateTime<Utc>>)]) -> PortResult<()> {
         let (numbers, again): (Vec<_>, Vec<_>) = ends.iter().copied().unzip();
         let settle = sqlx::query(SETTLE_SQL).bind(numbers).bind(again);
-        let settled = self.changed("can't end deliveries of a webhook", settle);
-        settled.await.map(drop)
+        self.execute("can't end deliveries of a webhook", settle)
+            .await
     }
 }

@@ -1,11 +1,10 @@
 //! Batches of a run, written whole.
 
 use super::copy::Copy;
-use super::rows::ties_bytes;
 use crate::connection::within;
 use crate::store::PostgresStore;
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::{MessageId, PastTalk};
+use parlor_model::{MessageId, PastTalk, Tie};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
     BatchResult, BulkOutcome, BulkTalk, CompanionChange, GenerationRun, HouseholdResult, NewRunaway,
@@ -223,7 +222,7 @@ async fn ties(
     if owners.is_empty() {
         return Ok(true);
     }
-    let ties = changed().map(|person| person.ties.as_deref().map(ties_bytes));
+    let ties = changed().map(|person| person.ties.as_deref().map(Tie::to_bytes));
     let talks = changed().map(|person| person.talks.as_deref().map(PastTalk::to_bytes));
     let done = sqlx::query(TIES_SQL)
         .bind(run.world.as_str())

@@ -1,8 +1,8 @@
 //! People with their companions, as a run reads them: whole ranges of owners at a time.
 
-use super::rows::{companion, companion_columns, ties};
+use super::rows::{companion, companion_columns};
 use crate::connection::TimedConnection;
-use parlor_model::{AccountId, Household, PastTalk, Slug};
+use parlor_model::{AccountId, Household, PastTalk, Slug, Tie};
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use uuid::Uuid;
@@ -71,7 +71,7 @@ fn household(row: &PgRow) -> Result<Household, Error> {
     Ok(Household {
         owner: AccountId(row.try_get(0)?),
         seen_at: row.try_get(1)?,
-        ties: ties(row.try_get(2)?),
+        ties: Tie::from_bytes(row.try_get(2)?),
         talks: PastTalk::from_bytes(row.try_get(3)?),
         companions: Vec::new(),
     })

@@ -136,19 +136,20 @@ impl Companions for PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         const WHAT: &str = "can't make people for trials";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        seed(&mut transaction, world, people, now)
-            .await
-            .map_err(failed)?;
-        transaction.commit().await.map_err(failed)
+        self.with_transaction(WHAT, |mut transaction| async move {
+            seed(&mut transaction, world, people, now).await?;
+            transaction.commit().await
+        })
+        .await
     }
 
     async fn household(&self, world: &Slug, owner: AccountId) -> PortResult<Option<Household>> {
         const WHAT: &str = "can't read somebody's companions";
-        let mut connection = self.connection(WHAT).await?;
-        let found = households(&mut connection, world, &[(owner.0, owner.0)]).await;
-        Ok(found.map_err(|error| self.failed(WHAT, &error))?.pop())
+        self.with_connection(WHAT, |mut connection| async move {
+            let mut found = households(&mut connection, world, &[(owner.0, owner.0)]).await?;
+            Ok(found.pop())
+        })
+        .await
     }
 
     async fn households_after(
@@ -158,21 +159,19 @@ impl Companions for PostgresStore {
         limit: u32,
     ) -> PortResult<Vec<Household>> {
         const WHAT: &str = "can't list people with companions";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let owners: Vec<Uuid> = sqlx::query_scalar(AFTER_SQL)
-            .bind(world.as_str())
-            .bind(after.map(|owner| owner.0))
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let (Some(first), Some(last)) = (owners.first(), owners.last()) else {
-            return Ok(Vec::new());
-        };
-        households(&mut connection, world, &[(*first, *last)])
-            .await
-            .map_err(failed)
+        self.with_connection(WHAT, |mut connection| async move {
+            let owners: Vec<Uuid> = sqlx::query_scalar(AFTER_SQL)
+                .bind(world.as_str())
+                .bind(after.map(|owner| owner.0))
+                .bind(i64::from(limit))
+                .fetch_all(&mut *connection)
+                .await?;
+            let (Some(first), Some(last)) = (owners.first(), owners.last()) else {
+                return Ok(Vec::new());
+            };
+            households(&mut connection, world, &[(*first, *last)]).await
+        })
+        .await
     }
 
     async fn owner_seen(
@@ -181,16 +180,11 @@ impl Companions for PostgresStore {
         owner: AccountId,
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        const WHAT: &str = "can't note that somebody is here";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query(SEEN_SQL)
+        let note = sqlx::query(SEEN_SQL)
             .bind(world.as_str())
             .bind(owner.0)
-            .bind(now)
-            .execute(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(())
+            .bind(now);
+        self.execute("can't note that somebody is here", note).await
     }
 
     async fn meditate(
@@ -201,18 +195,16 @@ impl Companions for PostgresStore {
         until: Option<DateTime<Utc>>,
         now: DateTime<Utc>,
     ) -> PortResult<Option<Companion>> {
-        const WHAT: &str = "can't let a companion meditate";
-        let mut connection = self.connection(WHAT).await?;
-        let row = sqlx::query(MEDITATE_SQL)
+        let meditate = sqlx::query(MEDITATE_SQL)
             .bind(world.as_str())
             .bind(owner.0)
             .bind(id)
             .bind(until)
-            .bind(now)
-            .fetch_optional(&mut *connection)
-            .await;
-        row.and_then(|row| row.map(|row| companion(&row, 0)).transpose())
-            .map_err(|error| self.failed(WHAT, &error))
+            .bind(now);
+        self.row("can't let a companion meditate", meditate, |row| {
+            companion(row, 0)
+        })
+        .await
     }
 
     async fn choose_team(
@@ -221,15 +213,14 @@ impl Companions for PostgresStore {
         owner: AccountId,
         members: &[Uuid],
     ) -> PortResult<Option<Household>> {
-        const WHAT: &str = "can't choose a team";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let chosen = choose_team(&mut transaction, world, owner, members).await;
-        if !chosen.map_err(failed)? {
-            self.give_up(WHAT, transaction).await?;
+        let chosen = self.with_transaction("can't choose a team", |mut transaction| async move {
+            let chosen = choose_team(&mut transaction, world, owner, members).await?;
+            transaction.commit_if(chosen).await?;
+            Ok(chosen)
+        });
+        if !chosen.await? {
             return Ok(None);
         }
-        transaction.commit().await.map_err(failed)?;
         self.household(world, owner).await
     }
 
@@ -261,30 +252,19 @@ impl Companions for PostgresStore {
     }
 
     async fn runaways(&self, world: &Slug, owner: AccountId) -> PortResult<Vec<RunawayRecord>> {
-        const WHAT: &str = "can't list runaways";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(RUNAWAYS_SQL)
-            .bind(world.as_str())
-            .bind(owner.0)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let records: Result<_, Error> = rows.iter().map(runaway).collect();
-        records.map_err(|error| self.failed(WHAT, &error))
+        let list = sqlx::query(RUNAWAYS_SQL).bind(world.as_str()).bind(owner.0);
+        self.rows("can't list runaways", list, runaway).await
     }
 
     async fn attempt(&self, attempt: &Attempt) -> PortResult<AttemptOutcome> {
         const WHAT: &str = "can't try to win somebody back";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let outcome = try_to_win_back(&mut transaction, attempt)
-            .await
-            .map_err(failed)?;
-        match outcome {
-            AttemptOutcome::Made(_) => transaction.commit().await.map_err(failed)?,
-            _ => self.give_up(WHAT, transaction).await?,
-        }
-        Ok(outcome)
+        self.with_transaction(WHAT, |mut transaction| async move {
+            let outcome = try_to_win_back(&mut transaction, attempt).await?;
+            let is_made = matches!(outcome, AttemptOutcome::Made(_));
+            transaction.commit_if(is_made).await?;
+            Ok(outcome)
+        })
+        .await
     }
 
     async fn mood_points(
@@ -302,28 +282,14 @@ impl Companions for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Notice>> {
-        const WHAT: &str = "can't list notifications";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let from = after.unwrap_or(Cursor {
-            major: i64::MAX,
-            minor: 0,
-        });
-        let rows = sqlx::query(NOTICES_SQL)
+        let from = after.unwrap_or(Cursor::NEWEST);
+        let list = sqlx::query(NOTICES_SQL)
             .bind(owner.0)
             .bind(super::talks::time_of(from))
             .bind(from.minor)
-            .bind(i64::from(limit) + 1)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let items: Result<Vec<Notice>, Error> = rows.iter().map(notice).collect();
-        Ok(Page::of_times(
-            items.map_err(failed)?,
-            limit,
-            from,
-            |notice| notice.created_at,
-        ))
+            .bind(i64::from(limit) + 1);
+        let notices = self.rows("can't list notifications", list, notice).await?;
+        Ok(Page::of_times(notices, limit, from, |n| n.created_at))
     }
 }
 
@@ -518,14 +484,7 @@ async fn try_to_win_back(
         return Ok(AttemptOutcome::TooPoor(coins.unsigned_abs()));
     }
     make(connection, attempt, price).await?;
-    let made = AttemptMade {
-        companion: attempt.companion,
-        success: attempt.succeeds,
-        difficulty: attempt.difficulty,
-        price: attempt.price,
-        coins: (coins - price).unsigned_abs(),
-        text: attempt.text.clone(),
-    };
+    let made = attempt.made((coins - price).unsigned_abs());
     sqlx::query(MADE_SQL)
         .bind(attempt.owner.0)
         .bind(&attempt.key)

@@ -6,11 +6,9 @@ use parlor_model::Slug;
 use parlor_model::world::Topic;
 use parlor_ports::PortResult;
 use parlor_ports::companions::PoolState;
-use sqlx::Error;
+use sqlx::Row;
+use sqlx::postgres::PgRow;
 use sqlx::types::Json;
-
-/// When the source was asked, when it last gave topics, and why it gave none.
-type State = (DateTime<Utc>, Option<DateTime<Utc>>, Option<String>);
 
 /// Topics of one pool, at most.
 const TOPICS_MAX: i64 = 10_000;
@@ -59,35 +57,26 @@ impl PostgresStore {
         world: &Slug,
         now: DateTime<Utc>,
     ) -> PortResult<Vec<Topic>> {
-        const WHAT: &str = "can't read the pool of topics";
-        let mut connection = self.connection(WHAT).await?;
-        let topics: Vec<Json<Topic>> = sqlx::query_scalar(READ_SQL)
+        let topic = |row: &PgRow| Ok(row.try_get::<Json<Topic>, _>(0)?.0);
+        let list = sqlx::query(READ_SQL)
             .bind(world.as_str())
             .bind(now)
-            .bind(TOPICS_MAX)
-            .fetch_all(&mut *connection)
+            .bind(TOPICS_MAX);
+        self.rows("can't read the pool of topics", list, topic)
             .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(topics.into_iter().map(|Json(topic)| topic).collect())
     }
 
     pub(super) async fn read_pool_state(&self, world: &Slug) -> PortResult<PoolState> {
-        const WHAT: &str = "can't look at the source of topics";
-        let mut connection = self.connection(WHAT).await?;
-        let row: Option<State> = sqlx::query_as(STATE_SQL)
-            .bind(world.as_str())
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(
-            row.map_or_else(PoolState::default, |(asked_at, refreshed_at, error)| {
-                PoolState {
-                    asked_at: Some(asked_at),
-                    refreshed_at,
-                    error,
-                }
-            }),
-        )
+        let state = |row: &PgRow| {
+            Ok(PoolState {
+                asked_at: row.try_get(0)?,
+                refreshed_at: row.try_get(1)?,
+                error: row.try_get(2)?,
+            })
+        };
+        let find = sqlx::query(STATE_SQL).bind(world.as_str());
+        let found = self.row("can't look at the source of topics", find, state);
+        Ok(found.await?.unwrap_or_default())
     }
 
     pub(super) async fn write_pool(
@@ -98,31 +87,29 @@ impl PostgresStore {
         expires_at: DateTime<Utc>,
     ) -> PortResult<()> {
         const WHAT: &str = "can't refresh the pool of topics";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let (texts, whole) = columns(topics);
-        sqlx::query(EXPIRE_SQL)
-            .bind(world.as_str())
-            .bind(now)
-            .execute(&mut *transaction)
-            .await
-            .map_err(failed)?;
-        sqlx::query(ADD_SQL)
-            .bind(world.as_str())
-            .bind(texts)
-            .bind(whole)
-            .bind(now)
-            .bind(expires_at)
-            .execute(&mut *transaction)
-            .await
-            .map_err(failed)?;
-        sqlx::query(DONE_SQL)
-            .bind(world.as_str())
-            .bind(now)
-            .execute(&mut *transaction)
-            .await
-            .map_err(failed)?;
-        transaction.commit().await.map_err(failed)
+        self.with_transaction(WHAT, |mut transaction| async move {
+            let (texts, whole) = columns(topics);
+            sqlx::query(EXPIRE_SQL)
+                .bind(world.as_str())
+                .bind(now)
+                .execute(&mut *transaction)
+                .await?;
+            sqlx::query(ADD_SQL)
+                .bind(world.as_str())
+                .bind(texts)
+                .bind(whole)
+                .bind(now)
+                .bind(expires_at)
+                .execute(&mut *transaction)
+                .await?;
+            sqlx::query(DONE_SQL)
+                .bind(world.as_str())
+                .bind(now)
+                .execute(&mut *transaction)
+                .await?;
+            transaction.commit().await
+        })
+        .await
     }
 
     pub(super) async fn write_own_topics(
@@ -131,18 +118,13 @@ impl PostgresStore {
         topics: &[Topic],
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        const WHAT: &str = "can't show a world's topics";
-        let mut connection = self.connection(WHAT).await?;
         let (texts, whole) = columns(topics);
-        sqlx::query(PUBLISH_SQL)
+        let publish = sqlx::query(PUBLISH_SQL)
             .bind(world.as_str())
             .bind(texts)
             .bind(whole)
-            .bind(now)
-            .execute(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(())
+            .bind(now);
+        self.execute("can't show a world's topics", publish).await
     }
 
     pub(super) async fn write_pool_failure(
@@ -151,15 +133,11 @@ impl PostgresStore {
         reason: &str,
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        const WHAT: &str = "can't note that the pool was not refreshed";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query(FAILED_SQL)
+        let note = sqlx::query(FAILED_SQL)
             .bind(world.as_str())
             .bind(now)
-            .bind(reason)
-            .execute(&mut *connection)
+            .bind(reason);
+        self.execute("can't note that the pool was not refreshed", note)
             .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(())
     }
 }

@@ -1,7 +1,7 @@
 //! Rows to model types and back.
 
 use crate::row::strange;
-use parlor_model::{Companion, Slug, Tie};
+use parlor_model::{Companion, Slug};
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use std::str::FromStr;
@@ -44,43 +44,4 @@ pub(super) fn slug(text: &str) -> Result<Slug, Error> {
 
 pub(super) fn small(number: i16) -> Result<u8, Error> {
     u8::try_from(number).map_err(|_| strange("number", &number.to_string()))
-}
-
-/// Three bytes a pair.
-pub(super) fn ties_bytes(ties: &[Tie]) -> Vec<u8> {
-    ties.iter()
-        .flat_map(|tie| [tie.a, tie.b, tie.affinity.to_be_bytes()[0]])
-        .collect()
-}
-
-pub(super) fn ties(bytes: &[u8]) -> Vec<Tie> {
-    let tie = |bytes: &[u8; 3]| Tie {
-        a: bytes[0],
-        b: bytes[1],
-        affinity: i8::from_be_bytes([bytes[2]]),
-    };
-    bytes.as_chunks().0.iter().map(tie).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ties_come_back_as_they_were() {
-        let given = [
-            Tie {
-                a: 0,
-                b: 199,
-                affinity: -100,
-            },
-            Tie {
-                a: 3,
-                b: 4,
-                affinity: 100,
-            },
-        ];
-        assert_eq!(ties(&ties_bytes(&given)), given);
-        assert_eq!(ties(&[]), []);
-    }
 }

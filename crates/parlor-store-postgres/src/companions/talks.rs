@@ -3,7 +3,7 @@
 use super::rows::{named, slug};
 use crate::connection::TimedConnection;
 use crate::row::{
-    CONVERSATION_COLUMNS, conversation, conversation_columns, message, message_columns,
+    CONVERSATION_COLUMNS, conversation, conversation_columns, first, message, message_columns,
 };
 use crate::store::PostgresStore;
 use chrono::{DateTime, Datelike, Utc};
@@ -70,28 +70,27 @@ impl PostgresStore {
         limit: u32,
     ) -> PortResult<Page<TalkRecord>> {
         const WHAT: &str = "can't list somebody's conversations";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let last = after.unwrap_or(Cursor {
-            major: i64::MAX,
-            minor: i64::MAX,
-        });
-        let mut rows = sqlx::query(TALKS_SQL)
-            .bind(owner.0)
-            .bind(world.as_str())
-            .bind(time_of(last))
-            .bind(last.minor)
-            .bind(i64::from(limit) + 1)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let more = rows.len() > limit as usize;
-        rows.truncate(limit as usize);
-        let next = rows.last().filter(|_| more).map(cursor).transpose();
-        Ok(Page {
-            next: next.map_err(failed)?,
-            items: records(&mut connection, &rows).await.map_err(failed)?,
+        self.with_connection(WHAT, |mut connection| async move {
+            let last = after.unwrap_or(Cursor {
+                major: i64::MAX,
+                minor: i64::MAX,
+            });
+            let mut rows = sqlx::query(TALKS_SQL)
+                .bind(owner.0)
+                .bind(world.as_str())
+                .bind(time_of(last))
+                .bind(last.minor)
+                .bind(i64::from(limit) + 1)
+                .fetch_all(&mut *connection)
+                .await?;
+            let more = rows.len() > limit as usize;
+            rows.truncate(limit as usize);
+            Ok(Page {
+                next: rows.last().filter(|_| more).map(cursor).transpose()?,
+                items: records(&mut connection, &rows).await?,
+            })
         })
+        .await
     }
 
     pub(super) async fn find_talk(
@@ -99,16 +98,15 @@ impl PostgresStore {
         owner: AccountId,
         id: ConversationId,
     ) -> PortResult<Option<TalkRecord>> {
-        const WHAT: &str = "can't read a conversation";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(TALK_SQL)
-            .bind(id.0)
-            .bind(owner.0)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        Ok(records(&mut connection, &rows).await.map_err(failed)?.pop())
+        self.with_connection("can't read a conversation", |mut connection| async move {
+            let rows = sqlx::query(TALK_SQL)
+                .bind(id.0)
+                .bind(owner.0)
+                .fetch_all(&mut *connection)
+                .await?;
+            Ok(records(&mut connection, &rows).await?.pop())
+        })
+        .await
     }
 
     pub(super) async fn read_talk(
@@ -117,29 +115,18 @@ impl PostgresStore {
         id: ConversationId,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        const WHAT: &str = "can't mark a conversation as read";
-        let mut connection = self.connection(WHAT).await?;
-        let done = sqlx::query(READ_SQL)
-            .bind(id.0)
-            .bind(owner.0)
-            .bind(now)
-            .execute(&mut *connection)
+        let mark = sqlx::query(READ_SQL).bind(id.0).bind(owner.0).bind(now);
+        self.changed("can't mark a conversation as read", mark)
             .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(done.rows_affected() > 0)
     }
 
     pub(super) async fn count_unread(&self, world: &Slug, owner: AccountId) -> PortResult<u32> {
-        const WHAT: &str = "can't count unread conversations";
-        let mut connection = self.connection(WHAT).await?;
-        let count: i64 = sqlx::query_scalar(UNREAD_SQL)
+        let count = sqlx::query(UNREAD_SQL)
             .bind(owner.0)
             .bind(world.as_str())
-            .bind(i64::from(UNREAD_MAX))
-            .fetch_one(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(u32::try_from(count).unwrap_or(UNREAD_MAX))
+            .bind(i64::from(UNREAD_MAX));
+        let count = self.one_row("can't count unread conversations", count, first::<i64>);
+        Ok(u32::try_from(count.await?).unwrap_or(UNREAD_MAX))
     }
 
     pub(super) async fn list_moods(
@@ -148,25 +135,18 @@ impl PostgresStore {
         owner: AccountId,
         since: DateTime<Utc>,
     ) -> PortResult<Vec<MoodPoint>> {
-        const WHAT: &str = "can't list moods";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows: Vec<(DateTime<Utc>, Uuid, String)> = sqlx::query_as(MOODS_SQL)
-            .bind(owner.0)
-            .bind(world.as_str())
-            .bind(since)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let point = |(at, companion, mood): (_, _, String)| {
+        let point = |row: &PgRow| {
             Ok(MoodPoint {
-                at,
-                companion,
-                mood: named(&mood)?,
+                at: row.try_get(0)?,
+                companion: row.try_get(1)?,
+                mood: named(row.try_get(2)?)?,
             })
         };
-        let points: Result<_, Error> = rows.into_iter().map(point).collect();
-        points.map_err(failed)
+        let list = sqlx::query(MOODS_SQL)
+            .bind(owner.0)
+            .bind(world.as_str())
+            .bind(since);
+        self.rows("can't list moods", list, point).await
     }
 }
 
@@ -195,14 +175,7 @@ async fn records(
         let details: Option<Json<TalkDetails>> = row.try_get(CONVERSATION_COLUMNS)?;
         records.push(TalkRecord {
             conversation: conversation(row, 0)?,
-            details: details.map_or_else(
-                || TalkDetails {
-                    about: "topic".to_owned(),
-                    conflict: false,
-                    coins: 0,
-                },
-                |Json(details)| details,
-            ),
+            details: details.map(|details| details.0).unwrap_or_default(),
             read_at: row.try_get(CONVERSATION_COLUMNS + 1)?,
             participants: Vec::new(),
             messages: Vec::new(),

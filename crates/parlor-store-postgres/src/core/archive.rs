@@ -33,15 +33,16 @@ ON CONFLICT DO NOTHING";
 impl Archive for PostgresStore {
     async fn months_before(&self, before: DateTime<Utc>) -> PortResult<Vec<(Month, u64)>> {
         const WHAT: &str = "can't look for months that are over";
-        let mut connection = self.connection(WHAT).await?;
-        let end = Month::of(before).begins();
-        let months: Vec<(DateTime<Utc>, i64)> = sqlx::query_as(MONTHS_SQL)
-            .bind(end)
-            .fetch_all(connection.patient())
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let month = |(time, rows): (DateTime<Utc>, i64)| (Month::of(time), rows.unsigned_abs());
-        Ok(months.into_iter().map(month).collect())
+        self.with_connection(WHAT, |mut connection| async move {
+            let end = Month::of(before).begins();
+            let months: Vec<(DateTime<Utc>, i64)> = sqlx::query_as(MONTHS_SQL)
+                .bind(end)
+                .fetch_all(connection.patient())
+                .await?;
+            let month = |(time, rows): (DateTime<Utc>, i64)| (Month::of(time), rows.unsigned_abs());
+            Ok(months.into_iter().map(month).collect())
+        })
+        .await
     }
 
     async fn month_rows(
@@ -56,36 +57,31 @@ impl Archive for PostgresStore {
                 .ok_or_else(|| PortError::terminal(WHAT, format_args!("'{place}' is no place")))?,
             None => (Uuid::nil(), 0),
         };
-        let mut connection = self.connection(WHAT).await?;
-        let rows: Vec<(Uuid, i64, String)> = sqlx::query_as(ROWS_SQL)
-            .bind(month.begins())
-            .bind(month.ends())
-            .bind(conversation)
-            .bind(position)
-            .bind(i64::from(limit))
-            .fetch_all(connection.patient())
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let row = |(conversation, position, json)| ArchivedRow {
-            place: format!("{conversation} {position}"),
-            json,
-        };
-        Ok(rows.into_iter().map(row).collect())
+        self.with_connection(WHAT, |mut connection| async move {
+            let rows: Vec<(Uuid, i64, String)> = sqlx::query_as(ROWS_SQL)
+                .bind(month.begins())
+                .bind(month.ends())
+                .bind(conversation)
+                .bind(position)
+                .bind(i64::from(limit))
+                .fetch_all(connection.patient())
+                .await?;
+            let row = |(conversation, position, json)| ArchivedRow {
+                place: format!("{conversation} {position}"),
+                json,
+            };
+            Ok(rows.into_iter().map(row).collect())
+        })
+        .await
     }
 
     async fn drop_month(&self, month: Month, rows: u64) -> PortResult<bool> {
-        const WHAT: &str = "can't remove a month";
-        let mut transaction = self.begin(WHAT).await?;
-        let removed = remove(&mut transaction, month)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        if removed != rows {
-            self.give_up(WHAT, transaction).await?;
-            return Ok(false);
-        }
-        let committed = transaction.commit().await;
-        committed.map_err(|error| self.failed(WHAT, &error))?;
-        Ok(true)
+        self.with_transaction("can't remove a month", |mut transaction| async move {
+            let removed = remove(&mut transaction, month).await?;
+            transaction.commit_if(removed == rows).await?;
+            Ok(removed == rows)
+        })
+        .await
     }
 
     async fn put_rows(&self, month: Month, rows: &[String]) -> PortResult<u64> {
@@ -105,13 +101,14 @@ impl Archive for PostgresStore {
             fields.insert("xact".to_owned(), serde_json::Value::Null);
             put.push(row);
         }
-        let mut connection = self.connection(WHAT).await?;
-        let done = sqlx::query(PUT_SQL)
-            .bind(serde_json::Value::Array(put).to_string())
-            .execute(connection.patient())
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(done.rows_affected())
+        self.with_connection(WHAT, |mut connection| async move {
+            let done = sqlx::query(PUT_SQL)
+                .bind(serde_json::Value::Array(put).to_string())
+                .execute(connection.patient())
+                .await?;
+            Ok(done.rows_affected())
+        })
+        .await
     }
 }
 

@@ -51,27 +51,18 @@ SELECT xact::text::bigint, seq FROM (
 #[async_trait]
 impl Changes for PostgresStore {
     async fn changes(&self, after: Cursor, limit: u32) -> PortResult<Vec<Change>> {
-        const WHAT: &str = "can't read the log of changes";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(CHANGES_SQL)
+        let list = sqlx::query(CHANGES_SQL)
             .bind(after.major.to_string())
             .bind(after.minor)
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
+            .bind(i64::from(limit));
+        self.rows("can't read the log of changes", list, change)
             .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let changes: Result<Vec<_>, Error> = rows.iter().map(change).collect();
-        changes.map_err(|error| self.failed(WHAT, &error))
     }
 
     async fn latest_change(&self) -> PortResult<Cursor> {
-        const WHAT: &str = "can't read the end of the log of changes";
-        let mut connection = self.connection(WHAT).await?;
-        let latest: Option<(i64, i64)> = sqlx::query_as(LATEST_SQL)
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(latest.map_or(Cursor::START, |(major, minor)| Cursor { major, minor }))
+        let find = sqlx::query(LATEST_SQL);
+        let latest = self.row("can't read the end of the log of changes", find, cursor);
+        Ok(latest.await?.unwrap_or(Cursor::START))
     }
 
     fn commits(&self) -> watch::Receiver<u64> {
@@ -99,12 +90,16 @@ fn change(row: &PgRow) -> Result<Change, Error> {
         other => return Err(strange("happening", other)),
     };
     Ok(Change {
-        cursor: Cursor {
-            major: row.try_get(0)?,
-            minor: row.try_get(1)?,
-        },
+        cursor: cursor(row)?,
         world: slug(row.try_get(2)?)?,
         what,
+    })
+}
+
+fn cursor(row: &PgRow) -> Result<Cursor, Error> {
+    Ok(Cursor {
+        major: row.try_get(0)?,
+        minor: row.try_get(1)?,
     })
 }
 

@@ -68,39 +68,32 @@ impl Inspection for PostgresStore {
         id: MessageId,
         within: Option<ConversationId>,
     ) -> PortResult<Option<InspectionResult>> {
-        const WHAT: &str = "can't look into a message";
-        let mut connection = self.connection(WHAT).await?;
-        look_into(&mut connection, id, within)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))
+        self.with_connection("can't look into a message", |mut connection| async move {
+            look_into(&mut connection, id, within).await
+        })
+        .await
     }
 
     async fn tally(&self, worlds: &[Slug]) -> PortResult<StoreCounts> {
-        const WHAT: &str = "can't count what there is";
-        let mut connection = self.connection(WHAT).await?;
-        let counts: (i64, i64) = sqlx::query_as(TALLY_SQL)
-            .bind(worlds.iter().map(Slug::as_str).bind_iter())
-            .bind(i64::from(COUNTED_MAX))
-            .fetch_one(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let count = |n: i64| u32::try_from(n).unwrap_or(COUNTED_MAX);
-        Ok(StoreCounts {
-            active: count(counts.0),
-            conversations: count(counts.1),
+        self.with_connection("can't count what there is", |mut connection| async move {
+            let counts: (i64, i64) = sqlx::query_as(TALLY_SQL)
+                .bind(worlds.iter().map(Slug::as_str).bind_iter())
+                .bind(i64::from(COUNTED_MAX))
+                .fetch_one(&mut *connection)
+                .await?;
+            let count = |n: i64| u32::try_from(n).unwrap_or(COUNTED_MAX);
+            Ok(StoreCounts {
+                active: count(counts.0),
+                conversations: count(counts.1),
+            })
         })
+        .await
     }
 
     async fn worlds(&self) -> PortResult<Vec<Slug>> {
-        const WHAT: &str = "can't list the worlds";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let names: Vec<String> = sqlx::query_scalar(WORLDS_SQL)
-            .fetch_all(&mut *connection)
+        let list = sqlx::query(WORLDS_SQL);
+        self.rows("can't list the worlds", list, |row| slug(row.try_get(0)?))
             .await
-            .map_err(failed)?;
-        let worlds: Result<_, Error> = names.iter().map(|name| slug(name)).collect();
-        worlds.map_err(failed)
     }
 }
 

@@ -68,14 +68,11 @@ ORDER BY position DESC LIMIT 1";
 #[async_trait]
 impl Library for PostgresStore {
     async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>> {
-        const WHAT: &str = "can't read a conversation";
-        let mut connection = self.connection(WHAT).await?;
-        let row = sqlx::query(CONVERSATION_SQL)
-            .bind(id.0)
-            .fetch_optional(&mut *connection)
-            .await;
-        row.and_then(|row| row.map(|row| conversation(&row, 0)).transpose())
-            .map_err(|error| self.failed(WHAT, &error))
+        let find = sqlx::query(CONVERSATION_SQL).bind(id.0);
+        self.row("can't read a conversation", find, |row| {
+            conversation(row, 0)
+        })
+        .await
     }
 
     async fn conversations(
@@ -84,18 +81,17 @@ impl Library for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Conversation>> {
-        const WHAT: &str = "can't list conversations";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = conversations_query(filter, after, limit)
-            .build()
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        match &filter.participant {
-            Some(name) => search(&rows, limit, name),
-            None => page(&rows, limit, conversation),
-        }
-        .map_err(|error| self.failed(WHAT, &error))
+        self.with_connection("can't list conversations", |mut connection| async move {
+            let rows = conversations_query(filter, after, limit)
+                .build()
+                .fetch_all(&mut *connection)
+                .await?;
+            match &filter.participant {
+                Some(name) => search(&rows, limit, name),
+                None => page(&rows, limit, conversation),
+            }
+        })
+        .await
     }
 
     async fn messages(
@@ -105,19 +101,17 @@ impl Library for PostgresStore {
         limit: u32,
     ) -> PortResult<Page<Message>> {
         const WHAT: &str = "can't list the messages of a conversation";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let position = position(&mut connection, conversation, after)
-            .await
-            .map_err(failed)?;
-        let rows = sqlx::query(MESSAGES_SQL)
-            .bind(conversation.0)
-            .bind(position)
-            .bind(one_more(limit))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        page(&rows, limit, message).map_err(failed)
+        self.with_connection(WHAT, |mut connection| async move {
+            let position = position(&mut connection, conversation, after).await?;
+            let rows = sqlx::query(MESSAGES_SQL)
+                .bind(conversation.0)
+                .bind(position)
+                .bind(one_more(limit))
+                .fetch_all(&mut *connection)
+                .await?;
+            page(&rows, limit, message)
+        })
+        .await
     }
 
     async fn world_messages(
@@ -127,15 +121,16 @@ impl Library for PostgresStore {
         limit: u32,
     ) -> PortResult<Page<Message>> {
         const WHAT: &str = "can't list the messages of a world";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(WORLD_MESSAGES_SQL)
-            .bind(world.as_str())
-            .bind(after.map_or(i64::MAX, |cursor| cursor.minor))
-            .bind(one_more(limit))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        page(&rows, limit, message).map_err(|error| self.failed(WHAT, &error))
+        self.with_connection(WHAT, |mut connection| async move {
+            let rows = sqlx::query(WORLD_MESSAGES_SQL)
+                .bind(world.as_str())
+                .bind(after.map_or(i64::MAX, |cursor| cursor.minor))
+                .bind(one_more(limit))
+                .fetch_all(&mut *connection)
+                .await?;
+            page(&rows, limit, message)
+        })
+        .await
     }
 }
 
@@ -252,17 +247,10 @@ fn page<T>(
     limit: u32,
     read: impl Fn(&PgRow, usize) -> Result<T, Error>,
 ) -> Result<Page<T>, Error> {
-    let shown = &rows[..rows.len().min(limit as usize)];
-    let items: Result<Vec<T>, Error> = shown.iter().map(|row| read(row, 1)).collect();
-    let next = match shown.last() {
-        Some(last) if rows.len() > shown.len() => Some(Cursor {
-            major: 0,
-            minor: last.try_get(0)?,
-        }),
-        _ => None,
-    };
-    Ok(Page {
-        items: items?,
-        next,
-    })
+    let mut items = Vec::with_capacity(rows.len());
+    for row in rows {
+        let minor = row.try_get(0)?;
+        items.push((Cursor { major: 0, minor }, read(row, 1)?));
+    }
+    Ok(Page::of_items(items, limit))
 }

@@ -2,6 +2,7 @@
 
 use crate::connection::TimedConnection;
 use crate::core::upkeep::lock_world;
+use crate::row::{bigint, first};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -24,30 +25,21 @@ VALUES (pg_current_xact_id(), nextval('change_batches') * 65536, $1, 'paced', 0,
 #[async_trait]
 impl Pacing for PostgresStore {
     async fn set_pace(&self, world: &Slug, pace: Pace, now: DateTime<Utc>) -> PortResult<()> {
-        const WHAT: &str = "can't set a pace";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        if write(&mut transaction, world, pace, now)
-            .await
-            .map_err(failed)?
-        {
-            transaction.commit().await.map_err(failed)?;
-            self.tick();
-            return Ok(());
-        }
-        self.give_up(WHAT, transaction).await
+        self.with_transaction("can't set a pace", |mut transaction| async move {
+            let changed = write(&mut transaction, world, pace, now).await?;
+            transaction.commit_if(changed).await?;
+            if changed {
+                self.tick();
+            }
+            Ok(())
+        })
+        .await
     }
 
     async fn pace(&self, world: &Slug) -> PortResult<Option<Pace>> {
-        const WHAT: &str = "can't read a pace";
-        let mut connection = self.connection(WHAT).await?;
-        let found: Option<Option<i64>> =
-            sqlx::query_scalar("SELECT pace FROM worlds WHERE slug = $1")
-                .bind(world.as_str())
-                .fetch_optional(&mut *connection)
-                .await
-                .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(found.flatten().and_then(from_micros))
+        let find = sqlx::query("SELECT pace FROM worlds WHERE slug = $1").bind(world.as_str());
+        let found = self.row("can't read a pace", find, first::<Option<i64>>);
+        Ok(found.await?.flatten().and_then(from_micros))
     }
 }
 
@@ -59,7 +51,7 @@ async fn write(
     now: DateTime<Utc>,
 ) -> Result<bool, Error> {
     lock_world(connection, world).await?;
-    let micros = i64::try_from(pace.duration().as_micros()).unwrap_or(i64::MAX);
+    let micros = bigint(pace.duration().as_micros());
     let changed: Option<bool> = sqlx::query_scalar(SET_SQL)
         .bind(world.as_str())
         .bind(now)

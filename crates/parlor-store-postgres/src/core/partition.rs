@@ -57,16 +57,11 @@ impl PostgresStore {
         let first = PartitionMonth::of(now);
         let months: Vec<PartitionMonth> = (0..=MONTHS_AHEAD).map(|n| first.plus(n)).collect();
         let names: Vec<String> = months.iter().map(|month| month.partition()).collect();
-        let mut connection = self.connection(WHAT).await?;
-        let there: Vec<bool> = sqlx::query_scalar(
+        let find = sqlx::query(
             "SELECT to_regclass(u.name) IS NOT NULL
              FROM unnest($1::text[]) WITH ORDINALITY AS u (name, n) ORDER BY u.n",
-        )
-        .bind(names)
-        .fetch_all(&mut *connection)
-        .await
-        .map_err(|error| self.failed(WHAT, &error))?;
-        drop(connection);
+        );
+        let there: Vec<bool> = self.rows(WHAT, find.bind(names), crate::row::first).await?;
         for (month, there) in months.into_iter().zip(there) {
             if !there {
                 self.make_partition(month).await?;
@@ -96,14 +91,11 @@ impl PostgresStore {
 
     async fn make_partition(&self, month: PartitionMonth) -> PortResult<()> {
         let what = format!("can't make the partition {}", month.partition());
-        let mut transaction = self.begin(&what).await?;
-        make(&mut transaction, month)
-            .await
-            .map_err(|error| self.failed(&what, &error))?;
-        transaction
-            .commit()
-            .await
-            .map_err(|error| self.failed(&what, &error))
+        self.with_transaction(&what, |mut transaction| async move {
+            make(&mut transaction, month).await?;
+            transaction.commit().await
+        })
+        .await
     }
 }
 

@@ -38,29 +38,18 @@ ORDER BY began_at, id LIMIT $1";
 #[async_trait]
 impl Presence for PostgresStore {
     async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()> {
-        const WHAT: &str = "can't keep what a role tells";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query(BEAT_SQL)
+        let beat = sqlx::query(BEAT_SQL)
             .bind(id)
             .bind(Json(report))
             .bind(report.started_at)
             .bind(now)
-            .bind(now - FORGOTTEN_AFTER)
-            .execute(&mut *connection)
-            .await
-            .map(|_| ())
-            .map_err(|error| self.failed(WHAT, &error))
+            .bind(now - FORGOTTEN_AFTER);
+        self.execute("can't keep what a role tells", beat).await
     }
 
     async fn leave(&self, id: Uuid) -> PortResult<()> {
-        const WHAT: &str = "can't let a role leave";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query(LEAVE_SQL)
-            .bind(id)
-            .execute(&mut *connection)
-            .await
-            .map(|_| ())
-            .map_err(|error| self.failed(WHAT, &error))
+        let leave = sqlx::query(LEAVE_SQL).bind(id);
+        self.execute("can't let a role leave", leave).await
     }
 
     async fn look_after(
@@ -68,56 +57,39 @@ impl Presence for PostgresStore {
         roles: &[(Uuid, RoleReport)],
         now: DateTime<Utc>,
     ) -> PortResult<Vec<DesiredState>> {
-        const WHAT: &str = "can't look after roles";
-        let mut connection = self.connection(WHAT).await?;
-        let reports = roles.iter().map(|(_, report)| encode(report));
-        let began = roles.iter().map(|(_, report)| report.started_at);
-        let rows = sqlx::query_as::<_, (Uuid, bool)>(LOOK_AFTER_SQL)
-            .bind(roles.iter().map(|(id, _)| *id).bind_iter())
-            .bind(reports.bind_iter())
-            .bind(began.bind_iter())
-            .bind(now)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let stopped: HashMap<_, _> = rows.into_iter().collect();
-        let of = |id| wanted(stopped.get(id).copied().unwrap_or_default());
-        Ok(roles.iter().map(|(id, _)| of(id)).collect())
+        self.with_connection("can't look after roles", |mut connection| async move {
+            let reports = roles.iter().map(|(_, report)| encode(report));
+            let began = roles.iter().map(|(_, report)| report.started_at);
+            let rows = sqlx::query_as::<_, (Uuid, bool)>(LOOK_AFTER_SQL)
+                .bind(roles.iter().map(|(id, _)| *id).bind_iter())
+                .bind(reports.bind_iter())
+                .bind(began.bind_iter())
+                .bind(now)
+                .fetch_all(&mut *connection)
+                .await?;
+            let stopped: HashMap<_, _> = rows.into_iter().collect();
+            let of = |id| DesiredState::stopped_if(stopped.get(id).copied().unwrap_or_default());
+            Ok(roles.iter().map(|(id, _)| of(id)).collect())
+        })
+        .await
     }
 
     async fn give_up(&self, ids: &[Uuid]) -> PortResult<()> {
-        const WHAT: &str = "can't forget roles";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query("DELETE FROM presence WHERE id = ANY ($1)")
-            .bind(ids)
-            .execute(&mut *connection)
-            .await
-            .map(|_| ())
-            .map_err(|error| self.failed(WHAT, &error))
+        let forget = sqlx::query("DELETE FROM presence WHERE id = ANY ($1)").bind(ids);
+        self.execute("can't forget roles", forget).await
     }
 
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>> {
-        const WHAT: &str = "can't list roles";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(ROLES_SQL)
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let records: Result<Vec<_>, Error> = rows.iter().map(record).collect();
-        records.map_err(|error| self.failed(WHAT, &error))
+        let list = sqlx::query(ROLES_SQL).bind(i64::from(limit));
+        self.rows("can't list roles", list, record).await
     }
 
     async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
-        const WHAT: &str = "can't keep what is wanted of a role";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query("UPDATE presence SET stopped = $2 WHERE id = $1")
+        let want = sqlx::query("UPDATE presence SET stopped = $2 WHERE id = $1")
             .bind(id)
-            .bind(wanted == DesiredState::Stopped)
-            .execute(&mut *connection)
+            .bind(wanted == DesiredState::Stopped);
+        self.changed("can't keep what is wanted of a role", want)
             .await
-            .map(|done| done.rows_affected() > 0)
-            .map_err(|error| self.failed(WHAT, &error))
     }
 }
 
@@ -129,16 +101,8 @@ fn record(row: &PgRow) -> Result<RoleRecord, Error> {
         seen_at: row.try_get(2)?,
         ended: row.try_get(3)?,
         supervised_at: row.try_get(4)?,
-        wanted: wanted(row.try_get(5)?),
+        wanted: DesiredState::stopped_if(row.try_get(5)?),
     })
-}
-
-fn wanted(stopped: bool) -> DesiredState {
-    if stopped {
-        DesiredState::Stopped
-    } else {
-        DesiredState::Running
-    }
 }
 
 fn encode(report: &RoleReport) -> String {

@@ -47,22 +47,20 @@ const CONVERSATIONS_SQL: &str = concat!(
 #[async_trait]
 impl Recall for PostgresStore {
     async fn index_words(&self, limit: u32) -> PortResult<u32> {
-        const WHAT: &str = "can't index words";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let indexed = words::index(&mut transaction, limit)
-            .await
-            .map_err(failed)?;
-        transaction.commit().await.map_err(failed)?;
-        Ok(indexed)
+        self.with_transaction("can't index words", |mut transaction| async move {
+            let indexed = words::index(&mut transaction, limit).await?;
+            transaction.commit().await?;
+            Ok(indexed)
+        })
+        .await
     }
 
     async fn unindexed_since(&self) -> PortResult<Option<DateTime<Utc>>> {
         const WHAT: &str = "can't look how far words are indexed";
-        let mut connection = self.connection(WHAT).await?;
-        words::unindexed_since(&mut connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))
+        self.with_connection(WHAT, |mut connection| async move {
+            words::unindexed_since(&mut connection).await
+        })
+        .await
     }
 
     async fn search(
@@ -71,35 +69,31 @@ impl Recall for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<SearchResult>> {
-        const WHAT: &str = "can't search";
-        let mut connection = self.connection(WHAT).await?;
-        search(&mut connection, question, after, limit)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))
+        self.with_connection("can't search", |mut connection| async move {
+            search(&mut connection, question, after, limit).await
+        })
+        .await
     }
 
     async fn remind(&self, reminder: &Reminder) -> PortResult<Vec<Message>> {
         const WHAT: &str = "can't find what comes to mind";
-        let mut connection = self.connection(WHAT).await?;
-        let found = remind(&mut connection, std::slice::from_ref(reminder))
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(found.into_iter().next().unwrap_or_default())
+        self.with_connection(WHAT, |mut connection| async move {
+            let found = remind(&mut connection, std::slice::from_ref(reminder)).await?;
+            Ok(found.into_iter().next().unwrap_or_default())
+        })
+        .await
     }
 
     async fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> PortResult<Vec<Message>> {
-        const WHAT: &str = "can't read what somebody witnessed";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(LATELY_SQL)
+        let list = sqlx::query(LATELY_SQL)
             .bind(world.as_str())
             .bind(i64::from(LATELY))
             .bind(name)
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let messages: Result<_, Error> = rows.iter().map(|row| message(row, 0)).collect();
-        messages.map_err(|error| self.failed(WHAT, &error))
+            .bind(i64::from(limit));
+        self.rows("can't read what somebody witnessed", list, |row| {
+            message(row, 0)
+        })
+        .await
     }
 }
 
@@ -191,10 +185,7 @@ async fn search(
     let (asked, volume) = counted_everywhere(connection, question).await?;
     let rarest = asked.iter().map(|asked| asked.lines).min().unwrap_or(0);
     if rarest == 0 || limit == 0 {
-        return Ok(Page {
-            items: Vec::new(),
-            next: None,
-        });
+        return Ok(Page::empty());
     }
     let end = match after {
         Some(cursor) => cursor.minor,

@@ -4,6 +4,7 @@ use crate::connection::TimedConnection;
 use crate::core::batch::{self, OutboxPart};
 use crate::core::ledger::Ledger;
 use crate::core::step::lock;
+use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -11,7 +12,8 @@ use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::server::ServerReport;
 use parlor_ports::store::{StoreIdentity, Upkeep};
-use sqlx::Error;
+use sqlx::postgres::PgRow;
+use sqlx::{Error, Row};
 use std::collections::{BTreeSet, HashSet};
 
 /// How long an idempotency key is remembered, in hours.
@@ -55,22 +57,19 @@ impl Upkeep for PostgresStore {
     }
 
     async fn identity(&self) -> PortResult<StoreIdentity> {
-        const WHAT: &str = "can't read which store this is";
-        let mut connection = self.connection(WHAT).await?;
-        let id = sqlx::query_scalar("SELECT id FROM identity")
-            .fetch_one(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
+        let find = sqlx::query("SELECT id FROM identity");
+        let id = self
+            .one_row("can't read which store this is", find, first)
+            .await?;
         Ok(StoreIdentity { id, passing: false })
     }
 
     async fn server_report(&self) -> PortResult<ServerReport> {
         const WHAT: &str = "can't ask for the server's settings";
-        let mut connection = self.connection(WHAT).await?;
-        let (version, is_kept): (String, bool) = sqlx::query_as(SERVER_SQL)
-            .fetch_one(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
+        let settings = |row: &PgRow| Ok((row.try_get(0)?, row.try_get(1)?));
+        let (version, is_kept): (String, bool) = self
+            .one_row(WHAT, sqlx::query(SERVER_SQL), settings)
+            .await?;
         let mut report = ServerReport::of("PostgreSQL", &version, OLDEST);
         if !is_kept {
             report.warn(
@@ -95,12 +94,10 @@ impl Upkeep for PostgresStore {
     }
 
     async fn ping(&self) -> PortResult<()> {
-        const WHAT: &str = "no answer";
-        let mut connection = self.connection(WHAT).await?;
-        connection
-            .ping()
-            .await
-            .map_err(|error| self.failed(WHAT, &error))
+        self.with_connection("no answer", |mut connection| async move {
+            connection.ping().await
+        })
+        .await
     }
 
     async fn close_conversation(
@@ -108,53 +105,44 @@ impl Upkeep for PostgresStore {
         id: ConversationId,
         now: DateTime<Utc>,
     ) -> PortResult<Option<Conversation>> {
-        const WHAT: &str = "can't close a conversation";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let known = lock(&mut transaction, &BTreeSet::from([id.0]))
-            .await
-            .map_err(failed)?;
-        let Some(conversation) = known.first().map(|entry| entry.conversation.clone()) else {
-            self.give_up(WHAT, transaction).await?;
-            return Ok(None);
-        };
-        if !conversation.is_active() {
-            self.give_up(WHAT, transaction).await?;
-            return Ok(Some(conversation));
-        }
-        let mut ledger = Ledger::new(known, HashSet::new());
-        ledger.close(id, now);
-        batch::write(&mut transaction, &ledger, &OutboxPart::nothing(), now)
-            .await
-            .map_err(failed)?;
-        transaction.commit().await.map_err(failed)?;
-        self.tick();
-        Ok(ledger.happened.pop().map(|closed| closed.conversation))
+        self.with_transaction("can't close a conversation", |mut transaction| async move {
+            let known = lock(&mut transaction, &BTreeSet::from([id.0])).await?;
+            let Some(conversation) = known.first().map(|entry| entry.conversation.clone()) else {
+                transaction.rollback().await?;
+                return Ok(None);
+            };
+            if !conversation.is_active() {
+                transaction.rollback().await?;
+                return Ok(Some(conversation));
+            }
+            let mut ledger = Ledger::new(known, HashSet::new());
+            ledger.close(id, now);
+            batch::write(&mut transaction, &ledger, &OutboxPart::nothing(), now).await?;
+            transaction.commit().await?;
+            self.tick();
+            Ok(ledger.happened.pop().map(|closed| closed.conversation))
+        })
+        .await
     }
 
     async fn set_paused(&self, world: &Slug, paused: bool, now: DateTime<Utc>) -> PortResult<()> {
         const WHAT: &str = "can't pause or resume a world";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        if write_pause(&mut transaction, world, paused, now)
-            .await
-            .map_err(failed)?
-        {
-            transaction.commit().await.map_err(failed)?;
-            self.tick();
-            return Ok(());
-        }
-        self.give_up(WHAT, transaction).await
+        self.with_transaction(WHAT, |mut transaction| async move {
+            let changed = write_pause(&mut transaction, world, paused, now).await?;
+            transaction.commit_if(changed).await?;
+            if changed {
+                self.tick();
+            }
+            Ok(())
+        })
+        .await
     }
 
     async fn is_paused(&self, world: &Slug) -> PortResult<bool> {
-        const WHAT: &str = "can't ask whether a world is paused";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query_scalar("SELECT EXISTS (SELECT FROM worlds WHERE slug = $1 AND paused)")
-            .bind(world.as_str())
-            .fetch_one(&mut *connection)
+        let ask = sqlx::query("SELECT EXISTS (SELECT FROM worlds WHERE slug = $1 AND paused)")
+            .bind(world.as_str());
+        self.one_row("can't ask whether a world is paused", ask, first)
             .await
-            .map_err(|error| self.failed(WHAT, &error))
     }
 
     async fn remember_key(
@@ -163,16 +151,13 @@ impl Upkeep for PostgresStore {
         digest: &str,
         now: DateTime<Utc>,
     ) -> PortResult<String> {
-        const WHAT: &str = "can't remember an idempotency key";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query_scalar(REMEMBER_SQL)
+        let remember = sqlx::query(REMEMBER_SQL)
             .bind(key)
             .bind(digest)
             .bind(now)
-            .bind(now - TimeDelta::hours(KEY_HOURS))
-            .fetch_one(&mut *connection)
+            .bind(now - TimeDelta::hours(KEY_HOURS));
+        self.one_row("can't remember an idempotency key", remember, first)
             .await
-            .map_err(|error| self.failed(WHAT, &error))
     }
 
     async fn close(&self) {

@@ -1,6 +1,6 @@
 //! Budgets and figures of language models.
 
-use crate::row::slug;
+use crate::row::{bigint, first, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::NaiveDate;
@@ -45,83 +45,59 @@ impl UsageStore for PostgresStore {
         want: UsageAmount,
         limits: DailyLimits,
     ) -> PortResult<bool> {
-        const WHAT: &str = "can't set aside calls of a budget";
-        let mut connection = self.connection(WHAT).await?;
-        let taken: Option<bool> = sqlx::query_scalar(RESERVE_SQL)
+        let reserve = sqlx::query(RESERVE_SQL)
             .bind(of.world.as_str())
             .bind(of.day)
-            .bind(whole(want.calls))
-            .bind(whole(want.tokens))
-            .bind(limits.calls_max.map_or(i64::MAX, whole))
-            .bind(limits.tokens_max.map_or(i64::MAX, whole))
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(taken.unwrap_or(false))
+            .bind(bigint(want.calls))
+            .bind(bigint(want.tokens))
+            .bind(limits.calls_max.map_or(i64::MAX, bigint))
+            .bind(limits.tokens_max.map_or(i64::MAX, bigint));
+        let taken = self.row("can't set aside calls of a budget", reserve, first);
+        Ok(taken.await?.unwrap_or(false))
     }
 
     async fn correct(&self, of: &BudgetDay, by: UsageCorrection) -> PortResult<()> {
-        const WHAT: &str = "can't correct what is spent of a budget";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query(CORRECT_SQL)
+        let correct = sqlx::query(CORRECT_SQL)
             .bind(of.world.as_str())
             .bind(of.day)
             .bind(by.calls)
-            .bind(by.tokens)
-            .execute(&mut *connection)
+            .bind(by.tokens);
+        self.execute("can't correct what is spent of a budget", correct)
             .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(())
     }
 
     async fn spent(&self, of: &BudgetDay) -> PortResult<UsageAmount> {
-        const WHAT: &str = "can't read what is spent of a budget";
-        let mut connection = self.connection(WHAT).await?;
-        let spent: Option<(i64, i64)> = sqlx::query_as(SPENT_SQL)
-            .bind(of.world.as_str())
-            .bind(of.day)
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let (calls, tokens) = spent.unwrap_or_default();
-        Ok(UsageAmount {
-            calls: calls.unsigned_abs(),
-            tokens: tokens.unsigned_abs(),
-        })
+        let amount = |row: &PgRow| {
+            Ok(UsageAmount {
+                calls: row.try_get::<i64, _>(0)?.unsigned_abs(),
+                tokens: row.try_get::<i64, _>(1)?.unsigned_abs(),
+            })
+        };
+        let find = sqlx::query(SPENT_SQL).bind(of.world.as_str()).bind(of.day);
+        let spent = self.row("can't read what is spent of a budget", find, amount);
+        Ok(spent.await?.unwrap_or_default())
     }
 
     async fn add_usage(&self, entries: &[UsageEntry]) -> PortResult<()> {
-        const WHAT: &str = "can't add to the usage of models";
         let columns = Columns::of(entries);
         if columns.worlds.is_empty() {
             return Ok(());
         }
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query(ADD_SQL)
+        let add = sqlx::query(ADD_SQL)
             .bind(columns.worlds)
             .bind(columns.days)
             .bind(columns.models)
             .bind(columns.counters)
-            .bind(columns.values)
-            .execute(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(())
+            .bind(columns.values);
+        self.execute("can't add to the usage of models", add).await
     }
 
     async fn usage(&self, world: Option<&Slug>, from: NaiveDate) -> PortResult<Vec<UsageEntry>> {
-        const WHAT: &str = "can't list the usage of models";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(LIST_SQL)
+        let list = sqlx::query(LIST_SQL)
             .bind(from)
-            .bind(world.map(Slug::as_str))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let counters: Result<Vec<_>, Error> = rows.iter().map(counter).collect();
-        Ok(entries_of(
-            counters.map_err(|error| self.failed(WHAT, &error))?,
-        ))
+            .bind(world.map(Slug::as_str));
+        let counters = self.rows("can't list the usage of models", list, counter);
+        Ok(entries_of(counters.await?))
     }
 }
 
@@ -144,7 +120,7 @@ impl Columns {
                 columns.days.push(entry.of.day);
                 columns.models.push(entry.model.clone());
                 columns.counters.push(counter);
-                columns.values.push(whole(value));
+                columns.values.push(bigint(value));
             }
         }
         columns
@@ -173,8 +149,4 @@ fn counter(row: &PgRow) -> Result<(BudgetDay, String, String, u64), Error> {
     };
     let value: i64 = row.try_get(4)?;
     Ok((of, row.try_get(2)?, row.try_get(3)?, value.unsigned_abs()))
-}
-
-fn whole(count: u64) -> i64 {
-    i64::try_from(count).unwrap_or(i64::MAX)
 }

@@ -50,9 +50,8 @@ impl Witnesses for PostgresStore {
             .bind(search.at)
             .bind(&search.searcher)
             .bind(search.world.as_str());
-        self.changed("can't note a search in people's talks", note)
+        self.execute("can't note a search in people's talks", note)
             .await
-            .map(drop)
     }
 
     async fn private_searches(&self, limit: u32) -> PortResult<Vec<PrivateSearch>> {

@@ -116,13 +116,13 @@ pub(crate) fn text(made: &Move) -> String {
 #[async_trait]
 impl Journeys for PostgresStore {
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>> {
-        const WHAT: &str = "can't look at places";
         if requests.is_empty() {
             return Ok(Vec::new());
         }
-        let mut connection = self.connection(WHAT).await?;
-        let records = read_places(&mut connection, requests).await;
-        records.map_err(|error| self.failed(WHAT, &error))
+        self.with_connection("can't look at places", |mut connection| async move {
+            read_places(&mut connection, requests).await
+        })
+        .await
     }
 
     async fn begin_journeys(&self, run: NewTravelRun) -> PortResult<bool> {
@@ -141,63 +141,42 @@ impl Journeys for PostgresStore {
     }
 
     async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>> {
-        const WHAT: &str = "can't read a run";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let run = sqlx::query(RUN_SQL)
-            .bind(world.as_str())
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let Some(run) = run else { return Ok(None) };
-        let read = |row: &PgRow| {
-            Ok::<_, Error>((
-                RunId(row.try_get(0)?),
-                row.try_get::<i64, _>(1)?,
-                row.try_get(2)?,
-            ))
-        };
-        let (id, number, at) = read(&run).map_err(failed)?;
-        let counts: Vec<(String, i64)> = sqlx::query_as(COUNTS_SQL)
-            .bind(id.0)
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let moves = counts
-            .iter()
-            .map(|(by, count)| Ok((moved_by(by)?, count.unsigned_abs())));
-        Ok(Some(TravelRun {
-            id,
-            number: number.unsigned_abs(),
-            at,
-            moves: moves.collect::<Result<_, Error>>().map_err(failed)?,
-        }))
+        self.with_connection("can't read a run", |mut connection| async move {
+            let run = sqlx::query(RUN_SQL)
+                .bind(world.as_str())
+                .fetch_optional(&mut *connection)
+                .await?;
+            let Some(run) = run else { return Ok(None) };
+            let id = RunId(run.try_get(0)?);
+            let counts: Vec<(String, i64)> = sqlx::query_as(COUNTS_SQL)
+                .bind(id.0)
+                .fetch_all(&mut *connection)
+                .await?;
+            let moves = counts
+                .iter()
+                .map(|(by, count)| Ok((moved_by(by)?, count.unsigned_abs())));
+            Ok(Some(TravelRun {
+                id,
+                number: run.try_get::<i64, _>(1)?.unsigned_abs(),
+                at: run.try_get(2)?,
+                moves: moves.collect::<Result<_, Error>>()?,
+            }))
+        })
+        .await
     }
 
     async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>> {
-        const WHAT: &str = "can't look who is where";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(CROWDS_SQL)
-            .bind(world.as_str())
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let people: Result<Vec<_>, Error> = rows.iter().map(whereabouts).collect();
-        let people = people.map_err(|error| self.failed(WHAT, &error))?;
-        Ok(gather(people, named))
+        let list = sqlx::query(CROWDS_SQL).bind(world.as_str());
+        let people = self.rows("can't look who is where", list, whereabouts);
+        Ok(gather(people.await?, named))
     }
 
     async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>> {
-        const WHAT: &str = "can't look where somebody is";
-        let mut connection = self.connection(WHAT).await?;
-        let row = sqlx::query(WHERE_IS_SQL)
+        let find = sqlx::query(WHERE_IS_SQL)
             .bind(world.as_str())
-            .bind(character.as_str())
-            .fetch_optional(&mut *connection)
+            .bind(character.as_str());
+        self.row("can't look where somebody is", find, whereabouts)
             .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let found: Result<Option<_>, Error> = row.as_ref().map(whereabouts).transpose();
-        found.map_err(|error| self.failed(WHAT, &error))
     }
 
     async fn journey(
@@ -208,17 +187,18 @@ impl Journeys for PostgresStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Move>> {
-        const WHAT: &str = "can't read a journey";
-        let mut connection = self.connection(WHAT).await?;
-        let page = past::journey(&mut connection, (world, character), runs, after, limit).await;
-        page.map_err(|error| self.failed(WHAT, &error))
+        self.with_connection("can't read a journey", |mut connection| async move {
+            past::journey(&mut connection, (world, character), runs, after, limit).await
+        })
+        .await
     }
 
     async fn lately(&self, request: &PastRequest) -> PortResult<Vec<Move>> {
         const WHAT: &str = "can't look what happened lately";
-        let mut connection = self.connection(WHAT).await?;
-        let moves = past::lately(&mut connection, request).await;
-        moves.map_err(|error| self.failed(WHAT, &error))
+        self.with_connection(WHAT, |mut connection| async move {
+            past::lately(&mut connection, request).await
+        })
+        .await
     }
 
     async fn waiting_groups(
@@ -228,9 +208,10 @@ impl Journeys for PostgresStore {
         limit: u32,
     ) -> PortResult<Vec<Move>> {
         const WHAT: &str = "can't look for groups that wait";
-        let mut connection = self.connection(WHAT).await?;
-        let moves = relief::waiting(&mut connection, world, places, limit).await;
-        moves.map_err(|error| self.failed(WHAT, &error))
+        self.with_connection(WHAT, |mut connection| async move {
+            relief::waiting(&mut connection, world, places, limit).await
+        })
+        .await
     }
 
     async fn relieve(&self, waits: EventId, start: Move, sends: OutboxRow) -> PortResult<bool> {

@@ -4,7 +4,7 @@ use super::{read_move, this_run};
 use crate::connection::TimedConnection;
 use parlor_model::{Move, Slug};
 use parlor_ports::page::{Cursor, Page};
-use parlor_ports::travel::{PastRequest, RunFilter};
+use parlor_ports::travel::{PastRequest, RunFilter, within_run};
 use sqlx::postgres::PgBindIterExt;
 use sqlx::{Error, Row};
 use std::collections::BTreeMap;
@@ -47,10 +47,7 @@ pub(super) async fn journey(
             .bind(world.as_str())
             .fetch_one(&mut *connection)
             .await?;
-        if after.major != latest && after.major != 0 {
-            after.minor = 0;
-        }
-        after.major = latest;
+        after = within_run(after, latest);
     }
     let rows = sqlx::query(JOURNEY_SQL)
         .bind(world.as_str())
@@ -60,21 +57,12 @@ pub(super) async fn journey(
         .bind(i64::from(limit) + 1)
         .fetch_all(connection)
         .await?;
-    let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-    let mut page = Page {
-        items: Vec::with_capacity(rows.len().min(limit)),
-        next: None,
-    };
-    for row in rows.iter().take(limit) {
-        page.items.push(read_move(row, 0)?);
+    let mut moves = Vec::with_capacity(rows.len());
+    for row in &rows {
+        let (major, minor) = (row.try_get(3)?, row.try_get(4)?);
+        moves.push((Cursor { major, minor }, read_move(row, 0)?));
     }
-    if let (Some(last), true) = (rows.iter().take(limit).next_back(), rows.len() > limit) {
-        page.next = Some(Cursor {
-            major: last.try_get(3)?,
-            minor: last.try_get(4)?,
-        });
-    }
-    Ok(page)
+    Ok(Page::of_items(moves, limit))
 }
 
 /// Moves that left the place, and those of each of the people, each once, oldest first.

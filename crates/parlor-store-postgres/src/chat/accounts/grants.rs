@@ -65,17 +65,12 @@ impl PostgresStore {
         secret: &KeyDigest,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        const WHAT: &str = "can't keep a grant";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let added = add(&mut transaction, grant, secret, now).await;
-        let added = added.map_err(failed)?;
-        if added {
-            transaction.commit().await.map_err(failed)?;
-        } else {
-            self.give_up(WHAT, transaction).await?;
-        }
-        Ok(added)
+        self.with_transaction("can't keep a grant", |mut transaction| async move {
+            let added = add(&mut transaction, grant, secret, now).await?;
+            transaction.commit_if(added).await?;
+            Ok(added)
+        })
+        .await
     }
 
     pub(super) async fn rotate_grant(
@@ -86,9 +81,10 @@ impl PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<RotateResult> {
         const WHAT: &str = "can't change the secret of a grant";
-        let mut connection = self.connection(WHAT).await?;
-        let rotated = rotate(&mut connection, id, old, new, now).await;
-        rotated.map_err(|error| self.failed(WHAT, &error))
+        self.with_connection(WHAT, |mut connection| async move {
+            rotate(&mut connection, id, old, new, now).await
+        })
+        .await
     }
 
     pub(super) async fn find_grant(
@@ -96,40 +92,18 @@ impl PostgresStore {
         id: Uuid,
         now: DateTime<Utc>,
     ) -> PortResult<Option<(Grant, KeyDigest, Account)>> {
-        const WHAT: &str = "can't read a grant";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let row = sqlx::query(FIND_SQL)
-            .bind(id)
-            .bind(now)
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(failed)?;
-        row.map(|row| granted(&row)).transpose().map_err(failed)
+        let find = sqlx::query(FIND_SQL).bind(id).bind(now);
+        self.row("can't read a grant", find, granted).await
     }
 
     pub(super) async fn list_grants(&self, id: AccountId) -> PortResult<Vec<Grant>> {
-        const WHAT: &str = "can't list grants";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(LIST_SQL)
-            .bind(id.0)
-            .bind(i64::from(GRANTS_MAX))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let listed = rows.iter().map(rows::grant);
-        listed.collect::<Result<_, Error>>().map_err(failed)
+        let list = sqlx::query(LIST_SQL).bind(id.0).bind(i64::from(GRANTS_MAX));
+        self.rows("can't list grants", list, rows::grant).await
     }
 
     pub(super) async fn end_grant(&self, id: Uuid) -> PortResult<()> {
-        const WHAT: &str = "can't end a grant";
-        let mut connection = self.connection(WHAT).await?;
-        let done = sqlx::query(END_SQL)
-            .bind(id)
-            .execute(&mut *connection)
-            .await;
-        done.map(|_| ()).map_err(|error| self.failed(WHAT, &error))
+        let end = sqlx::query(END_SQL).bind(id);
+        self.execute("can't end a grant", end).await
     }
 
     pub(super) async fn end_some_grants(
@@ -137,36 +111,24 @@ impl PostgresStore {
         id: AccountId,
         which: GrantFilter,
     ) -> PortResult<u64> {
-        const WHAT: &str = "can't end grants";
         let (end, grant) = match which {
             GrantFilter::One(grant) => (END_OWN_SQL, grant),
             GrantFilter::Others(grant) => (END_OTHERS_SQL, grant),
         };
-        let mut connection = self.connection(WHAT).await?;
-        let done = sqlx::query(end)
-            .bind(id.0)
-            .bind(grant)
-            .execute(&mut *connection)
-            .await;
-        done.map(|done| done.rows_affected())
-            .map_err(|error| self.failed(WHAT, &error))
+        let end = sqlx::query(end).bind(id.0).bind(grant);
+        self.count_changed("can't end grants", end).await
     }
 
     pub(super) async fn list_ended_grants(&self, after: u64) -> PortResult<EndedGrants> {
-        const WHAT: &str = "can't read ended grants";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let row = sqlx::query(ENDED_SQL)
-            .bind(after.to_string())
-            .fetch_one(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let next: String = row.try_get(0).map_err(failed)?;
-        let next = next.parse();
-        Ok(EndedGrants {
-            next: next.map_err(|error| failed(Error::Decode(Box::new(error))))?,
-            ids: row.try_get(1).map_err(failed)?,
-        })
+        let ended = |row: &PgRow| {
+            let next = row.try_get::<&str, _>(0)?.parse::<u64>();
+            Ok(EndedGrants {
+                next: next.map_err(|error| Error::Decode(Box::new(error)))?,
+                ids: row.try_get(1)?,
+            })
+        };
+        let list = sqlx::query(ENDED_SQL).bind(after.to_string());
+        self.one_row("can't read ended grants", list, ended).await
     }
 
     pub(super) async fn add_public_key(
@@ -174,34 +136,25 @@ impl PostgresStore {
         key: PublicKey,
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        const WHAT: &str = "can't publish a key";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        sqlx::query(PUBLISH_SQL)
-            .bind(&key.0[..])
-            .bind(now)
-            .execute(&mut *connection)
-            .await
-            .map_err(failed)?;
-        sqlx::query(FORGET_SQL)
-            .bind(now - KEY_SILENCE_MAX)
-            .execute(&mut *connection)
-            .await
-            .map_err(failed)?;
-        Ok(())
+        self.with_connection("can't publish a key", |mut connection| async move {
+            sqlx::query(PUBLISH_SQL)
+                .bind(&key.0[..])
+                .bind(now)
+                .execute(&mut *connection)
+                .await?;
+            sqlx::query(FORGET_SQL)
+                .bind(now - KEY_SILENCE_MAX)
+                .execute(&mut *connection)
+                .await?;
+            Ok(())
+        })
+        .await
     }
 
     pub(super) async fn list_public_keys(&self) -> PortResult<Vec<PublicKey>> {
-        const WHAT: &str = "can't list public keys";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let keys: Vec<Vec<u8>> = sqlx::query_scalar(KEYS_SQL)
-            .bind(i64::from(PUBLIC_KEYS_MAX))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let keys = keys.iter().map(|key| rows::bytes32(key).map(PublicKey));
-        keys.collect::<Result<_, Error>>().map_err(failed)
+        let key = |row: &PgRow| rows::bytes32(row.try_get(0)?).map(PublicKey);
+        let list = sqlx::query(KEYS_SQL).bind(i64::from(PUBLIC_KEYS_MAX));
+        self.rows("can't list public keys", list, key).await
     }
 }
 

@@ -7,6 +7,7 @@ use crate::chat::catalogue;
 use crate::chat::sessions;
 use crate::companions::runs;
 use crate::connection::TimedConnection;
+use crate::row::bigint;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -91,22 +92,17 @@ impl AccountStore for PostgresStore {
         account: &Account,
         password: &PasswordHash,
     ) -> PortResult<CreateResult> {
-        const WHAT: &str = "can't make an account";
-        let mut connection = self.connection(WHAT).await?;
-        let done = sqlx::query(CREATE_SQL)
+        let create = sqlx::query(CREATE_SQL)
             .bind(account.id.0)
             .bind(account.username.as_str())
             .bind(account.username.folded())
             .bind(&account.name)
             .bind(account.role == AccountRole::Admin)
-            .bind(i64::try_from(account.coins).unwrap_or(i64::MAX))
+            .bind(bigint(account.coins))
             .bind(&password.0)
             .bind(account.created_at)
-            .bind(account.last_login_at)
-            .execute(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(if done.rows_affected() > 0 {
+            .bind(account.last_login_at);
+        Ok(if self.changed("can't make an account", create).await? {
             CreateResult::Created
         } else {
             CreateResult::Taken
@@ -117,40 +113,27 @@ impl AccountStore for PostgresStore {
         &self,
         username: &Username,
     ) -> PortResult<Option<(Account, PasswordHash)>> {
-        const WHAT: &str = "can't look for an account";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let row = sqlx::query(NAMED_SQL)
-            .bind(username.folded())
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let found = row.map(|row| {
+        let account = |row: &PgRow| {
             let password = row.try_get(ACCOUNT_COLUMNS)?;
-            Ok((rows::account(&row, 0)?, PasswordHash(password)))
-        });
-        found.transpose().map_err(failed)
+            Ok((rows::account(row, 0)?, PasswordHash(password)))
+        };
+        let find = sqlx::query(NAMED_SQL).bind(username.folded());
+        self.row("can't look for an account", find, account).await
     }
 
     async fn account(&self, id: AccountId) -> PortResult<Option<Account>> {
-        const WHAT: &str = "can't read an account";
-        let mut connection = self.connection(WHAT).await?;
-        let found = find(&mut connection, id).await;
-        found.map_err(|error| self.failed(WHAT, &error))
+        self.with_connection("can't read an account", |mut connection| async move {
+            find(&mut connection, id).await
+        })
+        .await
     }
 
     async fn accounts(&self, after: Option<&Username>, limit: u32) -> PortResult<Vec<Account>> {
-        const WHAT: &str = "can't list accounts";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(LIST_SQL)
+        let list = sqlx::query(LIST_SQL)
             .bind(after.map(Username::folded).unwrap_or_default())
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
+            .bind(i64::from(limit));
+        self.rows("can't list accounts", list, |row| rows::account(row, 0))
             .await
-            .map_err(failed)?;
-        let listed = rows.iter().map(|row| rows::account(row, 0));
-        listed.collect::<Result<_, Error>>().map_err(failed)
     }
 
     async fn signed_in(
@@ -159,42 +142,29 @@ impl AccountStore for PostgresStore {
         network: Option<&KeyDigest>,
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        const WHAT: &str = "can't keep a signing in";
-        let mut connection = self.connection(WHAT).await?;
-        let done = signed_in(&mut connection, id, network, now).await;
-        done.map_err(|error| self.failed(WHAT, &error))
+        self.with_connection("can't keep a signing in", |mut connection| async move {
+            signed_in(&mut connection, id, network, now).await
+        })
+        .await
     }
 
     async fn networks(&self, username: &Username) -> PortResult<Vec<KeyDigest>> {
-        const WHAT: &str = "can't read known networks";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(NETWORKS_SQL)
-            .bind(username.folded())
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let found = rows.iter().map(|row| rows::digest(row, 0));
-        found.collect::<Result<_, Error>>().map_err(failed)
+        let list = sqlx::query(NETWORKS_SQL).bind(username.folded());
+        self.rows("can't read known networks", list, |row| {
+            rows::digest(row, 0)
+        })
+        .await
     }
 
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
-        const WHAT: &str = "can't set the name of an account";
-        let query = sqlx::query(SET_NAME_SQL).bind(id.0).bind(name);
-        let mut connection = self.connection(WHAT).await?;
-        let done = query.execute(&mut *connection).await;
-        done.map(|done| done.rows_affected() > 0)
-            .map_err(|error| self.failed(WHAT, &error))
+        let set = sqlx::query(SET_NAME_SQL).bind(id.0).bind(name);
+        self.changed("can't set the name of an account", set).await
     }
 
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool> {
-        const WHAT: &str = "can't set the role of an account";
         let is_admin = role == AccountRole::Admin;
-        let query = sqlx::query(SET_ROLE_SQL).bind(id.0).bind(is_admin);
-        let mut connection = self.connection(WHAT).await?;
-        let done = query.execute(&mut *connection).await;
-        done.map(|done| done.rows_affected() > 0)
-            .map_err(|error| self.failed(WHAT, &error))
+        let set = sqlx::query(SET_ROLE_SQL).bind(id.0).bind(is_admin);
+        self.changed("can't set the role of an account", set).await
     }
 
     async fn set_password(
@@ -203,35 +173,29 @@ impl AccountStore for PostgresStore {
         password: &PasswordHash,
         keep: Option<Uuid>,
     ) -> PortResult<bool> {
-        const WHAT: &str = "can't set a password";
-        let query = sqlx::query(SET_PASSWORD_SQL)
+        let set = sqlx::query(SET_PASSWORD_SQL)
             .bind(id.0)
             .bind(&password.0)
             .bind(keep);
-        let mut connection = self.connection(WHAT).await?;
-        let done = query.execute(&mut *connection).await;
-        done.map(|done| done.rows_affected() > 0)
-            .map_err(|error| self.failed(WHAT, &error))
+        self.changed("can't set a password", set).await
     }
 
     async fn delete_account(&self, id: AccountId) -> PortResult<bool> {
-        const WHAT: &str = "can't delete an account";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let done = sqlx::query(DELETE_SQL)
-            .bind(id.0)
-            .execute(&mut *transaction)
-            .await
-            .map_err(failed)?;
-        for belongings in DELETE_BELONGINGS_SQL {
-            sqlx::query(belongings)
+        self.with_transaction("can't delete an account", |mut transaction| async move {
+            let done = sqlx::query(DELETE_SQL)
                 .bind(id.0)
-                .execute(transaction.patient())
-                .await
-                .map_err(failed)?;
-        }
-        transaction.commit().await.map_err(failed)?;
-        Ok(done.rows_affected() > 0)
+                .execute(&mut *transaction)
+                .await?;
+            for belongings in DELETE_BELONGINGS_SQL {
+                sqlx::query(belongings)
+                    .bind(id.0)
+                    .execute(transaction.patient())
+                    .await?;
+            }
+            transaction.commit().await?;
+            Ok(done.rows_affected() > 0)
+        })
+        .await
     }
 
     async fn pay(
@@ -241,31 +205,18 @@ impl AccountStore for PostgresStore {
         key: &str,
         now: DateTime<Utc>,
     ) -> PortResult<PaymentResult> {
-        const WHAT: &str = "can't pay";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let paid = pay(&mut transaction, id, coins, key, now).await;
-        let paid = paid.map_err(failed)?;
-        if matches!(paid, PaymentResult::Now(_)) {
-            transaction.commit().await.map_err(failed)?;
-        } else {
-            self.give_up(WHAT, transaction).await?;
-        }
-        Ok(paid)
+        self.with_transaction("can't pay", |mut transaction| async move {
+            let paid = pay(&mut transaction, id, coins, key, now).await?;
+            let is_new = matches!(paid, PaymentResult::Now(_));
+            transaction.commit_if(is_new).await?;
+            Ok(paid)
+        })
+        .await
     }
 
     async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>> {
-        const WHAT: &str = "can't list payments";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let rows = sqlx::query(PAYMENTS_SQL)
-            .bind(id.0)
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        let listed = rows.iter().map(payment);
-        listed.collect::<Result<_, Error>>().map_err(failed)
+        let list = sqlx::query(PAYMENTS_SQL).bind(id.0).bind(i64::from(limit));
+        self.rows("can't list payments", list, payment).await
     }
 
     async fn grant(
@@ -399,7 +350,7 @@ async fn pay(
     Ok(PaymentResult::Now(left.unsigned_abs()))
 }
 
-fn payment(row: &PgRow) -> Result<Payment, Error> {
+pub(super) fn payment(row: &PgRow) -> Result<Payment, Error> {
     Ok(Payment {
         key: row.try_get(0)?,
         coins: row.try_get(1)?,
