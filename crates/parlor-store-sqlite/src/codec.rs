@@ -6,10 +6,11 @@ use chrono::{DateTime, Utc};
 use parlor_model::Name;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, ConversationStatus, EventBody, Message,
-    MessageId, MessageKind, Move, MoveState, MovedBy, Redelivery, Slug, SpeakerRole,
+    MessageId, MessageKind, MoveState, MovedBy, Redelivery, Slug, SpeakerRole,
 };
 use rusqlite::types::Type;
 use rusqlite::{Error, Row};
+use serde::de::DeserializeOwned;
 use uuid::Uuid;
 
 /// Between names. The check of world files keeps it out of them.
@@ -94,6 +95,14 @@ pub(crate) fn role(role: SpeakerRole) -> i64 {
     }
 }
 
+pub(crate) fn read_role(row: &Row<'_>, column: usize) -> rusqlite::Result<SpeakerRole> {
+    match row.get(column)? {
+        0 => Ok(SpeakerRole::Ai),
+        1 => Ok(SpeakerRole::User),
+        other => Err(Error::IntegralValueOutOfRange(column, other)),
+    }
+}
+
 pub(crate) fn body_kind(body: &EventBody) -> i64 {
     match body {
         EventBody::Opening(_) => 0,
@@ -168,10 +177,20 @@ pub(crate) fn read_move_state(row: &Row<'_>, column: usize) -> rusqlite::Result<
     })
 }
 
-/// A move, kept as JSON.
-pub(crate) fn read_move(row: &Row<'_>, column: usize) -> rusqlite::Result<Move> {
-    let bad = |error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error));
-    serde_json::from_str(text(row, column)?).map_err(bad)
+/// Something that is kept as JSON.
+pub(crate) fn json<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
+    serde_json::from_str(text(row, column)?)
+        .map_err(|error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error)))
+}
+
+/// A count, size or version, which are never negative.
+pub(crate) fn number(row: &Row<'_>, column: usize) -> rusqlite::Result<u64> {
+    Ok(u64::try_from(row.get::<_, i64>(column)?).unwrap_or(0))
+}
+
+/// A count as a column, as large as that can be.
+pub(crate) fn integer(count: impl TryInto<i64>) -> i64 {
+    count.try_into().unwrap_or(i64::MAX)
 }
 
 /// A text, borrowed from the row.
@@ -320,11 +339,7 @@ pub(crate) fn message(row: &Row<'_>, place: MessageContext) -> rusqlite::Result<
             2 => MessageKind::Scene,
             other => return Err(Error::IntegralValueOutOfRange(4, other)),
         },
-        role: match row.get(5)? {
-            0 => SpeakerRole::Ai,
-            1 => SpeakerRole::User,
-            other => return Err(Error::IntegralValueOutOfRange(5, other)),
-        },
+        role: read_role(row, 5)?,
         fallback: row.get(6)?,
         sentiment: row.get(7)?,
         created_at: time(row, 8)?,

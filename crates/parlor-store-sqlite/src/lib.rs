@@ -44,6 +44,7 @@ mod options;
 mod plan;
 mod ration;
 mod readers;
+mod statements;
 mod store;
 mod transfer;
 mod travel;

@@ -2,7 +2,8 @@
 
 use crate::codec;
 use crate::core::commit::bytes;
-use crate::fault::{Fault, Result};
+use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
@@ -12,8 +13,7 @@ use parlor_model::Name;
 use parlor_model::{ConversationId, EventId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::directory::{BotRecord, Directory, Lease, NewBot};
-use rusqlite::types::Type;
-use rusqlite::{Error, OptionalExtension, Row, params};
+use rusqlite::{Row, params};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
@@ -88,13 +88,12 @@ impl Directory for SqliteStore {
 
     async fn renew_lease(&self, lease: Lease) -> PortResult<bool> {
         self.write("renew a lease of bots", move |tx| {
-            let mut renew = tx.conn.prepare_cached(RENEW)?;
             let values = params![
                 bytes(&lease.host),
                 codec::micros(lease.now),
                 codec::micros(lease.until)
             ];
-            Ok(renew.execute(values)? > 0)
+            Ok(tx.run(RENEW, values)? > 0)
         })
         .await
     }
@@ -109,9 +108,7 @@ impl Directory for SqliteStore {
             }
             if left > 0 {
                 advance(tx, world.as_str())?;
-                tx.conn
-                    .prepare_cached(FORGET_HOST)?
-                    .execute(params![bytes(&host)])?;
+                tx.run(FORGET_HOST, params![bytes(&host)])?;
             }
             Ok(left as u64)
         })
@@ -121,12 +118,8 @@ impl Directory for SqliteStore {
     async fn sweep_directory(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>> {
         self.write("sweep the directory", move |tx| {
             let now = params![codec::micros(now)];
-            let mut delete = tx.conn.prepare_cached(GONE)?;
-            let rows = delete.query_map(now, bot)?;
-            let gone: Vec<_> = rows
-                .map(|row| row.map_err(Fault::from))
-                .collect::<Result<_>>()?;
-            tx.conn.prepare_cached(FORGET_HOSTS)?.execute(now)?;
+            let gone = tx.rows(GONE, now, bot)?;
+            tx.run(FORGET_HOSTS, now)?;
             let mut worlds: Vec<&Slug> = gone.iter().map(|(world, _)| world).collect();
             worlds.sort_unstable();
             worlds.dedup();
@@ -140,9 +133,9 @@ impl Directory for SqliteStore {
 
     async fn directory_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
         self.read("read versions of directories", |conn| {
-            let mut versions = conn.prepare_cached(VERSIONS)?;
-            let rows = versions.query_map([], |row| Ok((slug(row, 0)?, number(row, 1)?)))?;
-            rows.map(|row| row.map_err(Fault::from)).collect()
+            conn.rows(VERSIONS, [], |row| {
+                Ok((codec::slug(row, 0)?, codec::number(row, 1)?))
+            })
         })
         .await
     }
@@ -157,10 +150,8 @@ impl Directory for SqliteStore {
         let world = world.clone();
         let after = after.map_or_else(String::new, ToString::to_string);
         self.read("list bots", move |conn| {
-            let mut list = conn.prepare_cached(LIST)?;
             let values = params![world.as_str(), after, codec::micros(now), limit];
-            let rows = list.query_map(values, bot)?;
-            rows.map(|row| Ok(row.map_err(Fault::from)?.1)).collect()
+            conn.rows(LIST, values, |row| Ok(bot(row)?.1))
         })
         .await
     }
@@ -173,9 +164,8 @@ impl Directory for SqliteStore {
     ) -> PortResult<Option<BotRecord>> {
         let (world, name) = (world.clone(), name.clone());
         self.read("look for a bot", move |conn| {
-            let mut find = conn.prepare_cached(FIND)?;
             let values = params![world.as_str(), name.as_str(), codec::micros(now)];
-            Ok(find.query_row(values, bot).optional()?.map(|(_, bot)| bot))
+            Ok(conn.row(FIND, values, bot)?.map(|(_, bot)| bot))
         })
         .await
     }
@@ -183,9 +173,8 @@ impl Directory for SqliteStore {
     async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64> {
         let world = world.clone();
         self.read("count bots", move |conn| {
-            let mut count = conn.prepare_cached(COUNT)?;
             let values = params![world.as_str(), codec::micros(now)];
-            Ok(count.query_row(values, |row| number(row, 0))?)
+            conn.one_row(COUNT, values, |row| codec::number(row, 0))
         })
         .await
     }
@@ -220,10 +209,10 @@ impl Directory for SqliteStore {
         }
         let world = world.clone();
         self.read("look for silence", move |conn| {
-            let mut list = conn.prepare_cached(SILENT)?;
             let values = params![world.as_str(), codec::micros(before), limit];
-            let rows = list.query_map(values, |row| Ok(ConversationId(codec::uuid(row, 0)?)))?;
-            rows.map(|row| row.map_err(Fault::from)).collect()
+            conn.rows(SILENT, values, |row| {
+                Ok(ConversationId(codec::uuid(row, 0)?))
+            })
         })
         .await
     }
@@ -257,14 +246,14 @@ impl Directory for SqliteStore {
     async fn count_lost(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, u64)>> {
         self.write("count lost messages", move |tx| {
             let mut gone = tx.conn.prepare_cached(LOSE)?;
-            let rows = gone.query_map(params![codec::micros(now)], |row| slug(row, 0))?;
+            let rows = gone.query_map(params![codec::micros(now)], |row| codec::slug(row, 0))?;
             let mut counts: BTreeMap<Slug, u64> = BTreeMap::new();
             for world in rows {
                 *counts.entry(world?).or_default() += 1;
             }
             let mut add = tx.conn.prepare_cached(ADD_LOST)?;
             for (world, count) in &counts {
-                let count = i64::try_from(*count).unwrap_or(i64::MAX);
+                let count = codec::integer(*count);
                 add.execute(params![world.as_str(), count])?;
             }
             Ok(counts.into_iter().collect())
@@ -275,10 +264,9 @@ impl Directory for SqliteStore {
     async fn lost(&self, worlds: &[Slug]) -> PortResult<u64> {
         let worlds = worlds.to_vec();
         self.read("read how many messages are lost", move |conn| {
-            let mut lost = conn.prepare_cached(LOST)?;
-            let of = |world: &Slug| lost.query_row(params![world.as_str()], |row| number(row, 0));
-            let counts = worlds.iter().map(of).map(|one| one.map_err(Fault::from));
-            counts.sum()
+            let lost =
+                |world: &Slug| conn.one_row(LOST, [world.as_str()], |row| codec::number(row, 0));
+            worlds.iter().map(lost).sum()
         })
         .await
     }
@@ -293,38 +281,29 @@ const SILENT: &str = "SELECT c.id FROM conversations c
      ORDER BY c.seq LIMIT ?3";
 
 fn hold(tx: &Tx<'_>, lease: Lease) -> Result<()> {
-    tx.conn.prepare_cached(HOLD)?.execute(params![
+    let values = params![
         bytes(&lease.host),
         codec::micros(lease.now),
         codec::micros(lease.until)
-    ])?;
+    ];
+    tx.run(HOLD, values)?;
     Ok(())
 }
 
 /// Makes the next version of a world's directory.
 fn advance(tx: &Tx<'_>, world: &str) -> Result<()> {
-    tx.conn.prepare_cached(ADVANCE)?.execute(params![world])?;
+    tx.run(ADVANCE, params![world])?;
     Ok(())
 }
 
 fn bot(row: &Row<'_>) -> rusqlite::Result<(Slug, BotRecord)> {
     let record = BotRecord {
-        name: slug(row, 1)?,
+        name: codec::slug(row, 1)?,
         host: codec::uuid(row, 2)?,
         since: codec::time(row, 3)?,
         dialect: row.get(4)?,
         key_digest: row.get(5)?,
         last_seen: codec::time(row, 6)?,
     };
-    Ok((slug(row, 0)?, record))
-}
-
-fn slug(row: &Row<'_>, column: usize) -> rusqlite::Result<Slug> {
-    Slug::new(codec::text(row, column)?)
-        .map_err(|error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error)))
-}
-
-/// Counts and versions are never negative.
-fn number(row: &Row<'_>, column: usize) -> rusqlite::Result<u64> {
-    Ok(u64::try_from(row.get::<_, i64>(column)?).unwrap_or(0))
+    Ok((codec::slug(row, 0)?, record))
 }

@@ -4,6 +4,7 @@ use crate::codec::{self, MESSAGE, MESSAGE_COLUMNS, MessageContext, PLACE};
 use crate::core::commit::{self, EncodedStep, bytes};
 use crate::core::library::{one_more, page};
 use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
@@ -14,7 +15,7 @@ use parlor_ports::PortResult;
 use parlor_ports::feeds::{FOLLOWING_MAX, FeedCounts, Feeds, PostFilter, PostResult, Ties, Words};
 use parlor_ports::page::{Cursor, Page};
 use rusqlite::types::Value;
-use rusqlite::{Connection, Error, OptionalExtension, Row, params};
+use rusqlite::{Connection, Error, Row, params};
 
 /// `posts.kind` of a repost.
 const REPOST: i64 = 2;
@@ -114,9 +115,7 @@ impl Feeds for SqliteStore {
         }
         let world = world.clone();
         self.read("find a post", move |conn| {
-            let mut find = conn.prepare_cached(&find_query())?;
-            let found = find.query_row(params![world.as_str(), bytes(&id.0)], post);
-            Ok(found.optional()?)
+            conn.row(&find_query(), params![world.as_str(), bytes(&id.0)], post)
         })
         .await
     }
@@ -162,11 +161,9 @@ impl Feeds for SqliteStore {
         let world = world.clone();
         let (from, until) = (codec::micros(from), codec::micros(until));
         self.read("read what was posted", move |conn| {
-            let mut read = conn.prepare_cached(WORDS)?;
-            let rows = read.query_map(params![world.as_str(), from, until, limit], |row| {
+            conn.rows(WORDS, params![world.as_str(), from, until, limit], |row| {
                 Ok((codec::slug(row, 0)?, row.get(1)?))
-            })?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            })
         })
         .await
     }
@@ -185,9 +182,9 @@ impl Feeds for SqliteStore {
         self.write("like a post", move |tx| {
             let id = bytes(&post.0);
             let values = params![id, world.as_str(), who.as_str(), codec::micros(now)];
-            let likes = tx.conn.prepare_cached(LIKE)?.execute(values)? > 0;
+            let likes = tx.run(LIKE, values)? > 0;
             if likes {
-                tx.conn.prepare_cached(COUNT_LIKE)?.execute(params![id])?;
+                tx.run(COUNT_LIKE, params![id])?;
             }
             Ok(likes)
         })
@@ -208,10 +205,10 @@ impl Feeds for SqliteStore {
             let (who, whom) = (who.as_str(), whom.as_str());
             let changed = if follows {
                 let values = params![world, who, whom, codec::micros(now), FOLLOWING_MAX];
-                tx.conn.prepare_cached(FOLLOW)?.execute(values)?
+                tx.run(FOLLOW, values)?
             } else {
                 let values = params![world, who, whom];
-                tx.conn.prepare_cached(UNFOLLOW)?.execute(values)?
+                tx.run(UNFOLLOW, values)?
             };
             Ok(changed > 0)
         })
@@ -251,10 +248,8 @@ impl Feeds for SqliteStore {
         let (world, name) = (world.clone(), name.clone());
         self.read("read whom somebody knows", move |conn| {
             let names = |sql: &str| -> Result<Vec<Slug>> {
-                let mut read = conn.prepare_cached(sql)?;
                 let values = params![world.as_str(), name.as_str(), limit];
-                let rows = read.query_map(values, |row| codec::slug(row, 0))?;
-                Ok(rows.collect::<rusqlite::Result<_>>()?)
+                conn.rows(sql, values, |row| codec::slug(row, 0))
             };
             Ok(Ties {
                 follows: names(FOLLOWED)?,
@@ -267,12 +262,11 @@ impl Feeds for SqliteStore {
 
 fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
     let (id, feed) = (bytes(&post.message.id.0), bytes(&post.feed.id.0));
-    if tx.conn.prepare_cached(IS_THERE)?.exists(params![id])? {
+    if tx.exists(IS_THERE, params![id])? {
         return Ok(PostResult::Before);
     }
-    let mut find = tx.conn.prepare_cached(FEED)?;
-    let found = find.query_row(params![feed], |row| Ok((row.get(0)?, row.get(1)?)));
-    let found: Option<(u32, i64)> = found.optional()?;
+    let found: Option<(u32, i64)> =
+        tx.row(FEED, params![feed], |row| Ok((row.get(0)?, row.get(1)?)))?;
     if found.is_some_and(|(_, status)| status == codec::CLOSED) {
         return Ok(PostResult::Closed);
     }
@@ -284,7 +278,7 @@ fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
     commit::commit(tx, &steps)?;
     let world = tx.world(post.feed.world.as_str())?;
     let about = post.about.as_ref().map(|about| bytes(&about.0));
-    tx.conn.prepare_cached(INSERT)?.execute(params![
+    let values = params![
         feed,
         id,
         world,
@@ -292,26 +286,26 @@ fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
         kind_code(post.kind),
         about,
         codec::micros(post.message.created_at),
-    ])?;
+    ];
+    tx.run(INSERT, values)?;
     let count = match post.kind {
         PostKind::Post => return Ok(PostResult::Now),
         PostKind::Reply => COUNT_REPLY,
         PostKind::Repost => COUNT_REPOST,
     };
-    tx.conn.prepare_cached(count)?.execute(params![about])?;
+    tx.run(count, params![about])?;
     Ok(PostResult::Now)
 }
 
 fn standing(conn: &Connection, world: &Slug, name: &Slug) -> Result<FeedCounts> {
-    let mut read = conn.prepare_cached(STANDING)?;
-    let found = read.query_row(params![world.as_str(), name.as_str()], |row| {
+    let found = conn.row(STANDING, params![world.as_str(), name.as_str()], |row| {
         Ok(FeedCounts {
             following: row.get(0)?,
             followers: row.get(1)?,
             posts: row.get(2)?,
         })
-    });
-    Ok(found.optional()?.unwrap_or_default())
+    })?;
+    Ok(found.unwrap_or_default())
 }
 
 /// In `posts.kind`.

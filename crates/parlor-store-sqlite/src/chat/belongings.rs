@@ -1,7 +1,8 @@
 //! What is kept of a person, for their export.
 
+use super::accounts::payment;
 use crate::codec;
-use crate::companions::rows::json;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use parlor_model::AccountId;
@@ -56,12 +57,12 @@ impl Belongings for SqliteStore {
         let attempt = |row: &Row<'_>| {
             Ok(KeptAttempt {
                 key: row.get(0)?,
-                made: json(row, 1)?,
+                made: codec::json(row, 1)?,
                 at: codec::time(row, 2)?,
             })
         };
-        let (list, from) = (ATTEMPTS, from(after));
-        let found = self.part(list, owner, from, limit, attempt).await?;
+        let from = after.unwrap_or(Cursor::NEWEST);
+        let found = self.part(ATTEMPTS, owner, from, limit, attempt).await?;
         Ok(Page::of_times(found, limit, from, |attempt| attempt.at))
     }
 
@@ -71,26 +72,12 @@ impl Belongings for SqliteStore {
         after: Option<Cursor>,
         limit: u32,
     ) -> PortResult<Page<Payment>> {
-        let payment = |row: &Row<'_>| {
-            Ok(Payment {
-                key: row.get(0)?,
-                coins: row.get(1)?,
-                made_at: codec::time(row, 2)?,
-            })
-        };
-        let (list, from) = (PAYMENTS, from(after));
-        let found = self.part(list, owner, from, limit, payment).await?;
+        let from = after.unwrap_or(Cursor::NEWEST);
+        let found = self.part(PAYMENTS, owner, from, limit, payment).await?;
         Ok(Page::of_times(found, limit, from, |payment| {
             payment.made_at
         }))
     }
-}
-
-fn from(after: Option<Cursor>) -> Cursor {
-    after.unwrap_or(Cursor {
-        major: i64::MAX,
-        minor: 0,
-    })
 }
 
 impl SqliteStore {
@@ -104,10 +91,8 @@ impl SqliteStore {
         read: impl Fn(&Row<'_>) -> rusqlite::Result<T> + Send + 'static,
     ) -> PortResult<Vec<T>> {
         self.read("list what somebody has", move |conn| {
-            let mut list = conn.prepare_cached(list)?;
             let limits = params![owner.0.as_bytes(), from.major, from.minor, limit + 1];
-            let rows = list.query_map(limits, &read)?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            conn.rows(list, limits, &read)
         })
         .await
     }

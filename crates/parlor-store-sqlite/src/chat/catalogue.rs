@@ -1,7 +1,8 @@
 //! Characters that come to a world while its server runs.
 
 use crate::codec;
-use crate::fault::{Fault, Result};
+use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
@@ -12,7 +13,7 @@ use parlor_ports::catalogue::{
     Catalogue, CatalogueEntry, CatalogueListing, CatalogueSize, KeptCard, OwnedCharacter,
     PutContext, PutResult, ReplacePolicy, Requester, SlugHolder,
 };
-use rusqlite::{OptionalExtension, Row, params};
+use rusqlite::{Row, params};
 use uuid::Uuid;
 
 const HAS_ACCOUNT: &str = "SELECT 1 FROM accounts WHERE id = ?1";
@@ -105,8 +106,7 @@ impl Catalogue for SqliteStore {
 
     async fn characters_of(&self, owner: Uuid) -> PortResult<Vec<OwnedCharacter>> {
         self.read("list somebody's characters", move |conn| {
-            let mut list = conn.prepare_cached(OWNED)?;
-            let rows = list.query_map(params![owner.as_bytes()], |row| {
+            conn.rows(OWNED, params![owner.as_bytes()], |row| {
                 Ok(OwnedCharacter {
                     world: codec::slug(row, 0)?,
                     slug: codec::slug(row, 1)?,
@@ -115,17 +115,16 @@ impl Catalogue for SqliteStore {
                     picture: row.get(4)?,
                     address: codec::slug(row, 5)?,
                 })
-            })?;
-            rows.map(|row| row.map_err(Fault::from)).collect()
+            })
         })
         .await
     }
 
     async fn catalogue_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
         self.read("read versions of catalogues", |conn| {
-            let mut versions = conn.prepare_cached(VERSIONS)?;
-            let rows = versions.query_map([], |row| Ok((codec::slug(row, 0)?, number(row, 1)?)))?;
-            rows.map(|row| row.map_err(Fault::from)).collect()
+            conn.rows(VERSIONS, [], |row| {
+                Ok((codec::slug(row, 0)?, codec::number(row, 1)?))
+            })
         })
         .await
     }
@@ -133,9 +132,7 @@ impl Catalogue for SqliteStore {
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>> {
         let world = world.clone();
         self.read("list a catalogue", move |conn| {
-            let mut list = conn.prepare_cached(LIST)?;
-            let rows = list.query_map(params![world.as_str()], listed)?;
-            rows.map(|row| row.map_err(Fault::from)).collect()
+            conn.rows(LIST, params![world.as_str()], listed)
         })
         .await
     }
@@ -145,15 +142,13 @@ impl Catalogue for SqliteStore {
         self.read("read a card", move |conn| {
             let card = |row: &Row<'_>| {
                 Ok(KeptCard {
-                    version: number(row, 0)?,
+                    version: codec::number(row, 0)?,
                     card: row.get(1)?,
                     picture: row.get(2)?,
                     address: codec::slug(row, 3)?,
                 })
             };
-            let mut find = conn.prepare_cached(CARD)?;
-            let found = find.query_row(params![world.as_str(), slug.as_str()], card);
-            Ok(found.optional()?)
+            conn.row(CARD, params![world.as_str(), slug.as_str()], card)
         })
         .await
     }
@@ -161,9 +156,9 @@ impl Catalogue for SqliteStore {
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>> {
         let (world, slug) = (world.clone(), slug.clone());
         self.read("read a picture", move |conn| {
-            let mut find = conn.prepare_cached(PICTURE)?;
-            let found = find.query_row(params![world.as_str(), slug.as_str()], |row| row.get(0));
-            Ok(found.optional()?)
+            conn.row(PICTURE, params![world.as_str(), slug.as_str()], |row| {
+                row.get(0)
+            })
         })
         .await
     }
@@ -173,31 +168,25 @@ impl Catalogue for SqliteStore {
 fn remove(tx: &mut Tx<'_>, world: &Slug, slug: &Slug, owner: Option<Uuid>) -> Result<bool> {
     let (of, who) = (world.as_str(), slug.as_str());
     let owner = owner.as_ref().map(Uuid::as_bytes);
-    let removed = tx
-        .conn
-        .prepare_cached(REMOVE)?
-        .query_row(params![of, who, owner], |row| {
-            let owner = codec::optional_uuid(row, 1)?;
-            Ok((row.get::<_, String>(0)?, owner, row.get::<_, bool>(2)?))
-        })
-        .optional()?;
+    let removed = tx.row(REMOVE, params![of, who, owner], |row| {
+        let owner = codec::optional_uuid(row, 1)?;
+        Ok((row.get::<_, String>(0)?, owner, row.get::<_, bool>(2)?))
+    })?;
     let Some((name, owner, is_apart)) = removed else {
         return Ok(false);
     };
-    let mut picture = tx.conn.prepare_cached(REMOVE_PICTURE)?;
-    picture.execute(params![of, who])?;
+    tx.run(REMOVE_PICTURE, params![of, who])?;
     for journey in REMOVE_JOURNEY {
-        tx.conn.prepare_cached(journey)?.execute(params![of, who])?;
+        tx.run(journey, params![of, who])?;
     }
     advance(tx, world)?;
     if owner.is_some() {
         for events in FORGET_EVENTS {
-            tx.conn.prepare_cached(events)?.execute(params![of, who])?;
+            tx.run(events, params![of, who])?;
         }
         // The name of one apart is somebody else's there.
         if !is_apart {
-            let mut forget = tx.conn.prepare_cached(FORGET_NAME)?;
-            forget.execute(params![of, name])?;
+            tx.run(FORGET_NAME, params![of, name])?;
         }
         tx.erase();
     }
@@ -206,13 +195,9 @@ fn remove(tx: &mut Tx<'_>, world: &Slug, slug: &Slug, owner: Option<Uuid>) -> Re
 
 /// Takes out all characters of a person.
 pub(crate) fn remove_all_of(tx: &mut Tx<'_>, owner: Uuid) -> Result<()> {
-    let all: Vec<(Slug, Slug)> = tx
-        .conn
-        .prepare_cached(ALL_OF)?
-        .query_map(params![owner.as_bytes()], |row| {
-            Ok((codec::slug(row, 0)?, codec::slug(row, 1)?))
-        })?
-        .collect::<rusqlite::Result<_>>()?;
+    let all: Vec<(Slug, Slug)> = tx.rows(ALL_OF, params![owner.as_bytes()], |row| {
+        Ok((codec::slug(row, 0)?, codec::slug(row, 1)?))
+    })?;
     for (world, slug) in all {
         remove(tx, &world, &slug, Some(owner))?;
     }
@@ -228,10 +213,7 @@ fn put(
     let (world, slug_text) = (entry.world.as_str(), entry.slug.as_str());
     let owner = entry.owner.as_ref().map(Uuid::as_bytes);
     if let Some(owner) = owner
-        && !tx
-            .conn
-            .prepare_cached(HAS_ACCOUNT)?
-            .exists(params![owner])?
+        && !tx.exists(HAS_ACCOUNT, params![owner])?
     {
         return Ok(PutResult::Gone);
     }
@@ -241,25 +223,27 @@ fn put(
         return Ok(put);
     }
     let version = advance(tx, &entry.world)?;
-    tx.conn.prepare_cached(PUT)?.execute(params![
+    let values = params![
         world,
         slug_text,
         entry.name,
         version,
         codec::micros(now),
-        length(entry.card.len()),
-        entry.picture.as_ref().map(|picture| length(picture.len())),
+        codec::integer(entry.card.len()),
+        entry
+            .picture
+            .as_ref()
+            .map(|picture| codec::integer(picture.len())),
         entry.card,
         folded,
         owner,
         entry.address.as_str(),
         entry.is_apart,
-    ])?;
-    let mut remove = tx.conn.prepare_cached(REMOVE_PICTURE)?;
-    remove.execute(params![world, slug_text])?;
+    ];
+    tx.run(PUT, values)?;
+    tx.run(REMOVE_PICTURE, params![world, slug_text])?;
     if let Some(picture) = &entry.picture {
-        let mut keep = tx.conn.prepare_cached(PUT_PICTURE)?;
-        keep.execute(params![world, slug_text, picture])?;
+        tx.run(PUT_PICTURE, params![world, slug_text, picture])?;
     }
     Ok(put)
 }
@@ -270,22 +254,18 @@ fn around(tx: &Tx<'_>, entry: &CatalogueEntry, folded: &str) -> Result<PutContex
     let before = |row: &Row<'_>| {
         Ok(SlugHolder {
             amount: amount(row)?,
-            version: number(row, 3)?,
+            version: codec::number(row, 3)?,
             owner: codec::optional_uuid(row, 4)?,
             name: row.get(5)?,
             address: codec::slug(row, 6)?,
             is_apart: row.get(7)?,
         })
     };
-    let mut find = tx.conn.prepare_cached(BEFORE)?;
-    let before = find.query_row(params![world, who], before).optional()?;
+    let before = tx.row(BEFORE, params![world, who], before)?;
     let other = |query, text: &str| -> Result<Option<Slug>> {
         let owner = entry.owner.as_ref().map(Uuid::as_bytes);
-        let mut find = tx.conn.prepare_cached(query)?;
-        let found = find.query_row(params![world, who, owner, entry.is_apart, text], |row| {
-            codec::slug(row, 0)
-        });
-        Ok(found.optional()?)
+        let values = params![world, who, owner, entry.is_apart, text];
+        tx.row(query, values, |row| codec::slug(row, 0))
     };
     let mut others = tx.conn.prepare_cached(OTHERS)?;
     let mut others = |owner: Option<Uuid>| {
@@ -306,23 +286,22 @@ fn around(tx: &Tx<'_>, entry: &CatalogueEntry, folded: &str) -> Result<PutContex
 
 fn amount(row: &Row<'_>) -> rusqlite::Result<CatalogueSize> {
     Ok(CatalogueSize {
-        characters: number(row, 0)?,
-        card_bytes: number(row, 1)?,
-        picture_bytes: number(row, 2)?,
+        characters: codec::number(row, 0)?,
+        card_bytes: codec::number(row, 1)?,
+        picture_bytes: codec::number(row, 2)?,
     })
 }
 
 /// Makes the next version of a world's catalogue.
 fn advance(tx: &Tx<'_>, world: &Slug) -> Result<i64> {
-    let mut advance = tx.conn.prepare_cached(ADVANCE)?;
-    Ok(advance.query_row(params![world.as_str()], |row| row.get(0))?)
+    tx.one_row(ADVANCE, params![world.as_str()], |row| row.get(0))
 }
 
 fn listed(row: &Row<'_>) -> rusqlite::Result<CatalogueListing> {
     Ok(CatalogueListing {
         slug: codec::slug(row, 0)?,
         name: row.get(1)?,
-        version: number(row, 2)?,
+        version: codec::number(row, 2)?,
         picture: row.get(3)?,
         added_at: codec::time(row, 4)?,
         changed_at: codec::time(row, 5)?,
@@ -330,13 +309,4 @@ fn listed(row: &Row<'_>) -> rusqlite::Result<CatalogueListing> {
         owner: codec::optional_uuid(row, 7)?,
         is_apart: row.get(8)?,
     })
-}
-
-/// Counts, sizes and versions are never negative.
-fn number(row: &Row<'_>, column: usize) -> rusqlite::Result<u64> {
-    Ok(u64::try_from(row.get::<_, i64>(column)?).unwrap_or(0))
-}
-
-fn length(bytes: usize) -> i64 {
-    i64::try_from(bytes).unwrap_or(i64::MAX)
 }

@@ -2,9 +2,9 @@
 
 use super::memories::acquaintance;
 use crate::codec;
-use crate::companions::rows::{json, to_json};
+use crate::companions::rows::to_json;
 use crate::core::commit::bytes;
-use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -12,7 +12,7 @@ use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::check_ins::{CheckIns, KeptCheckIn};
 use parlor_ports::memories::Acquaintance;
-use rusqlite::{Connection, ToSql, params};
+use rusqlite::{Row, params};
 use uuid::Uuid;
 
 const KEEP: &str =
@@ -36,14 +36,15 @@ impl CheckIns for SqliteStore {
         let new = check_in.clone();
         let statement = due_before.map_or(KEEP, |_| ADVANCE);
         self.write("keep a check-in", move |tx| {
-            let kept = tx.conn.prepare_cached(statement)?.execute(params![
+            let values = params![
                 bytes(&new.of.owner),
                 new.of.world.as_str(),
                 new.of.character.as_str(),
                 to_json(&new.allowed),
                 codec::micros(new.due_at),
                 due_before.map(codec::micros),
-            ])?;
+            ];
+            let kept = tx.run(statement, values)?;
             Ok(kept > 0)
         })
         .await
@@ -53,7 +54,7 @@ impl CheckIns for SqliteStore {
         let of = of.clone();
         self.write("end a check-in", move |tx| {
             let values = params![bytes(&of.owner), of.world.as_str(), of.character.as_str()];
-            if tx.conn.prepare_cached(END)?.execute(values)? > 0 {
+            if tx.run(END, values)? > 0 {
                 tx.erase();
             }
             Ok(())
@@ -63,7 +64,7 @@ impl CheckIns for SqliteStore {
 
     async fn check_ins(&self, owner: Uuid) -> PortResult<Vec<KeptCheckIn>> {
         self.read("list somebody's check-ins", move |conn| {
-            list(conn, OWNED, params![bytes(&owner)])
+            conn.rows(OWNED, params![bytes(&owner)], check_in)
         })
         .await
     }
@@ -76,20 +77,16 @@ impl CheckIns for SqliteStore {
     ) -> PortResult<Vec<KeptCheckIn>> {
         let (world, now) = (world.to_string(), codec::micros(now));
         self.read("list check-ins that are due", move |conn| {
-            list(conn, DUE, params![world, now, limit])
+            conn.rows(DUE, params![world, now, limit], check_in)
         })
         .await
     }
 }
 
-fn list(conn: &Connection, query: &str, values: &[&dyn ToSql]) -> Result<Vec<KeptCheckIn>> {
-    let mut list = conn.prepare_cached(query)?;
-    let rows = list.query_map(values, |row| {
-        Ok(KeptCheckIn {
-            of: acquaintance(row)?,
-            allowed: json(row, 3)?,
-            due_at: codec::time(row, 4)?,
-        })
-    })?;
-    Ok(rows.collect::<rusqlite::Result<_>>()?)
+fn check_in(row: &Row<'_>) -> rusqlite::Result<KeptCheckIn> {
+    Ok(KeptCheckIn {
+        of: acquaintance(row)?,
+        allowed: codec::json(row, 3)?,
+        due_at: codec::time(row, 4)?,
+    })
 }

@@ -1,6 +1,7 @@
 //! Guests.
 
 use crate::codec;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -127,7 +128,7 @@ impl Guests for SqliteStore {
         let (to, username) = (to.id.0, to.username.to_string());
         self.write("hand a guest's talks over", move |tx| {
             let (guest, heir) = (guest.0.as_bytes(), to.as_bytes());
-            if tx.conn.prepare_cached(LINES)?.exists([guest])? {
+            if tx.exists(LINES, [guest])? {
                 tx.conn
                     .execute(GIVE_SESSIONS, params![guest, heir, username])?;
                 for statement in HAND_OVER {
@@ -145,12 +146,11 @@ impl Guests for SqliteStore {
 
     async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>> {
         self.read("list silent guests", move |conn| {
-            let mut list =
-                conn.prepare_cached("SELECT account FROM guests WHERE seen_at < ?1 LIMIT ?2")?;
-            let rows = list.query_map(params![codec::micros(before), limit], |row| {
-                codec::uuid(row, 0).map(AccountId)
-            })?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            conn.rows(
+                "SELECT account FROM guests WHERE seen_at < ?1 LIMIT ?2",
+                params![codec::micros(before), limit],
+                |row| codec::uuid(row, 0).map(AccountId),
+            )
         })
         .await
     }

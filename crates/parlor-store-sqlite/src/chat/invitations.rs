@@ -1,13 +1,14 @@
 //! Invitations to sign up.
 
 use crate::codec;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
 use parlor_ports::invitations::Invitations;
 use parlor_ports::keys::KeyDigest;
-use rusqlite::{OptionalExtension, params};
+use rusqlite::params;
 
 const ADD: &str = "INSERT INTO invitations VALUES (?1, ?2) ON CONFLICT DO NOTHING";
 const TAKE: &str = "DELETE FROM invitations WHERE digest = ?1 RETURNING expires_at";
@@ -17,8 +18,7 @@ impl Invitations for SqliteStore {
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()> {
         let code = code.0;
         self.write("keep an invitation", move |tx| {
-            let mut add = tx.conn.prepare_cached(ADD)?;
-            add.execute(params![code, codec::micros(expires_at)])?;
+            tx.run(ADD, params![code, codec::micros(expires_at)])?;
             Ok(())
         })
         .await
@@ -27,9 +27,7 @@ impl Invitations for SqliteStore {
     async fn take_invitation(&self, code: &KeyDigest) -> PortResult<Option<DateTime<Utc>>> {
         let code = code.0;
         self.write("use an invitation", move |tx| {
-            let mut take = tx.conn.prepare_cached(TAKE)?;
-            let taken = take.query_row(params![code], |row| codec::time(row, 0));
-            Ok(taken.optional()?)
+            tx.row(TAKE, params![code], |row| codec::time(row, 0))
         })
         .await
     }

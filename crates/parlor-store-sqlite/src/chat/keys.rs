@@ -1,7 +1,7 @@
 //! Keys of worlds that are not open to everybody.
 
 use crate::codec;
-use crate::fault::{Fault, Result};
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -9,7 +9,7 @@ use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::keys::{ApiKeys, KeyDigest, KeyRecord};
 use rusqlite::types::Type;
-use rusqlite::{Connection, Error, OptionalExtension, Row, params};
+use rusqlite::{Error, Row, params};
 
 const ADD: &str = "INSERT INTO api_keys
      (prefix, digest, name, worlds, created_at, expires_at, revoked_at, last_used_at, signs_in)
@@ -29,7 +29,7 @@ impl ApiKeys for SqliteStore {
     async fn add_key(&self, record: &KeyRecord, digest: &KeyDigest) -> PortResult<bool> {
         let (record, digest) = (record.clone(), digest.0);
         self.write("keep a key", move |tx| {
-            let added = tx.conn.prepare_cached(ADD)?.execute(params![
+            let values = params![
                 record.prefix,
                 digest,
                 record.name,
@@ -39,7 +39,8 @@ impl ApiKeys for SqliteStore {
                 record.revoked_at.map(codec::micros),
                 record.last_used_at.map(codec::micros),
                 record.signs_in,
-            ])?;
+            ];
+            let added = tx.run(ADD, values)?;
             Ok(added > 0)
         })
         .await
@@ -47,15 +48,17 @@ impl ApiKeys for SqliteStore {
 
     async fn key(&self, prefix: &str) -> PortResult<Option<(KeyRecord, KeyDigest)>> {
         let prefix = prefix.to_owned();
-        self.read("look for a key", move |conn| find(conn, &prefix))
-            .await
+        self.read("look for a key", move |conn| {
+            conn.row(FIND, params![prefix], |row| {
+                Ok((record(row)?, KeyDigest(row.get(DIGEST)?)))
+            })
+        })
+        .await
     }
 
     async fn keys(&self, limit: u32) -> PortResult<Vec<KeyRecord>> {
         self.read("list keys", move |conn| {
-            let mut list = conn.prepare_cached(LIST)?;
-            let rows = list.query_map(params![limit], record)?;
-            rows.map(|row| row.map_err(Fault::from)).collect()
+            conn.rows(LIST, params![limit], record)
         })
         .await
     }
@@ -63,8 +66,7 @@ impl ApiKeys for SqliteStore {
     async fn revoke_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<bool> {
         let prefix = prefix.to_owned();
         self.write("revoke a key", move |tx| {
-            let mut revoke = tx.conn.prepare_cached(REVOKE)?;
-            Ok(revoke.execute(params![prefix, codec::micros(now)])? > 0)
+            Ok(tx.run(REVOKE, params![prefix, codec::micros(now)])? > 0)
         })
         .await
     }
@@ -72,22 +74,11 @@ impl ApiKeys for SqliteStore {
     async fn use_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<()> {
         let prefix = prefix.to_owned();
         self.write("keep the use of a key", move |tx| {
-            let mut used = tx.conn.prepare_cached(USE)?;
-            used.execute(params![prefix, codec::micros(now)])?;
+            tx.run(USE, params![prefix, codec::micros(now)])?;
             Ok(())
         })
         .await
     }
-}
-
-fn find(conn: &Connection, prefix: &str) -> Result<Option<(KeyRecord, KeyDigest)>> {
-    let found = conn
-        .prepare_cached(FIND)?
-        .query_row(params![prefix], |row| {
-            Ok((record(row)?, KeyDigest(row.get(DIGEST)?)))
-        })
-        .optional()?;
-    Ok(found)
 }
 
 fn record(row: &Row<'_>) -> rusqlite::Result<KeyRecord> {

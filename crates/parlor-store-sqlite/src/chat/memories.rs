@@ -3,6 +3,7 @@
 use super::sessions::line;
 use crate::codec;
 use crate::core::commit::bytes;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -36,8 +37,7 @@ impl Memories for SqliteStore {
         let with = with.map(|(world, character)| (world.to_string(), character.to_string()));
         let (world, character) = with.unzip();
         self.read("read what is remembered of somebody", move |conn| {
-            let mut list = conn.prepare_cached(LIST)?;
-            let rows = list.query_map(params![bytes(&owner), world, character], |row| {
+            conn.rows(LIST, params![bytes(&owner), world, character], |row| {
                 let memory = PersonMemory {
                     notes: row.get(3)?,
                     since: codec::time(row, 4)?,
@@ -48,8 +48,7 @@ impl Memories for SqliteStore {
                     revision: row.get(9)?,
                 };
                 Ok((acquaintance(row)?, memory))
-            })?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            })
         })
         .await
     }
@@ -62,7 +61,7 @@ impl Memories for SqliteStore {
     ) -> PortResult<bool> {
         let (of, memory) = (of.clone(), memory.clone());
         self.write("keep what is remembered of somebody", move |tx| {
-            let kept = tx.conn.prepare_cached(KEEP)?.execute(params![
+            let values = params![
                 bytes(&of.owner),
                 of.world.as_str(),
                 of.character.as_str(),
@@ -73,7 +72,8 @@ impl Memories for SqliteStore {
                 memory.pinned,
                 memory.pinned_for,
                 memory.revision,
-            ])?;
+            ];
+            let kept = tx.run(KEEP, values)?;
             if erase {
                 tx.erase();
             }
@@ -98,11 +98,9 @@ impl Memories for SqliteStore {
                 limit,
                 PAST_CHARS_MAX,
             ];
-            let mut past = conn.prepare_cached(PAST)?;
-            let rows = past.query_map(values, |row| {
+            let mut lines = conn.rows(PAST, values, |row| {
                 Ok((ConversationId(codec::uuid(row, 7)?), line(row)?))
             })?;
-            let mut lines = rows.collect::<rusqlite::Result<Vec<_>>>()?;
             lines.reverse();
             Ok(lines)
         })

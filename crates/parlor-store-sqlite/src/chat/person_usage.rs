@@ -2,6 +2,7 @@
 
 use crate::codec;
 use crate::core::commit::bytes;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::NaiveDate;
@@ -25,7 +26,7 @@ impl PersonUsageStore for SqliteStore {
     async fn add_person_usage(&self, usage: &PersonUsage) -> PortResult<()> {
         let usage = usage.clone();
         self.write("count what somebody asked of a model", move |tx| {
-            tx.conn.prepare_cached(ADD)?.execute(params![
+            let values = params![
                 bytes(&usage.account),
                 usage.day.to_string(),
                 usage.model,
@@ -33,7 +34,8 @@ impl PersonUsageStore for SqliteStore {
                 usage.spent.tokens_in.cast_signed(),
                 usage.spent.tokens_out.cast_signed(),
                 usage.spent.cost_micros.cast_signed(),
-            ])?;
+            ];
+            tx.run(ADD, values)?;
             Ok(())
         })
         .await
@@ -45,10 +47,8 @@ impl PersonUsageStore for SqliteStore {
         from: NaiveDate,
     ) -> PortResult<Vec<PersonUsage>> {
         self.read("read what people asked of models", move |conn| {
-            let mut list = conn.prepare_cached(account.map_or(OF_ALL, |_| OF_ONE))?;
             let values = params![account.as_ref().map(bytes), from.to_string()];
-            let rows = list.query_map(values, usage)?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            conn.rows(account.map_or(OF_ALL, |_| OF_ONE), values, usage)
         })
         .await
     }

@@ -3,6 +3,7 @@
 use crate::codec;
 use crate::core::commit::bytes;
 use crate::fault::{Fault, Result};
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -10,10 +11,8 @@ use parlor_model::room::{Room, RoomLine, RoomMember};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{RoomLineFilter, RoomStore};
-use rusqlite::types::Type;
-use rusqlite::{Connection, Error, OptionalExtension, Row, params};
+use rusqlite::{Connection, OptionalExtension, Row, params};
 use serde::Serialize;
-use serde::de::DeserializeOwned;
 use uuid::Uuid;
 
 macro_rules! rooms {
@@ -80,19 +79,14 @@ impl RoomStore for SqliteStore {
 
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
         self.read("read a room", move |conn| {
-            Ok(conn
-                .prepare_cached(ONE)?
-                .query_row([bytes(&id.0)], room)
-                .optional()?)
+            conn.row(ONE, [bytes(&id.0)], room)
         })
         .await
     }
 
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>> {
         self.read("list somebody's rooms", move |conn| {
-            let mut list = conn.prepare_cached(OF_PERSON)?;
-            let rows = list.query_map(params![bytes(&account), limit], room)?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            conn.rows(OF_PERSON, params![bytes(&account), limit], room)
         })
         .await
     }
@@ -130,13 +124,12 @@ impl RoomStore for SqliteStore {
                 about,
                 filter.limit
             ];
-            let mut list = conn.prepare_cached(if filter.latest {
+            let list = if filter.latest {
                 lines!("DESC")
             } else {
                 lines!("ASC")
-            })?;
-            let rows = list.query_map(values, |row| from_json(row, 0))?;
-            let mut lines = rows.collect::<rusqlite::Result<Vec<RoomLine>>>()?;
+            };
+            let mut lines: Vec<RoomLine> = conn.rows(list, values, |row| codec::json(row, 0))?;
             lines.sort_by_key(|line| line.order);
             Ok(lines)
         })
@@ -171,9 +164,7 @@ impl RoomStore for SqliteStore {
             )?;
             tx.conn
                 .execute(RENEW_HOST, params![bytes(&host), codec::micros(until)])?;
-            let mut living = tx.conn.prepare_cached("SELECT id FROM room_hosts")?;
-            let rows = living.query_map([], |row| codec::uuid(row, 0))?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            tx.rows("SELECT id FROM room_hosts", [], |row| codec::uuid(row, 0))
         })
         .await
     }
@@ -217,33 +208,33 @@ fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
     };
     for member in &room.members {
         let account = member.account.map(Uuid::into_bytes);
-        conn.prepare_cached(KEEP_MEMBER)?.execute(params![
-            seq,
-            member.seat,
-            account,
-            json(member)?
-        ])?;
+        conn.run(
+            KEEP_MEMBER,
+            params![seq, member.seat, account, json(member)?],
+        )?;
     }
     for line in lines {
         let seats: Vec<_> = line.audience.iter().map(u32::to_string).collect();
-        conn.prepare_cached(ADD_LINE)?.execute(params![
-            seq,
-            line.order,
-            bytes(&line.id.0),
-            line.account.map(Uuid::into_bytes),
-            format!(" {} ", seats.join(" ")),
-            line.passes_on.is_some(),
-            json(line)?,
-        ])?;
+        conn.run(
+            ADD_LINE,
+            params![
+                seq,
+                line.order,
+                bytes(&line.id.0),
+                line.account.map(Uuid::into_bytes),
+                format!(" {} ", seats.join(" ")),
+                line.passes_on.is_some(),
+                json(line)?,
+            ],
+        )?;
     }
     Ok(true)
 }
 
 fn line(conn: &Connection, room: ConversationId, id: MessageId) -> Result<Option<RoomLine>> {
-    let mut one = conn.prepare_cached(LINE)?;
-    Ok(one
-        .query_row([bytes(&room.0), bytes(&id.0)], |row| from_json(row, 0))
-        .optional()?)
+    conn.row(LINE, [bytes(&room.0), bytes(&id.0)], |row| {
+        codec::json(row, 0)
+    })
 }
 
 fn room(row: &Row<'_>) -> rusqlite::Result<Room> {
@@ -254,16 +245,11 @@ fn room(row: &Row<'_>) -> rusqlite::Result<Room> {
         revision: row.get(3)?,
         created_at: codec::time(row, 4)?,
         updated_at: codec::time(row, 5)?,
-        state: from_json(row, 6)?,
-        members: from_json(row, 7)?,
+        state: codec::json(row, 6)?,
+        members: codec::json(row, 7)?,
     })
 }
 
 fn json(value: &impl Serialize) -> Result<String> {
     serde_json::to_string(value).map_err(|error| Fault::Refused(error.to_string()))
-}
-
-fn from_json<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
-    let bad = |error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error));
-    serde_json::from_str(codec::text(row, column)?).map_err(bad)
 }

@@ -3,13 +3,14 @@
 use super::sessions::FORGET_SUMMARY;
 use crate::companions::rows::to_json;
 use crate::core::commit::bytes;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use parlor_model::ConversationId;
 use parlor_model::session::title_of;
 use parlor_ports::PortResult;
 use parlor_ports::session_edits::{LineReplacement, SessionEdits, SessionState};
-use rusqlite::{OptionalExtension, params};
+use rusqlite::params;
 
 const STATE: &str = "SELECT lines, changes, stops, stopped_after FROM sessions WHERE id = ?1";
 const STOP: &str = "UPDATE sessions SET stops = stops + 1, stopped_after = lines WHERE id = ?1";
@@ -25,24 +26,21 @@ const COUNT_CHANGE: &str = "UPDATE sessions
 impl SessionEdits for SqliteStore {
     async fn session_state(&self, id: ConversationId) -> PortResult<Option<SessionState>> {
         self.read("read how it stands with a session", move |conn| {
-            let mut find = conn.prepare_cached(STATE)?;
-            let state = find.query_row(params![bytes(&id.0)], |row| {
+            conn.row(STATE, params![bytes(&id.0)], |row| {
                 Ok(SessionState {
                     lines: row.get(0)?,
                     changes: row.get(1)?,
                     stops: row.get(2)?,
                     stopped_after: row.get(3)?,
                 })
-            });
-            Ok(state.optional()?)
+            })
         })
         .await
     }
 
     async fn stop_session(&self, id: ConversationId) -> PortResult<()> {
         self.write("stop an answer", move |tx| {
-            let mut stop = tx.conn.prepare_cached(STOP)?;
-            stop.execute(params![bytes(&id.0)])?;
+            tx.run(STOP, params![bytes(&id.0)])?;
             Ok(())
         })
         .await
@@ -63,17 +61,14 @@ impl SessionEdits for SqliteStore {
                 line.fallback,
                 to_json(&line.changes),
             ];
-            let mut replace = tx.conn.prepare_cached(REPLACE)?;
-            let replaced = replace.query_row(values, |row| row.get::<_, i64>(0));
-            let Some(seq) = replaced.optional()? else {
+            let replaced = tx.row(REPLACE, values, |row| row.get::<_, i64>(0))?;
+            let Some(seq) = replaced else {
                 return Ok(false);
             };
             let title = taken_back.as_deref().map(title_of);
-            let mut count = tx.conn.prepare_cached(COUNT_CHANGE)?;
-            count.execute(params![seq, title, title_of(&line.text)])?;
+            tx.run(COUNT_CHANGE, params![seq, title, title_of(&line.text)])?;
             if taken_back.is_some() {
-                let mut forget = tx.conn.prepare_cached(FORGET_SUMMARY)?;
-                forget.execute(params![seq])?;
+                tx.run(FORGET_SUMMARY, params![seq])?;
                 tx.erase();
             }
             Ok(true)

@@ -1,20 +1,22 @@
 //! What people say to characters.
 
 use crate::codec;
-use crate::companions::rows::json;
 use crate::core::commit::{INSERT_SENDING, bytes, keep_row};
 use crate::core::outbox::EncodedRow;
-use crate::fault::{Fault, Result};
+use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::{
-    ConversationId, ConversationStatus, LineChanges, MessageId, Session, SessionLine, SpeakerRole,
+    ConversationId, ConversationStatus, LineChanges, MessageId, Session, SessionLine,
 };
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
-use parlor_ports::sessions::{AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter, Sessions};
+use parlor_ports::sessions::{
+    AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter, Sessions, sessions_page,
+};
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, OptionalExtension, Row, params};
 use uuid::Uuid;
@@ -94,15 +96,15 @@ impl Sessions for SqliteStore {
     ) -> PortResult<bool> {
         let session = session.clone();
         self.write("begin a session", move |tx| {
-            let mut account = tx.conn.prepare_cached(HAS_ACCOUNT)?;
-            if !account.query_row(params![bytes(&session.owner)], |row| row.get(0))? {
+            let owner = bytes(&session.owner);
+            if !tx.one_row(HAS_ACCOUNT, [owner], |row| row.get::<_, bool>(0))? {
                 return Ok(false);
             }
-            tx.conn.prepare_cached(BEGIN)?.execute(params![
+            let values = params![
                 bytes(&session.id.0),
                 session.world.as_str(),
                 session.character.as_str(),
-                bytes(&session.owner),
+                owner,
                 session.username,
                 session.title,
                 codec::status(session.status),
@@ -112,7 +114,8 @@ impl Sessions for SqliteStore {
                 session.ended_at.map(codec::micros),
                 codec::micros(lease_until),
                 session.address.as_str(),
-            ])?;
+            ];
+            tx.run(BEGIN, values)?;
             Ok(true)
         })
         .await
@@ -126,14 +129,13 @@ impl Sessions for SqliteStore {
         lease_until: DateTime<Utc>,
     ) -> PortResult<Option<Session>> {
         self.write("take up a session", move |tx| {
-            let mut resume = tx.conn.prepare_cached(RESUME)?;
             let values = params![
                 bytes(&id.0),
                 bytes(&owner),
                 codec::micros(now),
                 codec::micros(lease_until)
             ];
-            Ok(resume.query_row(values, session).optional()?)
+            tx.row(RESUME, values, session)
         })
         .await
     }
@@ -159,16 +161,14 @@ impl Sessions for SqliteStore {
 
     async fn close_session(&self, id: ConversationId, now: DateTime<Utc>) -> PortResult<bool> {
         self.write("close a session", move |tx| {
-            let mut close = tx.conn.prepare_cached(CLOSE)?;
-            Ok(close.execute(params![bytes(&id.0), codec::micros(now)])? > 0)
+            Ok(tx.run(CLOSE, params![bytes(&id.0), codec::micros(now)])? > 0)
         })
         .await
     }
 
     async fn close_ended_sessions(&self, now: DateTime<Utc>, limit: u32) -> PortResult<u32> {
         self.write("close sessions", move |tx| {
-            let mut close = tx.conn.prepare_cached(CLOSE_ENDED)?;
-            let closed = close.execute(params![codec::micros(now), limit])?;
+            let closed = tx.run(CLOSE_ENDED, params![codec::micros(now), limit])?;
             Ok(u32::try_from(closed).unwrap_or(u32::MAX))
         })
         .await
@@ -183,8 +183,7 @@ impl Sessions for SqliteStore {
 
     async fn session(&self, id: ConversationId) -> PortResult<Option<Session>> {
         self.read("look for a session", move |conn| {
-            let mut find = conn.prepare_cached(FIND)?;
-            Ok(find.query_row(params![bytes(&id.0)], session).optional()?)
+            conn.row(FIND, params![bytes(&id.0)], session)
         })
         .await
     }
@@ -202,19 +201,9 @@ impl Sessions for SqliteStore {
                 None => (None, None),
             };
             let before = after.map_or(i64::MAX, |cursor| cursor.minor);
-            let mut list = conn.prepare_cached(LIST)?;
             let values = params![bytes(&filter.owner), before, world, character, limit];
-            let rows = list.query_map(values, |row| Ok((session(row)?, row.get(SEQ)?)))?;
-            let rows: Vec<(Session, i64)> = rows.collect::<rusqlite::Result<_>>()?;
-            let next = rows
-                .last()
-                .filter(|_| rows.len() == limit as usize)
-                .map(|(_, seq)| Cursor {
-                    major: 0,
-                    minor: *seq,
-                });
-            let items = rows.into_iter().map(|(session, _)| session).collect();
-            Ok(Page { items, next })
+            let found = conn.rows(LIST, values, |row| Ok((session(row)?, row.get(SEQ)?)))?;
+            Ok(sessions_page(found, limit))
         })
         .await
     }
@@ -237,9 +226,8 @@ impl Sessions for SqliteStore {
         line: MessageId,
     ) -> PortResult<Option<SessionLine>> {
         self.read("read a line of a session", move |conn| {
-            let mut find = conn.prepare_cached(ONE_LINE)?;
             let values = params![bytes(&id.0), bytes(&line.0)];
-            Ok(find.query_row(values, self::line).optional()?)
+            conn.row(ONE_LINE, values, self::line)
         })
         .await
     }
@@ -268,8 +256,7 @@ impl Sessions for SqliteStore {
     ) -> PortResult<bool> {
         let title = title.to_owned();
         self.write("rename a session", move |tx| {
-            let mut rename = tx.conn.prepare_cached(RENAME)?;
-            Ok(rename.execute(params![bytes(&id.0), bytes(&owner), title])? > 0)
+            Ok(tx.run(RENAME, params![bytes(&id.0), bytes(&owner), title])? > 0)
         })
         .await
     }
@@ -288,26 +275,18 @@ impl Sessions for SqliteStore {
 }
 
 fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
-    let place = tx
-        .conn
-        .prepare_cached(PLACE)?
-        .query_row(params![bytes(&new.session.0)], |row| {
-            Ok((row.get::<_, i64>(0)?, row.get::<_, u32>(1)?))
-        })
-        .optional()?;
+    let place = tx.row(PLACE, params![bytes(&new.session.0)], |row| {
+        Ok((row.get::<_, i64>(0)?, row.get::<_, u32>(1)?))
+    })?;
     let Some((session, lines)) = place else {
         return Ok(AppendResult::Gone);
     };
-    let known = tx
-        .conn
-        .prepare_cached(FIND_LINE)?
-        .query_row(params![session, bytes(&new.id.0)], line)
-        .optional()?;
+    let known = tx.row(FIND_LINE, params![session, bytes(&new.id.0)], line)?;
     if let Some(known) = known {
         return Ok(AppendResult::Known(known));
     }
     let order = lines + 1;
-    tx.conn.prepare_cached(ADD_LINE)?.execute(params![
+    let values = params![
         session,
         order,
         bytes(&new.id.0),
@@ -315,10 +294,10 @@ fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
         new.fallback,
         codec::micros(new.at),
         new.text,
-    ])?;
+    ];
+    tx.run(ADD_LINE, values)?;
     let at = codec::micros(new.at);
-    let mut count = tx.conn.prepare_cached(COUNT_LINE)?;
-    count.execute(params![session, order, at, new.title])?;
+    tx.run(COUNT_LINE, params![session, order, at, new.title])?;
     let told = new.told(order);
     if let Some(row) = &told {
         let mut statement = tx.conn.prepare_cached(INSERT_SENDING)?;
@@ -334,25 +313,20 @@ pub(crate) fn delete(
     only: Option<ConversationId>,
 ) -> Result<Vec<ConversationId>> {
     let only = only.map(|id| id.0);
-    let mut owned = tx.conn.prepare_cached(OWNED)?;
     let values = params![bytes(&owner), only.as_ref().map(bytes)];
-    let found = owned.query_map(values, |row| {
+    let found: Vec<_> = tx.rows(OWNED, values, |row| {
         Ok((row.get::<_, i64>(0)?, ConversationId(codec::uuid(row, 1)?)))
     })?;
-    let found: Vec<_> = found.collect::<rusqlite::Result<_>>()?;
     if found.is_empty() {
         return Ok(Vec::new());
     }
     for events in FORGET_EVENTS {
-        tx.conn.prepare_cached(events)?.execute(values)?;
+        tx.run(events, values)?;
     }
     for (seq, _) in &found {
-        let mut forget = tx.conn.prepare_cached(FORGET_SUMMARY)?;
-        forget.execute(params![seq])?;
-        tx.conn
-            .prepare_cached(FORGET_LINES)?
-            .execute(params![seq])?;
-        tx.conn.prepare_cached(FORGET)?.execute(params![seq])?;
+        tx.run(FORGET_SUMMARY, params![seq])?;
+        tx.run(FORGET_LINES, params![seq])?;
+        tx.run(FORGET, params![seq])?;
     }
     tx.erase();
     Ok(found.into_iter().map(|(_, id)| id).collect())
@@ -364,26 +338,20 @@ fn lines_after(
     after: u32,
     limit: u32,
 ) -> Result<Vec<SessionLine>> {
-    let mut lines = conn.prepare_cached(LINES)?;
-    let rows = lines.query_map(params![bytes(&id.0), after, limit], line)?;
-    rows.map(|row| row.map_err(Fault::from)).collect()
+    conn.rows(LINES, params![bytes(&id.0), after, limit], line)
 }
 
 pub(super) fn line(row: &Row<'_>) -> rusqlite::Result<SessionLine> {
     Ok(SessionLine {
         id: MessageId(codec::uuid(row, 0)?),
         order: row.get(1)?,
-        role: match row.get(2)? {
-            0 => SpeakerRole::Ai,
-            1 => SpeakerRole::User,
-            other => return Err(rusqlite::Error::IntegralValueOutOfRange(2, other)),
-        },
+        role: codec::read_role(row, 2)?,
         text: row.get(3)?,
         fallback: row.get(4)?,
         at: codec::time(row, 5)?,
         changes: match row.get_ref(6)? {
             ValueRef::Null => LineChanges::default(),
-            _ => json(row, 6)?,
+            _ => codec::json(row, 6)?,
         },
     })
 }
@@ -405,9 +373,6 @@ fn session(row: &Row<'_>) -> rusqlite::Result<Session> {
         lines: row.get(7)?,
         created_at: codec::time(row, 8)?,
         updated_at: codec::time(row, 9)?,
-        ended_at: match row.get::<_, Option<i64>>(10)? {
-            Some(_) => Some(codec::time(row, 10)?),
-            None => None,
-        },
+        ended_at: codec::optional_time(row, 10)?,
     })
 }

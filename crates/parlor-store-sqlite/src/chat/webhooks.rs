@@ -2,6 +2,7 @@
 
 use crate::codec;
 use crate::core::commit::bytes;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -27,8 +28,7 @@ impl Webhooks for SqliteStore {
         let new = webhook.clone();
         self.write("keep a webhook", move |tx| {
             let world = new.world.as_ref().map(Slug::as_str);
-            let mut add = tx.conn.prepare_cached(ADD)?;
-            add.execute(params![bytes(&new.id), new.url, new.secret, world])?;
+            tx.run(ADD, params![bytes(&new.id), new.url, new.secret, world])?;
             Ok(())
         })
         .await
@@ -36,8 +36,7 @@ impl Webhooks for SqliteStore {
 
     async fn webhooks(&self) -> PortResult<Vec<Webhook>> {
         self.read("list webhooks", |conn| {
-            let mut list = conn.prepare_cached(LIST)?;
-            let rows = list.query_map([], |row| {
+            conn.rows(LIST, [], |row| {
                 let world: Option<String> = row.get(3)?;
                 Ok(Webhook {
                     id: codec::uuid(row, 0)?,
@@ -45,16 +44,14 @@ impl Webhooks for SqliteStore {
                     secret: row.get(2)?,
                     world: world.map(|_| codec::slug(row, 3)).transpose()?,
                 })
-            })?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            })
         })
         .await
     }
 
     async fn remove_webhook(&self, id: Uuid) -> PortResult<bool> {
         self.write("remove a webhook", move |tx| {
-            let mut remove = tx.conn.prepare_cached(REMOVE)?;
-            Ok(remove.execute(params![bytes(&id)])? > 0)
+            Ok(tx.run(REMOVE, params![bytes(&id)])? > 0)
         })
         .await
     }
@@ -68,8 +65,7 @@ impl Webhooks for SqliteStore {
     ) -> PortResult<Vec<WebhookDelivery>> {
         let (now, until) = (codec::micros(now), codec::micros(until));
         self.write("take deliveries of a webhook", move |tx| {
-            let mut take = tx.conn.prepare_cached(TAKE)?;
-            let rows = take.query_map(params![bytes(&webhook), now, until, limit], |row| {
+            tx.rows(TAKE, params![bytes(&webhook), now, until, limit], |row| {
                 Ok(WebhookDelivery {
                     number: row.get(0)?,
                     webhook,
@@ -79,8 +75,7 @@ impl Webhooks for SqliteStore {
                     at: codec::time(row, 4)?,
                     tries: row.get(5)?,
                 })
-            })?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            })
         })
         .await
     }
@@ -89,8 +84,10 @@ impl Webhooks for SqliteStore {
         let ends = ends.to_vec();
         self.write("end deliveries of a webhook", move |tx| {
             for (number, again) in &ends {
-                let mut end = tx.conn.prepare_cached(again.map_or(DONE, |_| POSTPONE))?;
-                end.execute(params![number, again.map(codec::micros)])?;
+                tx.run(
+                    again.map_or(DONE, |_| POSTPONE),
+                    params![number, again.map(codec::micros)],
+                )?;
             }
             Ok(())
         })

@@ -1,11 +1,11 @@
 //! Batches of a run, written whole.
 
-use super::rows::{bytes, ties_bytes, to_json};
+use super::rows::{bytes, to_json};
 use crate::codec;
 use crate::fault::Result;
 use crate::writer::{FIRST_BULK, Tx};
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::{MessageId, PastTalk, Slug};
+use parlor_model::{MessageId, PastTalk, Slug, Tie};
 use parlor_ports::companions::{BatchResult, BulkTalk, GenerationRun, HouseholdResult};
 use rusqlite::{CachedStatement, Connection, params};
 use uuid::Uuid;
@@ -160,7 +160,7 @@ impl<'a> BulkStatements<'a> {
         if person.ties.is_none() && person.talks.is_none() {
             return Ok(self.here.exists(params![self.world, owner])?);
         }
-        let ties = person.ties.as_deref().map(ties_bytes);
+        let ties = person.ties.as_deref().map(Tie::to_bytes);
         let talks = person.talks.as_deref().map(PastTalk::to_bytes);
         let changed = self.ties.execute(params![self.world, owner, ties, talks])?;
         Ok(changed > 0)

@@ -1,17 +1,18 @@
 //! What people have: companions, runaways, notifications.
 
-use super::rows::{COMPANION, bytes, companion, json, named, to_json};
+use super::rows::{COMPANION, bytes, companion, named, to_json};
 use super::runs::households;
 use crate::codec;
 use crate::fault::{Fault, Result};
+use crate::statements::Statements;
 use crate::writer::{Tx, find_world};
 use parlor_model::companion::{COMPANIONS_MAX, TALKERS_MIN};
 use parlor_model::{AccountId, Companion, Household, Slug};
 use parlor_ports::companions::{
-    Attempt, AttemptMade, AttemptOutcome, NewCompanion, Notice, RunawayRecord, companion_id,
+    Attempt, AttemptOutcome, NewCompanion, Notice, RunawayRecord, companion_id,
 };
 use parlor_ports::page::{Cursor, Page};
-use rusqlite::{Connection, OptionalExtension, params};
+use rusqlite::{Connection, params};
 use uuid::Uuid;
 
 const HOUSEHOLD: &str = "INSERT INTO households (world, owner, seen_at, ties, made_at) \
@@ -66,16 +67,11 @@ pub(super) fn give(
 ) -> Result<Household> {
     let number = tx.world(world.as_str())?;
     let conn = tx.conn;
-    conn.prepare_cached(HOUSEHOLD)?
-        .execute(params![number, bytes(owner.0), now])?;
-    let mut there = conn.prepare_cached(IS_THERE)?;
-    if !there.exists(params![number, bytes(owner.0)])? {
+    conn.run(HOUSEHOLD, params![number, bytes(owner.0), now])?;
+    if !conn.exists(IS_THERE, params![number, bytes(owner.0)])? {
         return Err(Fault::Refused("there is no such account".to_owned()));
     }
-    let taken: Vec<u8> = conn
-        .prepare_cached(NUMBERS)?
-        .query_map(params![number, bytes(owner.0)], |row| row.get(0))?
-        .collect::<rusqlite::Result<_>>()?;
+    let taken: Vec<u8> = conn.rows(NUMBERS, params![number, bytes(owner.0)], |row| row.get(0))?;
     if taken.len() + given.len() > COMPANIONS_MAX {
         let refusal = format!("nobody can have more companions than {COMPANIONS_MAX}");
         return Err(Fault::Refused(refusal));
@@ -96,7 +92,7 @@ fn add(
     companion: &NewCompanion,
     now: i64,
 ) -> Result<()> {
-    conn.prepare_cached(ADD)?.execute(params![
+    let values = params![
         bytes(companion_id(world, owner, place)),
         number,
         bytes(owner.0),
@@ -107,7 +103,8 @@ fn add(
         now,
         companion.mood.as_str(),
         companion.unhappy_count,
-    ])?;
+    ];
+    conn.run(ADD, values)?;
     Ok(())
 }
 
@@ -121,11 +118,8 @@ pub(super) fn seed(
     let conn = tx.conn;
     for (owner, companions) in people {
         let username = format!("seed-{owner}");
-        conn.prepare_cached(SEED_ACCOUNT)?
-            .execute(params![bytes(owner.0), username, now])?;
-        let made = conn
-            .prepare_cached(HOUSEHOLD)?
-            .execute(params![number, bytes(owner.0), now])?;
+        conn.run(SEED_ACCOUNT, params![bytes(owner.0), username, now])?;
+        let made = conn.run(HOUSEHOLD, params![number, bytes(owner.0), now])?;
         if made == 0 {
             continue;
         }
@@ -146,10 +140,9 @@ pub(super) fn households_after(
         return Ok(Vec::new());
     };
     let after = bytes(after.map_or(Uuid::nil(), |owner| owner.0));
-    let owners: Vec<Uuid> = conn
-        .prepare_cached(AFTER)?
-        .query_map(params![number, after, limit], |row| codec::uuid(row, 0))?
-        .collect::<rusqlite::Result<_>>()?;
+    let owners: Vec<Uuid> = conn.rows(AFTER, params![number, after, limit], |row| {
+        codec::uuid(row, 0)
+    })?;
     match (owners.first(), owners.last()) {
         (Some(first), Some(last)) => households(conn, world, *first, *last),
         _ => Ok(Vec::new()),
@@ -158,9 +151,7 @@ pub(super) fn households_after(
 
 pub(super) fn seen(tx: &mut Tx<'_>, world: &Slug, owner: AccountId, now: i64) -> Result<()> {
     let world = tx.world(world.as_str())?;
-    tx.conn
-        .prepare_cached(SEEN)?
-        .execute(params![world, bytes(owner.0), now])?;
+    tx.run(SEEN, params![world, bytes(owner.0), now])?;
     Ok(())
 }
 
@@ -181,11 +172,8 @@ pub(super) fn meditate(
          WHERE c.id = ?3 AND c.world = ?1 AND c.owner = ?2 RETURNING {}",
         COMPANION.replace("c.", "")
     );
-    let changed = tx.conn.prepare_cached(&sql)?.query_row(
-        params![world, bytes(owner.0), bytes(id), until, now],
-        |row| companion(row, 0),
-    );
-    Ok(changed.optional()?)
+    let values = params![world, bytes(owner.0), bytes(id), until, now];
+    tx.row(&sql, values, |row| companion(row, 0))
 }
 
 pub(super) fn welcome(
@@ -196,10 +184,7 @@ pub(super) fn welcome(
     now: i64,
 ) -> Result<Option<Household>> {
     let number = tx.world(world.as_str())?;
-    let at_home: u32 = tx
-        .conn
-        .prepare_cached(AT_HOME)?
-        .query_row(params![number, bytes(owner.0)], |row| row.get(0))?;
+    let at_home: u32 = tx.one_row(AT_HOME, params![number, bytes(owner.0)], |row| row.get(0))?;
     if at_home as usize >= TALKERS_MIN {
         return Ok(None);
     }
@@ -215,17 +200,15 @@ pub(super) fn choose_team(
     let number = tx.world(world.as_str())?;
     let (conn, whose) = (tx.conn, bytes(owner.0));
     for member in members {
-        let mut theirs = conn.prepare_cached(THEIRS)?;
-        if !theirs.exists(params![number, whose, bytes(*member)])? {
+        if !conn.exists(THEIRS, params![number, whose, bytes(*member)])? {
             return Ok(None);
         }
     }
     for sql in [NO_TEAM, NO_PLACE] {
-        conn.prepare_cached(sql)?.execute(params![number, whose])?;
+        conn.run(sql, params![number, whose])?;
     }
     for (place, member) in (1_u8..).zip(members) {
-        conn.prepare_cached(PLACE)?
-            .execute(params![bytes(*member), place])?;
+        conn.run(PLACE, params![bytes(*member), place])?;
     }
     Ok(households(conn, world, owner.0, owner.0)?.pop())
 }
@@ -238,8 +221,7 @@ pub(super) fn runaways(
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(Vec::new());
     };
-    let mut runaways = conn.prepare_cached(RUNAWAYS)?;
-    let records = runaways.query_map(params![world, bytes(owner.0)], |row| {
+    conn.rows(RUNAWAYS, params![world, bytes(owner.0)], |row| {
         Ok(RunawayRecord {
             id: codec::uuid(row, 0)?,
             character: codec::slug(row, 1)?,
@@ -248,33 +230,25 @@ pub(super) fn runaways(
             difficulty: named(row, 4)?,
             attempts: row.get(5)?,
         })
-    })?;
-    Ok(records.collect::<rusqlite::Result<_>>()?)
+    })
 }
 
 pub(super) fn attempt(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<AttemptOutcome> {
     let world = tx.world(attempt.world.as_str())?;
     let conn = tx.conn;
     let owner = bytes(attempt.owner.0);
-    let known = conn
-        .prepare_cached(KEY)?
-        .query_row(params![owner, attempt.key], |row| json(row, 0))
-        .optional()?;
+    let known = conn.row(KEY, params![owner, attempt.key], |row| codec::json(row, 0))?;
     if let Some(made) = known {
         return Ok(AttemptOutcome::Made(made));
     }
-    let coins: Option<u64> = conn
-        .prepare_cached(COINS)?
-        .query_row(params![owner], |row| {
-            Ok(row.get::<_, i64>(0)?.unsigned_abs())
-        })
-        .optional()?;
-    let attempts: Option<u32> = conn
-        .prepare_cached(ATTEMPTS)?
-        .query_row(params![world, owner, bytes(attempt.companion)], |row| {
-            row.get(0)
-        })
-        .optional()?;
+    let coins: Option<u64> = conn.row(COINS, params![owner], |row| {
+        Ok(row.get::<_, i64>(0)?.unsigned_abs())
+    })?;
+    let attempts: Option<u32> = conn.row(
+        ATTEMPTS,
+        params![world, owner, bytes(attempt.companion)],
+        |row| row.get(0),
+    )?;
     let (Some(coins), Some(attempts)) = (coins, attempts) else {
         return Ok(AttemptOutcome::Unknown);
     };
@@ -285,45 +259,40 @@ pub(super) fn attempt(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<AttemptOutco
         return Ok(AttemptOutcome::TooPoor(coins));
     };
     make(conn, world, attempt)?;
-    let made = AttemptMade {
-        companion: attempt.companion,
-        success: attempt.succeeds,
-        difficulty: attempt.difficulty,
-        price: attempt.price,
-        coins: left,
-        text: attempt.text.clone(),
-    };
-    conn.prepare_cached(MADE)?.execute(params![
+    let made = attempt.made(left);
+    let values = params![
         owner,
         attempt.key,
         to_json(&made),
         codec::micros(attempt.at)
-    ])?;
+    ];
+    conn.run(MADE, values)?;
     Ok(AttemptOutcome::Made(made))
 }
 
 fn make(conn: &Connection, world: i64, attempt: &Attempt) -> Result<()> {
     let (owner, id) = (bytes(attempt.owner.0), bytes(attempt.companion));
     let at = codec::micros(attempt.at);
-    conn.prepare_cached(PAID)?
-        .execute(params![owner, attempt.payment_key(), attempt.price, at])?;
-    conn.prepare_cached(PAY)?
-        .execute(params![owner, attempt.price])?;
+    let values = params![owner, attempt.payment_key(), attempt.price, at];
+    conn.run(PAID, values)?;
+    conn.run(PAY, params![owner, attempt.price])?;
     if !attempt.succeeds {
-        conn.prepare_cached(HARDER)?
-            .execute(params![id, attempt.difficulty.as_str()])?;
+        conn.run(HARDER, params![id, attempt.difficulty.as_str()])?;
         return Ok(());
     }
-    conn.prepare_cached(RETURN)?.execute(params![id, at])?;
-    conn.prepare_cached(BACK)?.execute(params![id])?;
-    conn.prepare_cached(NOTICE)?.execute(params![
-        bytes(attempt.notice_id()),
-        owner,
-        world,
-        attempt.text,
-        id,
-        at
-    ])?;
+    conn.run(RETURN, params![id, at])?;
+    conn.run(BACK, params![id])?;
+    conn.run(
+        NOTICE,
+        params![
+            bytes(attempt.notice_id()),
+            owner,
+            world,
+            attempt.text,
+            id,
+            at
+        ],
+    )?;
     Ok(())
 }
 
@@ -333,25 +302,19 @@ pub(super) fn notices(
     after: Option<Cursor>,
     limit: u32,
 ) -> Result<Page<Notice>> {
-    let from = after.unwrap_or(Cursor {
-        major: i64::MAX,
-        minor: 0,
-    });
-    let mut notices = conn.prepare_cached(NOTICES)?;
+    let from = after.unwrap_or(Cursor::NEWEST);
     let limits = params![bytes(owner.0), from.major, from.minor, limit + 1];
-    let items: Vec<Notice> = notices
-        .query_map(limits, |row| {
-            Ok(Notice {
-                id: codec::uuid(row, 0)?,
-                kind: row.get(1)?,
-                text: row.get(2)?,
-                companion: codec::optional_uuid(row, 3)?,
-                coins: row.get(4)?,
-                created_at: codec::time(row, 5)?,
-                read_at: codec::optional_time(row, 6)?,
-            })
-        })?
-        .collect::<rusqlite::Result<_>>()?;
+    let items: Vec<Notice> = conn.rows(NOTICES, limits, |row| {
+        Ok(Notice {
+            id: codec::uuid(row, 0)?,
+            kind: row.get(1)?,
+            text: row.get(2)?,
+            companion: codec::optional_uuid(row, 3)?,
+            coins: row.get(4)?,
+            created_at: codec::time(row, 5)?,
+            read_at: codec::optional_time(row, 6)?,
+        })
+    })?;
     Ok(Page::of_times(items, limit, from, |notice| {
         notice.created_at
     }))

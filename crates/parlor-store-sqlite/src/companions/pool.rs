@@ -1,13 +1,14 @@
 //! The pool of topics.
 
-use super::rows::{json, to_json};
+use super::rows::to_json;
 use crate::codec;
 use crate::fault::Result;
+use crate::statements::Statements;
 use crate::writer::{Tx, find_world};
 use parlor_model::Slug;
 use parlor_model::world::Topic;
 use parlor_ports::companions::PoolState;
-use rusqlite::{Connection, OptionalExtension, params};
+use rusqlite::{Connection, params};
 
 /// Topics of one pool, at most.
 const TOPICS_MAX: u32 = 10_000;
@@ -28,25 +29,23 @@ pub(super) fn read(conn: &Connection, world: &Slug, now: i64) -> Result<Vec<Topi
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(Vec::new());
     };
-    let mut topics = conn.prepare_cached(READ)?;
-    let rows = topics.query_map(params![world, now, TOPICS_MAX], |row| json(row, 0))?;
-    Ok(rows.collect::<rusqlite::Result<_>>()?)
+    conn.rows(READ, params![world, now, TOPICS_MAX], |row| {
+        codec::json(row, 0)
+    })
 }
 
 pub(super) fn state(conn: &Connection, world: &Slug) -> Result<PoolState> {
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(PoolState::default());
     };
-    let state = conn
-        .prepare_cached(STATE)?
-        .query_row(params![world], |row| {
-            Ok(PoolState {
-                asked_at: codec::optional_time(row, 0)?,
-                refreshed_at: codec::optional_time(row, 1)?,
-                error: row.get(2)?,
-            })
-        });
-    Ok(state.optional()?.unwrap_or_default())
+    let state = conn.row(STATE, params![world], |row| {
+        Ok(PoolState {
+            asked_at: codec::optional_time(row, 0)?,
+            refreshed_at: codec::optional_time(row, 1)?,
+            error: row.get(2)?,
+        })
+    })?;
+    Ok(state.unwrap_or_default())
 }
 
 pub(super) fn refresh(
@@ -57,21 +56,17 @@ pub(super) fn refresh(
     expires_at: i64,
 ) -> Result<()> {
     let world = tx.world(world.as_str())?;
-    tx.conn
-        .prepare_cached(EXPIRE)?
-        .execute(params![world, now])?;
+    tx.run(EXPIRE, params![world, now])?;
     let mut add = tx.conn.prepare_cached(ADD)?;
     for topic in topics {
         add.execute(params![world, topic.text, to_json(topic), now, expires_at])?;
     }
-    tx.conn.prepare_cached(DONE)?.execute(params![world, now])?;
+    tx.run(DONE, params![world, now])?;
     Ok(())
 }
 
 pub(super) fn failed(tx: &mut Tx<'_>, world: &Slug, reason: &str, now: i64) -> Result<()> {
     let world = tx.world(world.as_str())?;
-    tx.conn
-        .prepare_cached(FAILED)?
-        .execute(params![world, now, reason])?;
+    tx.run(FAILED, params![world, now, reason])?;
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! Rows to model types and back.
 
 use crate::codec;
-use parlor_model::{Companion, Tie};
+use parlor_model::Companion;
 use rusqlite::types::Type;
 use rusqlite::{Error, Row};
 use std::str::FromStr;
@@ -36,35 +36,10 @@ where
         .map_err(|error: T::Err| Error::FromSqlConversionFailure(column, Type::Text, error.into()))
 }
 
-/// Something that is kept as JSON.
-pub(crate) fn json<T: serde::de::DeserializeOwned>(
-    row: &Row<'_>,
-    column: usize,
-) -> rusqlite::Result<T> {
-    serde_json::from_str(codec::text(row, column)?)
-        .map_err(|error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error)))
-}
-
 pub(crate) fn to_json<T: serde::Serialize>(value: &T) -> String {
     serde_json::to_string(value).unwrap_or_default()
 }
 
 pub(super) fn bytes(id: Uuid) -> [u8; 16] {
     id.into_bytes()
-}
-
-/// Three bytes a pair.
-pub(super) fn ties_bytes(ties: &[Tie]) -> Vec<u8> {
-    ties.iter()
-        .flat_map(|tie| [tie.a, tie.b, tie.affinity.to_be_bytes()[0]])
-        .collect()
-}
-
-pub(super) fn ties(bytes: &[u8]) -> Vec<Tie> {
-    let tie = |bytes: &[u8; 3]| Tie {
-        a: bytes[0],
-        b: bytes[1],
-        affinity: i8::from_be_bytes([bytes[2]]),
-    };
-    bytes.as_chunks().0.iter().map(tie).collect()
 }

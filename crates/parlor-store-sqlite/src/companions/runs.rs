@@ -1,12 +1,13 @@
 //! Runs: begun, cut into batches, claimed, finished; and leases.
 
-use super::rows::{COMPANION, bytes, companion, json, named, ties};
+use super::rows::{COMPANION, bytes, companion, named};
 use crate::codec;
 use crate::fault::{Fault, Result};
+use crate::statements::Statements;
 use crate::writer::{Tx, find_world};
-use parlor_model::{AccountId, Household, PastTalk, Slug};
+use parlor_model::{AccountId, Household, PastTalk, Slug, Tie};
 use parlor_ports::companions::{ClaimedBatch, GenerationRun, NewCompanionRun, RunTotals};
-use rusqlite::{Connection, OptionalExtension, Row, params};
+use rusqlite::{Connection, Row, params};
 use uuid::Uuid;
 
 const DUE: &str = "SELECT id FROM generation_runs WHERE world = ?1 AND due_at = ?2";
@@ -66,15 +67,12 @@ pub(super) fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<Generation
     let world = tx.world(run.world.as_str())?;
     let conn = tx.conn;
     let due_at = run.due_at.map(codec::micros);
-    let known = conn
-        .prepare_cached(DUE)?
-        .query_row(params![world, due_at], |row| codec::uuid(row, 0))
-        .optional()?;
+    let known = conn.row(DUE, params![world, due_at], |row| codec::uuid(row, 0))?;
     let running = || -> Result<Option<Uuid>> {
         let (most, only) = limits(run);
-        let mut running = conn.prepare_cached(RUNNING)?;
-        let found = running.query_row(params![world, most, only], |row| codec::uuid(row, 0));
-        Ok(found.optional()?)
+        conn.row(RUNNING, params![world, most, only], |row| {
+            codec::uuid(row, 0)
+        })
     };
     let known = match known {
         None if run.unless_running => running()?,
@@ -83,12 +81,10 @@ pub(super) fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<Generation
     if let Some(id) = known {
         return found(conn, id);
     }
-    let ordinal: i64 = conn
-        .prepare_cached(ORDINAL)?
-        .query_row(params![world], |row| row.get(0))?;
+    let ordinal: i64 = conn.one_row(ORDINAL, params![world], |row| row.get(0))?;
     let id = run.id(ordinal.unsigned_abs());
     let planned = cut(conn, world, id, run)?;
-    conn.prepare_cached(BEGIN)?.execute(params![
+    let values = params![
         bytes(id),
         world,
         ordinal,
@@ -97,7 +93,8 @@ pub(super) fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<Generation
         due_at,
         run.percent,
         planned,
-    ])?;
+    ];
+    conn.run(BEGIN, values)?;
     found(conn, id)
 }
 
@@ -139,10 +136,7 @@ pub(super) fn list(conn: &Connection, world: &Slug, limit: u32) -> Result<Vec<Ge
         return Ok(Vec::new());
     };
     let sql = format!("{RUN} WHERE r.world = ?1 ORDER BY r.ordinal DESC LIMIT ?2");
-    let mut list = conn.prepare_cached(&sql)?;
-    let runs: Vec<GenerationRun> = list
-        .query_map(params![world, limit], read)?
-        .collect::<rusqlite::Result<_>>()?;
+    let runs: Vec<GenerationRun> = conn.rows(&sql, params![world, limit], read)?;
     runs.into_iter().map(|run| tallied(conn, run)).collect()
 }
 
@@ -152,10 +146,7 @@ pub(super) fn unfinished(conn: &Connection, world: &Slug) -> Result<Option<Gener
     };
     let sql =
         format!("{RUN} WHERE r.world = ?1 AND r.status = 'running' ORDER BY r.ordinal LIMIT 1");
-    let run = conn
-        .prepare_cached(&sql)?
-        .query_row(params![world], read)
-        .optional()?;
+    let run = conn.row(&sql, params![world], read)?;
     run.map(|run| tallied(conn, run)).transpose()
 }
 
@@ -166,12 +157,9 @@ pub(super) fn claim(
     until: i64,
     limit: u32,
 ) -> Result<Vec<Claimed>> {
-    let claimed: Vec<Claimed> = conn
-        .prepare_cached(FREE)?
-        .query_map(params![bytes(run), now, limit], |row| {
-            Ok((row.get(0)?, codec::uuid(row, 1)?, codec::uuid(row, 2)?))
-        })?
-        .collect::<rusqlite::Result<_>>()?;
+    let claimed: Vec<Claimed> = conn.rows(FREE, params![bytes(run), now, limit], |row| {
+        Ok((row.get(0)?, codec::uuid(row, 1)?, codec::uuid(row, 2)?))
+    })?;
     let mut claim = conn.prepare_cached(CLAIM)?;
     for (number, ..) in &claimed {
         claim.execute(params![bytes(run), number, until])?;
@@ -207,14 +195,12 @@ pub(super) fn release(
 
 /// Lets no batch that is to be done name somebody who is gone; one that is done names nobody.
 pub(crate) fn forget_owner(conn: &Connection, owner: Uuid) -> Result<()> {
-    conn.prepare_cached(FORGET_OWNER)?
-        .execute(params![bytes(owner)])?;
+    conn.run(FORGET_OWNER, params![bytes(owner)])?;
     Ok(())
 }
 
 pub(super) fn finish(conn: &Connection, run: Uuid, now: i64) -> Result<Option<GenerationRun>> {
-    conn.prepare_cached(FINISH)?
-        .execute(params![bytes(run), now])?;
+    conn.run(FINISH, params![bytes(run), now])?;
     one(conn, run)
 }
 
@@ -225,9 +211,7 @@ pub(super) fn take_lease(
     now: i64,
     until: i64,
 ) -> Result<bool> {
-    let changed = conn
-        .prepare_cached(LEASE)?
-        .execute(params![name, bytes(holder), now, until])?;
+    let changed = conn.run(LEASE, params![name, bytes(holder), now, until])?;
     Ok(changed > 0)
 }
 
@@ -250,7 +234,7 @@ pub(super) fn households(
             households.push(Household {
                 owner,
                 seen_at: codec::optional_time(row, 1)?,
-                ties: ties(&bytes),
+                ties: Tie::from_bytes(&bytes),
                 talks: PastTalk::from_bytes(&talks),
                 companions: Vec::new(),
             });
@@ -265,10 +249,7 @@ pub(super) fn households(
 }
 
 fn one(conn: &Connection, id: Uuid) -> Result<Option<GenerationRun>> {
-    let run = conn
-        .prepare_cached(&format!("{RUN} WHERE r.id = ?1"))?
-        .query_row(params![bytes(id)], read)
-        .optional()?;
+    let run = conn.row(&format!("{RUN} WHERE r.id = ?1"), params![bytes(id)], read)?;
     run.map(|run| tallied(conn, run)).transpose()
 }
 
@@ -299,7 +280,7 @@ fn tallied(conn: &Connection, mut run: GenerationRun) -> Result<GenerationRun> {
         let tries = row.get::<_, i64>(1)?.unsigned_abs();
         run.tally.errors += tries.saturating_sub(1);
         if !matches!(row.get_ref(0)?, rusqlite::types::ValueRef::Null) {
-            run.tally.add(&json::<RunTotals>(row, 0)?);
+            run.tally.add(&codec::json::<RunTotals>(row, 0)?);
         }
     }
     Ok(run)

@@ -1,13 +1,14 @@
 //! Conversations as their owner sees them.
 
-use super::rows::{bytes, json, named};
+use super::rows::{bytes, named};
 use crate::codec::{self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MessageContext, message};
 use crate::fault::Result;
+use crate::statements::Statements;
 use crate::writer::find_world;
 use parlor_model::{AccountId, ConversationId, Slug};
 use parlor_ports::companions::{MoodPoint, TalkDetails, TalkParticipant, TalkRecord, UNREAD_MAX};
 use parlor_ports::page::{Cursor, Page};
-use rusqlite::{Connection, OptionalExtension, Row, params};
+use rusqlite::{Connection, Row, params};
 
 pub(crate) const READ: &str = "UPDATE conversations SET read_at = ifnull(read_at, ?3) \
      WHERE id = ?1 AND owner = ?2";
@@ -44,16 +45,10 @@ pub(super) fn list(
         minor: i64::MAX,
     });
     let Some(world) = find_world(conn, world.as_str())? else {
-        return Ok(Page {
-            items: Vec::new(),
-            next: None,
-        });
+        return Ok(Page::empty());
     };
-    let mut talks = conn.prepare_cached(&talks_query())?;
     let limits = params![bytes(owner.0), world, last.major, last.minor, limit + 1];
-    let mut found: Vec<(i64, TalkRecord)> = talks
-        .query_map(limits, record)?
-        .collect::<rusqlite::Result<_>>()?;
+    let mut found: Vec<(i64, TalkRecord)> = conn.rows(&talks_query(), limits, record)?;
     let more = found.len() > limit as usize;
     found.truncate(limit as usize);
     let next = found.last().filter(|_| more).map(|(seq, record)| Cursor {
@@ -78,10 +73,7 @@ pub(super) fn find(
         "SELECT {CONVERSATION}, c.details, c.read_at FROM conversations AS c
          CROSS JOIN worlds AS w ON w.id = c.world WHERE c.id = ?1 AND c.owner = ?2"
     );
-    let found = conn
-        .prepare_cached(&sql)?
-        .query_row(params![bytes(id.0), bytes(owner.0)], record)
-        .optional()?;
+    let found = conn.row(&sql, params![bytes(id.0), bytes(owner.0)], record)?;
     found
         .map(|(seq, record)| whole(conn, seq, record))
         .transpose()
@@ -93,9 +85,7 @@ pub(super) fn mark_read(
     id: ConversationId,
     now: i64,
 ) -> Result<bool> {
-    let changed = conn
-        .prepare_cached(READ)?
-        .execute(params![bytes(id.0), bytes(owner.0), now])?;
+    let changed = conn.run(READ, params![bytes(id.0), bytes(owner.0), now])?;
     Ok(changed > 0)
 }
 
@@ -104,9 +94,7 @@ pub(super) fn unread(conn: &Connection, world: &Slug, owner: AccountId) -> Resul
         return Ok(0);
     };
     let limits = params![bytes(owner.0), world, UNREAD_MAX];
-    Ok(conn
-        .prepare_cached(UNREAD)?
-        .query_row(limits, |row| row.get(0))?)
+    conn.one_row(UNREAD, limits, |row| row.get(0))
 }
 
 pub(super) fn moods(
@@ -118,26 +106,20 @@ pub(super) fn moods(
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(Vec::new());
     };
-    let mut moods = conn.prepare_cached(MOODS)?;
-    let points = moods.query_map(params![bytes(owner.0), world, since], |row| {
+    conn.rows(MOODS, params![bytes(owner.0), world, since], |row| {
         Ok(MoodPoint {
             at: codec::time(row, 0)?,
             companion: codec::uuid(row, 1)?,
             mood: named(row, 2)?,
         })
-    })?;
-    Ok(points.collect::<rusqlite::Result<_>>()?)
+    })
 }
 
 /// Without lines and participants.
 fn record(row: &Row<'_>) -> rusqlite::Result<(i64, TalkRecord)> {
     let details = match row.get_ref(CONVERSATION_COLUMNS)? {
-        rusqlite::types::ValueRef::Null => TalkDetails {
-            about: "topic".to_owned(),
-            conflict: false,
-            coins: 0,
-        },
-        _ => json(row, CONVERSATION_COLUMNS)?,
+        rusqlite::types::ValueRef::Null => TalkDetails::default(),
+        _ => codec::json(row, CONVERSATION_COLUMNS)?,
     };
     let record = TalkRecord {
         conversation: codec::conversation(row, 0)?,
@@ -150,25 +132,19 @@ fn record(row: &Row<'_>) -> rusqlite::Result<(i64, TalkRecord)> {
 }
 
 fn whole(conn: &Connection, seq: i64, mut record: TalkRecord) -> Result<TalkRecord> {
-    let mut participants = conn.prepare_cached(PARTICIPANTS)?;
-    record.participants = participants
-        .query_map(params![seq], |row| {
-            Ok(TalkParticipant {
-                companion: codec::uuid(row, 0)?,
-                character: codec::slug(row, 1)?,
-                name: row.get(2)?,
-                opinion: row.get(3)?,
-                before: named(row, 4)?,
-                after: named(row, 5)?,
-            })
-        })?
-        .collect::<rusqlite::Result<_>>()?;
+    record.participants = conn.rows(PARTICIPANTS, params![seq], |row| {
+        Ok(TalkParticipant {
+            companion: codec::uuid(row, 0)?,
+            character: codec::slug(row, 1)?,
+            name: row.get(2)?,
+            opinion: row.get(3)?,
+            before: named(row, 4)?,
+            after: named(row, 5)?,
+        })
+    })?;
     let place = MessageContext::of(&record.conversation);
     let sql =
         format!("SELECT {MESSAGE} FROM messages AS m WHERE m.conversation = ?1 ORDER BY m.seq");
-    let mut messages = conn.prepare_cached(&sql)?;
-    record.messages = messages
-        .query_map(params![seq], |row| message(row, place))?
-        .collect::<rusqlite::Result<_>>()?;
+    record.messages = conn.rows(&sql, params![seq], |row| message(row, place))?;
     Ok(record)
 }

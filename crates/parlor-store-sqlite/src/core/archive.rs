@@ -2,13 +2,14 @@
 
 use crate::codec::{self, CLOSED};
 use crate::fault::{Fault, Result};
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::archive::{Archive, ArchivedRow, Month};
 use parlor_ports::{PortError, PortResult};
-use rusqlite::{Connection, OptionalExtension, params};
+use rusqlite::{Connection, params};
 
 /// ?1: before then.
 const MONTHS: &str =
@@ -64,14 +65,12 @@ impl Archive for SqliteStore {
         };
         let (from, to) = ends(month);
         self.read(WHAT, move |conn| {
-            let mut rows = conn.prepare_cached(ROWS)?;
-            let rows = rows.query_map(params![after, from, to, CLOSED, limit], |row| {
+            conn.rows(ROWS, params![after, from, to, CLOSED, limit], |row| {
                 Ok(ArchivedRow {
                     place: row.get::<_, i64>(0)?.to_string(),
                     json: row.get(1)?,
                 })
-            })?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            })
         })
         .await
     }
@@ -121,16 +120,12 @@ fn months(conn: &Connection, end: i64) -> Result<Vec<(Month, u64)>> {
 fn put(tx: &mut Tx<'_>, rows: &[String]) -> Result<u64> {
     let mut count = 0;
     for row in rows {
-        let put = tx.conn.prepare_cached(PUT)?.execute(params![row])?;
+        let put = tx.run(PUT, params![row])?;
         count += put as u64;
         if put > 0 {
             continue;
         }
-        let there: Option<Option<bool>> = tx
-            .conn
-            .prepare_cached(THERE)?
-            .query_row(params![row], |row| row.get(0))
-            .optional()?;
+        let there: Option<Option<bool>> = tx.row(THERE, params![row], |row| row.get(0))?;
         if there.flatten() != Some(true) {
             return Err(Fault::Refused(
                 "a line is no message of this store: its conversation is not there, or its place is \

@@ -6,6 +6,7 @@ use crate::codec::{
 use crate::core::commit::{CLOSED, MOVED, OPENED, PAUSED};
 use crate::core::pacing;
 use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{FIRST_BULK, latest_change};
 use async_trait::async_trait;
@@ -69,15 +70,8 @@ impl Changes for SqliteStore {
 
 /// Both queries run in one view, so that neither holds something later than the other's end.
 fn changes(conn: &Connection, after: i64, limit: u32) -> Result<Vec<Change>> {
-    let mut changes = Vec::new();
-    let mut said = conn.prepare_cached(&messages_query())?;
-    for change in said.query_map(params![after, limit], message)? {
-        changes.push(change?);
-    }
-    let mut happened = conn.prepare_cached(&happenings_query())?;
-    for change in happened.query_map(params![after, limit], happening)? {
-        changes.push(change?);
-    }
+    let mut changes = conn.rows(&messages_query(), params![after, limit], message)?;
+    changes.extend(conn.rows(&happenings_query(), params![after, limit], happening)?);
     changes.sort_unstable_by_key(|change| change.cursor);
     changes.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
     Ok(changes)
@@ -105,7 +99,7 @@ fn happening(row: &Row<'_>) -> rusqlite::Result<Change> {
     let kind: i64 = row.get(CONVERSATION_COLUMNS + 1)?;
     let world: Slug = codec::slug(row, 2)?;
     let what = if kind == MOVED {
-        Happening::Moved(Box::new(codec::read_move(row, CONVERSATION_COLUMNS + 4)?))
+        Happening::Moved(Box::new(codec::json(row, CONVERSATION_COLUMNS + 4)?))
     } else if matches!(row.get_ref(0)?, ValueRef::Null) {
         match pacing::pace(row, CONVERSATION_COLUMNS + 3)? {
             Some(pace) => Happening::Paced(pace),

@@ -5,6 +5,7 @@ use crate::codec::{
 };
 use crate::core::commit::bytes;
 use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use parlor_model::{ConversationId, LatencyBreakdown, MessageId, Slug};
@@ -12,7 +13,7 @@ use parlor_ports::PortResult;
 use parlor_ports::inspect::{
     AnswerTiming, COUNTED_MAX, Inspection, InspectionResult, NEWEST_SEARCHED, StoreCounts,
 };
-use rusqlite::{Connection, OptionalExtension, Params, Row, params};
+use rusqlite::{Connection, Row, params};
 
 /// A message by its place; then its legs and the number of its conversation.
 pub(crate) fn one_query() -> String {
@@ -73,9 +74,7 @@ impl Inspection for SqliteStore {
 
     async fn worlds(&self) -> PortResult<Vec<Slug>> {
         self.read("list the worlds", |conn| {
-            let mut list = conn.prepare_cached(WORLDS)?;
-            let rows = list.query_map([], |row| codec::slug(row, 0))?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            conn.rows(WORLDS, [], |row| codec::slug(row, 0))
         })
         .await
     }
@@ -89,15 +88,15 @@ fn inspect(
     let place = match within {
         Some(conversation) => {
             let values = params![bytes(&conversation.0), bytes(&id.0)];
-            one(conn, IN_CONVERSATION, values, |row| row.get::<_, i64>(0))?
+            conn.row(IN_CONVERSATION, values, |row| row.get::<_, i64>(0))?
         }
         None => {
             let values = params![bytes(&id.0), NEWEST_SEARCHED];
-            one(conn, AMONG_NEWEST, values, |row| row.get::<_, i64>(0))?
+            conn.row(AMONG_NEWEST, values, |row| row.get::<_, i64>(0))?
         }
     };
     let Some(place) = place else { return Ok(None) };
-    let found = one(conn, &one_query(), params![place], |row| {
+    let found = conn.row(&one_query(), params![place], |row| {
         let inspected = InspectionResult {
             message: codec::message(row, MessageContext::read(row, MESSAGE_COLUMNS)?)?,
             audience: codec::names(row, MESSAGE_AUDIENCE)?,
@@ -110,23 +109,13 @@ fn inspect(
     let Some((mut inspected, at)) = found else {
         return Ok(None);
     };
-    inspected.next = one(conn, NEXT, at, |row| {
+    inspected.next = conn.row(NEXT, at, |row| {
         Ok(AnswerTiming {
             created_at: codec::time(row, 0)?,
             legs: legs(row, 1)?,
         })
     })?;
     Ok(Some(inspected))
-}
-
-fn one<T>(
-    conn: &Connection,
-    sql: &str,
-    values: impl Params,
-    read: impl FnOnce(&Row<'_>) -> rusqlite::Result<T>,
-) -> Result<Option<T>> {
-    let mut statement = conn.prepare_cached(sql)?;
-    Ok(statement.query_row(values, read).optional()?)
 }
 
 fn legs(row: &Row<'_>, column: usize) -> rusqlite::Result<Option<LatencyBreakdown>> {
@@ -137,7 +126,7 @@ fn legs(row: &Row<'_>, column: usize) -> rusqlite::Result<Option<LatencyBreakdow
 
 fn tally(conn: &Connection, worlds: &[Slug]) -> Result<StoreCounts> {
     let count = |sql: &str, world: &Slug, max: u32| -> Result<u32> {
-        let found: Option<u32> = one(conn, sql, params![world.as_str(), max], |row| row.get(0))?;
+        let found: Option<u32> = conn.row(sql, params![world.as_str(), max], |row| row.get(0))?;
         Ok(found.unwrap_or(0))
     };
     let mut tally = StoreCounts::default();

@@ -6,6 +6,7 @@ use crate::codec::{
 };
 use crate::core::commit::bytes;
 use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use parlor_model::{Conversation, ConversationId, Message, Slug};
@@ -13,7 +14,7 @@ use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::store::{CONVERSATIONS_SEARCHED, ConversationFilter, Library, MessageCursor};
 use rusqlite::types::Value;
-use rusqlite::{Connection, OptionalExtension, Params, Row, params, params_from_iter};
+use rusqlite::{Connection, Params, Row, params, params_from_iter};
 
 /// One conversation.
 pub(crate) fn one_query() -> String {
@@ -197,10 +198,9 @@ impl Library for SqliteStore {
 
 /// One conversation as it stands.
 pub(crate) fn find(conn: &Connection, id: ConversationId) -> Result<Option<Conversation>> {
-    let mut one = conn.prepare_cached(&one_query())?;
-    Ok(one
-        .query_row(params![bytes(&id.0)], |row| codec::conversation(row, 0))
-        .optional()?)
+    conn.row(&one_query(), params![bytes(&id.0)], |row| {
+        codec::conversation(row, 0)
+    })
 }
 
 fn place(conn: &Connection, conversation: ConversationId, after: MessageCursor) -> Result<i64> {
@@ -208,14 +208,14 @@ fn place(conn: &Connection, conversation: ConversationId, after: MessageCursor) 
     let found = match after {
         MessageCursor::Start | MessageCursor::Order(0) => None,
         MessageCursor::Cursor(cursor) => Some(cursor.major),
-        MessageCursor::Order(order) => conn
-            .prepare_cached(PLACE_OF_ORDER)?
-            .query_row(params![id, order], |row| row.get(0))
-            .optional()?,
-        MessageCursor::Message(message) => conn
-            .prepare_cached(PLACE_OF_MESSAGE)?
-            .query_row(params![id, bytes(&message.0)], |row| row.get(0))
-            .optional()?,
+        MessageCursor::Order(order) => {
+            conn.row(PLACE_OF_ORDER, params![id, order], |row| row.get(0))?
+        }
+        MessageCursor::Message(message) => {
+            conn.row(PLACE_OF_MESSAGE, params![id, bytes(&message.0)], |row| {
+                row.get(0)
+            })?
+        }
     };
     Ok(found.unwrap_or(0))
 }
@@ -273,10 +273,7 @@ pub(crate) fn page<T>(
     let limit = usize::try_from(limit).unwrap_or(usize::MAX);
     let mut statement = conn.prepare_cached(sql)?;
     let mut rows = statement.query(values)?;
-    let mut page = Page {
-        items: Vec::new(),
-        next: None,
-    };
+    let mut page = Page::empty();
     let mut last = 0;
     while let Some(row) = rows.next()? {
         if page.items.len() == limit {

@@ -3,6 +3,7 @@
 use crate::codec;
 use crate::core::commit::{INSERT_HAPPENING, PACED};
 use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
@@ -11,7 +12,7 @@ use parlor_model::Slug;
 use parlor_model::world::Pace;
 use parlor_ports::PortResult;
 use parlor_ports::pacing::Pacing;
-use rusqlite::{OptionalExtension, Row, params};
+use rusqlite::{Row, params};
 use std::time::Duration;
 
 #[async_trait]
@@ -21,7 +22,8 @@ impl Pacing for SqliteStore {
             ephemeral.set_pace(world, pace);
             return Ok(());
         }
-        let (world, pace, now) = (world.clone(), micros(pace), codec::micros(now));
+        let (world, now) = (world.clone(), codec::micros(now));
+        let pace = codec::integer(pace.duration().as_micros());
         self.write("set a pace", move |tx| set_pace(tx, &world, pace, now))
             .await
     }
@@ -32,10 +34,11 @@ impl Pacing for SqliteStore {
         }
         let world = world.clone();
         self.read("read a pace", move |conn| {
-            let found = conn
-                .prepare_cached("SELECT pace FROM worlds WHERE name = ?1")?
-                .query_row(params![world.as_str()], |row| pace(row, 0))
-                .optional()?;
+            let found = conn.row(
+                "SELECT pace FROM worlds WHERE name = ?1",
+                params![world.as_str()],
+                |row| pace(row, 0),
+            )?;
             Ok(found.flatten())
         })
         .await
@@ -44,23 +47,18 @@ impl Pacing for SqliteStore {
 
 fn set_pace(tx: &mut Tx<'_>, world: &Slug, pace: i64, now: i64) -> Result<()> {
     let world = tx.world(world.as_str())?;
-    let changed = tx
-        .conn
-        .prepare_cached("UPDATE worlds SET pace = ?2 WHERE id = ?1 AND pace IS NOT ?2")?
-        .execute(params![world, pace])?;
+    let changed = tx.run(
+        "UPDATE worlds SET pace = ?2 WHERE id = ?1 AND pace IS NOT ?2",
+        params![world, pace],
+    )?;
     if changed == 0 {
         return Ok(());
     }
     let change = tx.next_change()?;
     let nobody = None::<i64>;
-    tx.conn
-        .prepare_cached(INSERT_HAPPENING)?
-        .execute(params![change, PACED, world, nobody, 0, now, pace])?;
+    let values = params![change, PACED, world, nobody, 0, now, pace];
+    tx.run(INSERT_HAPPENING, values)?;
     Ok(())
-}
-
-fn micros(pace: Pace) -> i64 {
-    i64::try_from(pace.duration().as_micros()).unwrap_or(i64::MAX)
 }
 
 /// A pace from a column of microseconds.

@@ -2,15 +2,15 @@
 
 use crate::codec;
 use crate::core::commit::bytes;
-use crate::fault::{Fault, Result};
+use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
 use parlor_ports::presence::{DesiredState, FORGOTTEN_AFTER, Presence, RoleRecord, RoleReport};
-use rusqlite::types::Type;
-use rusqlite::{Connection, Error, OptionalExtension, Row, params};
+use rusqlite::{Connection, Row, params};
 use uuid::Uuid;
 
 const BEAT: &str = "INSERT INTO presence (id, report, began_at, seen_at) VALUES (?1, ?2, ?3, ?4)
@@ -29,12 +29,7 @@ impl Presence for SqliteStore {
         self.of_roles()
             .write("keep what a role tells", move |tx| {
                 forget(tx, now)?;
-                tx.conn.prepare_cached(BEAT)?.execute(params![
-                    bytes(&id),
-                    json,
-                    began,
-                    codec::micros(now)
-                ])?;
+                tx.run(BEAT, params![bytes(&id), json, began, codec::micros(now)])?;
                 Ok(())
             })
             .await
@@ -46,7 +41,7 @@ impl Presence for SqliteStore {
                 let alone = "DELETE FROM presence WHERE id = ?1 AND supervised_at IS NULL";
                 let supervised = "UPDATE presence SET ended = 1 WHERE id = ?1";
                 for sql in [alone, supervised] {
-                    tx.conn.prepare_cached(sql)?.execute(params![bytes(&id)])?;
+                    tx.run(sql, params![bytes(&id)])?;
                 }
                 Ok(())
             })
@@ -71,7 +66,8 @@ impl Presence for SqliteStore {
                     .iter()
                     .map(|(id, json, began)| {
                         let values = params![bytes(id), json, began, now];
-                        Ok(wanted(keep.query_row(values, |row| row.get(0))?))
+                        let stopped = keep.query_row(values, |row| row.get(0))?;
+                        Ok(DesiredState::stopped_if(stopped))
                     })
                     .collect()
             })
@@ -104,11 +100,7 @@ impl Presence for SqliteStore {
             .write("keep what is wanted of a role", move |tx| {
                 let set = "UPDATE presence SET stopped = ?2 WHERE id = ?1 RETURNING 1";
                 let stopped = wanted == DesiredState::Stopped;
-                let known = tx
-                    .conn
-                    .prepare_cached(set)?
-                    .query_row(params![bytes(&id), stopped], |_| Ok(()))
-                    .optional()?;
+                let known = tx.row(set, params![bytes(&id), stopped], |_| Ok(()))?;
                 Ok(known.is_some())
             })
             .await
@@ -117,38 +109,28 @@ impl Presence for SqliteStore {
 
 fn forget(tx: &Tx<'_>, now: DateTime<Utc>) -> Result<()> {
     let before = codec::micros(now - FORGOTTEN_AFTER);
-    tx.conn.prepare_cached(FORGET)?.execute(params![before])?;
+    tx.run(FORGET, params![before])?;
     Ok(())
 }
 
 fn roles(conn: &Connection, limit: u32) -> Result<Vec<RoleRecord>> {
-    let mut list = conn.prepare_cached(
+    conn.rows(
         "SELECT id, report, seen_at, ended, supervised_at, stopped FROM presence
          ORDER BY began_at, id LIMIT ?1",
-    )?;
-    let rows = list.query_map(params![limit], record)?;
-    rows.map(|row| row.map_err(Fault::from)).collect()
+        params![limit],
+        record,
+    )
 }
 
 fn record(row: &Row<'_>) -> rusqlite::Result<RoleRecord> {
-    let report = serde_json::from_str(codec::text(row, 1)?)
-        .map_err(|error| Error::FromSqlConversionFailure(1, Type::Text, Box::new(error)))?;
     Ok(RoleRecord {
         id: codec::uuid(row, 0)?,
-        report,
+        report: codec::json(row, 1)?,
         seen_at: codec::optional_time(row, 2)?,
         ended: row.get(3)?,
         supervised_at: codec::optional_time(row, 4)?,
-        wanted: wanted(row.get(5)?),
+        wanted: DesiredState::stopped_if(row.get(5)?),
     })
-}
-
-fn wanted(stopped: bool) -> DesiredState {
-    if stopped {
-        DesiredState::Stopped
-    } else {
-        DesiredState::Running
-    }
 }
 
 fn encode(report: &RoleReport) -> String {

@@ -4,6 +4,7 @@ use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MessageCont
 use crate::core::library;
 use crate::core::words::{self, IndexBatch, Matcher, PART};
 use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::find_world;
 use async_trait::async_trait;
@@ -114,9 +115,7 @@ pub(crate) fn remind(conn: &Connection, reminder: &Reminder) -> Result<Vec<Messa
 /// The part of the log in which a word is looked for that is in this many lines: from a place up to
 /// before another, which is at most `before`.
 fn stretch(conn: &Connection, lines: u64, before: i64) -> Result<(i64, i64)> {
-    let done: i64 = conn
-        .prepare_cached(words::DONE)?
-        .query_row([], |row| row.get(0))?;
+    let done: i64 = conn.one_row(words::DONE, [], |row| row.get(0))?;
     let end = before.min(done.saturating_add(1));
     let from = if lines > COMMON_LINES {
         end.saturating_sub(PART).max(0)
@@ -135,10 +134,7 @@ fn search(
     let (asked, volume) = counted_everywhere(conn, question)?;
     let rarest = asked.iter().map(|asked| asked.lines).min().unwrap_or(0);
     if rarest == 0 || limit == 0 {
-        return Ok(Page {
-            items: Vec::new(),
-            next: None,
-        });
+        return Ok(Page::empty());
     }
     let before = after.map_or(i64::MAX, |cursor| cursor.minor);
     let stretch = stretch(conn, rarest, before)?;

@@ -5,6 +5,7 @@ use crate::core::commit::{self, PAUSED, RESUMED, bytes};
 use crate::core::library;
 use crate::fault::Result;
 use crate::migrate;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
@@ -12,7 +13,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::{StoreIdentity, Upkeep};
-use rusqlite::{OptionalExtension, params};
+use rusqlite::params;
 
 /// How long an idempotency key is remembered.
 const KEY_LIFE: TimeDelta = TimeDelta::days(1);
@@ -62,8 +63,7 @@ impl Upkeep for SqliteStore {
     async fn ping(&self) -> PortResult<()> {
         self.read("ping", |conn| {
             // The schema version is in the file's first page: this looks whether the file answers.
-            conn.prepare_cached("PRAGMA user_version")?
-                .query_row([], |row| row.get::<_, i64>(0))?;
+            conn.one_row("PRAGMA user_version", [], |row| row.get::<_, i64>(0))?;
             Ok(())
         })
         .await
@@ -102,10 +102,11 @@ impl Upkeep for SqliteStore {
         }
         let world = world.clone();
         self.read("read whether a world is paused", move |conn| {
-            let paused = conn
-                .prepare_cached("SELECT paused FROM worlds WHERE name = ?1")?
-                .query_row(params![world.as_str()], |row| row.get(0))
-                .optional()?;
+            let paused = conn.row(
+                "SELECT paused FROM worlds WHERE name = ?1",
+                params![world.as_str()],
+                |row| row.get(0),
+            )?;
             Ok(paused.unwrap_or(false))
         })
         .await
@@ -121,20 +122,17 @@ impl Upkeep for SqliteStore {
         let forget_before = codec::micros(now - KEY_LIFE);
         let now = codec::micros(now);
         let remember = move |tx: &mut Tx<'_>| {
-            tx.conn
-                .prepare_cached("DELETE FROM idempotency_keys WHERE at < ?1")?
-                .execute(params![forget_before])?;
-            tx.conn
-                .prepare_cached(
-                    "INSERT INTO idempotency_keys (key, digest, at) VALUES (?1, ?2, ?3)
-                     ON CONFLICT (key) DO NOTHING",
-                )?
-                .execute(params![key, digest, now])?;
+            tx.run(
+                "DELETE FROM idempotency_keys WHERE at < ?1",
+                params![forget_before],
+            )?;
+            tx.run(
+                "INSERT INTO idempotency_keys (key, digest, at) VALUES (?1, ?2, ?3)
+                 ON CONFLICT (key) DO NOTHING",
+                params![key, digest, now],
+            )?;
             let first = "SELECT digest FROM idempotency_keys WHERE key = ?1";
-            Ok(tx
-                .conn
-                .prepare_cached(first)?
-                .query_row(params![key], |row| row.get(0))?)
+            tx.one_row(first, params![key], |row| row.get(0))
         };
         self.write("remember a key", remember).await
     }
@@ -149,15 +147,11 @@ fn close_conversation(
     id: ConversationId,
     now: DateTime<Utc>,
 ) -> Result<Option<Conversation>> {
-    let found = tx
-        .conn
-        .prepare_cached(
-            "SELECT seq, world, exchanges FROM conversations WHERE id = ?1 AND status = 0",
-        )?
-        .query_row(params![bytes(&id.0)], |row| {
-            Ok((row.get(0)?, row.get(1)?, row.get(2)?))
-        })
-        .optional()?;
+    let found = tx.row(
+        "SELECT seq, world, exchanges FROM conversations WHERE id = ?1 AND status = 0",
+        params![bytes(&id.0)],
+        |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
+    )?;
     if let Some((seq, world, exchanges)) = found {
         commit::close(tx, seq, world, exchanges, now)?;
     }
@@ -166,10 +160,10 @@ fn close_conversation(
 
 fn set_paused(tx: &mut Tx<'_>, world: &Slug, paused: bool, now: i64) -> Result<()> {
     let world = tx.world(world.as_str())?;
-    let changed = tx
-        .conn
-        .prepare_cached("UPDATE worlds SET paused = ?2 WHERE id = ?1 AND paused <> ?2")?
-        .execute(params![world, paused])?;
+    let changed = tx.run(
+        "UPDATE worlds SET paused = ?2 WHERE id = ?1 AND paused <> ?2",
+        params![world, paused],
+    )?;
     if changed == 0 {
         return Ok(());
     }

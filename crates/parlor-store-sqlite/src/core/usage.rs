@@ -2,6 +2,7 @@
 
 use crate::codec;
 use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
 use async_trait::async_trait;
@@ -11,7 +12,7 @@ use parlor_ports::PortResult;
 use parlor_ports::usage::{
     BudgetDay, DailyLimits, UsageAmount, UsageCorrection, UsageEntry, UsageStore, entries_of,
 };
-use rusqlite::{Connection, Error, OptionalExtension, params};
+use rusqlite::{Connection, Error, params};
 
 /// ?3 calls and ?4 tokens wanted, ?5 and ?6 the limits.
 pub(crate) const RESERVE: &str = "INSERT INTO llm_budgets AS b (world, day, calls, tokens)
@@ -42,14 +43,15 @@ impl UsageStore for SqliteStore {
         let of = of.clone();
         self.write("set aside calls of a budget", move |tx| {
             let world = tx.world(of.world.as_str())?;
-            let taken = tx.conn.prepare_cached(RESERVE)?.execute(params![
+            let values = params![
                 world,
                 number(of.day),
-                whole(want.calls),
-                whole(want.tokens),
-                limits.calls_max.map_or(i64::MAX, whole),
-                limits.tokens_max.map_or(i64::MAX, whole),
-            ])?;
+                codec::integer(want.calls),
+                codec::integer(want.tokens),
+                limits.calls_max.map_or(i64::MAX, codec::integer),
+                limits.tokens_max.map_or(i64::MAX, codec::integer),
+            ];
+            let taken = tx.run(RESERVE, values)?;
             Ok(taken > 0)
         })
         .await
@@ -59,8 +61,7 @@ impl UsageStore for SqliteStore {
         let of = of.clone();
         self.write("correct what is spent of a budget", move |tx| {
             let world = tx.world(of.world.as_str())?;
-            let mut correct = tx.conn.prepare_cached(CORRECT)?;
-            correct.execute(params![world, number(of.day), by.calls, by.tokens])?;
+            tx.run(CORRECT, params![world, number(of.day), by.calls, by.tokens])?;
             Ok(())
         })
         .await
@@ -86,8 +87,7 @@ impl UsageStore for SqliteStore {
     async fn usage(&self, world: Option<&Slug>, from: NaiveDate) -> PortResult<Vec<UsageEntry>> {
         let world = world.map(Slug::to_string);
         self.read("list the usage of models", move |conn| {
-            let mut list = conn.prepare_cached(LIST)?;
-            let rows = list.query_map(params![number(from), world], |row| {
+            let rows = conn.rows(LIST, params![number(from), world], |row| {
                 let of = BudgetDay {
                     world: codec::slug(row, 0)?,
                     day: day(1, row.get(1)?)?,
@@ -95,7 +95,7 @@ impl UsageStore for SqliteStore {
                 let value: i64 = row.get(4)?;
                 Ok((of, row.get(2)?, row.get(3)?, value.unsigned_abs()))
             })?;
-            Ok(entries_of(rows.collect::<rusqlite::Result<Vec<_>>>()?))
+            Ok(entries_of(rows))
         })
         .await
     }
@@ -105,15 +105,12 @@ fn spent(conn: &Connection, of: &BudgetDay) -> Result<UsageAmount> {
     let Some(world) = find_world(conn, of.world.as_str())? else {
         return Ok(UsageAmount::default());
     };
-    let spent = conn
-        .prepare_cached(SPENT)?
-        .query_row(params![world, number(of.day)], |row| {
-            Ok(UsageAmount {
-                calls: row.get::<_, i64>(0)?.unsigned_abs(),
-                tokens: row.get::<_, i64>(1)?.unsigned_abs(),
-            })
+    let spent = conn.row(SPENT, params![world, number(of.day)], |row| {
+        Ok(UsageAmount {
+            calls: row.get::<_, i64>(0)?.unsigned_abs(),
+            tokens: row.get::<_, i64>(1)?.unsigned_abs(),
         })
-        .optional()?;
+    })?;
     Ok(spent.unwrap_or_default())
 }
 
@@ -122,7 +119,13 @@ fn add(tx: &mut Tx<'_>, entry: &UsageEntry) -> Result<()> {
     let mut add = tx.conn.prepare_cached(ADD)?;
     for (counter, value) in entry.usage.counters() {
         let day = number(entry.of.day);
-        add.execute(params![world, day, entry.model, counter, whole(value)])?;
+        add.execute(params![
+            world,
+            day,
+            entry.model,
+            counter,
+            codec::integer(value)
+        ])?;
     }
     Ok(())
 }
@@ -137,8 +140,4 @@ fn day(column: usize, number: i64) -> rusqlite::Result<NaiveDate> {
         .ok()
         .and_then(NaiveDate::from_epoch_days)
         .ok_or(Error::IntegralValueOutOfRange(column, number))
-}
-
-fn whole(count: u64) -> i64 {
-    i64::try_from(count).unwrap_or(i64::MAX)
 }

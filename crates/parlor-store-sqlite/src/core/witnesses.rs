@@ -2,6 +2,7 @@
 
 use crate::codec;
 use crate::core::commit::bytes;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use parlor_model::{ConversationId, MessageId, Name, Slug};
@@ -23,11 +24,10 @@ impl Witnesses for SqliteStore {
         conversation: ConversationId,
     ) -> PortResult<HashMap<MessageId, Vec<Name>>> {
         self.read("read who heard what", move |conn| {
-            let mut list = conn.prepare_cached(AUDIENCES)?;
-            let rows = list.query_map([bytes(&conversation.0)], |row| {
+            let found = conn.rows(AUDIENCES, [bytes(&conversation.0)], |row| {
                 Ok((MessageId(codec::uuid(row, 0)?), codec::names(row, 1)?))
             })?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            Ok(found.into_iter().collect())
         })
         .await
     }
@@ -35,11 +35,9 @@ impl Witnesses for SqliteStore {
     async fn private_talks(&self, world: &Slug, limit: u32) -> PortResult<Vec<ConversationId>> {
         let world = world.clone();
         self.read("list people's talks", move |conn| {
-            let mut list = conn.prepare_cached(TALKS)?;
-            let rows = list.query_map(params![world.as_str(), limit], |row| {
+            conn.rows(TALKS, params![world.as_str(), limit], |row| {
                 codec::uuid(row, 0).map(ConversationId)
-            })?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            })
         })
         .await
     }
@@ -61,15 +59,13 @@ impl Witnesses for SqliteStore {
 
     async fn private_searches(&self, limit: u32) -> PortResult<Vec<PrivateSearch>> {
         self.read("list searches in people's talks", move |conn| {
-            let mut list = conn.prepare_cached(SEARCHES)?;
-            let rows = list.query_map([limit], |row| {
+            conn.rows(SEARCHES, [limit], |row| {
                 Ok(PrivateSearch {
                     at: codec::time(row, 0)?,
                     searcher: row.get(1)?,
                     world: codec::slug(row, 2)?,
                 })
-            })?;
-            Ok(rows.collect::<rusqlite::Result<_>>()?)
+            })
         })
         .await
     }

@@ -4,6 +4,7 @@ use crate::codec::{
     self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, MessageContext, PLACE,
 };
 use crate::fault::Result;
+use crate::statements::Statements;
 use crate::writer::Tx;
 use parlor_model::Message;
 use parlor_model::Name;
@@ -60,20 +61,14 @@ struct UnindexedLine {
 impl IndexBatch {
     /// Reads the next ones; `None` when there are none.
     pub(crate) fn read(conn: &Connection, limit: u32) -> Result<Option<Self>> {
-        let after = conn.prepare_cached(DONE)?.query_row([], |row| row.get(0))?;
-        let mut unindexed = conn.prepare_cached(UNINDEXED)?;
-        let lines = unindexed
-            .query_map(params![after, limit], line)?
-            .collect::<rusqlite::Result<Vec<_>>>()?;
+        let after = conn.one_row(DONE, [], |row| row.get(0))?;
+        let lines = conn.rows(UNINDEXED, params![after, limit], line)?;
         Ok((!lines.is_empty()).then_some(Self { after, lines }))
     }
 
     /// Writes them, unless another process has done so meanwhile; gives how many.
     pub(crate) fn write(&self, tx: &mut Tx<'_>) -> Result<u32> {
-        let done: i64 = tx
-            .conn
-            .prepare_cached(DONE)?
-            .query_row([], |row| row.get(0))?;
+        let done: i64 = tx.one_row(DONE, [], |row| row.get(0))?;
         let Some(last) = self.lines.last().filter(|_| done == self.after) else {
             return Ok(0);
         };
@@ -96,9 +91,7 @@ impl IndexBatch {
         for (world, (lines, words)) in volumes {
             count.execute(params![world, lines, words])?;
         }
-        tx.conn
-            .prepare_cached("UPDATE words_done SET seq = ?1")?
-            .execute(params![last.seq])?;
+        tx.run("UPDATE words_done SET seq = ?1", params![last.seq])?;
         Ok(u32::try_from(self.lines.len()).unwrap_or(u32::MAX))
     }
 }
@@ -123,11 +116,8 @@ fn line(row: &Row<'_>) -> rusqlite::Result<UnindexedLine> {
 
 /// When the oldest message that is not indexed was said, in microseconds.
 pub(crate) fn unindexed_since(conn: &Connection) -> Result<Option<i64>> {
-    let done: i64 = conn.prepare_cached(DONE)?.query_row([], |row| row.get(0))?;
-    Ok(conn
-        .prepare_cached(NEXT)?
-        .query_row(params![done], |row| row.get(0))
-        .optional()?)
+    let done: i64 = conn.one_row(DONE, [], |row| row.get(0))?;
+    conn.row(NEXT, params![done], |row| row.get(0))
 }
 
 /// How many lines of a world have each of these words.
@@ -149,15 +139,12 @@ pub(crate) fn counted(conn: &Connection, world: i64, words: &[String]) -> Result
 
 /// How much of a world is indexed.
 pub(crate) fn volume(conn: &Connection, world: i64) -> Result<Volume> {
-    let found = conn
-        .prepare_cached(VOLUME)?
-        .query_row(params![world], |row| {
-            Ok(Volume {
-                lines: row.get::<_, i64>(0)?.unsigned_abs(),
-                words: row.get::<_, i64>(1)?.unsigned_abs(),
-            })
+    let found = conn.row(VOLUME, params![world], |row| {
+        Ok(Volume {
+            lines: row.get::<_, i64>(0)?.unsigned_abs(),
+            words: row.get::<_, i64>(1)?.unsigned_abs(),
         })
-        .optional()?;
+    })?;
     Ok(found.unwrap_or_default())
 }
 
@@ -186,15 +173,14 @@ impl Matcher {
         (from, before): (i64, i64),
         limit: u32,
     ) -> Result<Vec<IndexHit>> {
-        let mut matching = conn.prepare_cached(&matching_query())?;
-        let hits = matching.query_map(params![self.0, before, from, limit], |row| {
+        let values = params![self.0, before, from, limit];
+        conn.rows(&matching_query(), values, |row| {
             Ok(IndexHit {
                 seq: row.get(MESSAGE_SEQ)?,
                 audience: codec::names(row, MESSAGE_AUDIENCE)?,
                 message: codec::message(row, MessageContext::read(row, MESSAGE_COLUMNS)?)?,
             })
-        })?;
-        Ok(hits.collect::<rusqlite::Result<_>>()?)
+        })
     }
 }
 

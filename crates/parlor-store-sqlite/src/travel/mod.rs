@@ -8,6 +8,7 @@ use crate::core::commit::{MOVED, bytes, send_one};
 use crate::core::outbox::EncodedRow;
 use crate::core::pacing;
 use crate::fault::{Fault, Result};
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
 use async_trait::async_trait;
@@ -82,12 +83,9 @@ pub(crate) fn holds(
         return Ok(false);
     }
     if let Some(id) = arrives {
-        let found = conn
-            .prepare_cached(STATE)?
-            .query_row(params![bytes(&id.0)], |row| {
-                Ok((codec::read_move_state(row, 0)?, codec::uuid(row, 1)?))
-            })
-            .optional()?;
+        let found = conn.row(STATE, params![bytes(&id.0)], |row| {
+            Ok((codec::read_move_state(row, 0)?, codec::uuid(row, 1)?))
+        })?;
         if found != Some((MoveState::Sent, run.0)) {
             return Ok(false);
         }
@@ -114,7 +112,7 @@ pub(crate) fn holds(
 
 /// True when there is a move of this id.
 fn is_made(conn: &Connection, id: &EventId) -> Result<bool> {
-    Ok(conn.prepare_cached(STATE)?.exists(params![bytes(&id.0)])?)
+    conn.exists(STATE, params![bytes(&id.0)])
 }
 
 /// True when the place that a move goes to has room, also with those moves of the same step that come before.
@@ -128,9 +126,9 @@ fn has_room(
         return Ok(true);
     };
     let to = &new.made.to.slug;
-    let there: u32 = conn
-        .prepare_cached(CROWD)?
-        .query_row(params![world, to.as_str(), bytes(&run.0)], |row| row.get(0))?;
+    let there: u32 = conn.one_row(CROWD, params![world, to.as_str(), bytes(&run.0)], |row| {
+        row.get(0)
+    })?;
     let before = before.iter().filter(|other| other.new.made.to.slug == *to);
     let before: usize = before.map(|other| other.new.travellers.len()).sum();
     let free = usize::try_from(room.saturating_sub(there)).unwrap_or(usize::MAX);
@@ -147,10 +145,8 @@ pub(crate) fn travel(
     moves: &[EncodedMove],
 ) -> Result<()> {
     if let Some(id) = arrives {
-        let mut made: Move = tx
-            .conn
-            .prepare_cached(ARRIVE)?
-            .query_row(params![bytes(&id.0), at], |row| codec::read_move(row, 0))?;
+        let mut made: Move =
+            tx.one_row(ARRIVE, params![bytes(&id.0), at], |row| codec::json(row, 0))?;
         let mut receive = tx.conn.prepare_cached(RECEIVE)?;
         for character in &made.characters {
             receive.execute(params![world, character.slug.as_str(), bytes(&id.0), at])?;
@@ -171,52 +167,47 @@ fn set_out(tx: &mut Tx<'_>, world: i64, run: RunId, moving: &EncodedMove) -> Res
     let at = codec::micros(made.sent_at);
     for traveller in &moving.new.travellers {
         let who = traveller.slug.as_str();
-        let nth: i64 = tx.conn.prepare_cached(LEAVE)?.query_row(
-            params![
-                world,
-                who,
-                made.to.slug.as_str(),
-                bytes(&made.id.0),
-                traveller.tired,
-                at
-            ],
-            |row| row.get(0),
-        )?;
-        tx.conn
-            .prepare_cached(INSERT_TRAVELLER)?
-            .execute(params![bytes(&run.0), who, nth, seq])?;
+        let values = params![
+            world,
+            who,
+            made.to.slug.as_str(),
+            bytes(&made.id.0),
+            traveller.tired,
+            at
+        ];
+        let nth: i64 = tx.one_row(LEAVE, values, |row| row.get(0))?;
+        tx.run(INSERT_TRAVELLER, params![bytes(&run.0), who, nth, seq])?;
     }
     log(tx, world, at, &moving.json)
 }
 
 fn insert(tx: &Tx<'_>, world: i64, made: &Move, json: &str) -> Result<i64> {
-    tx.conn.prepare_cached(INSERT_MOVE)?.execute(params![
+    let values = params![
         bytes(&made.id.0),
         world,
         bytes(&made.run.0),
         codec::move_state(made.state),
         codec::moved_by(made.by),
         json,
-    ])?;
+    ];
+    tx.run(INSERT_MOVE, values)?;
     Ok(tx.conn.last_insert_rowid())
 }
 
 fn log(tx: &mut Tx<'_>, world: i64, at: i64, json: &str) -> Result<()> {
     let change = tx.next_change()?;
-    tx.conn
-        .prepare_cached(
-            "INSERT INTO happenings (seq, kind, world, at, moved) VALUES (?1, ?2, ?3, ?4, ?5)",
-        )?
-        .execute(params![change, MOVED, world, at, json])?;
+    tx.run(
+        "INSERT INTO happenings (seq, kind, world, at, moved) VALUES (?1, ?2, ?3, ?4, ?5)",
+        params![change, MOVED, world, at, json],
+    )?;
     Ok(())
 }
 
 /// The world's run: id, number, when it began.
 fn current(conn: &Connection, world: i64) -> Result<Option<(RunId, i64, i64)>> {
-    let run = conn.prepare_cached(RUN)?.query_row(params![world], |row| {
+    conn.row(RUN, params![world], |row| {
         Ok((RunId(codec::uuid(row, 0)?), row.get(1)?, row.get(2)?))
-    });
-    Ok(run.optional()?)
+    })
 }
 
 #[async_trait]
@@ -267,9 +258,7 @@ impl Journeys for SqliteStore {
         let world = world.clone();
         self.read("look who is where", move |conn| {
             in_run(conn, &world, Vec::new, |conn, world, run| {
-                let mut crowds = conn.prepare_cached(CROWDS)?;
-                let people = crowds.query_map(params![world, bytes(&run.0)], whereabouts)?;
-                let people = people.collect::<rusqlite::Result<Vec<_>>>()?;
+                let people = conn.rows(CROWDS, params![world, bytes(&run.0)], whereabouts)?;
                 Ok(gather(people, named))
             })
         })
@@ -286,8 +275,7 @@ impl Journeys for SqliteStore {
                 || None,
                 |conn, world, run| {
                     let asked = params![world, bytes(&run.0), character.as_str()];
-                    let mut find = conn.prepare_cached(&find)?;
-                    Ok(find.query_row(asked, whereabouts).optional()?)
+                    conn.row(&find, asked, whereabouts)
                 },
             )
         })
@@ -304,11 +292,7 @@ impl Journeys for SqliteStore {
     ) -> PortResult<Page<Move>> {
         let (world, character) = (world.clone(), character.clone());
         self.read("read a journey", move |conn| {
-            let none = || Page {
-                items: Vec::new(),
-                next: None,
-            };
-            in_run(conn, &world, none, |conn, world, _| {
+            in_run(conn, &world, Page::empty, |conn, world, _| {
                 past::journey(conn, (world, &character), runs, after, limit)
             })
         })
@@ -369,12 +353,11 @@ fn in_run<T>(
 
 fn place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
     let mut record = PlaceRecord::default();
-    let standing = conn
-        .prepare_cached("SELECT id, paused, pace FROM worlds WHERE name = ?1")?
-        .query_row(params![request.world.as_str()], |row| {
-            Ok((row.get::<_, i64>(0)?, row.get(1)?, pacing::pace(row, 2)?))
-        })
-        .optional()?;
+    let standing = conn.row(
+        "SELECT id, paused, pace FROM worlds WHERE name = ?1",
+        params![request.world.as_str()],
+        |row| Ok((row.get::<_, i64>(0)?, row.get(1)?, pacing::pace(row, 2)?)),
+    )?;
     let Some((world, paused, pace)) = standing else {
         return Ok(record);
     };
@@ -384,10 +367,11 @@ fn place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
     };
     record.run = Some(run);
     if let Some(id) = &request.arrival {
-        let made = conn
-            .prepare_cached("SELECT id, data, state, arrived_at FROM moves WHERE id = ?1")?
-            .query_row(params![bytes(&id.0)], read_move)
-            .optional()?;
+        let made = conn.row(
+            "SELECT id, data, state, arrived_at FROM moves WHERE id = ?1",
+            params![bytes(&id.0)],
+            read_move,
+        )?;
         record.arrival = made.as_ref().map(|made| made.state);
         record.relieved =
             record.arrival == Some(MoveState::Sent) && is_made(conn, &Move::onward_id(*id))?;
@@ -430,7 +414,7 @@ fn here(row: &Row<'_>, arriving: bool) -> rusqlite::Result<Occupant> {
 
 /// A move from the columns data, state and arrived_at, which begin at the second.
 fn read_move(row: &Row<'_>) -> rusqlite::Result<Move> {
-    let made: Move = codec::read_move(row, 1)?;
+    let made: Move = codec::json(row, 1)?;
     let arrived: Option<i64> = row.get(3)?;
     Ok(Move {
         state: codec::read_move_state(row, 2)?,
@@ -463,28 +447,25 @@ fn begin(tx: &mut Tx<'_>, run: &NewTravelRun, sends: &[EncodedRow]) -> Result<bo
     let world = tx.world(run.world.as_str())?;
     let at = codec::micros(run.at);
     let number = current(tx.conn, world)?.map_or(1, |(_, number, _)| number + 1);
-    let begun = tx
-        .conn
-        .prepare_cached(
-            "INSERT INTO journey_runs (world, number, id, at) VALUES (?1, ?2, ?3, ?4)
-             ON CONFLICT (id) DO NOTHING",
-        )?
-        .execute(params![world, number, bytes(&run.id.0), at])?;
+    let begun = tx.run(
+        "INSERT INTO journey_runs (world, number, id, at) VALUES (?1, ?2, ?3, ?4)
+         ON CONFLICT (id) DO NOTHING",
+        params![world, number, bytes(&run.id.0), at],
+    )?;
     if begun == 0 {
         return Ok(false);
     }
     // Who has left the cast is nowhere.
-    tx.conn
-        .prepare_cached("DELETE FROM whereabouts WHERE world = ?1")?
-        .execute(params![world])?;
+    tx.run("DELETE FROM whereabouts WHERE world = ?1", params![world])?;
     for (character, place) in &run.cast {
-        tx.conn.prepare_cached(PLACE_ALL)?.execute(params![
+        let values = params![
             world,
             character.as_str(),
             bytes(&run.id.0),
             place.as_str(),
             at
-        ])?;
+        ];
+        tx.run(PLACE_ALL, values)?;
     }
     for made in &run.starts {
         let json = json(made);

@@ -3,9 +3,10 @@
 use super::{MOVE, current, read_move};
 use crate::core::commit::bytes;
 use crate::fault::Result;
+use crate::statements::Statements;
 use parlor_model::{Move, RunId, Slug};
 use parlor_ports::page::{Cursor, Page};
-use parlor_ports::travel::{PastRequest, RunFilter};
+use parlor_ports::travel::{PastRequest, RunFilter, within_run};
 use rusqlite::{Connection, Row, params};
 use std::collections::BTreeMap;
 
@@ -24,22 +25,8 @@ pub(super) fn journey(
     let latest = current(conn, world)?.map_or(0, |(_, number, _)| number);
     let after = match runs {
         RunFilter::All => after,
-        RunFilter::Latest if after.major == latest || after.major == 0 => Cursor {
-            major: latest,
-            ..after
-        },
-        RunFilter::Latest => Cursor {
-            major: latest,
-            minor: 0,
-        },
+        RunFilter::Latest => within_run(after, latest),
     };
-    let mut list = conn.prepare_cached(
-        "SELECT t.nth, m.data, m.state, m.arrived_at, r.number FROM journey_runs AS r
-         JOIN travellers AS t ON t.run = r.id AND t.character = ?2
-         JOIN moves AS m ON m.seq = t.move
-         WHERE r.world = ?1 AND r.number >= ?3 AND (r.number > ?3 OR t.nth > ?4)
-         ORDER BY r.number, t.nth LIMIT ?5 + 1",
-    )?;
     let cursor = |row: &Row<'_>| -> rusqlite::Result<Cursor> {
         Ok(Cursor {
             major: row.get(4)?,
@@ -47,19 +34,16 @@ pub(super) fn journey(
         })
     };
     let asked = params![world, character.as_str(), after.major, after.minor, limit];
-    let rows = list.query_map(asked, |row| Ok((cursor(row)?, read_move(row)?)))?;
-    Ok(page(rows.collect::<rusqlite::Result<_>>()?, limit))
-}
-
-fn page(mut rows: Vec<(Cursor, Move)>, limit: u32) -> Page<Move> {
-    let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-    let more = rows.len() > limit;
-    rows.truncate(limit);
-    let last = rows.last().map(|(cursor, _)| *cursor);
-    Page {
-        items: rows.into_iter().map(|(_, made)| made).collect(),
-        next: last.filter(|_| more),
-    }
+    let rows = conn.rows(
+        "SELECT t.nth, m.data, m.state, m.arrived_at, r.number FROM journey_runs AS r
+         JOIN travellers AS t ON t.run = r.id AND t.character = ?2
+         JOIN moves AS m ON m.seq = t.move
+         WHERE r.world = ?1 AND r.number >= ?3 AND (r.number > ?3 OR t.nth > ?4)
+         ORDER BY r.number, t.nth LIMIT ?5 + 1",
+        asked,
+        |row| Ok((cursor(row)?, read_move(row)?)),
+    )?;
+    Ok(Page::of_items(rows, limit))
 }
 
 /// Moves that left the place, and those of each of the people, each once, oldest first.

@@ -2,7 +2,8 @@
 
 use super::rows;
 use crate::codec;
-use crate::fault::{Fault, Result};
+use crate::fault::Result;
+use crate::statements::Statements;
 use crate::writer::Tx;
 use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
@@ -11,7 +12,7 @@ use parlor_ports::accounts::{
     ENDED_FOR, EndedGrants, GRANTS_MAX, Grant, GrantFilter, GrantKind, KEY_SILENCE_MAX, KeyDigest,
     PUBLIC_KEYS_MAX, PublicKey, RotateResult,
 };
-use rusqlite::{Connection, OptionalExtension, Row, params};
+use rusqlite::{Connection, Row, params};
 use uuid::Uuid;
 
 const ADD: &str = "INSERT INTO grants (id, account, cookie, digest, created_at, expires_at, device)
@@ -46,7 +47,7 @@ pub(super) fn add(
     now: DateTime<Utc>,
 ) -> Result<bool> {
     let who = grant.account.0.as_bytes();
-    let added = tx.conn.prepare_cached(ADD)?.execute(params![
+    let values = params![
         grant.id.as_bytes(),
         who,
         grant.kind == GrantKind::Cookie,
@@ -54,12 +55,11 @@ pub(super) fn add(
         codec::micros(grant.created_at),
         codec::micros(grant.expires_at),
         grant.device,
-    ])?;
+    ];
+    let added = tx.run(ADD, values)?;
     if added > 0 {
-        let mut prune = tx.conn.prepare_cached(PRUNE)?;
-        prune.execute(params![who, codec::micros(now), GRANTS_MAX])?;
-        let mut forget = tx.conn.prepare_cached(FORGET_ENDED)?;
-        forget.execute(params![ENDED_FOR.num_seconds()])?;
+        tx.run(PRUNE, params![who, codec::micros(now), GRANTS_MAX])?;
+        tx.run(FORGET_ENDED, params![ENDED_FOR.num_seconds()])?;
     }
     Ok(added > 0)
 }
@@ -73,22 +73,14 @@ pub(super) fn rotate(
 ) -> Result<RotateResult> {
     let (id, now) = (id.as_bytes(), codec::micros(now));
     let whose = |row: &Row<'_>| codec::uuid(row, 0).map(AccountId);
-    let rotated = tx
-        .conn
-        .prepare_cached(ROTATE)?
-        .query_row(params![id, old, new, now], whose)
-        .optional()?;
+    let rotated = tx.row(ROTATE, params![id, old, new, now], whose)?;
     if let Some(account) = rotated {
         let account = rows::find(tx.conn, account)?;
         return Ok(account.map_or(RotateResult::Unknown, |account| {
             RotateResult::Rotated(Box::new(account))
         }));
     }
-    let stolen = tx
-        .conn
-        .prepare_cached(END_STOLEN)?
-        .query_row(params![id, now], whose)
-        .optional()?;
+    let stolen = tx.row(END_STOLEN, params![id, now], whose)?;
     Ok(stolen.map_or(RotateResult::Unknown, RotateResult::Reused))
 }
 
@@ -97,23 +89,17 @@ pub(super) fn find(
     id: Uuid,
     now: DateTime<Utc>,
 ) -> Result<Option<(Grant, KeyDigest, Account)>> {
-    let mut find = conn.prepare_cached(FIND)?;
-    let found = find.query_row(params![id.as_bytes(), codec::micros(now)], |row| {
+    conn.row(FIND, params![id.as_bytes(), codec::micros(now)], |row| {
         Ok((grant(row)?, KeyDigest(row.get(6)?), rows::account(row, 7)?))
-    });
-    Ok(found.optional()?)
+    })
 }
 
 pub(super) fn list(conn: &Connection, id: AccountId) -> Result<Vec<Grant>> {
-    let mut list = conn.prepare_cached(LIST)?;
-    let found = list.query_map(params![id.0.as_bytes(), GRANTS_MAX], grant)?;
-    found.map(|row| row.map_err(Fault::from)).collect()
+    conn.rows(LIST, params![id.0.as_bytes(), GRANTS_MAX], grant)
 }
 
 pub(super) fn end(tx: &mut Tx<'_>, id: Uuid) -> Result<()> {
-    tx.conn
-        .prepare_cached(END)?
-        .execute(params![id.as_bytes()])?;
+    tx.run(END, params![id.as_bytes()])?;
     Ok(())
 }
 
@@ -122,8 +108,7 @@ pub(super) fn end_some(tx: &mut Tx<'_>, account: AccountId, which: GrantFilter) 
         GrantFilter::One(id) => (END_OWN, id),
         GrantFilter::Others(id) => (END_OTHERS, id),
     };
-    let mut end = tx.conn.prepare_cached(end)?;
-    Ok(end.execute(params![account.0.as_bytes(), id.as_bytes()])? as u64)
+    Ok(tx.run(end, params![account.0.as_bytes(), id.as_bytes()])? as u64)
 }
 
 /// There is one writer, so they are there in the order of their numbers.
@@ -144,17 +129,15 @@ pub(super) fn ended(conn: &Connection, after: u64) -> Result<EndedGrants> {
 }
 
 pub(super) fn publish(tx: &mut Tx<'_>, key: PublicKey, now: DateTime<Utc>) -> Result<()> {
-    let mut publish = tx.conn.prepare_cached(PUBLISH)?;
-    publish.execute(params![key.0, codec::micros(now)])?;
-    let mut forget = tx.conn.prepare_cached(FORGET)?;
-    forget.execute(params![codec::micros(now - KEY_SILENCE_MAX)])?;
+    tx.run(PUBLISH, params![key.0, codec::micros(now)])?;
+    tx.run(FORGET, params![codec::micros(now - KEY_SILENCE_MAX)])?;
     Ok(())
 }
 
 pub(super) fn keys(conn: &Connection) -> Result<Vec<PublicKey>> {
-    let mut list = conn.prepare_cached(KEYS)?;
-    let found = list.query_map(params![PUBLIC_KEYS_MAX], |row| row.get(0).map(PublicKey))?;
-    found.map(|row| row.map_err(Fault::from)).collect()
+    conn.rows(KEYS, params![PUBLIC_KEYS_MAX], |row| {
+        row.get(0).map(PublicKey)
+    })
 }
 
 fn grant(row: &Row<'_>) -> rusqlite::Result<Grant> {

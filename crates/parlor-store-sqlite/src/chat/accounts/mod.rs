@@ -7,7 +7,8 @@ use crate::chat::catalogue;
 use crate::chat::sessions;
 use crate::codec;
 use crate::companions::runs;
-use crate::fault::{Fault, Result};
+use crate::fault::Result;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
@@ -19,7 +20,7 @@ use parlor_ports::accounts::{
     AccountStore, CreateResult, EndedGrants, Grant, GrantFilter, KeyDigest, NETWORKS_MAX,
     PasswordHash, Payment, PaymentResult, PublicKey, RotateResult,
 };
-use rusqlite::{OptionalExtension, params};
+use rusqlite::{Row, params};
 use uuid::Uuid;
 
 const CREATE: &str = "INSERT INTO accounts
@@ -68,17 +69,18 @@ impl AccountStore for SqliteStore {
     ) -> PortResult<CreateResult> {
         let (account, password) = (account.clone(), password.0.clone());
         self.write("make an account", move |tx| {
-            let made = tx.conn.prepare_cached(CREATE)?.execute(params![
+            let values = params![
                 account.id.0.as_bytes(),
                 account.username.as_str(),
                 account.username.folded(),
                 account.name,
                 account.role == AccountRole::Admin,
-                rows::whole(account.coins),
+                codec::integer(account.coins),
                 password,
                 codec::micros(account.created_at),
                 account.last_login_at.map(codec::micros),
-            ])?;
+            ];
+            let made = tx.run(CREATE, values)?;
             Ok(if made > 0 {
                 CreateResult::Created
             } else {
@@ -94,11 +96,9 @@ impl AccountStore for SqliteStore {
     ) -> PortResult<Option<(Account, PasswordHash)>> {
         let folded = username.folded();
         self.read("look for an account", move |conn| {
-            let mut find = conn.prepare_cached(NAMED)?;
-            let found = find.query_row(params![folded], |row| {
+            conn.row(NAMED, params![folded], |row| {
                 Ok((rows::account(row, 0)?, PasswordHash(row.get(7)?)))
-            });
-            Ok(found.optional()?)
+            })
         })
         .await
     }
@@ -111,9 +111,7 @@ impl AccountStore for SqliteStore {
     async fn accounts(&self, after: Option<&Username>, limit: u32) -> PortResult<Vec<Account>> {
         let after = after.map(Username::folded).unwrap_or_default();
         self.read("list accounts", move |conn| {
-            let mut list = conn.prepare_cached(LIST)?;
-            let found = list.query_map(params![after, limit], |row| rows::account(row, 0))?;
-            found.map(|row| row.map_err(Fault::from)).collect()
+            conn.rows(LIST, params![after, limit], |row| rows::account(row, 0))
         })
         .await
     }
@@ -127,13 +125,10 @@ impl AccountStore for SqliteStore {
         let network = network.map(|network| network.0);
         self.write("keep a signing in", move |tx| {
             let (who, now) = (id.0.as_bytes(), codec::micros(now));
-            let mut signed_in = tx.conn.prepare_cached(SIGNED_IN)?;
-            signed_in.execute(params![who, now])?;
+            tx.run(SIGNED_IN, params![who, now])?;
             if let Some(network) = network {
-                let mut know = tx.conn.prepare_cached(KNOW_NETWORK)?;
-                know.execute(params![who, network, now])?;
-                let mut forget = tx.conn.prepare_cached(FORGET_NETWORKS)?;
-                forget.execute(params![who, NETWORKS_MAX])?;
+                tx.run(KNOW_NETWORK, params![who, network, now])?;
+                tx.run(FORGET_NETWORKS, params![who, NETWORKS_MAX])?;
             }
             Ok(())
         })
@@ -143,9 +138,7 @@ impl AccountStore for SqliteStore {
     async fn networks(&self, username: &Username) -> PortResult<Vec<KeyDigest>> {
         let folded = username.folded();
         self.read("read known networks", move |conn| {
-            let mut list = conn.prepare_cached(NETWORKS)?;
-            let found = list.query_map(params![folded], |row| Ok(KeyDigest(row.get(0)?)))?;
-            found.map(|row| row.map_err(Fault::from)).collect()
+            conn.rows(NETWORKS, params![folded], |row| Ok(KeyDigest(row.get(0)?)))
         })
         .await
     }
@@ -153,16 +146,15 @@ impl AccountStore for SqliteStore {
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
         let name = name.to_owned();
         self.write("set the name of an account", move |tx| {
-            let mut set = tx.conn.prepare_cached(SET_NAME)?;
-            Ok(set.execute(params![id.0.as_bytes(), name])? > 0)
+            Ok(tx.run(SET_NAME, params![id.0.as_bytes(), name])? > 0)
         })
         .await
     }
 
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool> {
         self.write("set the role of an account", move |tx| {
-            let mut set = tx.conn.prepare_cached(SET_ROLE)?;
-            Ok(set.execute(params![id.0.as_bytes(), role == AccountRole::Admin])? > 0)
+            let values = params![id.0.as_bytes(), role == AccountRole::Admin];
+            Ok(tx.run(SET_ROLE, values)? > 0)
         })
         .await
     }
@@ -175,24 +167,21 @@ impl AccountStore for SqliteStore {
     ) -> PortResult<bool> {
         let password = password.0.clone();
         self.write("set a password", move |tx| {
-            let mut end = tx.conn.prepare_cached(END_OTHERS)?;
-            end.execute(params![id.0.as_bytes(), keep.as_ref().map(Uuid::as_bytes)])?;
-            let mut set = tx.conn.prepare_cached(SET_PASSWORD)?;
-            Ok(set.execute(params![id.0.as_bytes(), password])? > 0)
+            let values = params![id.0.as_bytes(), keep.as_ref().map(Uuid::as_bytes)];
+            tx.run(END_OTHERS, values)?;
+            Ok(tx.run(SET_PASSWORD, params![id.0.as_bytes(), password])? > 0)
         })
         .await
     }
 
     async fn delete_account(&self, id: AccountId) -> PortResult<bool> {
         self.write("delete an account", move |tx| {
-            let mut delete = tx.conn.prepare_cached(DELETE)?;
-            let deleted = delete.execute(params![id.0.as_bytes()])? > 0;
+            let deleted = tx.run(DELETE, params![id.0.as_bytes()])? > 0;
             sessions::delete(tx, id.0, None)?;
             catalogue::remove_all_of(tx, id.0)?;
             runs::forget_owner(tx.conn, id.0)?;
             for belongings in DELETE_BELONGINGS {
-                let mut delete = tx.conn.prepare_cached(belongings)?;
-                delete.execute(params![id.0.as_bytes()])?;
+                tx.run(belongings, params![id.0.as_bytes()])?;
             }
             tx.erase();
             Ok(deleted)
@@ -214,15 +203,7 @@ impl AccountStore for SqliteStore {
 
     async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>> {
         self.read("list payments", move |conn| {
-            let mut list = conn.prepare_cached(PAYMENTS)?;
-            let found = list.query_map(params![id.0.as_bytes(), limit], |row| {
-                Ok(Payment {
-                    key: row.get(0)?,
-                    coins: row.get(1)?,
-                    made_at: codec::time(row, 2)?,
-                })
-            })?;
-            found.map(|row| row.map_err(Fault::from)).collect()
+            conn.rows(PAYMENTS, params![id.0.as_bytes(), limit], payment)
         })
         .await
     }
@@ -301,24 +282,26 @@ fn pay(
     now: DateTime<Utc>,
 ) -> Result<PaymentResult> {
     let who = id.0.as_bytes();
-    let there_are = tx
-        .conn
-        .prepare_cached(COINS)?
-        .query_row(params![who], |row| row.get::<_, i64>(0))
-        .optional()?;
+    let there_are = tx.row(COINS, params![who], |row| row.get::<_, i64>(0))?;
     let Some(there_are) = there_are else {
         return Ok(PaymentResult::Nobody);
     };
-    if tx.conn.prepare_cached(IS_PAID)?.exists(params![who, key])? {
+    if tx.exists(IS_PAID, params![who, key])? {
         return Ok(PaymentResult::Before(there_are.unsigned_abs()));
     }
     let left = there_are.saturating_add(coins);
     if left < 0 {
         return Ok(PaymentResult::TooFew(there_are.unsigned_abs()));
     }
-    let mut pay = tx.conn.prepare_cached(PAY)?;
-    pay.execute(params![who, key, coins, codec::micros(now)])?;
-    let mut set = tx.conn.prepare_cached(SET_COINS)?;
-    set.execute(params![who, left])?;
+    tx.run(PAY, params![who, key, coins, codec::micros(now)])?;
+    tx.run(SET_COINS, params![who, left])?;
     Ok(PaymentResult::Now(left.unsigned_abs()))
+}
+
+pub(super) fn payment(row: &Row<'_>) -> rusqlite::Result<Payment> {
+    Ok(Payment {
+        key: row.get(0)?,
+        coins: row.get(1)?,
+        made_at: codec::time(row, 2)?,
+    })
 }

@@ -2,28 +2,23 @@
 
 use crate::codec;
 use crate::fault::Result;
+use crate::statements::Statements;
 use parlor_model::AccountId;
 use parlor_model::account::{Account, AccountRole, Username};
 use rusqlite::types::Type;
-use rusqlite::{Connection, Error, OptionalExtension, Row, params};
+use rusqlite::{Connection, Error, Row, params};
 
 const FIND: &str = "SELECT id, username, name, admin, coins, created_at, last_login_at
      FROM accounts WHERE id = ?1";
 
 /// The account with this id.
 pub(super) fn find(conn: &Connection, id: AccountId) -> Result<Option<Account>> {
-    let mut find = conn.prepare_cached(FIND)?;
-    let found = find.query_row(params![id.0.as_bytes()], |row| account(row, 0));
-    Ok(found.optional()?)
+    conn.row(FIND, params![id.0.as_bytes()], |row| account(row, 0))
 }
 
 /// Reads an account from the columns that begin at `at`.
 pub(super) fn account(row: &Row<'_>, at: usize) -> rusqlite::Result<Account> {
     let username: String = row.get(at + 1)?;
-    let last_login_at = match row.get::<_, Option<i64>>(at + 6)? {
-        Some(_) => Some(codec::time(row, at + 6)?),
-        None => None,
-    };
     Ok(Account {
         id: AccountId(codec::uuid(row, at)?),
         username: Username::new(username).map_err(|error| {
@@ -37,11 +32,6 @@ pub(super) fn account(row: &Row<'_>, at: usize) -> rusqlite::Result<Account> {
         },
         coins: row.get::<_, i64>(at + 4)?.unsigned_abs(),
         created_at: codec::time(row, at + 5)?,
-        last_login_at,
+        last_login_at: codec::optional_time(row, at + 6)?,
     })
-}
-
-/// Coins as a column.
-pub(super) fn whole(count: u64) -> i64 {
-    i64::try_from(count).unwrap_or(i64::MAX)
 }
