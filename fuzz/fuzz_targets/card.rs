@@ -1,6 +1,7 @@
 //! What is done with a hostile card: the fuzz target calls it, and `cargo test` does with a few
 //! thousand inputs.
 
+use parlor_import::card::read_card;
 use parlor_model::card::{Card, Greetings, into_png, lore, plain_picture};
 use parlor_model::dice::Dice;
 use parlor_model::{ConversationId, MessageKind, Prompt, PromptLine, Purpose};
@@ -19,17 +20,17 @@ pub(crate) fn card(bytes: &[u8]) {
 }
 
 fn use_card(bytes: &[u8]) {
-    let Ok(card) = Card::parse(bytes) else {
+    let Ok(card) = read_card(bytes) else {
         return;
     };
     assert!(!card.name().is_empty() && card.name().chars().count() <= 60);
     let card = Arc::new(card);
     speak(&card);
     let json = card.to_v3_json();
-    let again = Card::parse(json.as_bytes()).expect("what is written can be read");
+    let again = read_card(json.as_bytes()).expect("what is written can be read");
     assert_eq!(again.name(), card.name());
     let png = into_png(&plain_picture(), &card).expect("a picture of our own is whole");
-    let back = Card::parse(&png).expect("a card in a picture can be read");
+    let back = read_card(&png).expect("a card in a picture can be read");
     assert_eq!(back.to_v3_json(), again.to_v3_json());
 }
 

@@ -5,7 +5,7 @@ use parlor_dialect::grammar::Grammar;
 use parlor_dialect::markov::Markov;
 use parlor_dialect::replay::{Replay, ReplayLines};
 use parlor_dialect::template::Templates;
-use parlor_import::{ChatFormat, Collection, Messages, Pseudonyms, ReadOptions};
+use parlor_import::chat::{ChatFormat, Collection, Messages, Pseudonyms, ReadOptions};
 use parlor_model::dice::Dice;
 use parlor_model::{Character, MessageKind, Prompt, PromptLine, Purpose, Slug};
 use std::sync::Arc;

@@ -46,6 +46,7 @@ fn friends() -> Result<World, Box<dyn std::error::Error>> {
             .map(any)
             .into(),
         dialects: registry::vocabulary(),
+        ..Vocabulary::default()
     };
     let source = std::fs::read_to_string(dir.join("friends.toml"))?;
     let read = |path: &str| std::fs::read(dir.join(path)).map_err(|error| error.to_string());

@@ -17,14 +17,12 @@ mod cascade;
 mod check;
 mod comparison;
 mod crowd;
-mod edges;
 mod file;
 mod graph;
 mod named_files;
 mod outcome;
 mod plan;
 mod population;
-mod profiles;
 pub mod questions;
 pub mod report;
 mod run;
@@ -37,10 +35,7 @@ mod timeline;
 pub use cascade::{Cascade, Sharer};
 pub use check::{load, schema};
 pub use comparison::{Comparison, Measure, PairedDifference};
-pub use edges::{EdgeList, grouped};
-pub use file::{
-    ACCOUNTS_MAX, AccountState, Behaviour, GraphKind, OpinionRules, SharingRule, ThinkingPrice,
-};
+pub use file::{AccountState, Behaviour, GraphKind, OpinionRules, SharingRule, ThinkingPrice};
 pub use graph::Graph;
 pub use outcome::{
     CrowdEvent, CrowdEventKind, DecisionRecord, Deeds, Diet, OpinionSample, PostOutcome,
@@ -50,7 +45,6 @@ pub use plan::{
     AccountSelection, Condition, Correction, CrowdTrigger, Experiment, GraphPlan, Intervention,
     InterventionAction, Pick, PopulationGroup, Roster, Study, TrackedPost,
 };
-pub use profiles::Profiles;
 pub use run::TooMuch;
 pub use span::millis;
 pub use statistics::MeanEstimate;

@@ -1,7 +1,7 @@
 //! The files that an experiment names, each read once, and what is found in them.
 
-use crate::edges::EdgeList;
-use crate::profiles::{LineFinding, Profiles};
+use parlor_import::network::EdgeList;
+use parlor_import::profiles::{LineFinding, Profiles};
 use parlor_model::encoding;
 use parlor_model::world::check::FileProblem;
 use std::cell::RefCell;

@@ -1,10 +1,10 @@
 //! An experiment, checked: every name that it uses exists, every number is in range.
 
-use crate::edges::EdgeList;
 use crate::file::{Behaviour, GraphKind};
-use crate::profiles::Profiles;
 use crate::questions::{Participants, Survey, Thinking};
 use parlor_engine::mechanics::feed::Feed;
+use parlor_import::network::EdgeList;
+use parlor_import::profiles::Profiles;
 use parlor_model::Slug;
 use serde::Serialize;
 use serde_json::Value;
@@ -293,7 +293,7 @@ impl Experiment {
     }
 
     /// What a file says of an account.
-    pub(crate) fn profile(&self, account: u32) -> Option<&crate::profiles::AccountProfile> {
+    pub(crate) fn profile(&self, account: u32) -> Option<&parlor_import::profiles::AccountProfile> {
         self.roster
             .as_ref()?
             .profiles

@@ -111,6 +111,7 @@ impl Scenario {
         let vocabulary = Vocabulary {
             mechanics: parlor_engine::mechanics::vocabulary(),
             dialects: parlor_dialect::registry::vocabulary(),
+            cards: parlor_import::card::READERS,
         };
         let read = |file: &str| {
             std::fs::read(self.source_dir.join(file)).map_err(|error| error.to_string())

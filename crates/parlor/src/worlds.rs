@@ -16,11 +16,12 @@ static BUNDLED: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../worlds");
 /// Largest world file that is read at all; the check refuses smaller ones, with a better message.
 const FILE_BYTES_MAX: u64 = 64 << 20;
 
-/// What the world file may name: the mechanics of the engine and the dialects of this program.
+/// What the world file may name: the mechanics of the engine, the dialects of this program, and cards.
 pub(crate) fn vocabulary() -> Vocabulary {
     Vocabulary {
         mechanics: parlor_engine::mechanics::vocabulary(),
         dialects: parlor_dialect::registry::vocabulary(),
+        cards: parlor_import::card::READERS,
     }
 }
 

@@ -12,7 +12,7 @@ mod index;
 
 use async_trait::async_trait;
 use index::LineIndex;
-use parlor_import::{ImportError, Messages, ReadOptions};
+use parlor_import::chat::{ImportError, Messages, ReadOptions};
 use parlor_model::dice::Roll;
 use parlor_model::text::{shorten, tidy};
 use parlor_model::{Prompt, Purpose};

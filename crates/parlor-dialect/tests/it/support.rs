@@ -75,6 +75,7 @@ pub(crate) fn load_with(
             .map(any)
             .into(),
         dialects: registry::vocabulary(),
+        ..Vocabulary::default()
     };
     check::load(source, "world.toml", &vocabulary, read)
 }

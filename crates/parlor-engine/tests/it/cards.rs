@@ -17,7 +17,7 @@ fn marla() -> Character {
             { "keys": ["harpoon"], "content": "Never speak of it.", "enabled": true, "insertion_order": 2 },
         ] },
     }});
-    let card = Arc::new(Card::parse(card.to_string().as_bytes()).unwrap());
+    let card = Arc::new(Card::from_json(card.to_string().as_bytes()).unwrap());
     Character {
         dialect: "d".into(),
         ..card.character(Slug::new("marla-quince").unwrap())

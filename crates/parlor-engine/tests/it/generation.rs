@@ -35,6 +35,7 @@ fn world(mechanics: &str) -> World {
     let vocabulary = Vocabulary {
         mechanics: mechanics::vocabulary(),
         dialects: Vec::new(),
+        ..Vocabulary::default()
     };
     load(&file, "den.toml", &vocabulary, &|_| {
         Err("no files".to_owned())
@@ -381,6 +382,7 @@ fn companions_of_people_are_not_for_everybody_to_see() {
     let vocabulary = Vocabulary {
         mechanics: mechanics::vocabulary(),
         dialects: Vec::new(),
+        ..Vocabulary::default()
     };
     let none = |_: &str| Err("no files".to_owned());
     let problems = load(&file, "den.toml", &vocabulary, &none).unwrap_err();
@@ -401,6 +403,7 @@ fn tastes_choose_topics_cl88() {
     let vocabulary = Vocabulary {
         mechanics: mechanics::vocabulary(),
         dialects: Vec::new(),
+        ..Vocabulary::default()
     };
     let world = load(&file, "den.toml", &vocabulary, &|_| {
         Err("no files".to_owned())

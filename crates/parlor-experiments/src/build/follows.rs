@@ -1,9 +1,9 @@
 //! Who follows whom, and whether such a graph can be.
 
 use super::{Builder, Mistake};
-use crate::edges::FOLLOWS_MAX;
 use crate::file::GraphKind;
 use crate::plan::GraphPlan;
+use parlor_import::network::FOLLOWS_MAX;
 
 impl Builder<'_> {
     pub(super) fn follows(&mut self) -> GraphPlan {

@@ -3,7 +3,7 @@
 use super::{Builder, Mistake};
 use crate::file::GroupTable;
 use crate::plan::{Experiment, PopulationGroup, Roster};
-use crate::profiles::{LineFinding, plain_name};
+use parlor_import::profiles::{LineFinding, plain_name};
 use parlor_model::world::check::suggest;
 use std::collections::BTreeSet;
 

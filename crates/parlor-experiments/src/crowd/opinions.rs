@@ -4,7 +4,7 @@
 use crate::file::OpinionRules;
 use crate::outcome::OpinionSample;
 use crate::plan::Experiment;
-use crate::profiles::plain_name;
+use parlor_import::profiles::plain_name;
 use parlor_model::Dice;
 
 /// From here on an opinion counts as for or against.

@@ -9,13 +9,12 @@ pub use questions::{AccountState, ThinkingPrice};
 pub(super) use questions::{ParticipantsTable, QuestionTable, SurveyTable, ThinkingTable};
 
 use parlor_engine::mechanics::feed::Feed;
+use parlor_import::network::ACCOUNTS_MAX;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// Largest population.
-pub const ACCOUNTS_MAX: u32 = 1_000_000;
 /// `$id` of the schema.
 const SCHEMA_ID: &str = "urn:parlor:experiment.schema.json";
 

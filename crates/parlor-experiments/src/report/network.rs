@@ -5,10 +5,10 @@
 )]
 
 use super::{COLOURS, colour, figure, key};
-use crate::edges::grouped;
 use crate::graph::Graph;
 use crate::tables::FinishedRun;
 use foldhash::HashMap;
+use parlor_model::text::grouped;
 use quick_xml::escape::escape;
 use std::f64::consts::TAU;
 

@@ -12,7 +12,8 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use parlor_model::card::{Card, Media, limits};
+use parlor_import::card::read_card;
+use parlor_model::card::{Media, limits};
 use parlor_model::session::character_id;
 use parlor_model::world::Objection;
 use parlor_model::{Character, Origin, Slug, World};
@@ -108,7 +109,7 @@ async fn import(
     let bytes = read_body(request, most).await?;
     casts_change(&app)?;
     // A large card takes a while to unpack.
-    let read = tokio::task::spawn_blocking(move || Card::parse(&bytes)).await;
+    let read = tokio::task::spawn_blocking(move || read_card(&bytes)).await;
     let card = read
         .map_err(|_| Problem::internal())?
         .map_err(|error| Problem::malformed("invalid_card", error.to_string()))?;

@@ -1,7 +1,7 @@
 //! Chats of other programs, and each reader against a file that is written here.
 
 use chrono::{DateTime, NaiveDateTime};
-use parlor_import::{ChatFormat, Messages, ReadOptions, slack_users};
+use parlor_import::chat::{ChatFormat, Messages, ReadOptions, slack_users};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::{Value, json};

@@ -1,6 +1,6 @@
 //! Exports in the forms that their programs write, and in forms that nobody should write (RC-19).
 
-use parlor_import::{
+use parlor_import::chat::{
     ChatFormat, Collection, ExportMessage, ImportError, Messages, Pseudonyms, ReadOptions, Skips,
 };
 

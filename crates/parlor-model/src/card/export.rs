@@ -3,7 +3,7 @@
 use super::lore::{forms, without_decorators};
 use super::members::Members;
 use super::picture::BASE64;
-use super::{Card, CardError, CardFields, Version, png};
+use super::{Card, CardError, CardFields, TEXTS_V1, Version, png};
 use crate::world::Character;
 use base64::Engine as _;
 use serde_json::json;
@@ -11,15 +11,6 @@ use std::sync::Arc;
 
 /// Lists that version 2 or 3 requires.
 const LISTS: [&str; 3] = ["alternate_greetings", "group_only_greetings", "tags"];
-/// Texts that version 1 has.
-const TEXTS_V1: [&str; 6] = [
-    "name",
-    "description",
-    "personality",
-    "scenario",
-    "first_mes",
-    "mes_example",
-];
 /// Texts that version 2 requires.
 const TEXTS: [&str; 11] = [
     "name",
@@ -107,7 +98,7 @@ impl Card {
             data.put("creator_notes", &notes);
         }
         let mut card = self.enveloped("chara_card_v2", "2.0", &data);
-        for key in TEXTS_V1 {
+        for key in std::iter::once("name").chain(TEXTS_V1) {
             card.put_missing(key, &data.text(key));
         }
         card.to_json()

@@ -12,7 +12,7 @@ use serde_json::value::RawValue;
 /// The members of an object, in their order.
 #[derive(Debug, Clone, Default, Serialize, serde::Deserialize)]
 #[serde(transparent)]
-pub(super) struct Members(IndexMap<String, Box<RawValue>>);
+pub struct Members(IndexMap<String, Box<RawValue>>);
 
 impl PartialEq for Members {
     fn eq(&self, other: &Self) -> bool {
@@ -35,7 +35,10 @@ impl Members {
     }
 
     /// Reads an object, the objects of a list, or one object a line (JSON Lines).
-    pub(super) fn parse_all(text: &str) -> Result<Vec<Self>, CardError> {
+    ///
+    /// # Errors
+    /// [`CardError::Json`] when it is no JSON, or nested too deep.
+    pub fn parse_all(text: &str) -> Result<Vec<Self>, CardError> {
         check_depth(text)?;
         let wrong = |error: serde_json::Error| CardError::Json(error.to_string());
         if text.trim_start().starts_with('[') {
@@ -54,12 +57,15 @@ impl Members {
         Ok(objects)
     }
 
-    pub(super) fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
+    /// The value under this key, if it is of this type.
+    #[must_use]
+    pub fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
         serde_json::from_str(self.0.get(key)?.get()).ok()
     }
 
     /// A text; a number or a truth value as it is written; else empty.
-    pub(super) fn text(&self, key: &str) -> String {
+    #[must_use]
+    pub fn text(&self, key: &str) -> String {
         match self.0.get(key).map(|raw| raw.get()) {
             Some(raw) if raw.starts_with('"') => serde_json::from_str(raw).unwrap_or_default(),
             Some(raw) if raw != "null" && !raw.starts_with(['{', '[']) => raw.to_owned(),
@@ -80,7 +86,8 @@ impl Members {
     }
 
     /// The texts of a list, or the one text that stands in its place.
-    pub(super) fn text_or_texts(&self, key: &str, max: usize) -> Vec<String> {
+    #[must_use]
+    pub fn text_or_texts(&self, key: &str, max: usize) -> Vec<String> {
         let one = self.text(key);
         if one.is_empty() {
             self.texts(key, max)
@@ -90,7 +97,8 @@ impl Members {
     }
 
     /// The objects of a list, or of an object that has them by number or name; at most `max`.
-    pub(super) fn objects(&self, key: &str, max: usize) -> Vec<Self> {
+    #[must_use]
+    pub fn objects(&self, key: &str, max: usize) -> Vec<Self> {
         let items: Vec<Box<RawValue>> = match self.0.get(key).map(|raw| raw.get()) {
             Some(raw) if raw.starts_with('[') => self.get(key).unwrap_or_default(),
             Some(raw) if raw.starts_with('{') => {
@@ -111,7 +119,9 @@ impl Members {
         number(&self.text(key))
     }
 
-    pub(super) fn object(&self, key: &str) -> Option<Self> {
+    /// The object under this key.
+    #[must_use]
+    pub fn object(&self, key: &str) -> Option<Self> {
         self.get(key)
     }
 
@@ -121,14 +131,15 @@ impl Members {
     }
 
     /// True where a list or an object is under this key.
-    pub(super) fn has_items(&self, key: &str) -> bool {
+    #[must_use]
+    pub fn has_items(&self, key: &str) -> bool {
         self.0
             .get(key)
             .is_some_and(|raw| raw.get().starts_with(['[', '{']))
     }
 
     /// The names of all members that say something.
-    pub(super) fn names(&self) -> impl Iterator<Item = &str> {
+    pub fn names(&self) -> impl Iterator<Item = &str> {
         let says = |raw: &str| !matches!(raw, "null" | "\"\"" | "[]" | "{}" | "false" | "0");
         let said = self.0.iter().filter(move |(_, raw)| says(raw.get()));
         said.map(|(name, _)| name.as_str())
@@ -152,22 +163,27 @@ impl Members {
         serde_json::to_string(self).expect("members are JSON")
     }
 
-    pub(super) fn is_empty(&self) -> bool {
+    /// True without any member.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    pub(super) fn has(&self, key: &str) -> bool {
+    /// True where anything is under this key.
+    #[must_use]
+    pub fn has(&self, key: &str) -> bool {
         self.0.contains_key(key)
     }
 
     /// Puts a value in place of what is there, or at the end.
-    pub(super) fn put(&mut self, key: &str, value: &impl Serialize) {
+    pub fn put(&mut self, key: &str, value: &impl Serialize) {
         let raw =
             serde_json::value::to_raw_value(value).expect("texts, lists and members are JSON");
         self.0.insert(key.to_owned(), raw);
     }
 
-    pub(super) fn remove(&mut self, key: &str) {
+    /// Takes out what is under this key.
+    pub fn remove(&mut self, key: &str) {
         self.0.shift_remove(key);
     }
 
@@ -179,7 +195,7 @@ impl Members {
     }
 
     /// Puts what `other` has under `from` here under `to`, as it is written there.
-    pub(super) fn put_from(&mut self, to: &str, other: &Self, from: &str) {
+    pub fn put_from(&mut self, to: &str, other: &Self, from: &str) {
         if let Some(raw) = other.0.get(from) {
             self.0.insert(to.to_owned(), raw.clone());
         }

@@ -1,18 +1,15 @@
-//! Character cards: characters that travel between programs as JSON, in a PNG picture, or in a
-//! CHARX archive. Versions 1, 2 and 3 of the format are read, and what some programs write in forms of
-//! their own ([`foreign`]); version 3 is written.
+//! Character cards: what one says, its lorebook, and its JSON of versions 1, 2 and 3; version 3 is written and
+//! stored. The files that cards come in (PNG, CHARX, other programs' forms) are read by `parlor-import`.
 //!
 //! A card comes from a stranger. Everything here works on bytes in memory, within the limits of
 //! [`limits`], and asks nothing of the network, the disk or a clock.
 //!
-//! What a card says stays as it was read, to the byte ([`members`]), so that what this program does
+//! What a card says stays as it was read, to the byte ([`Members`]), so that what this program does
 //! not know travels on unharmed. What it does know is in [`CardFields`], read once.
 
-mod charx;
 mod error;
 mod export;
 mod fields;
-mod foreign;
 pub mod limits;
 pub mod lore;
 mod macros;
@@ -20,27 +17,34 @@ mod members;
 mod notes;
 mod own;
 mod picture;
-mod png;
-mod text;
+pub mod png;
 mod words;
-mod yaml;
 
 pub use error::CardError;
 pub use export::{into_png, plain_picture};
 pub use fields::{Asset, CardFields, DepthPrompt};
 pub use lore::file::Lorebook;
 pub use macros::MacroValues;
+pub use members::Members;
 pub use own::{ParlorExtension, Visibility};
-pub use picture::{Media, Picture};
+pub use picture::{BASE64, Media, Picture};
 pub use words::{Example, ExampleLine, Greetings};
 
 use crate::dice::Dice;
 use crate::name::Slug;
 use crate::world::file::NAME_CHARS_MAX;
 use crate::world::{Character, Origin};
-use members::Members;
 use std::sync::Arc;
 use uuid::Uuid;
+
+/// Texts that version 1 of the format has, but for the name.
+pub const TEXTS_V1: [&str; 5] = [
+    "description",
+    "personality",
+    "scenario",
+    "first_mes",
+    "mes_example",
+];
 
 /// Version of the format that a card was written in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -91,76 +95,34 @@ impl PartialEq for Card {
 }
 
 impl Card {
-    /// Reads a card from a file's bytes: JSON, PNG or CHARX, told apart by their content.
-    ///
-    /// # Errors
-    /// [`CardError`] when it is none of these, damaged, too large, or without a name.
-    pub fn parse(bytes: &[u8]) -> Result<Self, CardError> {
-        limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
-        if png::is_png(bytes) {
-            png::read(bytes)
-        } else if charx::is_zip(bytes) {
-            charx::read(bytes)
-        } else if text::is_json(bytes) {
-            Self::from_json(bytes)
-        } else if let Some(media) = Media::of(bytes) {
-            charx::read_behind(bytes, media)
-        } else {
-            Self::from_json(yaml::to_json(bytes)?.as_bytes())
-        }
-    }
-
-    /// Reads all cards of a file: a list of them, or the one that [`Card::parse`] finds.
-    ///
-    /// # Errors
-    /// [`CardError`] when the file is none of a card; an error in the list is about that one card.
-    pub fn parse_all(bytes: &[u8]) -> Result<Vec<Result<Self, CardError>>, CardError> {
-        limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
-        if !text::is_json(bytes) {
-            return Self::parse(bytes).map(|card| vec![Ok(card)]);
-        }
-        let mut objects = objects(bytes)?;
-        match objects.len() {
-            1 => Self::of_object(objects.remove(0)).map(|card| vec![Ok(card)]),
-            _ => Ok(objects.into_iter().map(Self::of_object).collect()),
-        }
-    }
-
-    /// Reads a card from JSON.
+    /// Reads a card from JSON as Parlor writes it: one object, in UTF-8.
     ///
     /// # Errors
     /// [`CardError`] when it is no JSON of a card, too large, nested too deep, or without a name.
     pub fn from_json(json: &[u8]) -> Result<Self, CardError> {
-        let mut objects = objects(json)?;
+        limits::check("the card's JSON", json.len(), limits::JSON_BYTES_MAX)?;
+        let text = str::from_utf8(json).map_err(|error| CardError::Json(error.to_string()))?;
+        let mut objects = Members::parse_all(text)?;
         match objects.len() {
-            1 => Self::of_object(objects.remove(0)),
+            0 => Err(CardError::Unknown),
+            1 => Self::from_members(objects.remove(0)),
             several => Err(CardError::Several(several)),
         }
     }
 
-    fn of_object(mut outer: Members) -> Result<Self, CardError> {
-        if lore::file::is_lorebook(&outer) {
-            return Err(foreign::lorebook());
-        }
-        let spec = outer.text("spec");
-        let mut warnings = Vec::new();
-        let mut what = None;
-        let (version, data) = match outer.take_object("data") {
-            Some(mut data) => {
-                foreign::complete(&mut data, &outer);
-                let is_new = spec.starts_with("chara_card_v") && spec != "chara_card_v2";
-                (if is_new { Version::V3 } else { Version::V2 }, data)
-            }
-            None => match foreign::read(&outer)? {
-                Some(mut foreign) => {
-                    outer = Members::default();
-                    what = Some(foreign.what);
-                    warnings.append(&mut foreign.warnings);
-                    (Version::V1, foreign.data)
-                }
-                None => (Version::V1, std::mem::take(&mut outer)),
-            },
+    /// The card that an object of version 1, 2 or 3 describes.
+    ///
+    /// # Errors
+    /// [`CardError::NoName`]
+    pub fn from_members(mut outer: Members) -> Result<Self, CardError> {
+        let Some(mut data) = outer.take_object("data") else {
+            return Self::new(Version::V1, Members::default(), outer, Vec::new());
         };
+        complete_from_outside(&mut data, &outer);
+        let spec = outer.text("spec");
+        let is_new = spec.starts_with("chara_card_v") && spec != "chara_card_v2";
+        let version = if is_new { Version::V3 } else { Version::V2 };
+        let mut warnings = Vec::new();
         if version == Version::V3
             && (spec != "chara_card_v3" || outer.text("spec_version") != "3.0")
         {
@@ -169,13 +131,37 @@ impl Card {
                     .to_owned(),
             );
         }
+        Self::new(version, outer, data, warnings)
+    }
+
+    /// A card with fields that were taken from another program's file. `what` names that file ("a character of
+    /// Agnai"); `warnings` say what was left out.
+    ///
+    /// # Errors
+    /// [`CardError::NoName`]
+    pub fn from_foreign(
+        what: &'static str,
+        data: Members,
+        warnings: Vec<String>,
+    ) -> Result<Self, CardError> {
+        let mut card = Self::new(Version::V1, Members::default(), data, warnings)?;
+        card.foreign = Some(what);
+        Ok(card)
+    }
+
+    fn new(
+        version: Version,
+        outer: Members,
+        data: Members,
+        mut warnings: Vec<String>,
+    ) -> Result<Self, CardError> {
         let fields = CardFields::read(&data, &mut warnings);
         if display_name(&fields.name).is_empty() {
             return Err(CardError::NoName);
         }
         let mut card = Self {
             version,
-            foreign: what,
+            foreign: None,
             outer,
             data,
             fields,
@@ -209,6 +195,11 @@ impl Card {
     #[must_use]
     pub fn warnings(&self) -> &[String] {
         &self.warnings
+    }
+
+    /// Adds to the [warnings](Self::warnings).
+    pub fn warn(&mut self, warning: String) {
+        self.warnings.push(warning);
     }
 
     /// The character's picture, without any card in it.
@@ -295,14 +286,15 @@ impl Card {
     }
 }
 
-/// The objects in a file of JSON: one, or those of a list; never none.
-fn objects(json: &[u8]) -> Result<Vec<Members>, CardError> {
-    limits::check("the card's JSON", json.len(), limits::JSON_BYTES_MAX)?;
-    let objects = Members::parse_all(&text::decode(json)?)?;
-    match objects.first() {
-        None => Err(CardError::Unknown),
-        Some(first) if lore::file::is_entry(first) => Err(foreign::lorebook()),
-        Some(_) => Ok(objects),
+/// Takes from outside of `data` what is missing in it: some programs write only the one or the other.
+fn complete_from_outside(data: &mut Members, outer: &Members) {
+    if data.text("name").trim().is_empty() && !outer.text("name").trim().is_empty() {
+        data.put_from("name", outer, "name");
+    }
+    for key in TEXTS_V1 {
+        if !data.has(key) {
+            data.put_from(key, outer, key);
+        }
     }
 }
 

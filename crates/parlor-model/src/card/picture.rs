@@ -1,6 +1,6 @@
 //! Pictures of characters: kept as they are, told apart by their first bytes, never decoded.
 
-use super::limits::{PICTURE_BYTES_MAX, PICTURE_SIDE_MAX};
+use super::limits::PICTURE_BYTES_MAX;
 use super::{Card, png};
 use base64::Engine as _;
 use base64::engine::DecodePaddingMode;
@@ -9,7 +9,7 @@ use std::fmt;
 use std::sync::Arc;
 
 /// Base64 as cards in the wild have it: with or without padding.
-pub(super) const BASE64: GeneralPurpose = GeneralPurpose::new(
+pub const BASE64: GeneralPurpose = GeneralPurpose::new(
     &base64::alphabet::STANDARD,
     GeneralPurposeConfig::new()
         .with_decode_allow_trailing_bits(true)
@@ -97,19 +97,9 @@ impl Picture {
     }
 }
 
-/// Refuses a size that a viewer would have to pay for with its memory.
-pub(super) fn check_sides(width: u32, height: u32) -> Result<(), String> {
-    if width == 0 || height == 0 || width > PICTURE_SIDE_MAX || height > PICTURE_SIDE_MAX {
-        return Err(format!(
-            "is {width} x {height} pixels; 1 to {PICTURE_SIDE_MAX} each way are kept"
-        ));
-    }
-    Ok(())
-}
-
 impl Card {
     /// Takes these bytes as the picture, or says why not.
-    pub(super) fn take_picture(&mut self, bytes: &[u8]) {
+    pub fn take_picture(&mut self, bytes: &[u8]) {
         match Picture::new(bytes) {
             Ok(picture) => self.picture = Some(Arc::new(picture)),
             Err(reason) => self

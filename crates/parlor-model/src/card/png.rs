@@ -1,55 +1,19 @@
-//! Cards in PNG pictures: walks the chunks (PNG, third edition, section 5), never decodes a pixel.
-//!
-//! The card is the base64 of its JSON in a text chunk: `ccv3`, or `chara`. Other programs write
-//! `tEXt`; the compressed and the international form (`zTXt`, `iTXt`) are read as well.
+//! The chunks of a PNG picture (PNG, third edition, section 5), some of which may hold a card. No pixel is decoded.
 
-use super::limits::{JSON_BYTES_MAX, PICTURE_BYTES_MAX};
-use super::picture::{BASE64, check_sides};
-use super::{Card, CardError};
-use base64::Engine as _;
-use flate2::read::ZlibDecoder;
+use super::CardError;
+use super::limits::{PICTURE_BYTES_MAX, PICTURE_SIDE_MAX};
 use std::io::Read;
 
 const SIGNATURE: &[u8; 8] = b"\x89PNG\r\n\x1a\n";
 /// Keywords of text chunks that hold a card, the better one first.
-pub(super) const CARD_KEYWORDS: [&str; 2] = ["ccv3", "chara"];
+pub const CARD_KEYWORDS: [&str; 2] = ["ccv3", "chara"];
 /// Begin of the keywords of text chunks that hold what belongs to a card.
 const ASSET_KEYWORD: &str = "chara-ext-asset_";
-/// Base64 of the largest JSON, and some white space.
-const TEXT_BYTES_MAX: usize = JSON_BYTES_MAX / 3 * 4 + 1024;
 
-pub(super) fn is_png(bytes: &[u8]) -> bool {
+/// True for what begins as a PNG does.
+#[must_use]
+pub fn is_png(bytes: &[u8]) -> bool {
     bytes.starts_with(SIGNATURE)
-}
-
-/// Reads a card from a picture, and the picture.
-pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
-    let chunks = chunks(bytes).map_err(CardError::Png)?;
-    let mut unread = None;
-    for keyword in CARD_KEYWORDS {
-        let Some(chunk) = chunks.iter().find(|chunk| chunk.is_text(keyword)) else {
-            continue;
-        };
-        match card_of(chunk) {
-            Ok(mut card) => {
-                if let Some(reason) = unread {
-                    card.warnings
-                        .push(format!("{reason}; the older 'chara' was read instead"));
-                }
-                warn_of_assets(&chunks, &mut card);
-                let wants_itself = card
-                    .fields
-                    .icon()
-                    .is_none_or(|icon| icon.uri == "ccdefault:");
-                if wants_itself || card.picture.is_none() {
-                    card.take_picture(bytes);
-                }
-                return Ok(card);
-            }
-            Err(error) => unread = unread.or(Some(error)),
-        }
-    }
-    Err(unread.unwrap_or(CardError::PngWithoutCard))
 }
 
 /// The picture alone: without any text of a card and without what follows its end.
@@ -122,9 +86,11 @@ pub(super) fn plain(width: u32, height: u32, colour: [u8; 3]) -> Vec<u8> {
 }
 
 /// One chunk: four letters and its data.
-struct Chunk<'a> {
-    kind: [u8; 4],
-    data: &'a [u8],
+pub struct Chunk<'a> {
+    /// `IHDR`, `tEXt`, ..
+    pub kind: [u8; 4],
+    /// Without length and sum.
+    pub data: &'a [u8],
 }
 
 impl Chunk<'_> {
@@ -138,12 +104,16 @@ impl Chunk<'_> {
         })
     }
 
-    fn is_text(&self, keyword: &str) -> bool {
+    /// True for a text of any form under this keyword.
+    #[must_use]
+    pub fn is_text(&self, keyword: &str) -> bool {
         self.keyword()
             .is_some_and(|k| k.eq_ignore_ascii_case(keyword.as_bytes()))
     }
 
-    fn is_asset(&self) -> bool {
+    /// True for a text that holds a file of a card.
+    #[must_use]
+    pub fn is_asset(&self) -> bool {
         self.keyword()
             .is_some_and(|k| k.starts_with(ASSET_KEYWORD.as_bytes()))
     }
@@ -151,64 +121,16 @@ impl Chunk<'_> {
     fn is_of_card(&self) -> bool {
         self.is_asset() || CARD_KEYWORDS.iter().any(|keyword| self.is_text(keyword))
     }
-
-    /// The text, unpacked.
-    fn text(&self) -> Result<Vec<u8>, CardError> {
-        let damaged = || CardError::Png("a text chunk ends too early".to_owned());
-        let (_, rest) = split_nul(self.data).ok_or_else(damaged)?;
-        match &self.kind {
-            b"tEXt" => Ok(rest.to_vec()),
-            b"zTXt" => inflate(rest.get(1..).ok_or_else(damaged)?),
-            _ => {
-                let packed = *rest.first().ok_or_else(damaged)? == 1;
-                let rest = rest.get(2..).ok_or_else(damaged)?;
-                let (_, rest) = split_nul(rest).ok_or_else(damaged)?;
-                let (_, text) = split_nul(rest).ok_or_else(damaged)?;
-                if packed {
-                    inflate(text)
-                } else {
-                    Ok(text.to_vec())
-                }
-            }
-        }
-    }
 }
 
-fn split_nul(data: &[u8]) -> Option<(&[u8], &[u8])> {
-    let at = data.iter().position(|byte| *byte == 0)?;
-    Some((&data[..at], &data[at + 1..]))
-}
-
-fn inflate(packed: &[u8]) -> Result<Vec<u8>, CardError> {
-    let mut text = Vec::new();
-    ZlibDecoder::new(packed)
-        .take(TEXT_BYTES_MAX as u64 + 1)
-        .read_to_end(&mut text)
-        .map_err(|e| CardError::Png(format!("a packed text chunk can't be unpacked: {e}")))?;
-    super::limits::check("a packed text chunk", text.len(), TEXT_BYTES_MAX)?;
-    Ok(text)
-}
-
-fn card_of(chunk: &Chunk<'_>) -> Result<Card, CardError> {
-    let mut text = chunk.text()?;
-    super::limits::check("the card's text chunk", text.len(), TEXT_BYTES_MAX)?;
-    if text.trim_ascii_start().starts_with(b"{") {
-        return Card::from_json(&text);
-    }
-    text.retain(|byte| !byte.is_ascii_whitespace());
-    let json = BASE64
-        .decode(&text)
-        .map_err(|e| CardError::PngCard(format!("it is not base64: {e}")))?;
-    Card::from_json(&json)
-}
-
-fn warn_of_assets(chunks: &[Chunk<'_>], card: &mut Card) {
-    let assets = chunks.iter().filter(|chunk| chunk.is_asset()).count();
-    if assets > 0 {
-        card.warnings.push(format!(
-            "other files in the picture, which are not kept: {assets}"
+/// Refuses a size that a viewer would have to pay for with its memory.
+fn check_sides(width: u32, height: u32) -> Result<(), String> {
+    if width == 0 || height == 0 || width > PICTURE_SIDE_MAX || height > PICTURE_SIDE_MAX {
+        return Err(format!(
+            "is {width} x {height} pixels; 1 to {PICTURE_SIDE_MAX} each way are kept"
         ));
     }
+    Ok(())
 }
 
 fn sides(chunks: &[Chunk<'_>]) -> Option<(u32, u32)> {
@@ -218,7 +140,10 @@ fn sides(chunks: &[Chunk<'_>]) -> Option<(u32, u32)> {
 }
 
 /// The chunks up to the end of the picture, each with the right sum. There is a first and a last.
-fn chunks(bytes: &[u8]) -> Result<Vec<Chunk<'_>>, String> {
+///
+/// # Errors
+/// How the picture is damaged.
+pub fn chunks(bytes: &[u8]) -> Result<Vec<Chunk<'_>>, String> {
     let mut rest = bytes
         .strip_prefix(SIGNATURE)
         .ok_or("it does not begin as a PNG")?;

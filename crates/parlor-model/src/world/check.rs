@@ -18,6 +18,7 @@ mod words;
 
 use crate::world::file::WorldFile;
 use crate::world::{DialectKind, DialectSpec, World};
+pub use cards::CardReaders;
 use document::Document;
 use findings::Findings;
 pub use form::{LocatedFile, schema_of, suggest};
@@ -25,14 +26,16 @@ use meaning::CheckContext;
 use shape::Extent;
 use std::fmt;
 
-/// What the file format borrows from elsewhere: the mechanics of the engine and the kinds of
-/// dialect that this program has. The binary puts them together.
+/// What the file format borrows from elsewhere: the mechanics of the engine, the kinds of
+/// dialect that this program has, and the readers of cards. The binary puts them together.
 #[derive(Debug, Clone, Default)]
 pub struct Vocabulary {
     /// Tables that may stand under `[mechanics]`.
     pub mechanics: Vec<MechanicEntry>,
     /// Kinds that may stand in `[dialects.*] kind`.
     pub dialects: Vec<DialectEntry>,
+    /// What reads the files that `card` and `lorebooks` name.
+    pub cards: CardReaders,
 }
 
 /// What a dialect must be for somebody who names it.

@@ -1,6 +1,5 @@
 //! The world file: what is read, what is refused, and in which words.
 
-mod cards;
 mod crisis;
 mod json_schema;
 mod limits;

@@ -64,6 +64,7 @@ pub(crate) fn vocabulary() -> Vocabulary {
                 check: |_| Vec::new(),
             },
         ],
+        ..Vocabulary::default()
     }
 }
 

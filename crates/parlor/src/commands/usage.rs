@@ -10,6 +10,7 @@ use parlor_gateway::person_usage::{self, PersonDayUsage};
 use parlor_gateway::usage::{
     self, Budget, CrisisHelpShown, DayUsage, Share, UsageFilter, UsageReport,
 };
+use parlor_model::text::grouped;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::usage::DailyLimits;
 use std::collections::BTreeMap;
@@ -217,19 +218,6 @@ fn cells(item: &DayUsage) -> Vec<String> {
         ms(item.latency_ms.p99),
         format!("{:.4}", item.cost),
     ]
-}
-
-/// `1234567` as `1,234,567`.
-fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::with_capacity(digits.len() + digits.len() / 3);
-    for (i, digit) in digits.chars().enumerate() {
-        if i > 0 && (digits.len() - i).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
 }
 
 #[cfg(test)]

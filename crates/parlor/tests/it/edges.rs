@@ -9,8 +9,14 @@ const ENGINE: &[&str] = &["parlor-model"];
 const TESTKIT: &[&str] = &["parlor-model", "parlor-ports"];
 const ADAPTER: &[&str] = &["parlor-model", "parlor-ports"];
 const DIALECT: &[&str] = &["parlor-model", "parlor-ports", "parlor-import"];
-const EXPERIMENTS: &[&str] = &["parlor-model", "parlor-engine"];
-const SERVICE: &[&str] = &["parlor-model", "parlor-engine", "parlor-ports"];
+const EXPERIMENTS: &[&str] = &["parlor-model", "parlor-engine", "parlor-import"];
+const WORKERS: &[&str] = &["parlor-model", "parlor-engine", "parlor-ports"];
+const GATEWAY: &[&str] = &[
+    "parlor-model",
+    "parlor-engine",
+    "parlor-ports",
+    "parlor-import",
+];
 const BINARY: &[&str] = &[
     "parlor-model",
     "parlor-engine",
@@ -40,8 +46,8 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("parlor-import", ENGINE),
     ("parlor-experiments", EXPERIMENTS),
     ("parlor-testkit", TESTKIT),
-    ("parlor-workers", SERVICE),
-    ("parlor-gateway", SERVICE),
+    ("parlor-workers", WORKERS),
+    ("parlor-gateway", GATEWAY),
     ("parlor", BINARY),
 ];
 

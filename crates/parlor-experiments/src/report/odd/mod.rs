@@ -4,13 +4,13 @@
 mod phrases;
 mod submodels;
 
-use crate::edges::grouped;
 use crate::file::GraphKind;
 use crate::plan::{
     Condition, Experiment, Intervention, InterventionAction, Study, TrackedPost, text_of,
 };
 use crate::questions::AnswerForm;
 use crate::timeline::{READ_MAX, UNREAD_MAX};
+use parlor_model::text::grouped;
 use phrases::{sample, time, when, who};
 use quick_xml::escape::escape;
 use submodels::{behaviour, reading, thinking};

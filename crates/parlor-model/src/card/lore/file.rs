@@ -2,7 +2,7 @@
 
 use super::forms;
 use crate::card::members::Members;
-use crate::card::{Card, CardError, limits, text};
+use crate::card::{Card, CardError};
 use serde_json::json;
 
 /// A lorebook that is no part of a card yet.
@@ -13,67 +13,13 @@ pub struct Lorebook {
     entries: Vec<Members>,
 }
 
-/// True for an object that is a lorebook, whoever has written it.
-pub(in crate::card) fn is_lorebook(file: &Members) -> bool {
-    book_in(file).is_some()
-}
-
-/// True for an entry of a lorebook.
-pub(in crate::card) fn is_entry(object: &Members) -> bool {
-    let has_any = |names: &[&str]| names.iter().any(|name| object.has(name));
-    has_any(&["keys", "key", "keywords"]) && has_any(&["content", "entry", "text"])
-}
-
-/// The book in an object of a file that is no card.
-fn book_in(file: &Members) -> Option<Members> {
-    if file.text("spec").starts_with("lorebook") {
-        return file.object("data");
-    }
-    if file.text("type") == "risu" && file.has_items("data") && file.object("data").is_none() {
-        let mut book = Members::default();
-        book.put_from("entries", file, "data");
-        return Some(book);
-    }
-    let is_story = file.has("scenarioVersion");
-    if let Some(book) = file.object("lorebook").filter(|_| is_story) {
-        return book_in(&book);
-    }
-    let is_card = file.has("first_mes") || file.has("data");
-    let first = file.objects("entries", 1);
-    let are_entries = file.has_items("entries") && first.first().is_none_or(is_entry);
-    (are_entries && !is_card).then(|| file.clone())
-}
-
 impl Lorebook {
-    /// Reads a lorebook: of SillyTavern, Chub, Risu, Agnai or NovelAI, one of version 3 of the card's format, or
-    /// the one in a card.
-    ///
-    /// # Errors
-    /// [`CardError`] when there is none, or the file is damaged or too large.
-    pub fn parse(bytes: &[u8]) -> Result<Self, CardError> {
-        limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
-        let book = if text::is_json(bytes) {
-            limits::check("the lorebook's JSON", bytes.len(), limits::JSON_BYTES_MAX)?;
-            let objects = Members::parse_all(&text::decode(bytes)?)?;
-            match objects.first() {
-                Some(first) if is_entry(first) => {
-                    let mut book = Members::default();
-                    book.put("entries", &objects);
-                    Some(book)
-                }
-                Some(first) => match book_in(first) {
-                    Some(book) => Some(book),
-                    None => Card::parse(bytes)?.data.object("character_book"),
-                },
-                None => None,
-            }
-        } else {
-            Card::parse(bytes)?.data.object("character_book")
-        };
-        let mut book = book.ok_or(CardError::NoLorebook)?;
+    /// The lorebook of an object that has `entries`, in whichever program's form.
+    #[must_use]
+    pub fn new(mut book: Members) -> Self {
         let entries = forms::entries(&book, usize::MAX);
         book.remove("entries");
-        Ok(Self { book, entries })
+        Self { book, entries }
     }
 
     /// For people; perhaps empty.
@@ -117,6 +63,12 @@ impl Lorebook {
 }
 
 impl Card {
+    /// The lorebook in this card, for another character.
+    #[must_use]
+    pub fn lorebook(&self) -> Option<Lorebook> {
+        self.data.object("character_book").map(Lorebook::new)
+    }
+
     /// The same card, whose character knows what is in this lorebook as well.
     ///
     /// # Errors

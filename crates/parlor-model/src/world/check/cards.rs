@@ -9,6 +9,24 @@ use std::sync::Arc;
 /// Most that the cards of a world have together, in bytes.
 const CARDS_BYTES_MAX: usize = 256 << 20;
 
+/// Readers of cards and lorebooks. The default knows only cards in JSON; `parlor-import` has readers of all forms.
+#[derive(Debug, Clone, Copy)]
+pub struct CardReaders {
+    /// Reads a card from a file's bytes.
+    pub card: fn(&[u8]) -> Result<Card, CardError>,
+    /// Reads a lorebook from a file's bytes.
+    pub lorebook: fn(&[u8]) -> Result<Lorebook, CardError>,
+}
+
+impl Default for CardReaders {
+    fn default() -> Self {
+        Self {
+            card: Card::from_json,
+            lorebook: |_| Err(CardError::NoLorebook),
+        }
+    }
+}
+
 /// Reads cards, up to what a world's cards may have together.
 pub(super) struct Cards<'a> {
     meaning: &'a CheckContext<'a>,
@@ -31,7 +49,7 @@ impl<'a> Cards<'a> {
         findings: &mut Findings,
     ) -> Option<Arc<Card>> {
         let at = self.meaning.at(&format!("/characters/{index}/card"));
-        let card = self.file(at, path, findings, Card::parse);
+        let card = self.file(at, path, findings, self.meaning.vocabulary.cards.card);
         card.map(Arc::new)
     }
 
@@ -45,7 +63,7 @@ impl<'a> Cards<'a> {
     ) -> Option<Lorebook> {
         let at = format!("/characters/{index}/lorebooks/{nth}");
         let at = self.meaning.at(&at);
-        self.file(at, path, findings, Lorebook::parse)
+        self.file(at, path, findings, self.meaning.vocabulary.cards.lorebook)
     }
 
     /// What `parse` finds in the file at `path`; why there is nothing is said at `at`.

@@ -141,14 +141,14 @@ pub(crate) async fn run(config: &Config, command: CardCommand) -> anyhow::Result
 /// The card in a file.
 fn read_card(path: &Path) -> anyhow::Result<Card> {
     let bytes = read_file(path)?;
-    Card::parse(&bytes).with_context(|| format!("'{}'", path.display()))
+    parlor_import::card::read_card(&bytes).with_context(|| format!("'{}'", path.display()))
 }
 
 /// The cards in a file: one, or those of a list, each with what it is called in messages.
 fn read_cards(path: &Path) -> anyhow::Result<Vec<(String, Result<Card, CardError>)>> {
     let bytes = read_file(path)?;
     let shown = path.display();
-    let cards = Card::parse_all(&bytes).with_context(|| format!("'{shown}'"))?;
+    let cards = parlor_import::card::read_cards(&bytes).with_context(|| format!("'{shown}'"))?;
     let one = cards.len() == 1;
     let named = (1..).zip(cards).map(|(nth, card)| {
         let name = if one {
@@ -164,7 +164,7 @@ fn read_cards(path: &Path) -> anyhow::Result<Vec<(String, Result<Card, CardError
 /// The lorebook in a file.
 fn read_lorebook(path: &Path) -> anyhow::Result<Lorebook> {
     let bytes = read_file(path)?;
-    Lorebook::parse(&bytes).with_context(|| format!("'{}'", path.display()))
+    parlor_import::card::read_lorebook(&bytes).with_context(|| format!("'{}'", path.display()))
 }
 
 /// A file's bytes, as many as a card may have.

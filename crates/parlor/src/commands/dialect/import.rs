@@ -1,6 +1,6 @@
 //! `parlor dialect import`: what is in chat exports, and dialects made of them.
 
-use super::output::{grouped, size, usage};
+use super::output::{size, usage};
 use super::train::{self, explain};
 use super::{DialectImportArgs, FormatArg, MadeKind};
 use crate::ExitStatus;
@@ -8,9 +8,10 @@ use crate::output::create_private;
 use crate::output::say;
 use anyhow::{Context, bail};
 use parlor_dialect::markov::{Trainer, pack};
-use parlor_import::{
+use parlor_import::chat::{
     ChatFormat, Collection, Messages, Pseudonyms, ReadOptions, slack_users, written_name,
 };
+use parlor_model::text::grouped;
 use parlor_model::world::file::DIALECT_BYTES_MAX;
 use serde_json::json;
 use std::collections::HashMap;
@@ -153,14 +154,14 @@ fn replay(
     if written < collection.len() {
         say(&format!(
             "left out the {} oldest messages: a dialect's file has at most {}",
-            grouped((collection.len() - written) as u64),
+            grouped(collection.len() - written),
             size(DIALECT_BYTES_MAX as u64)
         ))?;
     }
     say(&format!(
         "wrote {} ({} messages, {})\n{}",
         out.display(),
-        grouped(written as u64),
+        grouped(written),
         size(bytes),
         usage("replay", out, who.map(written_name).as_deref())
     ))
@@ -212,9 +213,9 @@ impl ImportReport<'_> {
             });
         say(&format!(
             "{} messages of {} people{dates}, {} conversation{}",
-            grouped(self.collection.len() as u64),
-            grouped(people.len() as u64),
-            grouped(u64::from(self.collection.threads())),
+            grouped(self.collection.len()),
+            grouped(people.len()),
+            grouped(self.collection.threads()),
             if self.collection.threads() == 1 {
                 ""
             } else {
@@ -238,7 +239,7 @@ impl ImportReport<'_> {
             .checked_sub(PEOPLE_LISTED)
             .filter(|more| *more > 0)
         {
-            say(&format!("              and {} more", grouped(more as u64)))?;
+            say(&format!("              and {} more", grouped(more)))?;
         }
         self.print_skips()
     }

@@ -8,7 +8,7 @@ mod trial;
 use crate::ExitStatus;
 use clap::{Args, Subcommand, ValueEnum};
 use parlor_dialect::markov::MarkovOrder;
-use parlor_import::ChatFormat;
+use parlor_import::chat::ChatFormat;
 use std::path::PathBuf;
 
 /// What to do.

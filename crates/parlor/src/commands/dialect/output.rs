@@ -1,5 +1,6 @@
 //! Says how a world uses a dialect's file.
 
+use parlor_model::text::grouped;
 use std::path::Path;
 
 /// The lines of a world file that use a dialect's file.
@@ -23,19 +24,6 @@ pub(super) fn usage(kind: &str, path: &Path, who: Option<&str>) -> String {
         lines.push_str(&format!("\n  who = {}", quoted(who)));
     }
     lines
-}
-
-/// `1,234,567`
-pub(super) fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut out = String::new();
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
-            out.push(',');
-        }
-        out.push(digit);
-    }
-    out
 }
 
 /// A number of bytes for people.

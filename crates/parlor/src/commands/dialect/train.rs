@@ -1,13 +1,14 @@
 //! `parlor dialect train`: a markov model from texts and exports.
 
-use super::output::{grouped, size, usage};
+use super::output::{size, usage};
 use super::{FormatArg, TrainArgs};
 use crate::ExitStatus;
 use crate::output::create_private;
 use crate::output::say;
 use anyhow::{Context, bail};
 use parlor_dialect::markov::{Learnt, Markov, Trainer, pack};
-use parlor_import::{ImportError, Messages, ReadOptions};
+use parlor_import::chat::{ImportError, Messages, ReadOptions};
+use parlor_model::text::grouped;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
@@ -40,7 +41,7 @@ pub(super) fn write(out: &Path, bytes: &[u8], learnt: &Learnt, force: bool) -> a
         "learnt {} sentences, {} words and marks, {} different ones, order {}",
         grouped(learnt.sentences),
         grouped(learnt.tokens),
-        grouped(learnt.words as u64),
+        grouped(learnt.words),
         model.order()
     ))?;
     if learnt.passed_over > 0 {
@@ -67,7 +68,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
     if head.is_empty() {
         bail!("it is empty: give a file with text");
     }
-    let detected = parlor_import::detect(head);
+    let detected = parlor_import::chat::detect(head);
     let is_text = match args.format {
         FormatArg::Text => true,
         FormatArg::Auto => match detected {
@@ -81,7 +82,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
         if args.how.who.is_some() {
             bail!("--who needs a chat export, and this is a text");
         }
-        for paragraph in parlor_import::paragraphs(input) {
+        for paragraph in parlor_import::chat::paragraphs(input) {
             trainer.add(&paragraph?);
         }
         return Ok(());

@@ -97,7 +97,7 @@ fn kind_of(bytes: &[u8]) -> anyhow::Result<TryKind> {
     if template::looks_like_templates(text) {
         return Ok(TryKind::Template);
     }
-    if parlor_import::detect(bytes.get(..64 << 10).unwrap_or(bytes)).is_ok() {
+    if parlor_import::chat::detect(bytes.get(..64 << 10).unwrap_or(bytes)).is_ok() {
         return Ok(TryKind::Replay);
     }
     if text

@@ -7,10 +7,11 @@ use crate::output::say;
 use parking_lot::Mutex;
 use parlor_dialect::llm::tokens::estimate;
 use parlor_engine::mechanics::feed::Reaction;
+use parlor_experiments::Study;
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderDeed,
 };
-use parlor_experiments::{Study, grouped};
+use parlor_model::text::grouped;
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -127,7 +128,6 @@ pub(super) async fn print(
         });
         return say(&estimate.to_string());
     }
-    let count = |count: u64| grouped(usize::try_from(count).unwrap_or(usize::MAX));
     let money = if is_priced {
         format!(
             "{:.4}, at most {:.4} with the longest replies",
@@ -143,20 +143,25 @@ pub(super) async fn print(
             study.name,
             runs::count(study)
         )),
-        Some(format!("calls       {}", count(likely.calls))),
+        Some(format!("calls       {}", grouped(likely.calls))),
         Some(format!(
             "tokens in   {} ({} a call)",
-            count(likely.tokens_in),
+            grouped(likely.tokens_in),
             likely.tokens_in / likely.calls.max(1)
         )),
         Some(format!(
             "tokens out  {}, at most {}",
-            count(likely.tokens_out),
-            count(most.tokens_out)
+            grouped(likely.tokens_out),
+            grouped(most.tokens_out)
         )),
         Some(format!("money       {money}")),
-        (kept > 0).then(|| format!("besides, {} replies are kept and cost nothing", count(kept))),
-        (for_people > 0).then(|| format!("participants are asked {} times", count(for_people))),
+        (kept > 0).then(|| {
+            format!(
+                "besides, {} replies are kept and cost nothing",
+                grouped(kept)
+            )
+        }),
+        (for_people > 0).then(|| format!("participants are asked {} times", grouped(for_people))),
         cap.map(|cap| format!("it would stop early: {cap}")),
     ];
     lines.iter().flatten().try_for_each(|line| say(line))

@@ -1,7 +1,8 @@
 //! Finds an experiment's file and what it names.
 
 use crate::worlds::{read_inside, read_text};
-use parlor_experiments::{EdgeList, Study};
+use parlor_experiments::Study;
+use parlor_import::network::EdgeList;
 use parlor_model::world::check::{FileProblem, FileProblems};
 use std::cell::RefCell;
 use std::path::Path;

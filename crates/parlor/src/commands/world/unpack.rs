@@ -92,7 +92,8 @@ fn cards(catalogue: &BTreeMap<Slug, BundledCharacter>) -> anyhow::Result<Vec<(&S
     catalogue
         .iter()
         .map(|(slug, kept)| {
-            let card = Card::from_json(&kept.card).with_context(|| format!("'{slug}'"))?;
+            let card =
+                parlor_import::card::from_json(&kept.card).with_context(|| format!("'{slug}'"))?;
             let picture = kept.picture.as_deref().map(Picture::new).transpose();
             let picture =
                 picture.map_err(|why| anyhow::anyhow!("the picture of '{slug}' {why}"))?;

@@ -160,7 +160,7 @@ pub(super) fn nameless() -> Problem {
 }
 
 pub(super) fn read(card: &Value) -> Result<Arc<Card>, Problem> {
-    Card::from_json(card.to_string().as_bytes())
+    parlor_import::card::from_json(card.to_string().as_bytes())
         .map(Arc::new)
         .map_err(|error| Problem::refused("invalid_character", error.to_string()))
 }

@@ -22,8 +22,8 @@ use futures::{StreamExt, stream};
 use journal::{KeptReply, PERSON};
 use parking_lot::Mutex;
 use parlor_dialect::llm::model::{ModelError, ModelFault};
-use parlor_experiments::grouped;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
+use parlor_model::text::grouped;
 use prompt::CrowdPrompt;
 use serde_json::{Value, json};
 use std::collections::HashSet;
@@ -277,8 +277,7 @@ impl Answering {
         let CallBooks { asked, reused, .. } = *self.books.lock();
         let names = Some(self.choice.names().join(", ")).filter(|names| !names.is_empty())?;
         let [calls, read, written, reused] =
-            [asked.calls, asked.tokens_in, asked.tokens_out, reused]
-                .map(|count| grouped(usize::try_from(count).unwrap_or(usize::MAX)));
+            [asked.calls, asked.tokens_in, asked.tokens_out, reused].map(grouped);
         let cost = if self.choice.is_priced() {
             format!(", money {:.4}", asked.cost)
         } else {

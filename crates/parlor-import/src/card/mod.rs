@@ -1,0 +1,88 @@
+//! Readers of character cards and lorebooks: JSON, PNG pictures, CHARX archives, and what some programs write in
+//! forms of their own.
+//!
+//! A card comes from a stranger. Everything here works on bytes in memory, within [`limits`].
+
+mod charx;
+mod foreign;
+mod lorebook;
+mod png;
+mod text;
+mod yaml;
+
+pub use lorebook::read_lorebook;
+
+use parlor_model::card::{Card, CardError, Media, Members, limits};
+use parlor_model::world::check::CardReaders;
+
+/// For the files that a world file names.
+pub const READERS: CardReaders = CardReaders {
+    card: read_card,
+    lorebook: read_lorebook,
+};
+
+/// Reads a card from a file's bytes: JSON, PNG or CHARX, told apart by their content.
+///
+/// # Errors
+/// [`CardError`] when it is none of these, damaged, too large, or without a name.
+pub fn read_card(bytes: &[u8]) -> Result<Card, CardError> {
+    limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
+    match Media::of(bytes) {
+        Some(Media::Png) => png::read(bytes),
+        _ if charx::is_zip(bytes) => charx::read(bytes),
+        _ if text::is_json(bytes) => from_json(bytes),
+        Some(media) => charx::read_behind(bytes, media),
+        None => from_json(yaml::to_json(bytes)?.as_bytes()),
+    }
+}
+
+/// Reads all cards of a file: a list of them, or the one that [`read_card`] finds.
+///
+/// # Errors
+/// [`CardError`] when the file holds no card; an error in the list is about that one card.
+pub fn read_cards(bytes: &[u8]) -> Result<Vec<Result<Card, CardError>>, CardError> {
+    limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
+    if !text::is_json(bytes) {
+        return read_card(bytes).map(|card| vec![Ok(card)]);
+    }
+    let mut objects = objects(bytes)?;
+    match objects.len() {
+        1 => card_of(objects.remove(0)).map(|card| vec![Ok(card)]),
+        _ => Ok(objects.into_iter().map(card_of).collect()),
+    }
+}
+
+/// Reads a card from any program's JSON.
+///
+/// # Errors
+/// [`CardError`] when it is no JSON of a card, too large, nested too deep, or without a name.
+pub fn from_json(json: &[u8]) -> Result<Card, CardError> {
+    let mut objects = objects(json)?;
+    match objects.len() {
+        1 => card_of(objects.remove(0)),
+        several => Err(CardError::Several(several)),
+    }
+}
+
+/// The objects in a file of JSON: one, or those of a list; never none.
+fn objects(json: &[u8]) -> Result<Vec<Members>, CardError> {
+    limits::check("the card's JSON", json.len(), limits::JSON_BYTES_MAX)?;
+    let objects = Members::parse_all(&text::decode(json)?)?;
+    match objects.first() {
+        None => Err(CardError::Unknown),
+        Some(first) if lorebook::is_entry(first) => Err(foreign::lorebook()),
+        Some(_) => Ok(objects),
+    }
+}
+
+fn card_of(object: Members) -> Result<Card, CardError> {
+    if lorebook::is_lorebook(&object) {
+        return Err(foreign::lorebook());
+    }
+    if object.object("data").is_none()
+        && let Some(character) = foreign::read(&object)?
+    {
+        return Card::from_foreign(character.what, character.data, character.warnings);
+    }
+    Card::from_members(object)
+}

@@ -1,0 +1,60 @@
+//! Characters in YAML, as text-generation-webui saves them: one mapping of texts.
+
+use parlor_model::card::{CardError, limits};
+use parlor_model::encoding;
+use serde_json::{Map, Value};
+use yaml_rust2::parser::{Event, Parser};
+use yaml_rust2::scanner::TScalarStyle;
+
+/// The character as JSON. Lists, nested mappings and aliases become `null`: nothing is expanded.
+pub(super) fn to_json(bytes: &[u8]) -> Result<String, CardError> {
+    let text = encoding::decode(bytes)
+        .map_err(|_| CardError::Unknown)?
+        .text;
+    if !is_character(&text) {
+        return Err(CardError::Unknown);
+    }
+    limits::check("the character's YAML", text.len(), limits::JSON_BYTES_MAX)?;
+    let mut parser = Parser::new_from_str(&text);
+    let (mut fields, mut key, mut depth) = (Map::new(), None::<Value>, 0_usize);
+    loop {
+        let (event, _) = parser
+            .next_token()
+            .map_err(|error| CardError::Yaml(error.to_string()))?;
+        let value = match event {
+            Event::DocumentEnd | Event::StreamEnd => return Ok(Value::Object(fields).to_string()),
+            Event::MappingStart(..) | Event::SequenceStart(..) => {
+                depth += 1;
+                continue;
+            }
+            Event::MappingEnd | Event::SequenceEnd => {
+                depth = depth.saturating_sub(1);
+                Value::Null
+            }
+            Event::Scalar(text, TScalarStyle::Plain, ..) if matches!(&*text, "" | "~" | "null") => {
+                Value::Null
+            }
+            Event::Scalar(text, ..) => Value::String(text),
+            _ => Value::Null,
+        };
+        if depth == 1 {
+            match key.take() {
+                None => key = Some(value),
+                Some(Value::String(key)) => {
+                    fields.insert(key, value);
+                }
+                Some(_) => {}
+            }
+        }
+    }
+}
+
+fn is_character(text: &str) -> bool {
+    let has = |keys: &[&str]| {
+        let mut fields = text
+            .split(['\n', '\r'])
+            .filter_map(|line| line.split_once(':'));
+        fields.any(|(key, _)| keys.contains(&key))
+    };
+    has(&["name", "char_name"]) && has(&["context", "greeting", "char_persona", "char_greeting"])
+}

@@ -1,0 +1,522 @@
+//! Dates as a chat writes them: by the habits of a country, and without saying which.
+
+use super::is_mark;
+use chrono::{Datelike, NaiveDate, NaiveDateTime};
+use std::borrow::Cow;
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+/// Longest date and time, in bytes.
+const STAMP_BYTES_MAX: usize = 90;
+/// Letters of words that nobody knows in a date ("klo", "a las") at most.
+const WORD_CHARS_MAX: usize = 12;
+/// No chat is older.
+const YEAR_MIN: i32 = 2009;
+/// Zeros of the scripts that have digits of their own; nine others follow each.
+const ZEROS: [char; 17] = [
+    '\u{660}', '\u{6f0}', '\u{966}', '\u{9e6}', '\u{a66}', '\u{ae6}', '\u{b66}', '\u{be6}',
+    '\u{c66}', '\u{ce6}', '\u{d66}', '\u{e50}', '\u{ed0}', '\u{1040}', '\u{17e0}', '\u{1946}',
+    '\u{ff10}',
+];
+
+/// Words for parts of the day, each with the hour from which on a clock of twelve hours is read.
+static DAY_PERIODS: LazyLock<HashMap<&'static str, u32>> = LazyLock::new(|| {
+    let lines = include_str!("day_periods.txt").lines();
+    let parts = lines.filter_map(|line| line.split_once('\t'));
+    let parts = parts.filter_map(|(hour, words)| Some((hour.parse().ok()?, words)));
+    parts
+        .flat_map(|(hour, words)| words.split(' ').map(move |word| (word, hour)))
+        .collect()
+});
+
+/// A date and time before it is known which number is the day.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Stamp {
+    numbers: [u32; 3],
+    time: (u32, u32, u32),
+    /// How it is written; within an export this is always the same.
+    pub(super) form: StampFormat,
+    clock: DayPeriod,
+    /// The first number begins with a zero.
+    is_padded: bool,
+}
+
+/// How a stamp is written.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct StampFormat {
+    /// Between the numbers of the date.
+    separator: char,
+    has_seconds: bool,
+}
+
+/// What the words around the time say.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum DayPeriod {
+    /// Nothing.
+    Plain,
+    /// The part of the day, as in the United States ("PM").
+    American,
+    /// The part of the day.
+    Halves,
+    /// Something that isn't known: perhaps the part of the day.
+    Unknown,
+}
+
+/// Which number is which.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum DateOrder {
+    DayMonthYear,
+    MonthDayYear,
+    /// With two digits; a year of four is recognised whatever the order.
+    YearMonthDay,
+}
+
+const ORDERS: [DateOrder; 3] = [
+    DateOrder::DayMonthYear,
+    DateOrder::MonthDayYear,
+    DateOrder::YearMonthDay,
+];
+
+impl Stamp {
+    /// Reads `31/12/23, 11:59 PM`, `31.12.2023 klo 23.59.58`, `2023-12-31 23 h 59` and their like: three numbers
+    /// with `/`, `.` or `-` between them, then two or three with `:`, `.` or `h`. Digits may be of any script.
+    pub(super) fn read(text: &str) -> Option<Self> {
+        if text.len() > STAMP_BYTES_MAX || !text.starts_with(is_digit) {
+            return None;
+        }
+        // With these bytes digits of other scripts begin in UTF-8.
+        let may_begin_digit = |byte: u8| matches!(byte, 0xd9 | 0xdb | 0xe0 | 0xe1 | 0xef);
+        let text: Cow<'_, str> = if text.bytes().any(may_begin_digit) {
+            text.chars().map(with_ascii_digit).collect()
+        } else {
+            text.into()
+        };
+        let mut numbers = [0u32; 6];
+        let mut gaps = [""; 6];
+        let (mut count, mut end) = (0, 0);
+        let bytes = text.as_bytes();
+        while let Some(gap) = bytes[end..].iter().position(u8::is_ascii_digit) {
+            let start = end + gap;
+            let digits = bytes[start..]
+                .iter()
+                .take_while(|byte| byte.is_ascii_digit());
+            let (width, number) = digits.fold((0, 0u32), |(width, number), digit| {
+                (
+                    width + 1,
+                    number
+                        .wrapping_mul(10)
+                        .wrapping_add(u32::from(digit - b'0')),
+                )
+            });
+            if count == numbers.len() || width > 4 {
+                return None;
+            }
+            gaps[count] = bare(&text[end..start]);
+            numbers[count] = number;
+            count += 1;
+            end = start + width;
+        }
+        let separator = separator(gaps[1]).filter(|_| separator(gaps[2]).is_some())?;
+        let has_seconds = count == 6;
+        let is_time = is_between_times(gaps[4]) && (!has_seconds || is_between_times(gaps[5]));
+        if count < 5 || !is_time {
+            return None;
+        }
+        let (hour, clock) = hour_of(numbers[3], gaps[3], bare(&text[end..]))?;
+        Some(Self {
+            numbers: [numbers[0], numbers[1], numbers[2]],
+            time: (hour, numbers[4], if has_seconds { numbers[5] } else { 0 }),
+            form: StampFormat {
+                separator,
+                has_seconds,
+            },
+            clock,
+            is_padded: text.starts_with('0'),
+        })
+    }
+
+    /// The moment, where the numbers can be one.
+    pub(super) fn at(&self, order: DateOrder) -> Option<NaiveDateTime> {
+        let (hour, minute, second) = self.time;
+        date(self.numbers, order)?.and_hms_opt(hour, minute, second)
+    }
+}
+
+fn date([a, b, c]: [u32; 3], order: DateOrder) -> Option<NaiveDate> {
+    let (year, month, day) = match order {
+        _ if a > 99 => (a, b, c),
+        DateOrder::DayMonthYear => (c, b, a),
+        DateOrder::MonthDayYear => (c, a, b),
+        DateOrder::YearMonthDay => (a, b, c),
+    };
+    let year = match year {
+        0..100 => year + 2_000,
+        // The years of Thailand.
+        2_500..2_700 => year - 543,
+        _ => year,
+    };
+    let date = NaiveDate::from_ymd_opt(i32::try_from(year).ok()?, month, day)?;
+    (date.year() >= YEAR_MIN).then_some(date)
+}
+
+/// The value of a digit of any script that has some.
+pub(super) fn digit(c: char) -> Option<u32> {
+    if c.is_ascii() {
+        return c.to_digit(10);
+    }
+    let value = |zero: &char| u32::from(c).checked_sub(u32::from(*zero));
+    ZEROS.iter().filter_map(value).find(|value| *value < 10)
+}
+
+fn with_ascii_digit(c: char) -> char {
+    let digit = digit(c).and_then(|digit| char::from_digit(digit, 10));
+    digit.unwrap_or(c)
+}
+
+fn is_digit(c: char) -> bool {
+    digit(c).is_some()
+}
+
+fn bare(gap: &str) -> &str {
+    gap.trim_matches(|c: char| c.is_whitespace() || is_mark(c) || ",،、;".contains(c))
+}
+
+fn separator(gap: &str) -> Option<char> {
+    let mut chars = gap.chars();
+    let separator = chars.next().filter(|c| "/.-‐‑–年月".contains(*c))?;
+    chars.next().is_none().then_some(match separator {
+        '年' | '月' => '年',
+        '‐' | '‑' | '–' => '-',
+        known => known,
+    })
+}
+
+fn is_between_times(gap: &str) -> bool {
+    matches!(
+        gap,
+        ":" | "." | "h" | "：" | "∶" | "min" | "時" | "时" | "시" | "分" | "분"
+    )
+}
+
+/// The hour of the day by the words before and behind the time.
+fn hour_of(hour: u32, before: &str, behind: &str) -> Option<(u32, DayPeriod)> {
+    // The end of a date ("2023. 12. 31.", "31.12.2023 г.") stands before them.
+    let before = before.trim_start_matches(['.', '日', '일', 'г']);
+    let (mut from, mut clock) = (None, DayPeriod::Plain);
+    for (words, is_behind) in [(before, false), (behind, true)] {
+        let words = bare(words);
+        if words.is_empty() {
+            continue;
+        }
+        if let Some(known) = day_period(words) {
+            let is_american = is_behind && matches!(words, "AM" | "PM");
+            (from, clock) = (
+                Some(known),
+                if is_american {
+                    DayPeriod::American
+                } else {
+                    DayPeriod::Halves
+                },
+            );
+        } else if words.chars().filter(|c| c.is_alphabetic()).count() > WORD_CHARS_MAX {
+            return None;
+        } else if is_behind && !is_word_for_hours(words) {
+            clock = DayPeriod::Unknown;
+        }
+    }
+    let hour = match from {
+        // The first hour from there on that this clock shows so.
+        Some(from) if hour <= 12 => (from + (12 + hour % 12 - from % 12) % 12) % 24,
+        _ => hour,
+    };
+    Some((hour, clock))
+}
+
+fn day_period(words: &str) -> Option<u32> {
+    if words.eq_ignore_ascii_case("am") {
+        return Some(0);
+    }
+    if words.eq_ignore_ascii_case("pm") {
+        return Some(12);
+    }
+    let is_letter = |c: &char| !c.is_whitespace() && !is_mark(*c) && !".,'’".contains(*c);
+    let word: String = words.chars().filter(is_letter).collect();
+    DAY_PERIODS.get(word.to_lowercase().as_str()).copied()
+}
+
+/// What stands behind a time on a clock of 24 hours.
+fn is_word_for_hours(words: &str) -> bool {
+    let word = words.trim_matches('.').to_lowercase();
+    matches!(
+        word.as_str(),
+        "" | "h" | "uhr" | "ч" | "val" | "分" | "분" | "s" | "秒" | "초"
+    )
+}
+
+/// Finds out the order from dates as they come: time goes on, and mostly by small steps.
+#[derive(Debug, Default)]
+pub(super) struct Guess {
+    last: Option<[u32; 3]>,
+    dates: u32,
+    evidence: [Evidence; 3],
+    is_american: bool,
+    has_unknown_clock: bool,
+}
+
+/// What speaks against an order.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Evidence {
+    /// Dates that there are not.
+    impossible: u32,
+    /// Steps back.
+    back: u32,
+    /// Days between dates, all together.
+    days: u64,
+    last: Option<NaiveDate>,
+}
+
+impl Evidence {
+    fn see(&mut self, date: Option<NaiveDate>) {
+        let Some(date) = date else {
+            self.impossible += 1;
+            return;
+        };
+        if let Some(last) = self.last.replace(date) {
+            let days = (date - last).num_days();
+            self.back += u32::from(days < 0);
+            self.days += days.unsigned_abs();
+        }
+    }
+}
+
+impl Guess {
+    pub(super) fn see(&mut self, stamp: &Stamp) {
+        self.is_american |= stamp.clock == DayPeriod::American && !stamp.is_padded;
+        self.has_unknown_clock |= stamp.clock == DayPeriod::Unknown;
+        if self.last == Some(stamp.numbers) {
+            return;
+        }
+        self.last = Some(stamp.numbers);
+        self.dates = self.dates.saturating_add(1);
+        for (evidence, order) in self.evidence.iter_mut().zip(ORDERS) {
+            evidence.see(date(stamp.numbers, order));
+        }
+    }
+
+    /// The order, once the dates have left no doubt.
+    pub(super) fn certain(&self) -> Option<DateOrder> {
+        let [day, month, year] = self.evidence.map(|evidence| evidence.impossible == 0);
+        let is_written_out = self.last.is_some_and(|numbers| numbers[0] > 99);
+        // A year in front is told from a day in front by the second date at the latest.
+        let is_clear = match (day, month, year) {
+            (true, true, _) => false,
+            (false, false, _) => year,
+            _ => !year || self.dates > 1,
+        };
+        (is_written_out || is_clear).then(|| self.likeliest())
+    }
+
+    /// The order that is likeliest.
+    pub(super) fn likeliest(&self) -> DateOrder {
+        let weigh = |place: usize| {
+            let Evidence {
+                impossible,
+                back,
+                days,
+                ..
+            } = self.evidence[place];
+            let is_unusual = match ORDERS[place] {
+                DateOrder::DayMonthYear => self.is_american,
+                DateOrder::MonthDayYear => !self.is_american,
+                DateOrder::YearMonthDay => true,
+            };
+            (impossible, back, days, is_unusual, place)
+        };
+        let best = (0..ORDERS.len()).min_by_key(|place| weigh(*place));
+        best.map_or(DateOrder::DayMonthYear, |place| ORDERS[place])
+    }
+
+    /// What a reader should know of dates that could be meant in two ways.
+    pub(super) fn notes(&self) -> Vec<String> {
+        let mut notes = Vec::new();
+        let [day, month, _] = self.evidence.map(
+            |Evidence {
+                 impossible,
+                 back,
+                 days,
+                 ..
+             }| (impossible, back, days),
+        );
+        if day == month && self.dates > 0 && self.last.is_some_and(|[a, b, _]| a <= 12 && a != b) {
+            let first = if self.likeliest() == DateOrder::MonthDayYear {
+                "month"
+            } else {
+                "day"
+            };
+            notes.push(format!(
+                "its dates don't tell whether the day or the month comes first: the {first} is taken to"
+            ));
+        }
+        if self.has_unknown_clock {
+            notes.push(
+                "its times have words that are not known: they may be half a day off; the order is the file's"
+                    .to_owned(),
+            );
+        }
+        notes
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(text: &str, order: DateOrder) -> String {
+        let stamp = Stamp::read(text).unwrap_or_else(|| panic!("{text}"));
+        stamp.at(order).unwrap().to_string()
+    }
+
+    #[test]
+    fn dates_of_many_countries_are_read() {
+        use DateOrder::{DayMonthYear, MonthDayYear, YearMonthDay};
+        for (text, order, right) in [
+            ("12/31/23, 11:59 PM", MonthDayYear, "2023-12-31 23:59:00"),
+            (
+                "12/31/23, 12:05\u{202f}AM",
+                MonthDayYear,
+                "2023-12-31 00:05:00",
+            ),
+            ("31.12.23, 23:59", DayMonthYear, "2023-12-31 23:59:00"),
+            ("31/12/2023, 23:59:58", DayMonthYear, "2023-12-31 23:59:58"),
+            (
+                "31/12/2023, 11:59 p. m.",
+                DayMonthYear,
+                "2023-12-31 23:59:00",
+            ),
+            (
+                "12.3.2022 klo 14.08.18",
+                DayMonthYear,
+                "2022-03-12 14:08:18",
+            ),
+            (
+                "2023-12-31, 9:05:01 PM",
+                DayMonthYear,
+                "2023-12-31 21:05:01",
+            ),
+            (
+                "2023. 12. 31. 오후 1:02",
+                DayMonthYear,
+                "2023-12-31 13:02:00",
+            ),
+            (
+                "23. 12. 31. 오전 12:02",
+                YearMonthDay,
+                "2023-12-31 00:02:00",
+            ),
+            ("2023/12/31 下午11:59", DayMonthYear, "2023-12-31 23:59:00"),
+            (
+                "2023年12月31日 凌晨1:20",
+                DayMonthYear,
+                "2023-12-31 01:20:00",
+            ),
+            ("2023/12/31 中午12:20", DayMonthYear, "2023-12-31 12:20:00"),
+            ("31/12/23, 1:20 μ.μ.", DayMonthYear, "2023-12-31 13:20:00"),
+            (
+                "31/12/23, 1:20 e pasdites",
+                DayMonthYear,
+                "2023-12-31 13:20:00",
+            ),
+            ("31/12/23, 9:20 PTG", DayMonthYear, "2023-12-31 21:20:00"),
+            ("31/12/23, 1:20 ከሰዓት", DayMonthYear, "2023-12-31 13:20:00"),
+            ("31/12/2566, 13:20", DayMonthYear, "2023-12-31 13:20:00"),
+            (
+                "٣١\u{200f}/١٢\u{200f}/٢٠٢٣، ١١:٥٩ م",
+                DayMonthYear,
+                "2023-12-31 23:59:00",
+            ),
+            ("2023-12-31 09 h 05", DayMonthYear, "2023-12-31 09:05:00"),
+            (
+                "2023-12-31 21 h 05 min 07 s",
+                DayMonthYear,
+                "2023-12-31 21:05:07",
+            ),
+            (
+                "31.12.2023 г., 9:05 ч.",
+                DayMonthYear,
+                "2023-12-31 09:05:00",
+            ),
+        ] {
+            assert_eq!(at(text, order), right, "{text}");
+        }
+    }
+
+    #[test]
+    fn other_texts_are_no_dates() {
+        for text in [
+            "",
+            "12/5",
+            "1.2.3",
+            "10:30",
+            "on 31/12/23, 23:59",
+            "1/2/3 say 4:5 o'clock whenever you like",
+        ] {
+            assert_eq!(Stamp::read(text), None, "{text}");
+        }
+        let none = Stamp::read("31/31/23, 1:00").unwrap();
+        assert_eq!(none.at(DateOrder::DayMonthYear), None);
+    }
+
+    fn guess(texts: &[&str]) -> Guess {
+        let mut guess = Guess::default();
+        for text in texts {
+            guess.see(&Stamp::read(text).unwrap());
+        }
+        guess
+    }
+
+    #[test]
+    fn the_order_is_found_in_the_data() {
+        use DateOrder::{DayMonthYear, MonthDayYear, YearMonthDay};
+        for (texts, right) in [
+            (&["1/2/23, 1:00", "13/2/23, 1:00"][..], DayMonthYear),
+            (&["1/2/23, 1:00", "2/13/23, 1:00"], MonthDayYear),
+            // No number is above 12: the one that changes faster is the day.
+            (
+                &["1/2/23, 1:00", "2/2/23, 1:00", "3/2/23, 1:00"],
+                DayMonthYear,
+            ),
+            (
+                &["1/2/23, 1:00", "1/3/23, 1:00", "1/4/23, 1:00"],
+                MonthDayYear,
+            ),
+            // Time doesn't go back.
+            (
+                &["1/2/23, 1:00", "2/1/23, 1:00", "3/1/23, 1:00"],
+                MonthDayYear,
+            ),
+            (
+                &["23/12/30, 1:00", "23/12/31, 1:00", "24/1/1, 1:00"],
+                YearMonthDay,
+            ),
+            (&["23/12/30, 1:00", "23/12/31, 1:00"], YearMonthDay),
+            (&["30/12/23, 1:00", "31/12/23, 1:00"], DayMonthYear),
+        ] {
+            assert_eq!(guess(texts).likeliest(), right, "{texts:?}");
+            assert_eq!(guess(texts).notes(), [""; 0], "{texts:?}");
+        }
+    }
+
+    #[test]
+    fn what_the_data_leaves_open_is_said() {
+        for (text, right) in [
+            ("1/2/23, 1:00 AM", DateOrder::MonthDayYear),
+            ("01/02/23, 1:00 am", DateOrder::DayMonthYear),
+            ("1/2/23, 1:00", DateOrder::DayMonthYear),
+        ] {
+            let guess = guess(&[text]);
+            assert_eq!(guess.likeliest(), right, "{text}");
+            assert_eq!(guess.notes().len(), 1, "{text}");
+        }
+        assert_eq!(guess(&["13/2/23, 1:00 quux"]).notes().len(), 1);
+    }
+}

@@ -1,0 +1,114 @@
+//! What a file is, by how it begins.
+
+use super::{ChatFormat, ImportError, own, plain, whatsapp};
+use parlor_model::encoding;
+
+/// Lines that are looked at for the date of a message.
+const LINES_LOOKED_AT: usize = 50;
+
+/// Finds out a format by how a file begins.
+///
+/// # Errors
+/// [`ImportError::Unknown`] with what it is, where that can be told, and what to do.
+pub fn detect(head: &[u8]) -> Result<ChatFormat, ImportError> {
+    if let Some(what) = no_text(head) {
+        return Err(ImportError::Unknown(what));
+    }
+    let text = encoding::decode(head).map_err(ImportError::Encoding)?.text;
+    format_of(&text)
+}
+
+/// What a file is that isn't text at all.
+pub(super) fn no_text(head: &[u8]) -> Option<&'static str> {
+    head.starts_with(b"PK\x03\x04").then_some(
+        "this is a zip archive: unpack it, and give the .txt, .xml, .html or .json inside",
+    )
+}
+
+/// As [`detect`], of text.
+pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
+    let head = head.trim_start();
+    if head.is_empty() {
+        return Err(ImportError::Unknown(
+            "no known export: it is empty, export the chat again",
+        ));
+    }
+    let found = match head.as_bytes().first() {
+        Some(b'<') => markup(head),
+        Some(b'{' | b'[') => json(head),
+        _ => None,
+    };
+    if let Some(found) = found {
+        return found.map_err(ImportError::Unknown);
+    }
+    let is_exporters_text = head.starts_with("====") && head.contains("\nGuild: ");
+    if is_exporters_text || head.starts_with("AuthorID,Author,Date,Content") {
+        return Err(ImportError::Unknown(
+            "this export of DiscordChatExporter is for people to read: export the channel again as JSON or HTML",
+        ));
+    }
+    let lines = head.split(['\n', '\r']).filter(|line| !line.is_empty());
+    if own::is_document(head) {
+        Ok(ChatFormat::Parlor)
+    } else if lines.take(LINES_LOOKED_AT).any(whatsapp::is_message) {
+        Ok(ChatFormat::WhatsApp)
+    } else if plain::looks_plain(head) {
+        Ok(ChatFormat::Plain)
+    } else {
+        Err(ImportError::Unknown(
+            "no known export: give one of WhatsApp (.txt), Telegram, Messenger, Instagram, Discord, Signal, Slack, \
+             SillyTavern, SMS Backup & Restore (.xml) or Parlor itself, or lines of the form 'name: text'",
+        ))
+    }
+}
+
+type Found = Option<Result<ChatFormat, &'static str>>;
+
+fn markup(head: &str) -> Found {
+    let has = |part: &str| head.contains(part);
+    if has("<smses") {
+        Some(Ok(ChatFormat::Sms))
+    } else if has("chatlog__") || has("DiscordChatExporter") {
+        Some(Ok(ChatFormat::Discord))
+    } else if has("page_wrap") || has("class=\"history\"") || has("<title>Exported Data</title>") {
+        Some(Ok(ChatFormat::Telegram))
+    } else if has("<html") || has("<!DOCTYPE html") || has("<!doctype html") {
+        Some(Err(
+            "this page is of no known program: where it was exported, choose JSON instead of HTML",
+        ))
+    } else {
+        has("<?xml").then_some(Ok(ChatFormat::Sms))
+    }
+}
+
+/// Keys that only one program writes, in front of others that several do.
+fn json(head: &str) -> Found {
+    const TELLING: [(&[&str], ChatFormat); 13] = [
+        (&["conversationId", "createdAt"], ChatFormat::Parlor),
+        (&["chat_metadata"], ChatFormat::SillyTavern),
+        (&["is_user", "mes"], ChatFormat::SillyTavern),
+        (&["user_name", "character_name"], ChatFormat::SillyTavern),
+        (&["backupTimeMs"], ChatFormat::Signal),
+        (&["chatItem"], ChatFormat::Signal),
+        (&["sender", "body", "reactions"], ChatFormat::Signal),
+        (&["sender_name"], ChatFormat::Messenger),
+        (&["participants"], ChatFormat::Messenger),
+        (&["guild", "channel"], ChatFormat::Discord),
+        (&["personal_information"], ChatFormat::Telegram),
+        (&["messages"], ChatFormat::Telegram),
+        (&["chats"], ChatFormat::Telegram),
+    ];
+    let has = |key: &&str| head.contains(&format!("\"{key}\""));
+    let is_slack = head.starts_with('[') && ["ts", "type"].iter().all(has);
+    // A whole account of Telegram begins with contacts that may be longer than what is looked at.
+    let is_account = head.contains("\"about\"") && head.contains("Telegram");
+    let mut telling = TELLING.iter().filter(|(keys, _)| keys.iter().all(has));
+    let format = if is_slack {
+        Some(ChatFormat::Slack)
+    } else {
+        telling.next().map(|(_, format)| *format)
+    };
+    format
+        .or(is_account.then_some(ChatFormat::Telegram))
+        .map(Ok)
+}

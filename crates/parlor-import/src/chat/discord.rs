@@ -1,0 +1,43 @@
+//! The JSON of DiscordChatExporter.
+
+use super::json::MessageLocation;
+use super::objects::{ObjectContent, RichText, Shape, moment};
+
+/// DiscordChatExporter's JSON.
+pub(super) struct Discord;
+
+#[derive(serde::Deserialize)]
+struct DiscordMessage {
+    #[serde(rename = "type", default)]
+    kind: RichText,
+    #[serde(default)]
+    timestamp: RichText,
+    #[serde(default)]
+    content: RichText,
+    #[serde(default)]
+    author: Author,
+}
+
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
+struct Author {
+    name: RichText,
+    nickname: RichText,
+}
+
+impl Shape for Discord {
+    const PLACE: MessageLocation = MessageLocation::Messages;
+
+    fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent> {
+        let raw: DiscordMessage = serde_json::from_slice(json)?;
+        if !matches!(raw.kind.0.as_str(), "" | "Default" | "Reply" | "0" | "19") {
+            return Ok(ObjectContent::Notice);
+        }
+        Ok(ObjectContent::Words {
+            thread: array,
+            from: [raw.author.nickname.0, raw.author.name.0],
+            text: raw.content.0,
+            at: moment(&raw.timestamp.0),
+        })
+    }
+}

@@ -1,0 +1,309 @@
+//! Chats as pages: the form in which Telegram Desktop and DiscordChatExporter write them unless they are told
+//! otherwise.
+
+use super::input::BoundedReader;
+use super::objects::NOBODY;
+use super::sms::{entity, unescaped};
+use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
+use chrono::NaiveDateTime;
+use parlor_model::encoding::Utf8Reader;
+use quick_xml::Reader;
+use quick_xml::events::{BytesStart, Event};
+use std::collections::VecDeque;
+use std::io::{BufRead, Read};
+
+/// Largest element, in bytes: a picture may stand in an attribute.
+const ELEMENT_BYTES_MAX: usize = 16 << 20;
+/// Bytes of a text that are looked at; it is cut shorter later on.
+const TEXT_BYTES_MAX: usize = 64 << 10;
+
+/// The classes by which a program marks the parts of a message.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Layout {
+    message: &'static str,
+    /// In a message that the program wrote by itself.
+    notice: &'static str,
+    name: &'static str,
+    text: &'static str,
+    /// Has the moment as its title.
+    date: &'static str,
+    /// Inside names and texts, but no part of them.
+    aside: &'static str,
+    /// Begins a message of somebody else inside this one.
+    forwarded: &'static str,
+}
+
+/// Telegram Desktop's pages.
+pub(super) const TELEGRAM: Layout = Layout {
+    message: "message",
+    notice: "service",
+    name: "from_name",
+    text: "text",
+    date: "date",
+    aside: "date",
+    forwarded: "forwarded",
+};
+
+/// `DiscordChatExporter`'s pages.
+pub(super) const DISCORD: Layout = Layout {
+    message: "chatlog__message-container",
+    notice: "chatlog__system-notification-content",
+    name: "chatlog__author",
+    text: "chatlog__content",
+    date: "chatlog__timestamp",
+    aside: "chatlog__edited-timestamp",
+    forwarded: "chatlog__forwarded",
+};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum MessagePart {
+    Name,
+    Text,
+    /// What is passed over; then it goes on with the part before.
+    Aside,
+}
+
+/// An element whose text is read.
+#[derive(Debug)]
+struct OpenElement {
+    part: MessagePart,
+    tag: String,
+    /// Elements of the same name in it that are not closed.
+    depth: usize,
+}
+
+#[derive(Default)]
+struct PartialMessage {
+    name: String,
+    text: String,
+    at: Option<NaiveDateTime>,
+    is_notice: bool,
+    is_forwarded: bool,
+}
+
+pub(super) struct HtmlReader<R: Read> {
+    reader: Reader<BoundedReader<R>>,
+    buffer: Vec<u8>,
+    layout: Layout,
+    open: Vec<OpenElement>,
+    draft: Option<PartialMessage>,
+    /// Who said the message before: a row of messages has the name once.
+    last_name: String,
+    done: VecDeque<ExportMessage>,
+}
+
+impl<R: Read> HtmlReader<R> {
+    pub(super) fn new(input: Utf8Reader<R>, layout: Layout) -> Self {
+        let mut reader = Reader::from_reader(BoundedReader::new(input, ELEMENT_BYTES_MAX));
+        let config = reader.config_mut();
+        config.check_end_names = false;
+        config.allow_unmatched_ends = true;
+        config.allow_dangling_amp = true;
+        Self {
+            reader,
+            buffer: Vec::new(),
+            layout,
+            open: Vec::new(),
+            draft: None,
+            last_name: String::new(),
+            done: VecDeque::new(),
+        }
+    }
+
+    fn fault(&self, what: impl std::fmt::Display) -> ImportError {
+        ImportError::Malformed {
+            line: self.reader.get_ref().line(),
+            what: format!("no well-formed page: {what}"),
+        }
+    }
+
+    /// Reads one part of the page; false at its end.
+    fn step(&mut self, skips: &mut Skips) -> Result<bool, ImportError> {
+        let mut buffer = std::mem::take(&mut self.buffer);
+        buffer.clear();
+        self.reader.get_mut().begin();
+        let event = match self.reader.read_event_into(&mut buffer) {
+            Ok(event) => event,
+            Err(error) => return Err(self.fault(error)),
+        };
+        let mut raw_until = None;
+        let mut is_over = false;
+        match event {
+            Event::Start(element) => {
+                let tag = element.name().as_ref().to_lowercase();
+                self.begin(&element, &tag, skips);
+                if matches!(tag.as_str(), "script" | "style") {
+                    raw_until = Some(format!("</{tag}>"));
+                }
+            }
+            Event::Empty(element) => {
+                let tag = element.name().as_ref().to_lowercase();
+                self.begin(&element, &tag, skips);
+                self.end(&tag);
+            }
+            Event::End(element) => self.end(&element.name().as_ref().to_lowercase()),
+            Event::Text(text) => self.add(&text),
+            Event::CData(text) => self.add(&text),
+            Event::GeneralRef(name) => match &*name {
+                "nbsp" => self.add(" "),
+                name => match entity(name).and_then(char::from_u32) {
+                    Some(c) => self.add(c.encode_utf8(&mut [0; 4])),
+                    None => self.add(&format!("&{name};")),
+                },
+            },
+            Event::Eof => {
+                self.finish(skips);
+                is_over = true;
+            }
+            _ => {}
+        }
+        if let Some(end) = raw_until {
+            self.pass_over(&end, &mut buffer)?;
+        }
+        self.buffer = buffer;
+        Ok(!is_over)
+    }
+
+    /// Programs and styles are no markup.
+    fn pass_over(&mut self, end: &str, buffer: &mut Vec<u8>) -> Result<(), ImportError> {
+        loop {
+            buffer.clear();
+            let read = self.reader.stream().read_until(b'>', buffer)?;
+            let tail = buffer
+                .get(buffer.len().saturating_sub(end.len())..)
+                .unwrap_or_default();
+            if read == 0 || tail.eq_ignore_ascii_case(end.as_bytes()) {
+                return Ok(());
+            }
+        }
+    }
+
+    fn begin(&mut self, element: &BytesStart<'_>, tag: &str, skips: &mut Skips) {
+        let attribute = |name: &str| {
+            let mut attributes = element.html_attributes();
+            let mut all = attributes.with_checks(false).filter_map(Result::ok);
+            let found = all.find(|one| one.key.as_ref() == name);
+            found.map_or_else(String::new, |one| unescaped(&one.value).into_owned())
+        };
+        let classes = attribute("class");
+        let has = |class: &str| classes.split_whitespace().any(|one| one == class);
+        if has(self.layout.message) {
+            self.finish(skips);
+            self.open.clear();
+            self.draft = Some(PartialMessage::default());
+        }
+        let Some(draft) = &mut self.draft else {
+            return;
+        };
+        draft.is_notice |= has(self.layout.notice);
+        draft.is_forwarded |= has(self.layout.forwarded);
+        if has(self.layout.date) && draft.at.is_none() {
+            draft.at = moment(&attribute("title"));
+        }
+        let part = match self.open.last_mut() {
+            Some(open) => {
+                open.depth += usize::from(open.tag == tag);
+                match tag {
+                    "br" | "p" | "li" => self.add(" "),
+                    "img" => self.add(&attribute("alt")),
+                    _ => {}
+                }
+                has(self.layout.aside).then_some(MessagePart::Aside)
+            }
+            None if has(self.layout.name) && !draft.is_forwarded => Some(MessagePart::Name),
+            None if has(self.layout.text) => Some(MessagePart::Text),
+            None => None,
+        };
+        if let Some(part) = part {
+            self.open.push(OpenElement {
+                part,
+                tag: tag.to_owned(),
+                depth: 1,
+            });
+        }
+    }
+
+    fn end(&mut self, tag: &str) {
+        let Some(open) = self.open.last_mut().filter(|open| open.tag == tag) else {
+            return;
+        };
+        open.depth -= 1;
+        if open.depth == 0 {
+            let is_aside = open.part == MessagePart::Aside;
+            self.open.pop();
+            // An aside counted in what is around it, too.
+            if is_aside {
+                self.end(tag);
+            }
+        }
+    }
+
+    fn add(&mut self, words: &str) {
+        let (Some(open), Some(draft)) = (self.open.last(), &mut self.draft) else {
+            return;
+        };
+        let into = match open.part {
+            MessagePart::Name => &mut draft.name,
+            MessagePart::Text => &mut draft.text,
+            MessagePart::Aside => return,
+        };
+        if into.len() < TEXT_BYTES_MAX {
+            into.push_str(words);
+        }
+    }
+
+    /// The message that was begun has all its parts.
+    fn finish(&mut self, skips: &mut Skips) {
+        let Some(draft) = self.draft.take() else {
+            return;
+        };
+        if draft.is_notice {
+            skips.system += 1;
+            return;
+        }
+        // "Ann via @gif"
+        let name = draft.name.split(" via @").next().unwrap_or_default();
+        let name = clean_name(name);
+        if !name.is_empty() {
+            self.last_name = name;
+        }
+        let text = in_one_line(&draft.text, skips);
+        if text.is_empty() {
+            skips.media += 1;
+            return;
+        }
+        let from = Some(&self.last_name).filter(|name| !name.is_empty());
+        self.done.push_back(ExportMessage {
+            thread: 0,
+            from: from.cloned().unwrap_or_else(|| NOBODY.to_owned()),
+            text,
+            at: draft.at,
+        });
+    }
+}
+
+/// `31.12.2023 23:59:58 UTC+01:00`
+fn moment(title: &str) -> Option<NaiveDateTime> {
+    let end = title
+        .match_indices(' ')
+        .nth(1)
+        .map_or(title.len(), |(at, _)| at);
+    NaiveDateTime::parse_from_str(&title[..end], "%d.%m.%Y %H:%M:%S").ok()
+}
+
+impl<R: Read> FormatReader for HtmlReader<R> {
+    fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
+        loop {
+            if let Some(message) = self.done.pop_front() {
+                return Ok(Some(message));
+            }
+            if !self.step(skips)? {
+                return Ok(self.done.pop_front());
+            }
+        }
+    }
+
+    fn notes(&self) -> Vec<String> {
+        super::notes_of(self.reader.get_ref().input())
+    }
+}

@@ -1,0 +1,217 @@
+//! Lines of bounded length, and bytes with the line they stand on.
+
+use super::Skips;
+use parlor_model::encoding::Utf8Reader;
+use std::io::{self, BufRead, Read};
+
+/// Longest line, in bytes; the rest of it is passed over.
+const LINE_BYTES_MAX: usize = 64 << 10;
+
+/// Lines of a text, numbered from 1. They end as on Windows, Unix or old Macs.
+pub(super) struct LineReader<R> {
+    input: Utf8Reader<R>,
+    line: u64,
+    /// The last line ended with a carriage return: a line feed behind it belongs to it.
+    is_after_return: bool,
+    /// The text began with a fence, as a block of code does in Markdown.
+    is_fenced: bool,
+}
+
+/// Text without `ESC [ .. m`.
+fn without_colours(text: &str) -> String {
+    let mut parts = text.split("\u{1b}[");
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |plain, part| {
+        let behind = part.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';');
+        plain + behind.strip_prefix('m').unwrap_or(behind)
+    })
+}
+
+impl<R: Read> LineReader<R> {
+    pub(super) fn new(input: Utf8Reader<R>) -> Self {
+        Self {
+            input,
+            line: 0,
+            is_after_return: false,
+            is_fenced: false,
+        }
+    }
+
+    /// The number of the line that was read last.
+    pub(super) fn line(&self) -> u64 {
+        self.line
+    }
+
+    pub(super) fn input(&self) -> &Utf8Reader<R> {
+        &self.input
+    }
+
+    /// Puts the next line, without its end, into `line`; false after the last one. The fence around a block of code and
+    /// the colours of a terminal, with which a text may have been copied, are no part of it.
+    pub(super) fn read(&mut self, line: &mut String, skips: &mut Skips) -> io::Result<bool> {
+        while self.read_any(line, skips)? {
+            let is_fence = line.starts_with("```") && (self.line == 1 || self.is_fenced);
+            self.is_fenced |= is_fence;
+            if !is_fence {
+                if line.contains('\u{1b}') {
+                    *line = without_colours(line);
+                }
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    fn read_any(&mut self, line: &mut String, skips: &mut Skips) -> io::Result<bool> {
+        line.clear();
+        let (mut is_cut, mut is_there) = (false, false);
+        loop {
+            let text = self.input.fill_str()?;
+            if text.is_empty() {
+                break;
+            }
+            if std::mem::take(&mut self.is_after_return) && text.starts_with('\n') {
+                self.input.consume(1);
+                continue;
+            }
+            is_there = true;
+            let end = memchr::memchr2(b'\n', b'\r', text.as_bytes());
+            let part = &text[..end.unwrap_or(text.len())];
+            let room = part.len().min(LINE_BYTES_MAX.saturating_sub(line.len()));
+            let kept = &part[..part.floor_char_boundary(room)];
+            is_cut |= kept.len() < part.len();
+            line.push_str(kept);
+            self.is_after_return = end.is_some_and(|end| text.as_bytes()[end] == b'\r');
+            let used = part.len() + usize::from(end.is_some());
+            self.input.consume(used);
+            if end.is_some() {
+                break;
+            }
+        }
+        self.line += u64::from(is_there);
+        skips.cut += u64::from(is_cut);
+        Ok(is_there)
+    }
+}
+
+/// Lines shorter than this, in bytes, were not broken by a margin.
+const BROKEN_BYTES_MIN: usize = 40;
+
+/// See [`super::paragraphs`].
+pub(super) struct Paragraphs<R> {
+    lines: LineReader<R>,
+    next: Option<String>,
+}
+
+impl<R: Read> Paragraphs<R> {
+    pub(super) fn new(input: R) -> Self {
+        Self {
+            lines: LineReader::new(Utf8Reader::new(input)),
+            next: None,
+        }
+    }
+}
+
+impl<R: Read> Iterator for Paragraphs<R> {
+    type Item = io::Result<String>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        let mut skips = Skips::default();
+        let mut paragraph = self.next.take();
+        loop {
+            let mut line = String::new();
+            match self.lines.read(&mut line, &mut skips) {
+                Ok(true) => {}
+                Ok(false) => return paragraph.map(Ok),
+                Err(error) => return Some(Err(error)),
+            }
+            match &mut paragraph {
+                None => paragraph = Some(line),
+                Some(open) if open.len() < LINE_BYTES_MAX && goes_on(open, &line) => {
+                    open.push(' ');
+                    open.push_str(line.trim_start());
+                }
+                Some(_) => {
+                    self.next = Some(line);
+                    return paragraph.map(Ok);
+                }
+            }
+        }
+    }
+}
+
+/// True when a sentence goes on in the next line: the line is long and has no end, the next begins
+/// in the middle of something.
+fn goes_on(open: &str, next: &str) -> bool {
+    let is_long = open.len() >= BROKEN_BYTES_MIN;
+    let ends = open
+        .trim_end()
+        .ends_with(['.', '!', '?', '。', '！', '？', '।', '…', '"', '”', ':']);
+    let begins = next.trim_start().starts_with(|c: char| c.is_lowercase());
+    is_long && !ends && begins
+}
+
+/// Text for a parser. It counts the lines that are consumed, and stops where more is consumed at once than `most`: a
+/// parser that keeps what it reads can't be made to keep a gigabyte.
+pub(super) struct BoundedReader<R> {
+    input: Utf8Reader<R>,
+    line: u64,
+    consumed: usize,
+    most: usize,
+}
+
+impl<R: Read> BoundedReader<R> {
+    pub(super) fn new(input: Utf8Reader<R>, most: usize) -> Self {
+        Self {
+            input,
+            line: 1,
+            consumed: 0,
+            most,
+        }
+    }
+
+    pub(super) fn line(&self) -> u64 {
+        self.line
+    }
+
+    pub(super) fn input(&self) -> &Utf8Reader<R> {
+        &self.input
+    }
+
+    /// What comes may be as long as the most again.
+    pub(super) fn begin(&mut self) {
+        self.consumed = 0;
+    }
+
+    /// True when it stopped.
+    pub(super) fn is_over(&self) -> bool {
+        self.consumed > self.most
+    }
+}
+
+impl<R: Read> Read for BoundedReader<R> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        let buffer = self.fill_buf()?;
+        let count = buffer.len().min(into.len());
+        into[..count].copy_from_slice(&buffer[..count]);
+        self.consume(count);
+        Ok(count)
+    }
+}
+
+impl<R: Read> BufRead for BoundedReader<R> {
+    fn fill_buf(&mut self) -> io::Result<&[u8]> {
+        if self.is_over() {
+            let error = "an element is too large";
+            return Err(io::Error::new(io::ErrorKind::InvalidData, error));
+        }
+        self.input.fill_buf()
+    }
+
+    fn consume(&mut self, count: usize) {
+        let used = self.input.ready().get(..count).unwrap_or_default();
+        self.line += memchr::memchr_iter(b'\n', used).count() as u64;
+        self.consumed += used.len();
+        self.input.consume(count);
+    }
+}

@@ -1,0 +1,116 @@
+//! What `parlor export` writes: JSON Lines, or a document.
+
+use super::input::LineReader;
+use super::json::MessageLocation;
+use super::objects::{ObjectContent, RichText, Shape, Threads, moment};
+use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
+use parlor_model::encoding::Utf8Reader;
+use std::io::Read;
+
+/// Parlor's own JSON. Asides are a conversation of their own: nobody answers them.
+#[derive(Default)]
+pub(super) struct ParlorJson {
+    threads: Threads,
+}
+
+#[derive(serde::Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ParlorMessage {
+    conversation_id: RichText,
+    from: RichText,
+    text: RichText,
+    #[serde(default)]
+    kind: RichText,
+    #[serde(default)]
+    created_at: RichText,
+}
+
+impl Shape for ParlorJson {
+    const PLACE: MessageLocation = MessageLocation::Root;
+
+    fn read(&mut self, json: &[u8], _: u32) -> serde_json::Result<ObjectContent> {
+        let raw: ParlorMessage = serde_json::from_slice(json)?;
+        let id = match raw.kind.0.as_str() {
+            "scene" => return Ok(ObjectContent::Notice),
+            "aside" => format!("{} aside", raw.conversation_id.0),
+            _ => raw.conversation_id.0,
+        };
+        Ok(ObjectContent::Words {
+            thread: self.threads.number(id),
+            from: [raw.from.0, String::new()],
+            text: raw.text.0,
+            at: moment(&raw.created_at.0),
+        })
+    }
+}
+
+/// A document: `## Ross and Rachel`, then `**Ross:** ..` for each line.
+pub(super) struct ParlorMarkdown<R> {
+    lines: LineReader<R>,
+    line: String,
+    thread: u32,
+    has_begun: bool,
+}
+
+impl<R: Read> ParlorMarkdown<R> {
+    pub(super) fn new(input: Utf8Reader<R>) -> Self {
+        Self {
+            lines: LineReader::new(input),
+            line: String::new(),
+            thread: 0,
+            has_begun: false,
+        }
+    }
+}
+
+/// The name and the words of a line, with their escapes.
+fn said(line: &str) -> Option<(&str, &str)> {
+    line.strip_prefix("**")?.split_once(":** ")
+}
+
+/// True for a document that Parlor wrote.
+pub(super) fn is_document(head: &str) -> bool {
+    head.contains("*conversation `") && head.split(['\n', '\r']).any(|line| said(line).is_some())
+}
+
+/// Markdown's escapes undone.
+fn unescaped(text: &str) -> String {
+    let mut plain = String::with_capacity(text.len());
+    let mut chars = text.chars();
+    while let Some(c) = chars.next() {
+        plain.extend(if c == '\\' { chars.next() } else { Some(c) });
+    }
+    plain
+}
+
+impl<R: Read> FormatReader for ParlorMarkdown<R> {
+    fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
+        while self.lines.read(&mut self.line, skips)? {
+            if self.line.starts_with("## ") {
+                self.thread += u32::from(std::mem::replace(&mut self.has_begun, true));
+                continue;
+            }
+            let Some((name, text)) = said(&self.line) else {
+                // An aside, or a scene.
+                skips.system += u64::from(self.line.starts_with("> "));
+                continue;
+            };
+            let text = in_one_line(&unescaped(text), skips);
+            if text.is_empty() {
+                skips.media += 1;
+                continue;
+            }
+            return Ok(Some(ExportMessage {
+                thread: self.thread,
+                from: clean_name(&unescaped(name)),
+                text,
+                at: None,
+            }));
+        }
+        Ok(None)
+    }
+
+    fn notes(&self) -> Vec<String> {
+        super::notes_of(self.lines.input())
+    }
+}

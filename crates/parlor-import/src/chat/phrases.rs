@@ -1,0 +1,312 @@
+//! What WhatsApp writes by itself in place of words: recognised by its form where it has one, else by the phrases of
+//! its languages (`whatsapp.phrases`).
+
+use super::is_mark;
+use aho_corasick::AhoCorasick;
+use std::collections::HashSet;
+use std::sync::LazyLock;
+
+/// Before a text that the program wrote: a picture, a deleted message.
+const MARK: char = '\u{200e}';
+/// Longest phrase, in bytes.
+const PHRASE_BYTES_MAX: usize = 300;
+/// How many numbers two letters of ASCII can have.
+const BEGINNINGS: usize = 1 << 14;
+/// Longest remark in angle brackets, in bytes.
+const REMARK_BYTES_MAX: usize = 200;
+/// Quotation marks that come in pairs, of whatever language.
+const QUOTES: &str = "\"“”„‟«»「」『』";
+
+static PHRASES: LazyLock<WhatsAppPhrases> = LazyLock::new(WhatsAppPhrases::read);
+
+#[derive(Default)]
+struct WhatsAppPhrases {
+    /// Instead of a message.
+    said: HashSet<String>,
+    /// How these begin: most messages don't.
+    beginnings: Vec<bool>,
+    /// Behind the name of a file.
+    attached: HashSet<String>,
+    /// How a chat begins.
+    openings: Vec<String>,
+    /// In a line about a group.
+    notices: Option<AhoCorasick>,
+}
+
+impl WhatsAppPhrases {
+    fn read() -> Self {
+        let mut phrases = Self::default();
+        let mut notices = Vec::new();
+        for line in include_str!("whatsapp.phrases").lines() {
+            let Some((kind, phrase)) = line.split_once('\t') else {
+                continue;
+            };
+            match kind.trim_start_matches('?') {
+                "said" => phrases.said.extend([plain(phrase)]),
+                "attached" => phrases.attached.extend([plain(phrase)]),
+                "opening" => phrases.openings.push(plain(phrase)),
+                _ => notices.push(phrase),
+            }
+        }
+        phrases.beginnings = vec![false; BEGINNINGS];
+        for said in &phrases.said {
+            phrases.beginnings[beginning(said)] = true;
+        }
+        let mut finder = AhoCorasick::builder();
+        finder.ascii_case_insensitive(true);
+        phrases.notices = finder.build(notices).ok();
+        phrases
+    }
+}
+
+/// A phrase in the one spelling in which all are compared.
+fn plain(text: &str) -> String {
+    let mut plain = String::with_capacity(text.len());
+    for c in text.chars().filter(|c| !is_mark(*c)) {
+        match c {
+            '’' | '‘' => plain.push('\''),
+            c if c.is_whitespace() => plain.push(' '),
+            c if c.is_ascii() => plain.push(c.to_ascii_lowercase()),
+            c => plain.extend(c.to_lowercase()),
+        }
+    }
+    let end = plain.trim_end_matches(['.', '。', '।', '۔', ' ']).len();
+    plain.truncate(end);
+    plain
+}
+
+/// True for the name that a line about a group seems to have because the group's name has a colon: `Ana created group
+/// "Ski`.
+pub(super) fn is_notice(name: &str) -> bool {
+    let quotes = name.chars().filter(|c| QUOTES.contains(*c)).count();
+    // A name of one or two words can't hold a notice.
+    quotes % 2 == 1
+        || name.split_whitespace().nth(2).is_some() && (has_notice(name) || is_opening(name))
+}
+
+fn has_notice(text: &str) -> bool {
+    let notices = PHRASES.notices.as_ref();
+    notices.is_some_and(|notices| notices.is_match(text))
+}
+
+/// True for the sentence with which every chat begins; on some phones the group itself seems to say it.
+pub(super) fn is_opening(text: &str) -> bool {
+    let end = text.floor_char_boundary(text.len().min(PHRASE_BYTES_MAX));
+    let text = plain(&text[..end]);
+    let mut openings = PHRASES.openings.iter();
+    openings.any(|opening| text.starts_with(opening.as_str()))
+}
+
+/// True for a line about a group that the group itself seems to say.
+pub(super) fn is_about_group(text: &str) -> bool {
+    text.starts_with(MARK) || has_notice(text) || is_opening(text)
+}
+
+/// What somebody wrote of what stands behind their name: without the remark that it was edited, and without the name
+/// of a file whose caption it is. Empty for a picture, a missed call, or a message that was deleted.
+pub(super) fn words(text: &str) -> &str {
+    let text = without_remark(text.trim());
+    let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
+    if is_file(first) {
+        return words(rest);
+    }
+    // The caption stands before what the program says of the picture.
+    if let Some(at) = text.rfind(MARK).filter(|at| *at > 0)
+        && is_said(&text[at..])
+    {
+        let caption =
+            text[..at].trim_end_matches(|c: char| is_mark(c) || c.is_whitespace() || c == '•');
+        return if is_document(caption) { "" } else { caption };
+    }
+    if text.starts_with(MARK) || is_said(text) || is_place(text) {
+        return "";
+    }
+    text
+}
+
+/// `See you at 7 <This message was edited>`: a sentence in angle brackets at the end, in whatever language.
+fn without_remark(text: &str) -> &str {
+    let Some(at) = text.strip_suffix('>').and_then(|rest| rest.rfind('<')) else {
+        return text;
+    };
+    let (before, remark) = (&text[..at], &text[at + 1..text.len() - 1]);
+    let is_marked = before.ends_with(MARK);
+    let is_sentence = remark.contains(' ') || !remark.is_ascii() && remark.chars().nth(3).is_some();
+    let is_like_it = remark.len() < REMARK_BYTES_MAX
+        && remark.starts_with(char::is_alphabetic)
+        && is_sentence
+        && !remark.contains('=')
+        && before.ends_with(|c: char| c.is_whitespace() || is_mark(c));
+    let before = before.trim_end_matches(|c: char| is_mark(c) || c.is_whitespace());
+    if before.is_empty() || !(is_marked || is_like_it) {
+        return text;
+    }
+    // "Report.pdf • 4 pages <attached: 0001-Report.pdf>"
+    if is_attached(remark) && is_document(before) {
+        return "";
+    }
+    before
+}
+
+/// A line that stands for a file: `<Media omitted>`, `<attached: 0001.jpg>`, `IMG-1.jpg (file attached)`.
+fn is_file(line: &str) -> bool {
+    let line = line.trim_matches(|c: char| is_mark(c) || c.is_whitespace());
+    let inside = line
+        .strip_prefix('<')
+        .and_then(|line| line.strip_suffix('>'));
+    if let Some(inside) = inside {
+        return inside.len() < REMARK_BYTES_MAX
+            && inside.trim_start().starts_with(char::is_alphabetic)
+            && !inside.contains(['<', '>']);
+    }
+    let Some((name, remark)) = line
+        .strip_suffix(')')
+        .and_then(|line| line.rsplit_once(" ("))
+    else {
+        return false;
+    };
+    let has_ending = ends_as_file(name);
+    has_ending && (!name.contains(' ') || PHRASES.attached.contains(&plain(remark)))
+}
+
+/// `attached: 0001-Report.pdf`
+fn is_attached(remark: &str) -> bool {
+    remark
+        .split_once(": ")
+        .is_some_and(|(_, file)| ends_as_file(file))
+}
+
+/// `Report.pdf`, `Report.pdf • 4 pages`
+fn is_document(text: &str) -> bool {
+    let name = text.split(" •").next().unwrap_or(text);
+    !text.contains('\n')
+        && ends_as_file(name.trim_matches(|c: char| is_mark(c) || c.is_whitespace()))
+}
+
+/// `IMG-20231231-WA0001.jpg`
+fn ends_as_file(text: &str) -> bool {
+    text.rsplit_once('.').is_some_and(|(stem, ending)| {
+        !stem.is_empty()
+            && (2..=4).contains(&ending.len())
+            && ending.bytes().all(|b| b.is_ascii_alphanumeric())
+            && ending.bytes().any(|b| b.is_ascii_alphabetic())
+    })
+}
+
+fn is_said(text: &str) -> bool {
+    let text = text.trim_start_matches(|c: char| is_mark(c) || c.is_whitespace());
+    text.len() < PHRASE_BYTES_MAX
+        && PHRASES.beginnings[beginning(text)]
+        && PHRASES.said.contains(plain(text).trim())
+}
+
+/// A number for the first two letters, whether they are small or not. All others than those of ASCII have the same.
+fn beginning(text: &str) -> usize {
+    match text.as_bytes() {
+        [first, second, ..] if first.is_ascii() && second.is_ascii() => {
+            let small = |byte: &u8| usize::from(byte.to_ascii_lowercase());
+            (small(first) << 7) | small(second)
+        }
+        _ => 0,
+    }
+}
+
+/// `Location: https://maps.google.com/?q=48.1,11.5`
+fn is_place(text: &str) -> bool {
+    let link = text.rsplit(' ').next().unwrap_or(text);
+    text.len() < PHRASE_BYTES_MAX && link.starts_with("https://maps.google.com/?q=")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_the_program_says_is_nobodys() {
+        for text in [
+            "This message was deleted",
+            "This message was deleted.",
+            "Tämä viesti poistettiin.",
+            "\u{200e}Ta wiadomość została usunięta",
+            "此訊息已刪除。",
+            "null",
+            "<Media omitted>",
+            "<Медиа қосылған жоқ>",
+            "IMG-20231231-WA0001.jpg (file attached)",
+            "Mein Bericht 2023.pdf (Datei angehängt)",
+            "STK-1.webp (quelque chose de nouveau)",
+            "\u{200e}image omitted",
+            "GIF weggelassen",
+            "\u{200e}<attached: 00000012-PHOTO.jpg>",
+            "Report.pdf • \u{200e}4 pages \u{200e}<attached: 0001-Report.pdf>",
+            "Report.pdf • \u{200e}4 pages \u{200e}document omitted",
+            "Cevapsız görüntülü arama",
+            "Location: https://maps.google.com/?q=48.1,11.5",
+            "موقع: https://maps.google.com/?q=48.1,11.5",
+        ] {
+            assert_eq!(words(text), "", "{text}");
+        }
+    }
+
+    #[test]
+    fn what_people_say_stays() {
+        for text in [
+            "I deleted this message because it was wrong",
+            "see report.pdf (final version)",
+            "a <b>bold</b> claim",
+            "<b>bold</b>",
+            "<3",
+            "I <3 you",
+            "2 < 3 and 5 > 4",
+            "use Vec<String>",
+            "he said: \"no\" (and left)",
+            "The lake: https://example.com/?q=1",
+        ] {
+            assert_eq!(words(text), text);
+        }
+    }
+
+    #[test]
+    fn captions_and_edited_words_stay_without_the_remark() {
+        for (text, right) in [
+            ("See you at 7 <This message was edited>", "See you at 7"),
+            ("Bis 7 <Diese Nachricht wurde bearbeitet.>", "Bis 7"),
+            ("ja \u{200e}<Bu mesaj düzenlendi>", "ja"),
+            ("好的 <此訊息已編輯>", "好的"),
+            (
+                "IMG-1.jpg (file attached)\nThe lake\nat noon",
+                "The lake\nat noon",
+            ),
+            ("<Media omitted>\nThe lake", "The lake"),
+            ("The lake \u{200e}image omitted", "The lake"),
+            ("The lake \u{200e}<attached: 0001-PHOTO.jpg>", "The lake"),
+        ] {
+            assert_eq!(words(text), right, "{text}");
+        }
+    }
+
+    #[test]
+    fn notices_are_told_from_names() {
+        for notice in [
+            "Ana created group \"Ski",
+            "Ana a créé le groupe « Ski ",
+            "Ana hat die Gruppe „Ski",
+            "Ana ha creato il gruppo “Ski",
+            "Ana changed the subject to Ski",
+        ] {
+            assert!(is_notice(notice), "{notice}");
+        }
+        for name in [
+            "Ana",
+            "Dr. Maria del Carmen Lopez",
+            "Ben \"Bo\" Okri",
+            "O'Neil",
+        ] {
+            assert!(!is_notice(name), "{name}");
+        }
+        assert!(is_opening(
+            "Messages and calls are end-to-end encrypted. No one outside .."
+        ));
+        assert!(!is_opening("Messages are fun."));
+    }
+}

@@ -1,0 +1,266 @@
+//! `name: text`, a message a line. An empty line begins another conversation; a line without a name
+//! goes on with the message before it.
+
+use super::input::LineReader;
+use super::{
+    ExportMessage, FormatReader, ImportError, NAME_CHARS_MAX, Skips, TEXT_BYTES_MAX, clean_name,
+    in_one_line,
+};
+use parlor_model::encoding::Utf8Reader;
+use std::collections::{HashMap, HashSet};
+use std::io::Read;
+
+/// Lines that tell whether a text is of this form, and who speaks in it.
+const LOOKED_AT: usize = 200;
+/// Where one of these stands before the colon, it is a sentence that has one.
+const NOT_IN_NAMES: [char; 10] = ['!', '?', '"', ',', ';', ':', '\t', '“', '”', '。'];
+/// So often in front of a colon even what looks like a sentence is a name.
+const SAID_OFTEN: usize = 3;
+/// What stands before and behind names with a dot, in small letters. Single letters do, too.
+const TITLES: &str = " adm arch arq av avv br brig capt cmdr co col comm cpl dhr dipl doc dott dr dra drs d-r ed eng \
+    esq fr frl gen gov hon hr inc ing insp ir jr jun kand lic lt ltd mag maj md med mevr mgr mlle mme mr mrs ms mstr mt \
+    mx ob op pfr ph phd phil pr pres prof profa pvt rer rev ra rr sen sgt sig sir sr sra srta st sta ste supt univ uzm \
+    doç inż др проф г-н г-жа д-р κ δρ καθ ";
+
+pub(super) struct PlainReader<R> {
+    lines: LineReader<R>,
+    line: String,
+    /// Names that look like none, by how the file begins.
+    unusual: HashSet<String>,
+    /// The first line that may begin with a name, but was joined to the message before it.
+    doubtful_line: Option<u64>,
+    thread: u32,
+    /// The message that the next line may go on with.
+    open: Option<ExportMessage>,
+}
+
+impl<R: Read> PlainReader<R> {
+    /// Reads a text that begins with `head`.
+    pub(super) fn new(input: Utf8Reader<R>, head: &str) -> Self {
+        Self {
+            lines: LineReader::new(input),
+            line: String::new(),
+            unusual: unusual_names(head),
+            doubtful_line: None,
+            thread: 0,
+            open: None,
+        }
+    }
+}
+
+impl<R: Read> FormatReader for PlainReader<R> {
+    fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
+        while self.lines.read(&mut self.line, skips)? {
+            if self.line.trim().is_empty() {
+                if let Some(done) = self.open.take() {
+                    self.thread = self.thread.saturating_add(1);
+                    return Ok(Some(done));
+                }
+                continue;
+            }
+            let Some((name, text)) = split(&self.line, &self.unusual) else {
+                match &mut self.open {
+                    Some(open) if open.text.len() < TEXT_BYTES_MAX => {
+                        if halves(&self.line).is_some_and(|(name, _)| can_be_name(name)) {
+                            self.doubtful_line.get_or_insert(self.lines.line());
+                        }
+                        open.text.push(' ');
+                        open.text.push_str(&in_one_line(&self.line, skips));
+                    }
+                    Some(_) => skips.cut += 1,
+                    None => skips.malformed_at(self.lines.line()),
+                }
+                continue;
+            };
+            let message = ExportMessage {
+                thread: self.thread,
+                from: clean_name(name),
+                text: in_one_line(text, skips),
+                at: None,
+            };
+            if message.text.is_empty() || message.from.is_empty() {
+                skips.media += 1;
+                continue;
+            }
+            if let Some(done) = self.open.replace(message) {
+                return Ok(Some(done));
+            }
+        }
+        Ok(self.open.take())
+    }
+
+    fn notes(&self) -> Vec<String> {
+        let mut notes = super::notes_of(self.lines.input());
+        notes.extend(self.doubtful_line.map(|line| {
+            format!(
+                "line {line} was read as part of the message before it: if a name stands before its colon, \
+                 write that without punctuation"
+            )
+        }));
+        notes
+    }
+}
+
+/// A name as it stands in a replay file: as it is where it is read so again, else without what makes it look like a
+/// sentence.
+#[must_use]
+pub fn written_name(name: &str) -> String {
+    let is_read = |name: &str| {
+        let line = format!("{name}: x");
+        split(&line, &HashSet::new()).is_some_and(|(read, _)| clean_name(read) == name)
+    };
+    let name = clean_name(name);
+    if is_read(&name) {
+        return name;
+    }
+    let is_kept = |c: &char| !NOT_IN_NAMES.contains(c) && !".#<{[：".contains(*c);
+    let kept: String = name
+        .chars()
+        .map(|c| if is_kept(&c) { c } else { ' ' })
+        .collect();
+    let kept = clean_name(&kept);
+    if is_read(&kept) {
+        kept
+    } else {
+        "somebody".to_owned()
+    }
+}
+
+/// What stands before the first colon and behind it; the colon is followed by a space, or is a full-width one.
+fn halves(line: &str) -> Option<(&str, &str)> {
+    let is_colon = |(at, c): &(usize, char)| {
+        let behind = line[at + c.len_utf8()..].chars().next();
+        *c == '：' || *c == ':' && behind.is_some_and(char::is_whitespace)
+    };
+    let (at, c) = line.char_indices().find(is_colon)?;
+    Some((line[..at].trim(), &line[at + c.len_utf8()..]))
+}
+
+/// The name and the text of a line.
+fn split<'a>(line: &'a str, unusual: &HashSet<String>) -> Option<(&'a str, &'a str)> {
+    let (name, text) = halves(line)?;
+    (is_name(name) || unusual.contains(name)).then_some((name, text))
+}
+
+fn is_name(name: &str) -> bool {
+    // "Sammy Davis, Jr."
+    let name = match name.rsplit_once(", ") {
+        Some((name, suffix)) if is_title(&suffix.replace('.', "")) => name,
+        _ => name,
+    };
+    // "ann.lee"
+    let is_handle = !name.contains(char::is_whitespace) && !name.split('.').any(str::is_empty);
+    can_be_name(name)
+        && !name.contains(NOT_IN_NAMES)
+        && (is_handle || name.split_whitespace().all(has_good_dots))
+}
+
+fn is_title(word: &str) -> bool {
+    TITLES.contains(&format!(" {} ", word.to_lowercase()))
+}
+
+fn can_be_name(name: &str) -> bool {
+    !name.is_empty()
+        && name.chars().nth(NAME_CHARS_MAX).is_none()
+        && !name.starts_with(['#', '<', '{', '['])
+}
+
+/// A word without a dot, an initial or a title: `J.R.`, `Dr.`
+fn has_good_dots(word: &str) -> bool {
+    let Some((before, behind)) = word.split_once('.') else {
+        return true;
+    };
+    let is_short = |part: &str| {
+        let letters = part.chars().filter(|c| c.is_alphanumeric()).count();
+        letters == 1 || is_title(part)
+    };
+    let mut parts = behind.split('.').peekable();
+    // "Dr.Okoro": the last part is the name itself.
+    let mut are_short = is_short(before);
+    while let Some(part) = parts.next() {
+        are_short &= part.is_empty() || is_short(part) || parts.peek().is_none();
+    }
+    are_short
+}
+
+/// Names that look like a sentence, but stand in front of a colon again and again.
+fn unusual_names(head: &str) -> HashSet<String> {
+    let mut often: HashMap<&str, usize> = HashMap::new();
+    for (name, _) in head.split(['\n', '\r']).filter_map(halves) {
+        if can_be_name(name) && !is_name(name) {
+            *often.entry(name).or_default() += 1;
+        }
+    }
+    let often = often.into_iter().filter(|(_, count)| *count >= SAID_OFTEN);
+    often.map(|(name, _)| name.to_owned()).collect()
+}
+
+/// Most lines are of the form, and few people say them.
+pub(super) fn looks_plain(head: &str) -> bool {
+    let unusual = unusual_names(head);
+    let lines = || {
+        head.split(['\n', '\r'])
+            .filter(|line| !line.trim().is_empty())
+            .take(LOOKED_AT)
+    };
+    let all = lines().count();
+    let mut names = HashSet::new();
+    let fitting = lines()
+        .filter_map(|line| split(line, &unusual))
+        .inspect(|(name, _)| {
+            names.insert(*name);
+        })
+        .count();
+    fitting > 0 && fitting * 3 >= all * 2 && (names.len() < 5 || names.len() * 2 <= fitting)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_may_have_titles_and_initials() {
+        let none = HashSet::new();
+        for name in [
+            "Ann",
+            "Dr. Okoro",
+            "Prof. Elm",
+            "J. R. Smith",
+            "J.R. Smith",
+            "Sammy Davis Jr.",
+            "Dr.Okoro",
+            "St. John, Jr.",
+            "Ann Lee, Ph.D.",
+            "ann.lee",
+        ] {
+            assert_eq!(
+                split(&format!("{name}: hi"), &none),
+                Some((name, " hi")),
+                "{name}"
+            );
+            assert_eq!(written_name(name), name);
+        }
+        for line in [
+            "I was late. Then: silence",
+            "Yes! Look: a boat",
+            "He said: \"no\", and: left. So: ok",
+        ] {
+            let (name, _) = split(line, &none).unwrap_or_default();
+            assert!(name.is_empty() || name == "He said", "{line}");
+        }
+    }
+
+    #[test]
+    fn a_name_that_is_there_often_is_one() {
+        let text = "Who? Me: hi\nAnn: hello\nWho? Me: tea\nAnn: yes\nWho? Me: ok\n";
+        assert!(unusual_names(text).contains("Who? Me"));
+        assert!(looks_plain(text));
+    }
+
+    #[test]
+    fn what_can_not_be_read_again_is_written_plainly() {
+        assert_eq!(written_name("Ski: 2024"), "Ski 2024");
+        assert_eq!(written_name("[x]"), "x]");
+        assert_eq!(written_name("?!"), "somebody");
+    }
+}

@@ -1,0 +1,150 @@
+//! Signal's chats: the `main.jsonl` that Signal itself writes, and the `data.json` of signal-export.
+
+use super::json::MessageLocation;
+use super::objects::{ObjectContent, RichText, Shape, Threads, from_milliseconds, moment};
+use std::collections::HashMap;
+
+/// Signal's JSON.
+pub(super) struct Signal {
+    me: String,
+    people: HashMap<String, String>,
+    threads: Threads,
+}
+
+/// One line of either file: one of these is there.
+#[derive(serde::Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct SignalRecord {
+    recipient: Option<Recipient>,
+    chat_item: Option<ChatItem>,
+    sender: Option<RichText>,
+    #[serde(default)]
+    body: RichText,
+    #[serde(default)]
+    date: RichText,
+}
+
+#[derive(serde::Deserialize)]
+struct Recipient {
+    #[serde(default)]
+    id: RichText,
+    #[serde(rename = "self")]
+    me: Option<serde::de::IgnoredAny>,
+    #[serde(default)]
+    contact: SignalContact,
+}
+
+#[derive(Default, serde::Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct SignalContact {
+    nickname: Nickname,
+    system_given_name: RichText,
+    system_family_name: RichText,
+    profile_given_name: RichText,
+    profile_family_name: RichText,
+    username: RichText,
+    e164: RichText,
+}
+
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
+struct Nickname {
+    given: RichText,
+    family: RichText,
+}
+
+impl SignalContact {
+    fn name(self) -> Option<String> {
+        let names = [
+            [self.nickname.given, self.nickname.family],
+            [self.system_given_name, self.system_family_name],
+            [self.profile_given_name, self.profile_family_name],
+            [self.username, RichText::default()],
+            [self.e164, RichText::default()],
+        ];
+        let whole =
+            names.map(|[given, family]| format!("{} {}", given.0, family.0).trim().to_owned());
+        whole.into_iter().find(|name| !name.is_empty())
+    }
+}
+
+#[derive(serde::Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ChatItem {
+    #[serde(default)]
+    chat_id: RichText,
+    #[serde(default)]
+    author_id: RichText,
+    #[serde(default)]
+    date_sent: RichText,
+    standard_message: Option<StandardMessage>,
+}
+
+#[derive(serde::Deserialize)]
+struct StandardMessage {
+    #[serde(default)]
+    text: Body,
+}
+
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
+struct Body {
+    body: RichText,
+}
+
+impl Signal {
+    /// `me` is the name of who made the export, which does not tell it.
+    pub(super) fn new(me: &str) -> Self {
+        Self {
+            me: me.to_owned(),
+            people: HashMap::new(),
+            threads: Threads::default(),
+        }
+    }
+}
+
+impl Shape for Signal {
+    const PLACE: MessageLocation = MessageLocation::Root;
+
+    fn read(&mut self, json: &[u8], _: u32) -> serde_json::Result<ObjectContent> {
+        let raw: SignalRecord = serde_json::from_slice(json)?;
+        if let Some(recipient) = raw.recipient {
+            let name = if recipient.me.is_some() {
+                Some(self.me.clone())
+            } else {
+                recipient.contact.name()
+            };
+            self.people.extend(name.map(|name| (recipient.id.0, name)));
+            return Ok(ObjectContent::Nothing);
+        }
+        if let Some(RichText(sender)) = raw.sender {
+            let from = if sender == "Me" {
+                self.me.clone()
+            } else {
+                sender
+            };
+            return Ok(ObjectContent::Words {
+                thread: 0,
+                from: [from, String::new()],
+                text: raw.body.0,
+                at: moment(&raw.date.0),
+            });
+        }
+        let Some(item) = raw.chat_item else {
+            return Ok(ObjectContent::Nothing);
+        };
+        let Some(message) = item.standard_message else {
+            return Ok(ObjectContent::Notice);
+        };
+        let author = item.author_id.0;
+        Ok(ObjectContent::Words {
+            thread: self.threads.number(item.chat_id.0),
+            from: [
+                self.people.get(&author).cloned().unwrap_or_default(),
+                author,
+            ],
+            text: message.text.body.0,
+            at: from_milliseconds(&item.date_sent.0),
+        })
+    }
+}

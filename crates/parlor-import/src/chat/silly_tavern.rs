@@ -1,0 +1,82 @@
+//! A chat of SillyTavern (`.jsonl`): a line about the two who talk, then a message a line.
+
+use super::clean_name;
+use super::json::MessageLocation;
+use super::objects::{ObjectContent, RichText, Shape, from_milliseconds, moment};
+use chrono::NaiveDateTime;
+
+/// `SillyTavern`'s JSON.
+#[derive(Default)]
+pub(super) struct SillyTavern {
+    user: String,
+    character: String,
+}
+
+#[derive(serde::Deserialize)]
+struct SillyTavernMessage {
+    user_name: Option<RichText>,
+    character_name: Option<RichText>,
+    #[serde(default)]
+    name: RichText,
+    #[serde(default)]
+    is_system: bool,
+    #[serde(default)]
+    send_date: RichText,
+    mes: Option<RichText>,
+}
+
+impl Shape for SillyTavern {
+    const PLACE: MessageLocation = MessageLocation::Root;
+
+    fn read(&mut self, json: &[u8], _: u32) -> serde_json::Result<ObjectContent> {
+        let raw: SillyTavernMessage = serde_json::from_slice(json)?;
+        let Some(RichText(words)) = raw.mes else {
+            self.user = clean_name(&raw.user_name.unwrap_or_default().0);
+            self.character = clean_name(&raw.character_name.unwrap_or_default().0);
+            return Ok(ObjectContent::Nothing);
+        };
+        if raw.is_system {
+            return Ok(ObjectContent::Notice);
+        }
+        Ok(ObjectContent::Words {
+            thread: 0,
+            from: [raw.name.0, String::new()],
+            text: words
+                .replace("{{user}}", &self.user)
+                .replace("{{char}}", &self.character),
+            at: sent(&raw.send_date.0),
+        })
+    }
+}
+
+/// The program has written its dates in four ways.
+fn sent(text: &str) -> Option<NaiveDateTime> {
+    let by = |form: &str| NaiveDateTime::parse_from_str(text, form).ok();
+    moment(text)
+        .or_else(|| from_milliseconds(text))
+        .or_else(|| by("%B %d, %Y %I:%M%P"))
+        .or_else(|| by("%Y-%m-%d@%Hh%Mm%Ss"))
+        .or_else(|| {
+            let (date, _) = text.rsplit_once("s ")?;
+            NaiveDateTime::parse_from_str(date, "%Y-%m-%d @%Hh %Mm %S").ok()
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_its_dates_are_read() {
+        for (text, right) in [
+            ("June 5, 2024 3:12pm", "2024-06-05 15:12:00"),
+            ("2024-6-5 @15h 12m 7s 123ms", "2024-06-05 15:12:07"),
+            ("2024-06-05@15h12m07s", "2024-06-05 15:12:07"),
+            ("2024-06-05T15:12:07.000Z", "2024-06-05 15:12:07"),
+            ("1717600327000", "2024-06-05 15:12:07"),
+        ] {
+            let at = sent(text).unwrap_or_else(|| panic!("{text}"));
+            assert_eq!(at.to_string(), right, "{text}");
+        }
+    }
+}

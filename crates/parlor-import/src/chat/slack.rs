@@ -1,0 +1,170 @@
+//! A day of a channel as Slack exports it. People are there by their ids; their names stand beside some messages, and
+//! in the export's `users.json`.
+
+use super::json::MessageLocation;
+use super::objects::{ObjectContent, RichText, Shape};
+use chrono::{DateTime, NaiveDateTime};
+use std::collections::HashMap;
+
+/// Slack's JSON.
+pub(super) struct Slack {
+    names: HashMap<String, String>,
+}
+
+#[derive(serde::Deserialize)]
+struct SlackMessage {
+    #[serde(rename = "type", default)]
+    kind: RichText,
+    #[serde(default)]
+    subtype: RichText,
+    #[serde(default)]
+    user: RichText,
+    #[serde(default)]
+    username: RichText,
+    #[serde(default)]
+    user_profile: SlackProfile,
+    #[serde(default)]
+    text: RichText,
+    #[serde(default)]
+    ts: RichText,
+}
+
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
+struct SlackProfile {
+    display_name: RichText,
+    real_name: RichText,
+    name: RichText,
+}
+
+impl SlackProfile {
+    fn best(self) -> Option<String> {
+        let names = [self.display_name, self.real_name, self.name];
+        names
+            .into_iter()
+            .map(|name| name.0)
+            .find(|name| !name.trim().is_empty())
+    }
+}
+
+impl Slack {
+    /// With the names of people that are known already.
+    pub(super) fn new(names: HashMap<String, String>) -> Self {
+        Self { names }
+    }
+
+    fn name(&self, id: &str) -> String {
+        self.names.get(id).cloned().unwrap_or_else(|| id.to_owned())
+    }
+
+    /// Words without Slack's marks: `<@U1>`, `<#C1|general>`, `<https://example.com|here>`, `&amp;`.
+    fn plain(&self, text: &str) -> String {
+        let mut plain = String::with_capacity(text.len());
+        let mut rest = text;
+        while let Some((before, inside)) = rest.split_once('<') {
+            let Some((link, behind)) = inside.split_once('>') else {
+                break;
+            };
+            plain.push_str(before);
+            let (target, label) = link.split_once('|').unwrap_or((link, ""));
+            match target.as_bytes().first() {
+                Some(b'@') if label.is_empty() => {
+                    plain.push_str(&format!("@{}", self.name(&target[1..])))
+                }
+                Some(mark @ (b'@' | b'#')) => {
+                    plain.push(char::from(*mark));
+                    plain.push_str(label.trim_start_matches('@'));
+                }
+                Some(b'!') => plain.push_str(&target.replacen('!', "@", 1)),
+                _ => plain.push_str(if label.is_empty() { target } else { label }),
+            }
+            rest = behind;
+        }
+        plain.push_str(rest);
+        plain
+            .replace("&lt;", "<")
+            .replace("&gt;", ">")
+            .replace("&amp;", "&")
+    }
+}
+
+impl Shape for Slack {
+    const PLACE: MessageLocation = MessageLocation::Root;
+
+    fn read(&mut self, json: &[u8], _: u32) -> serde_json::Result<ObjectContent> {
+        let raw: SlackMessage = serde_json::from_slice(json)?;
+        let is_words = matches!(
+            raw.subtype.0.as_str(),
+            "" | "bot_message" | "file_share" | "me_message" | "thread_broadcast"
+        );
+        if raw.kind.0 != "message" || !is_words {
+            return Ok(ObjectContent::Notice);
+        }
+        if let Some(name) = raw.user_profile.best() {
+            self.names.entry(raw.user.0.clone()).or_insert(name);
+        }
+        Ok(ObjectContent::Words {
+            thread: 0,
+            from: [self.name(&raw.user.0), raw.username.0],
+            text: self.plain(&raw.text.0),
+            at: seconds(&raw.ts.0),
+        })
+    }
+}
+
+/// `1704103200.000100`: seconds since 1970, and what tells messages of one second apart.
+fn seconds(text: &str) -> Option<NaiveDateTime> {
+    let (seconds, order) = text.split_once('.').unwrap_or((text, "0"));
+    let order: u32 = format!("{order:0<6}").get(..6)?.parse().ok()?;
+    let at = DateTime::from_timestamp(seconds.parse().ok()?, order * 1_000)?;
+    Some(at.naive_utc())
+}
+
+/// The names in the `users.json` of an export, by id.
+///
+/// # Errors
+/// It is no such file.
+pub fn slack_users(json: &[u8]) -> serde_json::Result<HashMap<String, String>> {
+    #[derive(serde::Deserialize)]
+    struct User {
+        id: String,
+        #[serde(default)]
+        name: RichText,
+        #[serde(default)]
+        real_name: RichText,
+        #[serde(default)]
+        profile: SlackProfile,
+    }
+    let users: Vec<User> = serde_json::from_slice(json)?;
+    let names = users.into_iter().filter_map(|user| {
+        let others = [user.real_name.0, user.name.0];
+        let other = others.into_iter().find(|name| !name.is_empty());
+        Some((user.id, user.profile.best().or(other)?))
+    });
+    Ok(names.collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn marks_become_words() {
+        let names = HashMap::from([("U1".to_owned(), "Ann".to_owned())]);
+        let slack = Slack::new(names);
+        for (text, right) in [
+            ("hi <@U1> and <@U2>!", "hi @Ann and @U2!"),
+            (
+                "<#C1|general> <!here> tea &amp; cake &lt;3",
+                "#general @here tea & cake <3",
+            ),
+            (
+                "see <https://example.com|this> or <https://example.org>",
+                "see this or https://example.org",
+            ),
+            ("2 < 3", "2 < 3"),
+        ] {
+            assert_eq!(slack.plain(text), right);
+        }
+    }
+}

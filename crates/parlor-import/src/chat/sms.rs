@@ -1,0 +1,488 @@
+//! The XML of SMS Backup & Restore: `<sms>` and `<mms>` elements of all conversations in one file.
+
+use super::input::BoundedReader;
+use super::objects::{NOBODY, from_milliseconds};
+use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
+use chrono::NaiveDateTime;
+use parlor_model::encoding::Utf8Reader;
+use quick_xml::Reader;
+use quick_xml::events::{BytesStart, Event};
+use std::borrow::Cow;
+use std::collections::HashMap;
+use std::io::Read;
+
+/// Largest element, in bytes. A picture stands in an attribute, as base64.
+const ELEMENT_BYTES_MAX: usize = 48 << 20;
+/// Deepest nesting.
+const DEPTH_MAX: u32 = 64;
+/// Most conversations and numbers that are told apart.
+const THREADS_MAX: usize = 1 << 20;
+/// This many digits at the end of two numbers are the same where they are two spellings of one.
+const SAME_DIGITS: usize = 7;
+/// This many digits tell somebody apart whatever stands before them.
+const HOME_DIGITS: usize = 9;
+/// Bytes of a body that are looked at; it is cut shorter later on.
+const BODY_BYTES_MAX: usize = 64 << 10;
+
+pub(super) struct Sms<R: Read> {
+    reader: Reader<BoundedReader<R>>,
+    buffer: Vec<u8>,
+    me: String,
+    contacts: Contacts,
+    /// Conversations by those who are in them.
+    threads: HashMap<Vec<u32>, u32>,
+    /// The MMS that is being read.
+    open: Option<Mms>,
+    depth: u32,
+    /// The root element was there.
+    started: bool,
+}
+
+#[derive(Default)]
+struct Mms {
+    sent: Option<bool>,
+    address: String,
+    name: String,
+    at: Option<NaiveDateTime>,
+    text: String,
+    sender: Option<String>,
+}
+
+/// Those whom somebody writes with. A number may be written in several ways: `+49 170 5550101`, `01705550101`.
+#[derive(Default)]
+struct Contacts {
+    known: Vec<SmsContact>,
+    /// Places in `known` by the last digits.
+    by_digits: HashMap<String, Vec<u32>>,
+}
+
+struct SmsContact {
+    /// The digits without zeros in front; of what is no number the text.
+    number: String,
+    /// Empty where nobody knows it.
+    name: String,
+    /// The number as it was written first.
+    shown: String,
+}
+
+impl Contacts {
+    /// The contact with a number, as a place in the list.
+    fn find(&mut self, address: &str, name: &str) -> u32 {
+        let name = known_name(name);
+        let digits: String = address.chars().filter_map(digit).collect();
+        let is_number = digits.len() >= SAME_DIGITS && !address.contains(char::is_alphabetic);
+        let number = if is_number {
+            digits.trim_start_matches('0').to_owned()
+        } else {
+            address.trim().to_lowercase()
+        };
+        let key = number
+            .len()
+            .saturating_sub(if is_number { SAME_DIGITS } else { number.len() });
+        let same = self.by_digits.entry(number[key..].to_owned()).or_default();
+        let is_same = |place: &&u32| {
+            let known = &self.known[**place as usize];
+            let is_spelling = is_same_number(&known.number, &number);
+            // Of two who share their last digits only one has the name.
+            let is_named = !name.is_empty() && name == known.name;
+            is_named || is_spelling && (name.is_empty() || known.name.is_empty())
+        };
+        if let Some(place) = same.iter().find(is_same) {
+            let known = &mut self.known[*place as usize];
+            if known.name.is_empty() {
+                known.name = name;
+            }
+            return *place;
+        }
+        let place = u32::try_from(self.known.len()).unwrap_or(u32::MAX);
+        if self.known.len() < THREADS_MAX {
+            same.push(place);
+            self.known.push(SmsContact {
+                number,
+                name,
+                shown: address.to_owned(),
+            });
+        }
+        place
+    }
+
+    fn name(&self, place: u32) -> String {
+        let known = self.known.get(place as usize);
+        known.map_or_else(
+            || NOBODY.to_owned(),
+            |known| name_of(&known.name, &known.shown),
+        )
+    }
+}
+
+/// True where one is the end of the other, or they differ in no more than what is dialled before a number at home.
+fn is_same_number(one: &str, other: &str) -> bool {
+    let same = one.bytes().rev().zip(other.bytes().rev());
+    let same = same.take_while(|(one, other)| one == other).count();
+    same >= one.len().min(other.len()).min(HOME_DIGITS)
+}
+
+/// Digits of any script that a phone may show.
+fn digit(c: char) -> Option<char> {
+    super::date::digit(c).and_then(|digit| char::from_digit(digit, 10))
+}
+
+/// A contact's name; empty where the app writes that it has none.
+fn known_name(name: &str) -> String {
+    let name = clean_name(name);
+    let is_name = name != "(Unknown)" && name != "null";
+    if is_name { name } else { String::new() }
+}
+
+impl<R: Read> Sms<R> {
+    pub(super) fn new(input: Utf8Reader<R>, me: &str) -> Self {
+        let mut reader = Reader::from_reader(BoundedReader::new(input, ELEMENT_BYTES_MAX));
+        reader.config_mut().check_end_names = false;
+        reader.config_mut().allow_unmatched_ends = true;
+        Self {
+            reader,
+            buffer: Vec::new(),
+            me: name_of(me, "Me"),
+            contacts: Contacts::default(),
+            threads: HashMap::new(),
+            open: None,
+            depth: 0,
+            started: false,
+        }
+    }
+
+    fn fault(&self, what: impl Into<String>) -> ImportError {
+        ImportError::Malformed {
+            line: self.reader.get_ref().line(),
+            what: what.into(),
+        }
+    }
+
+    /// The message that an element completes, if it does.
+    fn element(
+        &mut self,
+        element: &BytesStart<'_>,
+        is_empty: bool,
+        skips: &mut Skips,
+    ) -> Option<ExportMessage> {
+        match element.name().as_ref() {
+            "sms" => self.sms(&Attributes::read(element), skips),
+            "mms" => {
+                self.open = Some(mms(&Attributes::read(element)));
+                if is_empty {
+                    self.close_mms(skips)
+                } else {
+                    None
+                }
+            }
+            "part" => {
+                let attributes = Attributes::read(element);
+                if let Some(open) = &mut self.open
+                    && attributes.get("ct") == "text/plain"
+                    && open.text.len() < BODY_BYTES_MAX
+                {
+                    open.text.push(' ');
+                    open.text.push_str(attributes.get("text"));
+                }
+                None
+            }
+            "addr" => {
+                let attributes = Attributes::read(element);
+                // 137 is "from" in the header fields of MMS.
+                if let Some(open) = &mut self.open
+                    && attributes.get("type") == "137"
+                {
+                    open.sender = Some(attributes.get("address").to_owned());
+                }
+                None
+            }
+            _ => None,
+        }
+    }
+
+    fn sms(&mut self, attributes: &Attributes, skips: &mut Skips) -> Option<ExportMessage> {
+        let sent = match attributes.get("type") {
+            "1" => false,
+            "2" => true,
+            _ => {
+                skips.system += 1;
+                return None;
+            }
+        };
+        let address = attributes.get("address");
+        let contact = self.contacts.find(address, attributes.get("contact_name"));
+        let from = if sent {
+            self.me.clone()
+        } else {
+            self.contacts.name(contact)
+        };
+        let text = attributes.get("body").to_owned();
+        self.message(vec![contact], from, &text, date(attributes), skips)
+    }
+
+    fn close_mms(&mut self, skips: &mut Skips) -> Option<ExportMessage> {
+        let mms = self.open.take()?;
+        let Some(sent) = mms.sent else {
+            skips.system += 1;
+            return None;
+        };
+        // In a group several numbers stand in the address; the sender is one of them.
+        let is_group = mms.address.contains('~');
+        let name = if is_group { "" } else { mms.name.as_str() };
+        let mut people: Vec<u32> = mms
+            .address
+            .split('~')
+            .map(|address| self.contacts.find(address, name))
+            .collect();
+        let from = match &mms.sender {
+            _ if sent => self.me.clone(),
+            Some(sender) if is_group => {
+                let sender = self.contacts.find(sender, "");
+                self.contacts.name(sender)
+            }
+            _ => self
+                .contacts
+                .name(people.first().copied().unwrap_or(u32::MAX)),
+        };
+        people.sort_unstable();
+        people.dedup();
+        self.message(people, from, &mms.text, mms.at, skips)
+    }
+
+    fn message(
+        &mut self,
+        people: Vec<u32>,
+        from: String,
+        text: &str,
+        at: Option<NaiveDateTime>,
+        skips: &mut Skips,
+    ) -> Option<ExportMessage> {
+        let text = in_one_line(text, skips);
+        if text.is_empty() || text == "null" {
+            skips.media += 1;
+            return None;
+        }
+        let next = self.threads.len() as u32;
+        let thread = match self.threads.get(&people) {
+            Some(thread) => *thread,
+            None if self.threads.len() < THREADS_MAX => {
+                self.threads.insert(people, next);
+                next
+            }
+            None => next,
+        };
+        Some(ExportMessage {
+            thread,
+            from,
+            text,
+            at,
+        })
+    }
+
+    fn next_event(&mut self, skips: &mut Skips) -> Result<XmlStep, ImportError> {
+        let mut buffer = std::mem::take(&mut self.buffer);
+        buffer.clear();
+        self.reader.get_mut().begin();
+        let event = match self.reader.read_event_into(&mut buffer) {
+            Ok(event) => event,
+            Err(_) if self.reader.get_ref().is_over() => {
+                let megabytes = ELEMENT_BYTES_MAX >> 20;
+                return Err(self.fault(format!("an element is larger than {megabytes} MiB")));
+            }
+            Err(error) => {
+                let error = error.to_string();
+                let error = parlor_model::text::tidy(parlor_model::text::shorten(&error, 200));
+                return Err(self.fault(format!("no well-formed XML: {error}")));
+            }
+        };
+        let step = match event {
+            Event::Start(element) => {
+                self.started = true;
+                self.depth += 1;
+                if self.depth > DEPTH_MAX {
+                    return Err(self.fault(format!("nested more than {DEPTH_MAX} deep")));
+                }
+                XmlStep::of(self.element(&element, false, skips))
+            }
+            Event::Empty(element) => XmlStep::of(self.element(&element, true, skips)),
+            Event::End(element) => {
+                self.depth = self.depth.saturating_sub(1);
+                if element.name().as_ref() == "mms" {
+                    XmlStep::of(self.close_mms(skips))
+                } else {
+                    XmlStep::Nothing
+                }
+            }
+            Event::Eof => XmlStep::End,
+            // A document type may define entities; none is ever looked up.
+            _ => XmlStep::Nothing,
+        };
+        self.buffer = buffer;
+        Ok(step)
+    }
+}
+
+enum XmlStep {
+    Message(ExportMessage),
+    Nothing,
+    End,
+}
+
+impl XmlStep {
+    fn of(message: Option<ExportMessage>) -> Self {
+        message.map_or(Self::Nothing, Self::Message)
+    }
+}
+
+impl<R: Read> FormatReader for Sms<R> {
+    fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
+        loop {
+            match self.next_event(skips)? {
+                XmlStep::Message(message) => return Ok(Some(message)),
+                XmlStep::Nothing => {}
+                XmlStep::End if self.started && self.depth == 0 => return Ok(None),
+                XmlStep::End => {
+                    let what = "the file ends in the middle: it was broken off, export it again";
+                    return Err(self.fault(what));
+                }
+            }
+        }
+    }
+
+    fn notes(&self) -> Vec<String> {
+        super::notes_of(self.reader.get_ref().input())
+    }
+}
+
+fn mms(attributes: &Attributes) -> Mms {
+    Mms {
+        sent: match attributes.get("msg_box") {
+            "1" => Some(false),
+            "2" => Some(true),
+            _ => None,
+        },
+        address: attributes.get("address").to_owned(),
+        name: attributes.get("contact_name").to_owned(),
+        at: date(attributes),
+        ..Mms::default()
+    }
+}
+
+fn date(attributes: &Attributes) -> Option<NaiveDateTime> {
+    from_milliseconds(attributes.get("date"))
+}
+
+fn name_of(name: &str, address: &str) -> String {
+    let names = [known_name(name), known_name(address)];
+    let named = names.into_iter().find(|name| !name.is_empty());
+    named.unwrap_or_else(|| NOBODY.to_owned())
+}
+
+/// The attributes of an element that matter.
+struct Attributes(Vec<(&'static str, String)>);
+
+impl Attributes {
+    fn read(element: &BytesStart<'_>) -> Self {
+        const KNOWN: [&str; 8] = [
+            "address",
+            "body",
+            "contact_name",
+            "ct",
+            "date",
+            "msg_box",
+            "text",
+            "type",
+        ];
+        let mut attributes = element.attributes();
+        let found = attributes
+            .with_checks(false)
+            .filter_map(Result::ok)
+            .filter_map(|attribute| {
+                let name = KNOWN
+                    .iter()
+                    .find(|known| **known == attribute.key.as_ref())?;
+                let end = attribute.value.floor_char_boundary(BODY_BYTES_MAX);
+                Some((*name, unescaped(&attribute.value[..end]).into_owned()))
+            });
+        Self(found.collect())
+    }
+
+    /// The value, empty when it is not there.
+    fn get(&self, name: &str) -> &str {
+        let found = self.0.iter().find(|(known, _)| *known == name);
+        found.map_or("", |(_, value)| value)
+    }
+}
+
+/// Replaces the five entities of XML and characters by number. A character beyond the first plane
+/// may stand as two numbers, its halves in UTF-16: the app writes emoji so. Any other entity stays
+/// as it is.
+pub(super) fn unescaped(text: &str) -> Cow<'_, str> {
+    if !text.contains('&') {
+        return Cow::Borrowed(text);
+    }
+    let mut out = String::with_capacity(text.len());
+    let mut rest = text;
+    let mut half: Option<u16> = None;
+    while let Some(at) = rest.find('&') {
+        if at > 0 {
+            half = None;
+        }
+        out.push_str(&rest[..at]);
+        rest = &rest[at..];
+        let end = rest.bytes().take(12).position(|b| b == b';');
+        let Some((c, width)) = end.and_then(|end| Some((entity(&rest[1..end])?, end + 1))) else {
+            out.push('&');
+            rest = &rest[1..];
+            half = None;
+            continue;
+        };
+        rest = &rest[width..];
+        match (half.take(), u16::try_from(c)) {
+            (Some(high), Ok(low @ 0xdc00..=0xdfff)) => {
+                out.extend(char::decode_utf16([high, low]).filter_map(Result::ok));
+            }
+            (_, Ok(high @ 0xd800..=0xdbff)) => half = Some(high),
+            _ => out.extend(char::from_u32(c)),
+        }
+    }
+    out.push_str(rest);
+    Cow::Owned(out)
+}
+
+/// The character of an entity.
+pub(super) fn entity(name: &str) -> Option<u32> {
+    Some(match name {
+        "amp" => '&'.into(),
+        "lt" => '<'.into(),
+        "gt" => '>'.into(),
+        "quot" => '"'.into(),
+        "apos" => '\''.into(),
+        _ => {
+            let number = name.strip_prefix('#')?;
+            match number.strip_prefix(['x', 'X']) {
+                Some(hex) => u32::from_str_radix(hex, 16).ok()?,
+                None => number.parse().ok()?,
+            }
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn entities_become_characters_and_emoji_may_be_halves() {
+        for (text, right) in [
+            ("a &amp; b &lt;3 &quot;x&quot; &apos;", "a & b <3 \"x\" '"),
+            ("&#10;&#x41;&#8364;", "\nA€"),
+            ("&#55357;&#56832;!", "😀!"),
+            ("&#128512;", "😀"),
+            ("&#55357;x&#56832;", "x"),
+            ("&lol9; & &; &#; &#xzz;", "&lol9; & &; &#; &#xzz;"),
+        ] {
+            assert_eq!(unescaped(text), right, "{text}");
+        }
+    }
+}

@@ -1,0 +1,47 @@
+//! The `result.json` of Telegram Desktop: one chat, or all of an account.
+
+use super::json::MessageLocation;
+use super::objects::{ObjectContent, RichText, Shape, moment};
+
+/// Somebody whose account is gone.
+const GONE: &str = "Deleted account";
+
+/// Telegram's JSON.
+pub(super) struct Telegram;
+
+/// A message as the file has it.
+#[derive(serde::Deserialize)]
+struct TelegramMessage {
+    #[serde(rename = "type", default)]
+    kind: RichText,
+    #[serde(default)]
+    date: RichText,
+    #[serde(default)]
+    from: RichText,
+    #[serde(default)]
+    from_id: RichText,
+    #[serde(default)]
+    text: RichText,
+}
+
+impl Shape for Telegram {
+    const PLACE: MessageLocation = MessageLocation::Messages;
+
+    fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent> {
+        let raw: TelegramMessage = serde_json::from_slice(json)?;
+        if raw.kind.0 != "message" {
+            return Ok(ObjectContent::Notice);
+        }
+        let id = if raw.from_id.0.is_empty() {
+            GONE.to_owned()
+        } else {
+            raw.from_id.0
+        };
+        Ok(ObjectContent::Words {
+            thread: array,
+            from: [raw.from.0, id],
+            text: raw.text.0,
+            at: moment(&raw.date.0),
+        })
+    }
+}

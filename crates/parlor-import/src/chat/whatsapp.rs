@@ -1,0 +1,291 @@
+//! A WhatsApp chat as text: `12/31/23, 11:59 PM - Name: text` (Android), `[31/12/2023, 23:59:58] Name: text` (iOS) and
+//! `31/12/13 23:59:58: Name: text` (iOS before 2016). A message goes on over lines that don't begin so. Messages keep
+//! the order of the file: it is the one in which they came.
+
+use super::date::{DateOrder, Guess, Stamp, StampFormat};
+use super::input::LineReader;
+use super::phrases::{is_about_group, is_notice, is_opening, words};
+use super::{
+    ExportMessage, FormatReader, ImportError, NAME_CHARS_MAX, Skips, TEXT_BYTES_MAX, clean_name,
+    in_one_line, is_mark,
+};
+use parlor_model::encoding::Utf8Reader;
+use std::collections::{HashMap, VecDeque};
+use std::io::Read;
+
+/// Bytes in which the date must have ended.
+const STAMP_END_MAX: usize = 90;
+
+pub(super) struct WhatsApp<R> {
+    lines: LineReader<R>,
+    line: String,
+    /// How messages begin in this file.
+    style: Option<Style>,
+    /// Lines that begin as messages of another chat do: somebody sent them.
+    quoted: u64,
+    speakers: Speakers,
+    /// The message that the next line may go on with.
+    open: Option<PendingMessage>,
+    /// Messages wait until the dates tell whether the day or the month comes first.
+    waiting: VecDeque<PendingMessage>,
+    guess: Guess,
+    /// `None` until the first messages were looked at.
+    order: Option<DateOrder>,
+}
+
+/// What stands in front of colons, and the name that it is.
+type Speakers = HashMap<String, (SenderKind, String)>;
+
+struct PendingMessage {
+    stamp: Stamp,
+    from: String,
+    text: String,
+}
+
+/// What a name in front of a colon is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum SenderKind {
+    Person,
+    /// The group, as far as it only said what groups say.
+    Group,
+    /// No name: the colon belongs to a line that the program wrote.
+    Nobody,
+}
+
+/// How a message begins; within a file all do so alike.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct Style {
+    bracket: StampDelimiter,
+    form: StampFormat,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum StampDelimiter {
+    Square,
+    Dash,
+    Colon,
+}
+
+/// The beginning of a message or of a line that the program wrote.
+struct MessageHead<'a> {
+    stamp: Stamp,
+    bracket: StampDelimiter,
+    rest: &'a str,
+}
+
+impl<'a> MessageHead<'a> {
+    fn read(line: &'a str) -> Option<Self> {
+        let line = line.trim_start_matches(|c: char| is_mark(c) || c.is_whitespace());
+        if let Some(inside) = line.strip_prefix('[') {
+            let end = inside.find(']').filter(|end| *end < STAMP_END_MAX)?;
+            return Some(Self {
+                stamp: Stamp::read(bare(&inside[..end]))?,
+                bracket: StampDelimiter::Square,
+                rest: bare_start(&inside[end + 1..]),
+            });
+        }
+        // Most lines that go on with a message end here.
+        if !line.starts_with(char::is_numeric) {
+            return None;
+        }
+        let head = &line[..line.floor_char_boundary(STAMP_END_MAX.min(line.len()))];
+        let (at, width, bracket) = end_of_stamp(head)?;
+        Some(Self {
+            stamp: Stamp::read(bare(&line[..at]))?,
+            bracket,
+            rest: bare_start(&line[at + width..]),
+        })
+    }
+
+    fn style(&self) -> Style {
+        Style {
+            bracket: self.bracket,
+            form: self.stamp.form,
+        }
+    }
+
+    /// Who said what; `None` for a line that the program wrote.
+    fn message(&self) -> Option<(&'a str, &'a str)> {
+        let (at, _) = self.rest.match_indices(':').find(|(at, _)| {
+            let behind = self.rest[at + 1..].chars().next();
+            behind.is_none_or(|c| c.is_whitespace() || is_mark(c))
+        })?;
+        let name = &self.rest[..at];
+        let is_name = name.chars().nth(NAME_CHARS_MAX + 10).is_none();
+        is_name.then(|| (name, bare_start(&self.rest[at + 1..])))
+    }
+}
+
+/// Where the dash behind a date stands, or in old files the colon, and its width.
+fn end_of_stamp(head: &str) -> Option<(usize, usize, StampDelimiter)> {
+    let dash = head.find(" - ");
+    if let Some(at) = dash.filter(|at| !head[..*at].contains(": ")) {
+        return Some((at + 1, 1, StampDelimiter::Dash));
+    }
+    let mut colon = None;
+    let mut before = ' ';
+    let mut chars = head.char_indices().peekable();
+    while let Some((at, c)) = chars.next() {
+        let behind = chars.peek().map_or(' ', |(_, c)| *c);
+        let is_apart = behind.is_whitespace() || is_mark(behind);
+        if matches!(c, '-' | '–' | '—' | '‑' | '−') && is_apart && before.is_whitespace() {
+            // "31/12/13 23:59:58: Ann: back - at last"
+            return Some(colon.unwrap_or((at, c.len_utf8(), StampDelimiter::Dash)));
+        }
+        if c == ':' && is_apart && colon.is_none() {
+            colon = Some((at, 1, StampDelimiter::Colon));
+        }
+        before = c;
+    }
+    colon
+}
+
+fn bare(text: &str) -> &str {
+    text.trim_matches(|c: char| c.is_whitespace() || is_mark(c))
+}
+
+/// The marks in front of a text stay: they tell that the program wrote it.
+fn bare_start(text: &str) -> &str {
+    text.trim_start()
+}
+
+/// True for the first line of a message.
+pub(super) fn is_message(line: &str) -> bool {
+    MessageHead::read(line).is_some_and(|head| head.message().is_some())
+}
+
+impl<R: Read> WhatsApp<R> {
+    pub(super) fn new(input: Utf8Reader<R>) -> Self {
+        Self {
+            lines: LineReader::new(input),
+            line: String::new(),
+            style: None,
+            quoted: 0,
+            speakers: Speakers::new(),
+            open: None,
+            waiting: VecDeque::new(),
+            guess: Guess::default(),
+            order: None,
+        }
+    }
+
+    /// The next message with all its lines.
+    fn pending(&mut self, skips: &mut Skips) -> Result<Option<PendingMessage>, ImportError> {
+        while self.lines.read(&mut self.line, skips)? {
+            let head = MessageHead::read(&self.line);
+            let style = head.as_ref().map(MessageHead::style);
+            let is_quoted = self.style.is_some() && style != self.style;
+            let Some(head) = head.filter(|_| !is_quoted) else {
+                self.quoted += u64::from(style.is_some());
+                go_on(&mut self.open, &self.line, self.lines.line(), skips);
+                continue;
+            };
+            self.style = style;
+            self.guess.see(&head.stamp);
+            let message = head.message();
+            let next = message.and_then(|(name, text)| {
+                Some(PendingMessage {
+                    stamp: head.stamp,
+                    from: who_says(&mut self.speakers, name, text)?,
+                    text: text.to_owned(),
+                })
+            });
+            if next.is_none() {
+                skips.system += 1;
+            }
+            if let Some(done) = std::mem::replace(&mut self.open, next) {
+                return Ok(Some(done));
+            }
+        }
+        Ok(self.open.take())
+    }
+
+    /// Looks at messages until it is clear how dates are written, if need be at all.
+    fn look_ahead(&mut self, skips: &mut Skips) -> Result<DateOrder, ImportError> {
+        while self.guess.certain().is_none() {
+            let Some(pending) = self.pending(skips)? else {
+                break;
+            };
+            self.waiting.push_back(pending);
+        }
+        let order = self.guess.likeliest();
+        self.order = Some(order);
+        Ok(order)
+    }
+}
+
+/// Adds a line to the message that it goes on with.
+fn go_on(open: &mut Option<PendingMessage>, line: &str, number: u64, skips: &mut Skips) {
+    match open {
+        Some(open) if open.text.len() < TEXT_BYTES_MAX => {
+            open.text.push('\n');
+            open.text.push_str(line);
+        }
+        Some(_) => skips.cut += 1,
+        // Behind a line of the program, or at the start of a file.
+        None if line.trim().is_empty() => {}
+        None => skips.malformed_at(number),
+    }
+}
+
+/// The name of whoever says a text; nobody's is what the program or the group itself says.
+fn who_says(speakers: &mut Speakers, name: &str, text: &str) -> Option<String> {
+    let Some((speaker, name)) = speakers.get_mut(name) else {
+        let speaker = if is_notice(name) {
+            SenderKind::Nobody
+        } else if is_opening(text) {
+            SenderKind::Group
+        } else {
+            SenderKind::Person
+        };
+        let clean = clean_name(name);
+        speakers.insert(name.to_owned(), (speaker, clean.clone()));
+        return (speaker == SenderKind::Person).then_some(clean);
+    };
+    if *speaker == SenderKind::Group && !is_about_group(text) {
+        // In a chat of two the other one seems to say how it begins.
+        *speaker = SenderKind::Person;
+    }
+    (*speaker == SenderKind::Person).then(|| name.clone())
+}
+
+impl<R: Read> FormatReader for WhatsApp<R> {
+    fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
+        let order = match self.order {
+            Some(order) => order,
+            None => self.look_ahead(skips)?,
+        };
+        loop {
+            let pending = match self.waiting.pop_front() {
+                Some(pending) => pending,
+                None => match self.pending(skips)? {
+                    Some(pending) => pending,
+                    None => return Ok(None),
+                },
+            };
+            let text = in_one_line(words(&pending.text), skips);
+            if text.is_empty() || pending.from.is_empty() {
+                skips.media += 1;
+                continue;
+            }
+            return Ok(Some(ExportMessage {
+                thread: 0,
+                at: pending.stamp.at(order),
+                from: pending.from,
+                text,
+            }));
+        }
+    }
+
+    fn notes(&self) -> Vec<String> {
+        let mut notes = super::notes_of(self.lines.input());
+        notes.extend(self.guess.notes());
+        if self.quoted > 0 {
+            notes.push(format!(
+                "{} lines begin as in another chat: they are part of the messages that they stand in",
+                self.quoted
+            ));
+        }
+        notes
+    }
+}

@@ -1,0 +1,265 @@
+//! Who follows whom, out of a file: a table of pairs, GraphML, GML or Pajek's format.
+
+mod columns;
+mod gml;
+mod graphml;
+mod pajek;
+mod table;
+
+use indexmap::IndexSet;
+use parlor_model::encoding;
+use parlor_model::text::grouped;
+use std::collections::HashSet;
+use unicode_normalization::UnicodeNormalization;
+
+/// Largest population.
+pub const ACCOUNTS_MAX: u32 = 1_000_000;
+/// Most follows of any graph.
+pub const FOLLOWS_MAX: usize = 20_000_000;
+/// Longest name of an account, in bytes.
+pub(crate) const NAME_BYTES_MAX: usize = 200;
+
+/// Accounts by their names, and who follows whom.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct EdgeList {
+    /// In the order in which they are named first.
+    pub names: Vec<String>,
+    /// Follower and followed, as places in `names`; sorted, each once.
+    pub follows: Vec<(u32, u32)>,
+    /// What the file calls those who follow, and those who are followed.
+    pub ends: [String; 2],
+    /// What whoever uses the list should know of how it was read.
+    pub notes: Vec<String>,
+}
+
+impl EdgeList {
+    /// Reads a graph, of whichever of these forms:
+    ///
+    /// - a table with a pair a line, between commas, semicolons, tabs, bars or spaces, perhaps in quotes. Headings say
+    ///   which columns count ("source" and "target", "follower" and "followed", "from" and "to", "`id_1`" and "`id_2`",
+    ///   ..); without any the first two do. Lines that begin with `#` or `%` are skipped.
+    /// - GraphML, GML, and Pajek's `.net`. In an undirected graph both follow each other.
+    ///
+    /// # Errors
+    /// What is wrong with which line.
+    pub fn parse(bytes: &[u8]) -> Result<Self, String> {
+        let decoded = encoding::decode(bytes).map_err(|error| error.to_string())?;
+        let mut graph = GraphBuilder::default();
+        if let Some(name) = decoded.encoding {
+            graph
+                .notes
+                .push(format!("it is no UTF-8 text and was read as {name}"));
+        }
+        let text = decoded.text.trim_start();
+        if text.starts_with('<') {
+            graphml::read(text, &mut graph)?;
+        } else if starts_with_word(text, "*vertices") || starts_with_word(text, "*network") {
+            pajek::read(text, &mut graph)?;
+        } else if gml::is_gml(text) {
+            gml::read(text, &mut graph)?;
+        } else if text.starts_with('{') {
+            return Err(
+                "JSON is no form of graph that is read: save it as CSV or GraphML".to_owned(),
+            );
+        } else {
+            table::read(text, &mut graph)?;
+        }
+        graph.finish()
+    }
+
+    /// What was read, in a line: `1,912 accounts, 31,299 follows, from id_1 to id_2`.
+    #[must_use]
+    pub fn summary(&self) -> String {
+        let [from, to] = &self.ends;
+        let (accounts, follows) = (grouped(self.names.len()), grouped(self.follows.len()));
+        format!("{accounts} accounts, {follows} follows, from {from} to {to}")
+    }
+}
+
+fn starts_with_word(text: &str, word: &str) -> bool {
+    text.get(..word.len())
+        .is_some_and(|start| start.eq_ignore_ascii_case(word))
+}
+
+/// A graph while it is read.
+#[derive(Debug, Default)]
+struct GraphBuilder {
+    names: IndexSet<String, foldhash::fast::FixedState>,
+    follows: Vec<(u32, u32)>,
+    ends: Option<[String; 2]>,
+    /// Follows of oneself.
+    loops: usize,
+    /// The line of the first of them.
+    first_loop: Option<String>,
+    notes: Vec<String>,
+}
+
+impl GraphBuilder {
+    /// The place of an account; whoever is new is added.
+    fn account(&mut self, name: &str) -> Result<u32, String> {
+        let name = name.trim_matches(is_no_letter);
+        if name.is_empty() {
+            return Err("has an empty name".to_owned());
+        }
+        if name.len() > NAME_BYTES_MAX {
+            return Err(format!("has a name of more than {NAME_BYTES_MAX} bytes"));
+        }
+        let place = match self.names.get_index_of(name) {
+            Some(place) => place,
+            None => self.names.insert_full(composed(name)).0,
+        };
+        if self.names.len() > ACCOUNTS_MAX as usize {
+            return Err(format!(
+                "names more than {ACCOUNTS_MAX} accounts: that is the most"
+            ));
+        }
+        u32::try_from(place).map_err(|error| error.to_string())
+    }
+
+    /// Adds a follow; who follows themselves is passed over, and told of.
+    fn follow(
+        &mut self,
+        follower: u32,
+        followed: u32,
+        place: impl Fn() -> String,
+    ) -> Result<(), String> {
+        if follower == followed {
+            self.loops += 1;
+            self.first_loop.get_or_insert_with(place);
+            return Ok(());
+        }
+        if self.follows.len() >= FOLLOWS_MAX {
+            return Err(format!(
+                "makes more than {FOLLOWS_MAX} follows: that is the most"
+            ));
+        }
+        self.follows.push((follower, followed));
+        Ok(())
+    }
+
+    /// The first two names that differ only in case, in the width of their letters, or by a full stop at the end.
+    fn names_alike(&self) -> Option<(&String, &String)> {
+        let mut by_plain_name = foldhash::HashMap::default();
+        self.names.iter().find_map(|name| {
+            let bare = name.trim_end_matches('.');
+            let plain = if bare.is_ascii() {
+                bare.to_ascii_lowercase()
+            } else {
+                bare.nfkc().flat_map(char::to_lowercase).collect()
+            };
+            if plain == *name {
+                return None;
+            }
+            let other = self
+                .names
+                .get(&plain)
+                .or_else(|| by_plain_name.insert(plain, name))?;
+            Some((other, name))
+        })
+    }
+
+    fn finish(mut self) -> Result<EdgeList, String> {
+        if self.names.len() < 2 {
+            return Err("it names fewer than two accounts".to_owned());
+        }
+        if self.follows.is_empty() {
+            return Err("nobody in it follows anybody".to_owned());
+        }
+        let count = self.follows.len();
+        self.follows.sort_unstable();
+        self.follows.dedup();
+        let again = count - self.follows.len();
+        if let Some(place) = &self.first_loop {
+            let who = if self.loops == 1 {
+                "somebody follows"
+            } else {
+                "some follow"
+            };
+            self.notes.push(format!(
+                "{who} themselves ({}, the first in {place}): left out",
+                grouped(self.loops)
+            ));
+        }
+        if again > 0 {
+            self.notes.push(format!(
+                "{} follows are there again, and count once",
+                grouped(again)
+            ));
+        }
+        if let Some((one, other)) = self.names_alike() {
+            self.notes.push(format!(
+                "'{one}' and '{other}' are two accounts: spell them alike if they are one"
+            ));
+        }
+        let ends = self
+            .ends
+            .unwrap_or_else(|| ["source", "target"].map(str::to_owned));
+        Ok(EdgeList {
+            names: self.names.into_iter().collect(),
+            follows: self.follows,
+            ends,
+            notes: self.notes,
+        })
+    }
+}
+
+pub(crate) fn is_no_letter(c: char) -> bool {
+    c.is_whitespace() || c.is_control() || matches!(c, '\u{200b}' | '\u{feff}')
+}
+
+/// A name in one line. Letters with their marks apart, as macOS writes them, are the same.
+pub(crate) fn composed(name: &str) -> String {
+    let line: String = if name.contains(char::is_control) {
+        name.split(is_no_letter)
+            .filter(|part| !part.is_empty())
+            .collect::<Vec<_>>()
+            .join(" ")
+    } else {
+        name.to_owned()
+    };
+    if line.is_ascii() {
+        line
+    } else {
+        line.nfc().collect()
+    }
+}
+
+/// Accounts that a graph format lists before it says who follows whom: by their ids, with labels for people.
+#[derive(Debug, Default)]
+struct Nodes {
+    listed: Vec<(String, Option<String>)>,
+}
+
+impl Nodes {
+    fn add(&mut self, id: &str, label: Option<String>) {
+        self.listed.push((
+            id.to_owned(),
+            label.filter(|label| !label.trim().is_empty()),
+        ));
+    }
+
+    /// The places of all accounts by their ids. They are called by their labels where everybody has one of their own.
+    fn places(
+        self,
+        graph: &mut GraphBuilder,
+    ) -> Result<std::collections::HashMap<String, u32>, String> {
+        let labels: HashSet<&str> = self
+            .listed
+            .iter()
+            .filter_map(|(_, label)| label.as_deref())
+            .collect();
+        let is_labelled = labels.len() == self.listed.len();
+        let mut places = std::collections::HashMap::with_capacity(self.listed.len());
+        for (id, label) in self.listed {
+            let name = label.as_deref().filter(|_| is_labelled).unwrap_or(&id);
+            let place = graph
+                .account(name)
+                .map_err(|wrong| format!("the account '{id}' {wrong}"))?;
+            places.insert(id, place);
+        }
+        Ok(places)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,377 @@
+//! Who the accounts are, out of a file: a table, JSON Lines or a JSON list, also as OASIS has them.
+
+mod fields;
+mod network;
+mod records;
+mod values;
+
+use crate::network::{ACCOUNTS_MAX, EdgeList, NAME_BYTES_MAX, composed, is_no_letter};
+use fields::{ProfileField, ProfileLayout};
+use foldhash::HashMap;
+use indexmap::IndexMap;
+use parlor_model::encoding;
+use parlor_model::text::{grouped, shorten};
+use records::ProfileRecord;
+use std::sync::Arc;
+
+/// Most groups that a file names.
+const GROUPS_MAX: usize = 200;
+/// Most topics that a file names.
+const TOPICS_MAX: usize = 2_000;
+
+/// Something about a line of a file, and what to do about it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LineFinding {
+    /// From 1.
+    pub line: usize,
+    /// What is wrong, or worth knowing.
+    pub message: String,
+    /// What to do.
+    pub help: String,
+}
+
+impl LineFinding {
+    /// A finding at this line.
+    pub fn new(line: usize, message: impl Into<String>, help: impl Into<String>) -> Self {
+        Self {
+            line,
+            message: message.into(),
+            help: help.into(),
+        }
+    }
+
+    /// The same, said for so many later lines as well.
+    #[must_use]
+    pub fn and_others(mut self, others: usize) -> Self {
+        if others > 0 {
+            self.message += &format!(", like {} more below", grouped(others));
+        }
+        self
+    }
+}
+
+/// What a file says of an account. What it leaves open comes from the group.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct AccountProfile {
+    /// Where it stands in the file.
+    pub line: usize,
+    /// What the account is called.
+    pub name: String,
+    /// What else a network may call it: a value for each of [`Profiles::alias_headings`].
+    aliases: Vec<String>,
+    /// Who they are, in words.
+    pub persona: String,
+    /// A place in [`Profiles::groups`].
+    pub group: Option<usize>,
+    /// Places in [`Profiles::topics`], each with how much it interests them.
+    pub interests: Vec<(usize, f32)>,
+    /// How active they are.
+    pub activity: Option<f64>,
+    /// What they think at first.
+    pub opinion: Option<f64>,
+    /// From which share of those whom they follow they must have seen a post to pass it on.
+    pub threshold: Option<f64>,
+}
+
+/// The accounts of a file.
+#[derive(Debug, Clone, Default)]
+pub struct Profiles {
+    /// In the order of the file.
+    pub accounts: Vec<AccountProfile>,
+    /// As they are spelt first.
+    pub groups: Vec<String>,
+    /// As they are spelt first.
+    pub topics: Vec<String>,
+    /// Who follows whom, where the profiles say so.
+    pub follows: Option<Arc<EdgeList>>,
+    /// What is worth knowing of how the file was read.
+    pub notes: Vec<LineFinding>,
+    /// Its personas are what people wrote about themselves, and some wrote nothing.
+    pub may_lack_personas: bool,
+    alias_headings: Vec<String>,
+    /// The headings that count, and those that don't.
+    used: Vec<String>,
+    unused: Vec<String>,
+    by_name: HashMap<String, u32>,
+}
+
+impl Profiles {
+    /// Reads a file: the profiles that can be used, and what is wrong with which line.
+    ///
+    /// # Errors
+    /// It is no text.
+    pub fn parse(bytes: &[u8]) -> Result<(Self, Vec<LineFinding>), String> {
+        let decoded = encoding::decode(bytes).map_err(|error| error.to_string())?;
+        let mut reader = ProfileReader::default();
+        if let Some(name) = decoded.encoding {
+            let message = format!("it is no UTF-8 text and was read as {name}");
+            let note = LineFinding::new(1, message, "save it as UTF-8 if letters look wrong");
+            reader.profiles.notes.push(note);
+        }
+        let (table, problems) = records::read(&decoded.text);
+        reader.problems = problems;
+        match ProfileLayout::find(&table.headings) {
+            Some(layout) => reader.read(&layout, table),
+            None if reader.problems.is_empty() => {
+                let headings = shorten(&table.headings.join(", "), 120);
+                let message = format!(
+                    "nothing says what the accounts are called: there is only '{headings}'"
+                );
+                let help = "begin with the headings name,persona,group,interests,activity; only 'name' is needed";
+                reader
+                    .problems
+                    .push(LineFinding::new(table.line, message, help));
+            }
+            None => {}
+        }
+        Ok((reader.profiles, reader.problems))
+    }
+
+    /// The account of this name.
+    #[must_use]
+    pub fn find(&self, name: &str) -> Option<u32> {
+        self.by_name.get(&name_key(name)).copied()
+    }
+
+    /// What was read, in a line: `120 profiles with name, persona, group; not used: email`.
+    #[must_use]
+    pub fn summary(&self) -> String {
+        let (count, used) = (grouped(self.accounts.len()), self.used.join(", "));
+        let line = if self.unused.is_empty() {
+            format!("{count} profiles with {used}")
+        } else {
+            format!(
+                "{count} profiles with {used}; not used: {}",
+                shorten(&self.unused.join(", "), 200)
+            )
+        };
+        composed(&line)
+    }
+}
+
+/// A name without its case, and with a hyphen for whatever stands between its words.
+#[must_use]
+pub fn plain_name(name: &str) -> String {
+    let name = composed(name).to_lowercase();
+    let words = name.split(|c| is_no_letter(c) || matches!(c, '-' | '_'));
+    words
+        .filter(|word| !word.is_empty())
+        .collect::<Vec<_>>()
+        .join("-")
+}
+
+/// What two spellings of one account's name have in common.
+fn name_key(name: &str) -> String {
+    let name = name.trim_matches(is_no_letter);
+    composed(name.strip_prefix('@').unwrap_or(name)).to_lowercase()
+}
+
+/// Profiles while they are read.
+#[derive(Default)]
+struct ProfileReader {
+    profiles: Profiles,
+    problems: Vec<LineFinding>,
+    /// By their plain names, as they are spelt first.
+    groups: IndexMap<String, String>,
+    topics: IndexMap<String, String>,
+    /// Of each account whom it says it follows.
+    following: Vec<Vec<String>>,
+}
+
+impl ProfileReader {
+    fn read(&mut self, layout: &ProfileLayout, table: records::ProfileTable) {
+        let heading = |column: &usize| table.headings[*column].clone();
+        self.profiles.alias_headings = layout.aliases.iter().map(heading).collect();
+        self.profiles.may_lack_personas = layout.has_self_descriptions;
+        self.profiles.used = layout.used.iter().map(heading).collect();
+        let unused = (0..table.headings.len()).filter(|column| !layout.used.contains(column));
+        self.profiles.unused = unused
+            .map(|column| heading(&column))
+            .filter(|name| !name.is_empty())
+            .collect();
+        for record in table.records {
+            if self.profiles.accounts.len() >= ACCOUNTS_MAX as usize {
+                let message = format!("there are more than {ACCOUNTS_MAX} profiles");
+                self.problems
+                    .push(LineFinding::new(record.line, message, "that is the most"));
+                break;
+            }
+            self.add(layout, &record);
+        }
+        self.profiles.groups = self.groups.values().cloned().collect();
+        self.profiles.topics = self.topics.values().cloned().collect();
+        if self.profiles.accounts.len() < 2 && self.problems.is_empty() {
+            let finding = LineFinding::new(
+                table.line,
+                "there are fewer than two profiles",
+                "write one in each line",
+            );
+            self.problems.push(finding);
+        }
+        self.gaps();
+        let (follows, strangers) = self.profiles.own_network(&self.following);
+        self.profiles.follows = follows.map(Arc::new);
+        self.problems.extend(strangers);
+    }
+
+    fn add(&mut self, layout: &ProfileLayout, record: &ProfileRecord) {
+        let line = record.line;
+        let Some(name) = self.name(record.cell(layout.name), line) else {
+            return;
+        };
+        let cell = |field| {
+            layout
+                .column(field)
+                .map_or("", |column| record.cell(column))
+        };
+        let mut number = |field, what, range| {
+            let number = values::number(cell(field), what, range);
+            number
+                .map_err(|(message, help)| {
+                    self.problems.push(LineFinding::new(line, message, help))
+                })
+                .ok()
+                .flatten()
+        };
+        let profile = AccountProfile {
+            line,
+            name,
+            aliases: layout
+                .aliases
+                .iter()
+                .map(|column| record.cell(*column).to_owned())
+                .collect(),
+            persona: layout.persona(record),
+            activity: number(ProfileField::Activity, "activity", 0.0..=100.0),
+            opinion: number(ProfileField::Opinion, "opinion", -1.0..=1.0),
+            threshold: number(ProfileField::Threshold, "threshold", 0.0..=1.0),
+            group: self.group(cell(ProfileField::Group), line),
+            interests: self.interests(layout, record),
+        };
+        self.following
+            .push(values::list(cell(ProfileField::Following)));
+        self.profiles.accounts.push(profile);
+    }
+
+    /// The name of a new account.
+    fn name(&mut self, name: &str, line: usize) -> Option<String> {
+        let (name, key) = (composed(name), name_key(name));
+        let (message, help) = if key.is_empty() {
+            (
+                "this profile has no name".to_owned(),
+                "write one, or take the line out",
+            )
+        } else if name.len() > NAME_BYTES_MAX {
+            (
+                format!("the name has more than {NAME_BYTES_MAX} bytes"),
+                "write a shorter one",
+            )
+        } else if let Some(first) = self.profiles.by_name.get(&key) {
+            let first = self.profiles.accounts[*first as usize].line;
+            (
+                format!("'{name}' is there twice, first in line {first}"),
+                "give each a name of its own, or take one out",
+            )
+        } else {
+            let place = u32::try_from(self.profiles.accounts.len()).ok()?;
+            self.profiles.by_name.insert(key, place);
+            return Some(name);
+        };
+        self.problems.push(LineFinding::new(line, message, help));
+        None
+    }
+
+    fn group(&mut self, name: &str, line: usize) -> Option<usize> {
+        if values::is_missing(name) {
+            return None;
+        }
+        let place = place_in(&mut self.groups, name, GROUPS_MAX);
+        if place.is_none() {
+            let message = format!("there are more than {GROUPS_MAX} groups");
+            self.problems.push(LineFinding::new(
+                line,
+                message,
+                "join some, or rename the column",
+            ));
+        }
+        // Not a gap as well.
+        place.or(Some(0))
+    }
+
+    fn interests(&mut self, layout: &ProfileLayout, record: &ProfileRecord) -> Vec<(usize, f32)> {
+        let listed = layout
+            .column(ProfileField::Interests)
+            .map_or("", |column| record.cell(column));
+        let own = layout.topics.iter().filter_map(|(column, topic)| {
+            let interest =
+                values::number(record.cell(*column), "interest", -1.0..=1.0).transpose()?;
+            Some(interest.map(|interest| (topic.clone(), interest)))
+        });
+        let mut interests = Vec::new();
+        for interest in values::interests(listed).into_iter().chain(own) {
+            let placed = interest.and_then(|(topic, interest)| {
+                let full = || {
+                    (
+                        format!("there are more than {TOPICS_MAX} topics"),
+                        "join some".to_owned(),
+                    )
+                };
+                #[expect(clippy::cast_possible_truncation, reason = "from -1 to 1")]
+                Ok((
+                    place_in(&mut self.topics, &topic, TOPICS_MAX).ok_or_else(full)?,
+                    interest as f32,
+                ))
+            });
+            match placed {
+                Ok(interest) => interests.push(interest),
+                Err((message, help)) => {
+                    self.problems
+                        .push(LineFinding::new(record.line, message, help))
+                }
+            }
+        }
+        interests
+    }
+
+    /// What some profiles have and others lack. A group can't be guessed; the rest comes from the group.
+    fn gaps(&mut self) {
+        type Has = fn(&AccountProfile) -> bool;
+        let fields: [(&str, Has); 5] = [
+            ("group", |own| own.group.is_some()),
+            ("interests", |own| !own.interests.is_empty()),
+            ("activity", |own| own.activity.is_some()),
+            ("opinion", |own| own.opinion.is_some()),
+            ("threshold", |own| own.threshold.is_some()),
+        ];
+        let accounts = &self.profiles.accounts;
+        let wrong: foldhash::HashSet<usize> =
+            self.problems.iter().map(|problem| problem.line).collect();
+        for (field, has) in fields
+            .into_iter()
+            .filter(|(_, has)| accounts.iter().any(has))
+        {
+            let lacking = accounts.iter().filter(|own| !has(own));
+            let gap = |own: &AccountProfile, help| {
+                LineFinding::new(own.line, format!("'{}' has no {field}", own.name), help)
+            };
+            if field == "group" {
+                let help = format!("write one, such as '{}'", self.profiles.groups[0]);
+                self.problems
+                    .extend(lacking.map(|own| gap(own, help.clone())));
+                continue;
+            }
+            let mut lacking = lacking.filter(|own| !wrong.contains(&own.line));
+            if let Some(first) = lacking.next() {
+                let note = gap(first, "fill it in, or that of their group holds".to_owned());
+                self.profiles.notes.push(note.and_others(lacking.count()));
+            }
+        }
+    }
+}
+
+/// The place of a name among those so far; a new one is added while there is room.
+fn place_in(names: &mut IndexMap<String, String>, name: &str, max: usize) -> Option<usize> {
+    let plain = plain_name(name);
+    let known = names.get_index_of(&plain);
+    known.or_else(|| (names.len() < max).then(|| names.insert_full(plain, composed(name)).0))
+}

@@ -1,0 +1,161 @@
+//! Who follows whom among profiles: by a graph beside them, or by their own lists.
+
+use super::{LineFinding, Profiles, name_key};
+use crate::network::EdgeList;
+use foldhash::HashMap;
+use parlor_model::world::check::suggest;
+
+/// For so many strangers their line and a likely name are looked for.
+const LOOKED_UP_MAX: usize = 21;
+
+/// One way to name accounts.
+type AccountIndex = HashMap<String, u32>;
+
+impl Profiles {
+    /// The same graph with the profiles as its accounts, and who in it has no profile. `text` is the graph's file;
+    /// `file` is what that of the profiles is called.
+    #[must_use]
+    pub fn network(&self, list: EdgeList, text: &str, file: &str) -> (EdgeList, Vec<LineFinding>) {
+        let index = self.best_index(list.names.iter(), false);
+        let places: Vec<Option<u32>> = list
+            .names
+            .iter()
+            .map(|name| index.get(&name_key(name)).copied())
+            .collect();
+        let strangers = list
+            .names
+            .iter()
+            .zip(&places)
+            .filter(|(_, place)| place.is_none());
+        let strangers = strangers.enumerate().map(|(count, (name, _))| {
+            let message = format!("'{name}' has no profile in '{file}'");
+            if count < LOOKED_UP_MAX {
+                LineFinding::new(line_of(name, text), message, self.remedy(name))
+            } else {
+                LineFinding::new(usize::MAX, message, "")
+            }
+        });
+        let strangers = strangers.collect();
+        let follows = list
+            .follows
+            .iter()
+            .filter_map(|(from, to)| places[*from as usize].zip(places[*to as usize]));
+        let mut graph = self.graph(follows.collect(), list.ends);
+        // Names that differ only in case are one account here.
+        graph.notes.extend(
+            list.notes
+                .into_iter()
+                .filter(|note| !note.contains("are two accounts")),
+        );
+        (graph, strangers)
+    }
+
+    /// The graph of the profiles' own lists, if there is anybody in them, and who in them has no profile.
+    pub(super) fn own_network(
+        &self,
+        following: &[Vec<String>],
+    ) -> (Option<EdgeList>, Vec<LineFinding>) {
+        if following.iter().all(Vec::is_empty) {
+            return (None, Vec::new());
+        }
+        let index = self.best_index(following.iter().flatten(), true);
+        let (mut follows, mut strangers) = (Vec::new(), Vec::new());
+        for ((follower, own), names) in (0..).zip(&self.accounts).zip(following) {
+            for name in names {
+                if let Some(followed) = index.get(&name_key(name)) {
+                    follows.push((follower, *followed));
+                    continue;
+                }
+                let help = if strangers.len() < LOOKED_UP_MAX {
+                    self.remedy(name)
+                } else {
+                    String::new()
+                };
+                let message = format!("'{}' follows '{name}', who has no profile", own.name);
+                strangers.push(LineFinding::new(own.line, message, help));
+            }
+        }
+        let ends = ["each profile", "those in its list"].map(str::to_owned);
+        (Some(self.graph(follows, ends)), strangers)
+    }
+
+    /// The way of naming accounts that knows the most of these: by name, by another column, or by the number of
+    /// their row from 0, as OASIS does. Rows count only in the profiles' own lists, or where they know all.
+    fn best_index<'n>(
+        &self,
+        names: impl Iterator<Item = &'n String>,
+        is_own: bool,
+    ) -> AccountIndex {
+        let keys: Vec<String> = names.map(|name| name_key(name)).collect();
+        let unknown =
+            |index: &AccountIndex| keys.iter().filter(|key| !index.contains_key(*key)).count();
+        let mut best = self.by_name.clone();
+        let mut missed = unknown(&best);
+        for column in 0..=self.alias_headings.len() {
+            if missed == 0 {
+                break;
+            }
+            let entries = (0..).zip(&self.accounts).map(|(row, own): (u32, _)| {
+                (
+                    own.aliases
+                        .get(column)
+                        .map_or_else(|| row.to_string(), |alias| name_key(alias)),
+                    row,
+                )
+            });
+            let index: AccountIndex = entries.collect();
+            let misses = unknown(&index);
+            let counts = column < self.alias_headings.len() || is_own || misses == 0;
+            if counts && misses < missed && index.len() == self.accounts.len() {
+                (best, missed) = (index, misses);
+            }
+        }
+        best
+    }
+
+    fn remedy(&self, name: &str) -> String {
+        let names = self
+            .accounts
+            .iter()
+            .take(10_000)
+            .map(|own| own.name.as_str());
+        let like = suggest(name, "", names).filter(|like| like.starts_with("did you mean"));
+        like.unwrap_or_else(|| "add a profile, or take the follow out".to_owned())
+    }
+
+    fn graph(&self, mut follows: Vec<(u32, u32)>, ends: [String; 2]) -> EdgeList {
+        follows.retain(|(from, to)| from != to);
+        follows.sort_unstable();
+        follows.dedup();
+        let mut is_tied = vec![false; self.accounts.len()];
+        for (from, to) in &follows {
+            (is_tied[*from as usize], is_tied[*to as usize]) = (true, true);
+        }
+        let mut alone = self
+            .accounts
+            .iter()
+            .zip(is_tied)
+            .filter(|(_, is_tied)| !is_tied);
+        let note = alone.next().map(|(first, _)| {
+            let (name, line, count) = (&first.name, first.line, alone.count() + 1);
+            format!("{count} of the profiles follow nobody and have no follower, the first '{name}' (line {line})")
+        });
+        EdgeList {
+            names: self.accounts.iter().map(|own| own.name.clone()).collect(),
+            follows,
+            ends,
+            notes: note.into_iter().collect(),
+        }
+    }
+}
+
+/// The first line in which a name stands by itself, in a graph's file of any form.
+fn line_of(name: &str, text: &str) -> usize {
+    let is_border = |c: char| c.is_whitespace() || ",;|\"'<>".contains(c);
+    let mut found = text.match_indices(name).map(|(at, _)| at).filter(|at| {
+        text[..*at].chars().next_back().is_none_or(is_border)
+            && text[at + name.len()..].chars().next().is_none_or(is_border)
+    });
+    let end = if text.contains('\n') { '\n' } else { '\r' };
+    1 + text[..found.next().unwrap_or(0)].matches(end).count()
+}

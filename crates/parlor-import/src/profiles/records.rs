@@ -1,0 +1,274 @@
+//! A file of profiles as rows under headings, whether it is a table or JSON.
+
+use super::LineFinding;
+use super::fields::ProfileLayout;
+use crate::network::is_no_letter;
+use indexmap::IndexSet;
+use serde_json::Value;
+use serde_json::value::RawValue;
+
+/// What may separate columns.
+const SEPARATORS: [u8; 4] = *b"|\t;,";
+/// Rows that may stand above the headings.
+const TITLE_ROWS_MAX: usize = 20;
+/// Most different keys of a JSON file that are looked at.
+const KEYS_MAX: usize = 200;
+
+/// One profile: a cell for each heading, or fewer.
+pub(super) struct ProfileRecord {
+    pub(super) line: usize,
+    cells: Vec<String>,
+}
+
+impl ProfileRecord {
+    pub(super) fn cell(&self, column: usize) -> &str {
+        self.cells.get(column).map_or("", String::as_str)
+    }
+}
+
+/// All profiles of a file.
+#[derive(Default)]
+pub(super) struct ProfileTable {
+    /// The line of the headings.
+    pub(super) line: usize,
+    pub(super) headings: Vec<String>,
+    pub(super) records: Vec<ProfileRecord>,
+}
+
+/// The rows of a text, and those that can't be read.
+pub(super) fn read(text: &str) -> (ProfileTable, Vec<LineFinding>) {
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let is_fence = |line: &&str| line.starts_with("```");
+    let text = if text.lines().any(|line| is_fence(&line)) {
+        let lines = text
+            .lines()
+            .map(|line| if is_fence(&line) { "" } else { line });
+        lines.collect::<Vec<_>>().join("\n")
+    } else {
+        text
+    };
+    let mut problems = Vec::new();
+    let first = text.lines().map(str::trim).find(|line| !is_remark(line));
+    let table = if first.is_some_and(|line| line.starts_with(['{', '['])) {
+        // Python writes a missing number so.
+        from_json(
+            &text
+                .replace("\": NaN", "\": null")
+                .replace("\":NaN", "\":null"),
+            &mut problems,
+        )
+    } else {
+        from_table(&text, &mut problems)
+    };
+    (table, problems)
+}
+
+fn is_remark(line: &str) -> bool {
+    line.is_empty() || line.starts_with('#') || line.starts_with("//")
+}
+
+fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRecord> {
+    let mut builder = csv::ReaderBuilder::new();
+    let builder = builder
+        .has_headers(false)
+        .flexible(true)
+        .delimiter(separator);
+    let records = builder.from_reader(text.as_bytes()).into_records();
+    let rows = records.map_while(Result::ok).map(move |row| {
+        // The reader's position is before the empty lines that it passed over.
+        let (line, byte) = row.position().map_or((1, 0), |at| (at.line(), at.byte()));
+        let rest = text
+            .as_bytes()
+            .get(usize::try_from(byte).unwrap_or(0)..)
+            .unwrap_or_default();
+        ProfileRecord {
+            line: usize::try_from(line).unwrap_or(0)
+                + rest.iter().take_while(|byte| **byte == b'\n').count(),
+            cells: row
+                .iter()
+                .map(|cell| cell.trim_matches(is_no_letter).to_owned())
+                .collect(),
+        }
+    });
+    rows.filter(|row| row.cells.iter().any(|cell| !cell.is_empty()))
+}
+
+/// The text without blanks between a separator and a quote, which would make the quote part of a cell.
+fn closed_up(text: &str, separator: u8) -> String {
+    let (mut closed, mut is_quoted) = (String::with_capacity(text.len()), false);
+    for c in text.chars() {
+        if c == '"' {
+            let before = closed.trim_end_matches(' ');
+            let opens = !is_quoted
+                && (before.is_empty() || before.ends_with([char::from(separator), '\n']));
+            if opens {
+                closed.truncate(before.len());
+            }
+            is_quoted = opens || !is_quoted && closed.ends_with('"');
+        }
+        closed.push(c);
+    }
+    closed
+}
+
+fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
+    // The headings are the row, and the separator is the one, with which the most columns are known.
+    let tried = SEPARATORS.into_iter().flat_map(|separator| {
+        rows(text, separator).take(TITLE_ROWS_MAX).map(move |row| {
+            let known = ProfileLayout::find(&row.cells).map_or(0, |layout| layout.used.len());
+            (known, std::cmp::Reverse(row.line), separator, row)
+        })
+    });
+    let Some((_, _, separator, heading)) =
+        tried.max_by_key(|(known, line, _, row)| (*known, *line, row.cells.len()))
+    else {
+        problems.push(LineFinding::new(
+            1,
+            "the file is empty",
+            "write headings, and a profile in each line",
+        ));
+        return ProfileTable::default();
+    };
+    let text = closed_up(text, separator);
+    let has_odd_quotes = !text.matches('"').count().is_multiple_of(2);
+    let mut records = Vec::new();
+    for row in rows(&text, separator).filter(|row| row.line > heading.line) {
+        let is_note =
+            row.cell(0).starts_with('#') && row.cells.iter().skip(1).all(String::is_empty);
+        if is_note || row.cells == heading.cells {
+            continue;
+        }
+        if row
+            .cells
+            .iter()
+            .skip(heading.cells.len())
+            .any(|cell| !cell.is_empty())
+        {
+            let message = format!(
+                "this line has {} cells under {} headings",
+                row.cells.len(),
+                heading.cells.len()
+            );
+            let help = format!(
+                "put quotes around a text that has {:?} in it",
+                char::from(separator)
+            );
+            problems.push(LineFinding::new(row.line, message, help));
+        } else if (has_odd_quotes || row.cells.len() < heading.cells.len())
+            && swallows_rows(&row, separator, heading.cells.len())
+        {
+            let help = "close them, and write a quote inside a text twice";
+            problems.push(LineFinding::new(
+                row.line,
+                "quotes begin here that don't end in this profile",
+                help,
+            ));
+        }
+        records.push(row);
+    }
+    ProfileTable {
+        line: heading.line,
+        headings: heading.cells,
+        records,
+    }
+}
+
+/// Whether a quote that was not closed has taken in the lines below: the last cell has lines that look like rows.
+fn swallows_rows(row: &ProfileRecord, separator: u8, columns: usize) -> bool {
+    let is_row = |line: &str| line.bytes().filter(|byte| *byte == separator).count() + 1 >= columns;
+    let last = row.cells.last().map_or("", String::as_str);
+    last.lines().skip(1).any(is_row)
+}
+
+fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
+    let mut keys = IndexSet::new();
+    let mut records = Vec::new();
+    for (line, json) in objects(text, problems) {
+        let object = match serde_json::from_str::<Value>(json) {
+            Ok(Value::Object(object)) => object,
+            other => {
+                let place = other
+                    .err()
+                    .map(|error| format!(" (at character {})", error.column()));
+                let message = format!("this is no JSON object{}", place.unwrap_or_default());
+                problems.push(LineFinding::new(
+                    line,
+                    message,
+                    r#"write one in each line: {"name": "ann", "persona": ".."}"#,
+                ));
+                continue;
+            }
+        };
+        let mut cells = Vec::new();
+        for (key, value) in object {
+            if keys.len() >= KEYS_MAX && !keys.contains(&key.to_lowercase()) {
+                continue;
+            }
+            let (column, _) = keys.insert_full(key.to_lowercase());
+            cells.resize(cells.len().max(column + 1), String::new());
+            cells[column] = match value {
+                Value::Null => String::new(),
+                Value::String(text) => text.trim_matches(is_no_letter).to_owned(),
+                other => other.to_string(),
+            };
+        }
+        records.push(ProfileRecord { line, cells });
+    }
+    let line = records.first().map_or(1, |first| first.line);
+    ProfileTable {
+        line,
+        headings: keys.into_iter().collect(),
+        records,
+    }
+}
+
+/// The entries of a JSON list, of the one list in an object, or of JSON Lines, each with its line.
+fn objects<'t>(text: &'t str, problems: &mut Vec<LineFinding>) -> Vec<(usize, &'t str)> {
+    let entries = if text.trim_start().starts_with('[') {
+        serde_json::from_str::<Vec<&RawValue>>(text).unwrap_or_else(|error| {
+            let message = format!(
+                "the JSON list can't be read at character {}",
+                error.column()
+            );
+            problems.push(LineFinding::new(
+                error.line(),
+                message,
+                "look for a comma too many or too few, or a missing quote",
+            ));
+            Vec::new()
+        })
+    } else if let Some(entries) = wrapped_list(text) {
+        entries
+    } else if let Ok(entries) = serde_json::Deserializer::from_str(text)
+        .into_iter()
+        .collect()
+    {
+        entries
+    } else {
+        let lines = (1..).zip(
+            text.lines()
+                .map(|line| line.trim_matches(is_no_letter).trim_end_matches(',')),
+        );
+        return lines.filter(|(_, line)| !is_remark(line)).collect();
+    };
+    let (mut line, mut counted) = (1, 0);
+    let placed = entries.into_iter().map(|entry| {
+        let start = entry.get().as_ptr().addr() - text.as_ptr().addr();
+        line += memchr::memchr_iter(b'\n', &text.as_bytes()[counted..start]).count();
+        counted = start;
+        (line, entry.get())
+    });
+    placed.collect()
+}
+
+/// The profiles of `{"profiles": [{..}, {..}]}`.
+fn wrapped_list(text: &str) -> Option<Vec<&RawValue>> {
+    let object: indexmap::IndexMap<String, &RawValue> = serde_json::from_str(text).ok()?;
+    let mut lists = object
+        .values()
+        .filter_map(|value| serde_json::from_str::<Vec<&RawValue>>(value.get()).ok());
+    lists.find(|list| {
+        list.first()
+            .is_some_and(|first| first.get().starts_with('{'))
+    })
+}
