@@ -2,13 +2,14 @@
 
 use crate::cards;
 use crate::mechanics::bots::Bots;
-use crate::mechanics::feed::Feed;
-use crate::mechanics::travel::Travel;
 use crate::mechanics::{self, Mechanic};
 use crate::plan::{Decision, Plan, PlannedLine, SettledLine, WordSource};
 use crate::rooms::RoomRules;
 use crate::scene::Scene;
 use crate::sentiment;
+use crate::settings;
+use crate::settings::feed::Feed;
+use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};
 use parlor_model::{
     Conversation, ConversationKind, ConversationStatus, Dice, Effects, Envelope, EventBody,
@@ -65,9 +66,9 @@ impl Engine {
     /// [`EngineError`] when the world switches on what doesn't exist.
     pub fn new(world: Arc<World>, seed: u64, pace: Duration) -> Result<Self, EngineError> {
         let mechanics = mechanics::of(&world)?;
-        let travel = mechanics::settings(&world)?;
-        let bots = mechanics::settings(&world)?;
-        let feed = mechanics::settings(&world)?;
+        let travel = settings::of(&world)?;
+        let bots = settings::of(&world)?;
+        let feed = settings::of(&world)?;
         Ok(Self {
             travel,
             bots,

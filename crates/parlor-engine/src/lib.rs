@@ -11,7 +11,8 @@
 //!
 //! # Adding a mechanic
 //! One file under [`mechanics`] with a settings struct (its doc comments become the JSON Schema), an
-//! implementation of [`mechanics::Mechanic`] and its tests; one line in [`mechanics::ALL`].
+//! implementation of [`mechanics::Mechanic`] and its tests; one line in [`mechanics::ALL`]. One that never acts
+//! in the step is a file under [`settings`], without that implementation.
 //!
 //! What to notice: a mechanic sees the scene and a plan, and adds to the plan; it never writes to a
 //! store, never speaks, and never knows which world it is in.
@@ -29,6 +30,7 @@ pub mod plan;
 pub mod rooms;
 pub mod scene;
 pub mod sentiment;
+pub mod settings;
 pub mod travel;
 pub mod treatment;
 

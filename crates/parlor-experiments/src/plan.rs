@@ -2,7 +2,7 @@
 
 use crate::file::{Behaviour, GraphKind};
 use crate::questions::{Participants, Survey, Thinking};
-use parlor_engine::mechanics::feed::Feed;
+use parlor_engine::settings::feed::Feed;
 use parlor_import::network::EdgeList;
 use parlor_import::profiles::Profiles;
 use parlor_model::Slug;

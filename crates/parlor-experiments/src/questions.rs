@@ -2,7 +2,7 @@
 //! question is worded and who is paid for it is up to the [`Respondents`].
 
 use crate::file::{AccountState, ThinkingPrice};
-use parlor_engine::mechanics::feed::Reaction;
+use parlor_engine::settings::feed::Reaction;
 use serde::Serialize;
 use std::sync::Arc;
 

@@ -3,7 +3,7 @@
 
 use crate::access::Viewer;
 use chrono::{DateTime, Utc};
-use parlor_engine::mechanics::rooms::Rooms;
+use parlor_engine::settings::rooms::Rooms;
 use parlor_model as model;
 use parlor_model::Name;
 use parlor_model::world::{Access, ExchangeKind, InboxKind, Pace};

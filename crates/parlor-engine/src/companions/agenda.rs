@@ -1,7 +1,7 @@
 //! What can be talked about today, made ready for many draws.
 
 use super::Generator;
-use crate::mechanics::tastes::Taste;
+use crate::settings::tastes::Taste;
 use chrono::NaiveDate;
 use parlor_model::world::Topic;
 use parlor_model::{Companion, Roll};

@@ -9,10 +9,9 @@
 //! same turn, whoever asks and however often. Words are found afterwards ([`parlor_model::Cue`]).
 //!
 //! The rules are mechanics of the world: a world has companions where it names
-//! [`crate::mechanics::group`].
+//! [`crate::settings::group`].
 
 mod agenda;
-pub mod calendar;
 pub mod newcomers;
 mod script;
 mod turn;
@@ -21,21 +20,21 @@ pub use agenda::Agenda;
 pub use turn::{About, CompanionUpdate, HouseholdTurn, Participant, PlannedTalk, Skip};
 
 use crate::EngineError;
-use crate::mechanics::absence::Absence;
-use crate::mechanics::friendship::Friendship;
-use crate::mechanics::group::Group;
-use crate::mechanics::meditation::Meditation;
-use crate::mechanics::moods::Moods;
-use crate::mechanics::newcomers::Newcomers;
-use crate::mechanics::nuance::Nuance;
-use crate::mechanics::opinion::{Opinion, TRAITS, Traits};
-use crate::mechanics::pool::Pool;
-use crate::mechanics::rare_events::RareEvents;
-use crate::mechanics::runaway::Runaway;
-use crate::mechanics::seasons::Seasons;
-use crate::mechanics::synergy::Synergy;
-use crate::mechanics::tastes::Tastes;
-use crate::mechanics::{MechanicSettings, settings};
+use crate::settings::absence::Absence;
+use crate::settings::friendship::Friendship;
+use crate::settings::group::Group;
+use crate::settings::meditation::Meditation;
+use crate::settings::moods::Moods;
+use crate::settings::newcomers::Newcomers;
+use crate::settings::nuance::Nuance;
+use crate::settings::opinion::{Opinion, TRAITS, Traits};
+use crate::settings::pool::Pool;
+use crate::settings::rare_events::RareEvents;
+use crate::settings::runaway::Runaway;
+use crate::settings::seasons::Seasons;
+use crate::settings::synergy::Synergy;
+use crate::settings::tastes::Tastes;
+use crate::settings::{self, MechanicSettings};
 use parlor_model::{Character, Companion, Slug, World};
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -79,7 +78,7 @@ impl CompanionRules {
     /// # Errors
     /// Settings of a mechanic can't be read; a checked world's can.
     pub fn of(world: &World) -> Result<Option<Self>, EngineError> {
-        let Some(group) = settings::<Group>(world)? else {
+        let Some(group) = settings::of::<Group>(world)? else {
             return Ok(None);
         };
         Ok(Some(Self {
@@ -87,23 +86,23 @@ impl CompanionRules {
             opinion: given(world)?,
             moods: given(world)?,
             pool: given(world)?,
-            runaway: settings(world)?,
-            newcomers: settings(world)?,
-            nuance: settings(world)?,
-            tastes: settings(world)?,
-            friendship: settings(world)?,
-            synergy: settings(world)?,
-            meditation: settings(world)?,
-            seasons: settings(world)?,
-            absence: settings(world)?,
-            rare_events: settings(world)?,
+            runaway: settings::of(world)?,
+            newcomers: settings::of(world)?,
+            nuance: settings::of(world)?,
+            tastes: settings::of(world)?,
+            friendship: settings::of(world)?,
+            synergy: settings::of(world)?,
+            meditation: settings::of(world)?,
+            seasons: settings::of(world)?,
+            absence: settings::of(world)?,
+            rare_events: settings::of(world)?,
         }))
     }
 }
 
 /// Settings, or their defaults.
 fn given<S: MechanicSettings + Default>(world: &World) -> Result<S, EngineError> {
-    Ok(settings(world)?.unwrap_or_default())
+    Ok(settings::of(world)?.unwrap_or_default())
 }
 
 /// Decides conversations of a world's companions.

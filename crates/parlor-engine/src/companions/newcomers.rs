@@ -1,7 +1,7 @@
 //! Who moves in with somebody new.
 
 use super::CompanionRules;
-use crate::mechanics::newcomers::Newcomers;
+use crate::settings::newcomers::Newcomers;
 use parlor_model::world::Origin;
 use parlor_model::{Character, Dice, Mood, NewCompanion, World};
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! Which sort of line each speaker has, so that lines answer each other.
 
-use crate::mechanics::friendship::Friendship;
-use crate::mechanics::opinion::Side;
+use crate::settings::friendship::Friendship;
+use crate::settings::opinion::Side;
 use parlor_model::{Cue, Mood, Roll, SpeechAct};
 
 /// How often a quiet participant (extraversion 0) asks back, and how much oftener a lively one.

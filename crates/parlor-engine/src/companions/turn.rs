@@ -2,11 +2,11 @@
 
 use super::script::{ScriptSpeaker, TalkScript};
 use super::{Agenda, Generator};
-use crate::mechanics::friendship::Friendship;
-use crate::mechanics::group::Group;
-use crate::mechanics::moods::ParticipantMood;
-use crate::mechanics::opinion::{Side, Traits};
-use crate::mechanics::tastes::Taste;
+use crate::settings::friendship::Friendship;
+use crate::settings::group::Group;
+use crate::settings::moods::ParticipantMood;
+use crate::settings::opinion::{Side, Traits};
+use crate::settings::tastes::Taste;
 use chrono::{DateTime, Utc};
 use parlor_model::{Activity, Companion, Cue, Dice, Household, Mood, PastTalk, Tie};
 

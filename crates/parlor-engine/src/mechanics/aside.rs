@@ -7,9 +7,10 @@
 //! With `all` there is no chance about it and no exception: every line of every conversation gets a remark, the
 //! last one and those of side threads as well.
 
-use super::{Mechanic, MechanicSettings};
+use super::Mechanic;
 use crate::plan::{Plan, PlannedLine, SettledLine, WordSource};
 use crate::scene::Scene;
+use crate::settings::MechanicSettings;
 use parlor_model::{Envelope, EventBody, MessageKind, OutboxRow, Prompt, Purpose, Slug, World};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

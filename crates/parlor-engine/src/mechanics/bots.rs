@@ -8,9 +8,10 @@
 //! What happens within a conversation is decided here, in the step, by the event's dice. When a bot opens
 //! one, with whom, and when it leaves, is decided by the role that holds it, at its own pace.
 
-use super::{Mechanic, MechanicSettings, Wanted};
+use super::Mechanic;
 use crate::plan::Plan;
 use crate::scene::Scene;
+use crate::settings::{MechanicSettings, NamedDialect};
 use foldhash::HashMap;
 use parlor_model::Name;
 use parlor_model::dice::Roll;
@@ -125,7 +126,7 @@ impl MechanicSettings for Bots {
     const NAME: &'static str = "bots";
     const BRINGS_CAST: bool = true;
 
-    fn dialects(&self) -> Vec<Wanted> {
+    fn dialects(&self) -> Vec<NamedDialect> {
         let dialect = self.dialect.clone();
         let dialect = dialect.map(|name| ("dialect", name, Needs::Any));
         dialect.into_iter().collect()

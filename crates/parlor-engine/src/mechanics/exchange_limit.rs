@@ -3,9 +3,10 @@
 //! on from its parent's count, so what one trigger can cause is bounded: a tree in which every line
 //! has at most one answer and one side thread holds at most 2^max - 1 lines.
 
-use super::{Mechanic, MechanicSettings};
+use super::Mechanic;
 use crate::plan::Plan;
 use crate::scene::Scene;
+use crate::settings::MechanicSettings;
 use parlor_model::World;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

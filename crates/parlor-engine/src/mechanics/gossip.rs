@@ -6,9 +6,10 @@
 //! does to the one it is said to ([`crate::treatment`]): an insult, a threat, contempt, most where it is shouted.
 //! Who is sad is angry with nobody.
 
-use super::{Mechanic, MechanicSettings};
+use super::Mechanic;
 use crate::plan::{Plan, PlannedLine, WordSource};
 use crate::scene::Scene;
+use crate::settings::MechanicSettings;
 use crate::treatment;
 use parlor_model::Name;
 use parlor_model::{

@@ -1,31 +1,16 @@
-//! Rules that a world switches on by naming them under `[mechanics]`.
+//! The mechanics that act in the step, and the list of all that a world may name under `[mechanics]`. The others in
+//! that list are only [`settings`].
 
-pub mod absence;
 pub mod aside;
 pub mod bots;
 pub mod exchange_limit;
-pub mod feed;
-pub mod friendship;
 pub mod gossip;
-pub mod group;
-pub mod meditation;
-pub mod moods;
-pub mod newcomers;
-pub mod nuance;
-pub mod opinion;
-pub mod pool;
-pub mod rare_events;
-pub mod rooms;
-pub mod runaway;
-pub mod seasons;
-pub mod synergy;
-pub mod tastes;
-pub mod travel;
 
 use crate::plan::{Plan, SettledLine};
 use crate::scene::Scene;
+use crate::settings::{self, MechanicSettings};
 use parlor_model::World;
-use parlor_model::world::check::{MechanicEntry, Needs};
+use parlor_model::world::check::MechanicEntry;
 
 /// A rule. Both hooks do nothing unless a mechanic says otherwise.
 pub trait Mechanic: Send + Sync {
@@ -41,62 +26,46 @@ pub trait Mechanic: Send + Sync {
 pub struct MechanicRegistration {
     /// What the file format needs to know.
     pub file: MechanicEntry,
-    build: fn(&serde_json::Value) -> Result<Box<dyn Mechanic>, serde_json::Error>,
+    build: Build,
 }
 
-/// A dialect that settings name: their key, its name, and what it must be.
-pub(crate) type Wanted = (&'static str, String, Needs);
-
-/// What a mechanic's settings struct gives to be listed.
-pub(crate) trait MechanicSettings:
-    Mechanic + serde::de::DeserializeOwned + schemars::JsonSchema + 'static
-{
-    /// The table's name under `[mechanics]`.
-    const NAME: &'static str;
-    /// It needs places, and everybody's home.
-    const NEEDS_PLACES: bool = false;
-    /// It brings its own cast, so that the file need not have one.
-    const BRINGS_CAST: bool = false;
-    /// What it makes is some person's own, so the world must be for people who sign in.
-    const NEEDS_SESSIONS: bool = false;
-
-    /// Characters (slugs) that the settings name, each with its key.
-    fn characters(&self) -> Vec<(&'static str, String)> {
-        Vec::new()
-    }
-
-    /// Dialects that the settings name.
-    fn dialects(&self) -> Vec<Wanted> {
-        Vec::new()
-    }
-}
+/// Reads a mechanic's settings, and gives the mechanic if it acts.
+type Build = fn(&serde_json::Value) -> Result<Option<Box<dyn Mechanic>>, serde_json::Error>;
 
 /// Every mechanic there is, in the order in which they are asked.
 pub const ALL: &[MechanicRegistration] = &[
-    entry::<exchange_limit::ExchangeLimit>(),
-    entry::<gossip::Gossip>(),
-    entry::<aside::Aside>(),
-    entry::<group::Group>(),
-    entry::<opinion::Opinion>(),
-    entry::<nuance::Nuance>(),
-    entry::<tastes::Tastes>(),
-    entry::<moods::Moods>(),
-    entry::<runaway::Runaway>(),
-    entry::<newcomers::Newcomers>(),
-    entry::<friendship::Friendship>(),
-    entry::<synergy::Synergy>(),
-    entry::<meditation::Meditation>(),
-    entry::<pool::Pool>(),
-    entry::<seasons::Seasons>(),
-    entry::<absence::Absence>(),
-    entry::<rare_events::RareEvents>(),
-    entry::<travel::Travel>(),
-    entry::<bots::Bots>(),
-    entry::<feed::Feed>(),
-    entry::<rooms::Rooms>(),
+    acting::<exchange_limit::ExchangeLimit>(),
+    acting::<gossip::Gossip>(),
+    acting::<aside::Aside>(),
+    settings_only::<settings::group::Group>(),
+    settings_only::<settings::opinion::Opinion>(),
+    settings_only::<settings::nuance::Nuance>(),
+    settings_only::<settings::tastes::Tastes>(),
+    settings_only::<settings::moods::Moods>(),
+    settings_only::<settings::runaway::Runaway>(),
+    settings_only::<settings::newcomers::Newcomers>(),
+    settings_only::<settings::friendship::Friendship>(),
+    settings_only::<settings::synergy::Synergy>(),
+    settings_only::<settings::meditation::Meditation>(),
+    settings_only::<settings::pool::Pool>(),
+    settings_only::<settings::seasons::Seasons>(),
+    settings_only::<settings::absence::Absence>(),
+    settings_only::<settings::rare_events::RareEvents>(),
+    settings_only::<settings::travel::Travel>(),
+    acting::<bots::Bots>(),
+    settings_only::<settings::feed::Feed>(),
+    settings_only::<settings::rooms::Rooms>(),
 ];
 
-const fn entry<S: MechanicSettings>() -> MechanicRegistration {
+const fn acting<S: MechanicSettings + Mechanic>() -> MechanicRegistration {
+    entry::<S>(|value| Ok(Some(Box::new(serde_json::from_value::<S>(value.clone())?))))
+}
+
+const fn settings_only<S: MechanicSettings>() -> MechanicRegistration {
+    entry::<S>(|value| serde_json::from_value::<S>(value.clone()).map(|_| None))
+}
+
+const fn entry<S: MechanicSettings>(build: Build) -> MechanicRegistration {
     MechanicRegistration {
         file: MechanicEntry {
             name: S::NAME,
@@ -115,7 +84,7 @@ const fn entry<S: MechanicSettings>() -> MechanicRegistration {
             brings_cast: S::BRINGS_CAST,
             needs_sessions: S::NEEDS_SESSIONS,
         },
-        build: |value| Ok(Box::new(serde_json::from_value::<S>(value.clone())?)),
+        build,
     }
 }
 
@@ -125,7 +94,7 @@ pub fn vocabulary() -> Vec<MechanicEntry> {
     ALL.iter().map(|entry| entry.file).collect()
 }
 
-/// The mechanics that `world` switches on.
+/// The mechanics that `world` switches on and that act.
 ///
 /// # Errors
 /// One that doesn't exist, or whose settings can't be read; a checked world has neither.
@@ -145,6 +114,7 @@ pub(crate) fn of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, crate::EngineE
                 reason: e.to_string(),
             })
         })
+        .filter_map(Result::transpose)
         .collect()
 }
 
@@ -154,27 +124,7 @@ pub(crate) fn of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, crate::EngineE
 /// # Errors
 /// Settings can't be read; a checked world's can.
 pub fn come_to_an_end(world: &World) -> Result<bool, crate::EngineError> {
-    let limit = settings::<exchange_limit::ExchangeLimit>(world)?;
-    let travel = settings::<travel::Travel>(world)?;
+    let limit = settings::of::<exchange_limit::ExchangeLimit>(world)?;
+    let travel = settings::of::<settings::travel::Travel>(world)?;
     Ok(travel.map_or(limit.is_some(), |travel| travel.max_moves.is_some()))
-}
-
-/// The settings of a mechanic where the world has it switched on.
-///
-/// # Errors
-/// They can't be read; a checked world's can.
-pub(crate) fn settings<S: MechanicSettings>(
-    world: &World,
-) -> Result<Option<S>, crate::EngineError> {
-    let given = world.mechanics.get(S::NAME);
-    given
-        .map(|settings| {
-            serde_json::from_value(settings.clone()).map_err(|error| {
-                crate::EngineError::MechanicSettings {
-                    name: S::NAME,
-                    reason: error.to_string(),
-                }
-            })
-        })
-        .transpose()
 }

@@ -13,9 +13,10 @@ pub use seating::SeatRefusal;
 
 use crate::EngineError;
 use crate::engine::printable;
-use crate::mechanics::{self, gossip::Gossip, rooms::Rooms};
+use crate::mechanics::gossip::Gossip;
 use crate::mood::bond_after;
 use crate::sentiment;
+use crate::settings::{self, rooms::Rooms};
 use crate::treatment::Treatment;
 use addressing::{Addressing, is_question};
 use chrono::{DateTime, TimeDelta, Utc};
@@ -61,7 +62,7 @@ pub struct PersonLine {
 impl RoomRules {
     /// `None` for a world without rooms.
     pub(crate) fn of(world: &Arc<World>, seed: u64) -> Result<Option<Self>, EngineError> {
-        let gossip = mechanics::settings(world)?;
+        let gossip = settings::of(world)?;
         Ok(Rooms::of(world)?.map(|settings| Self {
             world: world.clone(),
             seed,

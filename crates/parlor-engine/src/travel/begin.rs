@@ -1,7 +1,7 @@
 //! A run begins: everybody at home, and groups where people are.
 
 use super::row;
-use crate::mechanics::travel::Travel;
+use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};
 use parlor_model::dice::Roll;
 use parlor_model::world::Place;

@@ -1,7 +1,7 @@
 //! Who goes, with whom, to where: by preference and dice.
 
 use super::{Departure, Stop};
-use crate::mechanics::travel::Travel;
+use crate::settings::travel::Travel;
 use parlor_model::dice::Roll;
 use parlor_model::travel::Occupant;
 use parlor_model::world::Place;

@@ -1,4 +1,4 @@
-//! The rules of journeys ([`crate::mechanics::travel`]), pure.
+//! The rules of journeys ([`crate::settings::travel`]), pure.
 //!
 //! ```text
 //! arrival + place ──▶ decide ──▶ Onward::Send(departure) ──▶ (a dialect or a model tells what happens)
@@ -23,7 +23,7 @@ pub use past::past;
 pub use question::{TravelChoice, TravelQuestion, question_of};
 pub use relief::relief;
 
-use crate::mechanics::travel::Travel;
+use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};
 use parlor_model::travel::{Occupant, PlaceRecord};
 use parlor_model::world::Place;

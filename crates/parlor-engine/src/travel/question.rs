@@ -2,7 +2,7 @@
 
 use super::incident::{fits, list, names, one_line};
 use super::{Departure, Stop};
-use crate::mechanics::travel::Travel;
+use crate::settings::travel::Travel;
 use parlor_model::travel::{Occupant, SCENE_CHARS_MAX, SCENE_WORDS_MAX};
 use parlor_model::world::Place;
 use parlor_model::{Character, Incident, Name};

@@ -2,7 +2,7 @@
 //! the same way.
 
 use crate::stage::{now, world_of};
-use parlor_engine::mechanics::travel::Travel;
+use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{
     Departure, Onward, Stop, TravelChoice, begin, incident_of, past, question_of, relief,
 };

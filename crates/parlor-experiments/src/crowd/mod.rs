@@ -15,7 +15,7 @@ use crate::population::Population;
 use crate::timeline::Timelines;
 use foldhash::HashMap;
 use opinions::Opinions;
-use parlor_engine::mechanics::feed::{Feed, Reaction};
+use parlor_engine::settings::feed::{Feed, Reaction};
 use parlor_model::Dice;
 use ranking::PostScorer;
 use reading::OfferedPosts;

@@ -2,7 +2,7 @@
 //! of a hundred posts: what does not depend on the post is worked out once, and nothing is sorted.
 
 use crate::timeline::{LATEST_MAX, UNREAD_MAX};
-use parlor_engine::mechanics::feed::Weights;
+use parlor_engine::settings::feed::Weights;
 
 /// Most posts that are offered to a reader.
 pub(super) const OFFERED_MAX: usize = UNREAD_MAX + LATEST_MAX;
@@ -109,7 +109,7 @@ impl Iterator for RankTournament {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use parlor_engine::mechanics::feed::{By, CandidatePost, Feed};
+    use parlor_engine::settings::feed::{By, CandidatePost, Feed};
     use proptest::prelude::*;
 
     proptest! {

@@ -4,7 +4,7 @@ use super::ranking::popularity;
 use super::{Crowd, CrowdPost, PostEvent, narrow};
 use crate::outcome::CrowdEventKind;
 use crate::questions::ReaderDeed;
-use parlor_engine::mechanics::feed::Reaction;
+use parlor_engine::settings::feed::Reaction;
 use parlor_model::Dice;
 use uuid::Uuid;
 

@@ -2,7 +2,7 @@
 
 use super::ranking::RankTournament;
 use super::{Crowd, CrowdPost, PostEvent};
-use parlor_engine::mechanics::feed::By;
+use parlor_engine::settings::feed::By;
 use std::hint::black_box;
 
 /// What a reader may be shown: first what waits for them, then what the recommender found elsewhere.

@@ -8,7 +8,7 @@ pub use behaviour::{Behaviour, OpinionRules, SharingRule};
 pub use questions::{AccountState, ThinkingPrice};
 pub(super) use questions::{ParticipantsTable, QuestionTable, SurveyTable, ThinkingTable};
 
-use parlor_engine::mechanics::feed::Feed;
+use parlor_engine::settings::feed::Feed;
 use parlor_import::network::ACCOUNTS_MAX;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

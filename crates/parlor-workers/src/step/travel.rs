@@ -10,7 +10,7 @@ use super::{
     StepResult, StepRunner,
 };
 use chrono::{DateTime, Utc};
-use parlor_engine::mechanics::travel::Travel;
+use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, Departure, Onward, Stop, TravelChoice, TravelQuestion};
 use parlor_model::travel::PlaceRecord;
 use parlor_model::world::{Pace, Place};

@@ -7,7 +7,7 @@ use crate::topics::feed::{TOPICS_MAX, tidy, topics_of};
 use crate::worlds;
 use anyhow::{Context, bail};
 use async_trait::async_trait;
-use parlor_engine::mechanics::pool::Pool;
+use parlor_engine::settings::pool::Pool;
 use parlor_model::World;
 use parlor_model::world::Topic;
 use parlor_ports::decision::{DecisionModel, DecisionRequest};

@@ -3,7 +3,7 @@
 use super::phrases::{sample, time};
 use crate::plan::{Experiment, Study};
 use crate::timeline::LATEST_MAX;
-use parlor_engine::mechanics::feed::By;
+use parlor_engine::settings::feed::By;
 
 /// The first condition of which something holds, and what is to be said before its figures if it is a later one.
 fn first_with(study: &Study, holds: impl Fn(&Experiment) -> bool) -> Option<(&Experiment, String)> {

@@ -2,8 +2,8 @@
 
 use chrono::{DateTime, Utc};
 use parlor_engine::companions::CompanionRules;
-use parlor_engine::mechanics::friendship::Friendship;
-use parlor_engine::mechanics::runaway::Runaway as Rule;
+use parlor_engine::settings::friendship::Friendship;
+use parlor_engine::settings::runaway::Runaway as Rule;
 use parlor_model::{Companion, Household, Message, Mood as ModelMood, Tie};
 use parlor_ports::companions::{
     AttemptMade, MoodPoint, Notice, RunawayRecord, TalkParticipant, TalkRecord,

@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::http::StatusCode;
 use parlor_engine::companions::CompanionRules;
-use parlor_engine::mechanics::rooms::Rooms;
+use parlor_engine::settings::rooms::Rooms;
 use parlor_model::room::RoomCharacter;
 use parlor_model::session::TITLE_CHARS_MAX;
 use parlor_model::{

@@ -2,7 +2,7 @@
 
 use super::{BotService, TEXT_BYTES_MAX};
 use crate::bots::feeds::FeedService;
-use parlor_engine::mechanics::feed::By;
+use parlor_engine::settings::feed::By;
 use parlor_model::feed::Post;
 use parlor_model::{Character, Slug};
 use parlor_ports::bots::{BotError, BotReply, LISTED_MAX, ListedPost, ListedTrend};

@@ -3,7 +3,7 @@
 use super::FeedService;
 use crate::step::StepRunner;
 use parking_lot::Mutex;
-use parlor_engine::mechanics::feed::{By, Reaction, of_reading};
+use parlor_engine::settings::feed::{By, Reaction, of_reading};
 use parlor_model::dice::Roll;
 use parlor_model::feed::Post;
 use parlor_model::{Character, Dice, MessageId, Slug};

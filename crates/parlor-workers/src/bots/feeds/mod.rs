@@ -10,7 +10,7 @@ pub(crate) use self::habits::Habits;
 use crate::step::{StepRunner, WorldRuntime};
 use chrono::TimeDelta;
 use parlor_engine::feeds::trends::{AuthoredText, Trend, trends};
-use parlor_engine::mechanics::feed::{By, CandidatePost, Feed, interest};
+use parlor_engine::settings::feed::{By, CandidatePost, Feed, interest};
 use parlor_model::feed::{NewPost, Post, feed_of};
 use parlor_model::{Character, MessageId, Slug};
 use parlor_ports::bots::{BotError, BotProfile, TIES_MAX};

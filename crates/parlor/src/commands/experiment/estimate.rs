@@ -6,7 +6,7 @@ use super::runs::{self, RunOptions, StudyRespondents};
 use crate::output::say;
 use parking_lot::Mutex;
 use parlor_dialect::llm::tokens::estimate;
-use parlor_engine::mechanics::feed::Reaction;
+use parlor_engine::settings::feed::Reaction;
 use parlor_experiments::Study;
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderDeed,

@@ -3,7 +3,7 @@
 //! come to share opinions, and both friends and rivals mention how they stand. What any two talked about the other
 //! day they remember, too, and say so when it comes up again.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use parlor_model::Tie;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -44,8 +44,6 @@ impl Default for Friendship {
 impl MechanicSettings for Friendship {
     const NAME: &'static str = "friendship";
 }
-
-impl Mechanic for Friendship {}
 
 impl Friendship {
     /// A bond after one more conversation: `agreed` tells whether they were on the same side, `None`

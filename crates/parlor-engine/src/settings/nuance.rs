@@ -2,8 +2,8 @@
 //! the traits of its character, each moved by up to `spread` either way: by dice that know the companion
 //! and nothing else, so that it is somebody of its own for good.
 
-use super::{Mechanic, MechanicSettings};
-use crate::mechanics::opinion::Traits;
+use super::MechanicSettings;
+use crate::settings::opinion::Traits;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -26,8 +26,6 @@ impl Default for Nuance {
 impl MechanicSettings for Nuance {
     const NAME: &'static str = "nuance";
 }
-
-impl Mechanic for Nuance {}
 
 impl Nuance {
     /// The traits of the companion with this id.

@@ -6,7 +6,7 @@
 //! Everything here works on plain data. Who writes and reads, and when, is up to the role that holds bots or to
 //! an experiment.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 pub use parlor_model::feed::By;
 use parlor_model::{Dice, EventId, words};
 use schemars::JsonSchema;
@@ -109,8 +109,6 @@ impl Default for Weights {
 impl MechanicSettings for Feed {
     const NAME: &'static str = "feed";
 }
-
-impl Mechanic for Feed {}
 
 /// A post that somebody may be shown.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]

@@ -1,7 +1,7 @@
 //! **Newcomers** (`[mechanics.newcomers]`): who moves in with somebody new. One companion is chosen, the others
 //! come along. Some have lived through a lot: they arrive unhappy, with strikes, and need somebody.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use parlor_model::{Mood, Roll};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -38,8 +38,6 @@ impl Default for Newcomers {
 impl MechanicSettings for Newcomers {
     const NAME: &'static str = "newcomers";
 }
-
-impl Mechanic for Newcomers {}
 
 impl Newcomers {
     /// Where the world has no such rule: as many come along, neither happy nor unhappy.

@@ -10,8 +10,8 @@
 //!   the anxious (by neuroticism); where the dice spare all of them, the most anxious does. Who is on
 //!   the larger side, or on none, keeps their mood.
 
-use super::{Mechanic, MechanicSettings};
-use crate::mechanics::opinion::Side;
+use super::MechanicSettings;
+use crate::settings::opinion::Side;
 use parlor_model::{Mood, Roll};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -51,8 +51,6 @@ impl Default for Moods {
 impl MechanicSettings for Moods {
     const NAME: &'static str = "moods";
 }
-
-impl Mechanic for Moods {}
 
 /// Somebody in a conversation, as far as moods go.
 #[derive(Debug, Clone, Copy, PartialEq)]

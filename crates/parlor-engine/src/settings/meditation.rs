@@ -2,7 +2,7 @@
 //! hours it takes no part in conversations; each run finds its mood mended by some rungs and, on the
 //! way, a strike forgotten. Who meditates does not run away.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use parlor_model::Mood;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -35,8 +35,6 @@ impl Default for Meditation {
 impl MechanicSettings for Meditation {
     const NAME: &'static str = "meditation";
 }
-
-impl Mechanic for Meditation {}
 
 impl Meditation {
     /// Mood and strikes after one more run.

@@ -2,7 +2,7 @@
 //! they can't stand. What is liked is talked about more often and thought better of; what is disliked
 //! the other way round. Likes are the character's `likes`, dislikes its `dislikes`.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use parlor_model::Character;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -35,8 +35,6 @@ impl Default for Tastes {
 impl MechanicSettings for Tastes {
     const NAME: &'static str = "tastes";
 }
-
-impl Mechanic for Tastes {}
 
 /// What somebody makes of a category.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -23,7 +23,7 @@
 //! extraversion with enterprising .41 and social .31, agreeableness with social .19. Which category of
 //! topics belongs to which interest is ours.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -129,8 +129,6 @@ impl Default for Opinion {
 impl MechanicSettings for Opinion {
     const NAME: &'static str = "opinion";
 }
-
-impl Mechanic for Opinion {}
 
 /// Which side somebody is on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]

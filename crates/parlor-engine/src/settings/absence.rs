@@ -1,7 +1,7 @@
 //! **Absence** (`[mechanics.absence]`): who has been away for some days is talked about. The topic of
 //! a conversation is then sometimes the owner, who is missed.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::Roll;
 use schemars::JsonSchema;
@@ -35,8 +35,6 @@ impl Default for Absence {
 impl MechanicSettings for Absence {
     const NAME: &'static str = "absence";
 }
-
-impl Mechanic for Absence {}
 
 impl Absence {
     /// Is this conversation about somebody who was here at `seen_at` the last time? Who never was is

@@ -2,7 +2,7 @@
 //! every run, with `chance`. A runaway is won back for coins. That is easy at first, and harder with every
 //! failure: normal, then hard.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use parlor_model::{Difficulty, Mood, Roll};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -90,8 +90,6 @@ impl Default for Runaway {
 impl MechanicSettings for Runaway {
     const NAME: &'static str = "runaway";
 }
-
-impl Mechanic for Runaway {}
 
 impl Runaway {
     /// Does somebody in this state run away now?

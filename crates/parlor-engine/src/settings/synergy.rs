@@ -1,7 +1,7 @@
 //! **Synergy** (`[mechanics.synergy]`): companions of the team that their owner chose get on better. In a
 //! conversation each member's opinion is drawn towards what the members think on average.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -29,8 +29,6 @@ impl Default for Synergy {
 impl MechanicSettings for Synergy {
     const NAME: &'static str = "synergy";
 }
-
-impl Mechanic for Synergy {}
 
 impl Synergy {
     /// Moves the opinions of the members, whose places `in_team` tells.

@@ -7,7 +7,7 @@
 //! The rules are in [`crate::travel`]; here are their settings. A language model may decide in their
 //! place (`mind`): what it says must fit who and what is there, else the rules decide.
 
-use super::{Mechanic, MechanicSettings, Wanted};
+use super::{MechanicSettings, NamedDialect};
 use parlor_model::world::check::Needs;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -63,7 +63,7 @@ impl MechanicSettings for Travel {
     const NAME: &'static str = "travel";
     const NEEDS_PLACES: bool = true;
 
-    fn dialects(&self) -> Vec<Wanted> {
+    fn dialects(&self) -> Vec<NamedDialect> {
         let scenes = self.scenes.clone();
         let scenes = scenes.map(|name| ("scenes", name, Needs::Script));
         let mind = self.mind.clone();
@@ -71,5 +71,3 @@ impl MechanicSettings for Travel {
         scenes.into_iter().chain(mind).collect()
     }
 }
-
-impl Mechanic for Travel {}

@@ -4,7 +4,7 @@
 //! The order of lines: the first participant opens; after that nobody speaks twice in a row, and who
 //! has more left to say is likelier to be next. For two this means that they take turns.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use parlor_model::Roll;
 use parlor_model::companion::TALKERS_MIN;
 use schemars::JsonSchema;
@@ -45,8 +45,6 @@ impl MechanicSettings for Group {
     const NAME: &'static str = "group";
     const NEEDS_SESSIONS: bool = true;
 }
-
-impl Mechanic for Group {}
 
 impl Group {
     /// How many take part when `free` could; `None` when they are too few.

@@ -1,9 +1,9 @@
 //! **Seasons** (`[mechanics.seasons]`): topics that belong to a time of the year. A topic with a `season` is
 //! talked about only while that lasts, and then more often than others. A season is one of those that have a
-//! name, or [days](crate::companions::calendar) themselves: `season = "easter"`, `season = "12-06"`.
+//! name, or [days](crate::settings::calendar) themselves: `season = "easter"`, `season = "12-06"`.
 
-use super::{Mechanic, MechanicSettings};
-use crate::companions::calendar::Days;
+use super::MechanicSettings;
+use crate::settings::calendar::Days;
 use chrono::NaiveDate;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -35,7 +35,7 @@ pub struct Seasons {
     /// Seasons and holidays by name, besides those that are known, or instead of them: "12-01..02-28",
     /// "10-31", "easter-2..easter+1" (Easter Sunday is counted from), "2027-02-06..2027-02-08" (that year
     /// alone), or several of these with commas between.
-    #[schemars(extend("additionalProperties" = { "type": "string", "pattern": crate::companions::calendar::PATTERN }))]
+    #[schemars(extend("additionalProperties" = { "type": "string", "pattern": crate::settings::calendar::PATTERN }))]
     pub days: BTreeMap<String, String>,
     /// How many times likelier a topic of the season is.
     #[schemars(range(min = 1.0, max = 1000.0))]
@@ -60,8 +60,6 @@ impl Default for Seasons {
 impl MechanicSettings for Seasons {
     const NAME: &'static str = "seasons";
 }
-
-impl Mechanic for Seasons {}
 
 impl Seasons {
     /// How many times likelier a topic of this season is on this day: 0 where the season does not last, or is

@@ -1,7 +1,7 @@
 //! **Rare events** (`[mechanics.rare_events]`): now and then a conversation is a special one, and its
 //! owner finds some coins. The topic is one of the event's own, and a notification tells of it.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use parlor_model::Roll;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -38,8 +38,6 @@ impl Default for RareEvents {
 impl MechanicSettings for RareEvents {
     const NAME: &'static str = "rare_events";
 }
-
-impl Mechanic for RareEvents {}
 
 /// A rare event that came up.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 //! where characters talk. Each knows only what they witnessed, and whose turn it is is decided without a model
 //! ([`crate::rooms`]). A world in which people talk with characters has rooms without this table.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use crate::EngineError;
 use parlor_model::World;
 use parlor_model::world::Pace;
@@ -54,7 +54,7 @@ impl Rooms {
     /// # Errors
     /// They can't be read; a checked world's can.
     pub fn of(world: &World) -> Result<Option<Self>, EngineError> {
-        let settings = super::settings::<Self>(world)?;
+        let settings = super::of::<Self>(world)?;
         let settings = settings.or_else(|| world.has_chat().then(Self::default));
         Ok(settings.filter(|rooms| rooms.allowed))
     }
@@ -63,5 +63,3 @@ impl Rooms {
 impl MechanicSettings for Rooms {
     const NAME: &'static str = "rooms";
 }
-
-impl Mechanic for Rooms {}

@@ -2,7 +2,7 @@
 //! `[[topics]]`; a source, if there is one, refreshes it: a file, or a feed by URL. What a
 //! source brought is talked about until it expires. A source that fails leaves the pool as it is.
 
-use super::{Mechanic, MechanicSettings};
+use super::MechanicSettings;
 use chrono::{DateTime, Utc};
 use parlor_model::world::Topic;
 use schemars::JsonSchema;
@@ -51,8 +51,6 @@ impl Default for Pool {
 impl MechanicSettings for Pool {
     const NAME: &'static str = "pool";
 }
-
-impl Mechanic for Pool {}
 
 impl Pool {
     /// The weight of a category.

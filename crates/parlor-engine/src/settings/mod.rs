@@ -1,0 +1,71 @@
+//! Tables under `[mechanics]` of a world file that never act in the step: they are settings, with the formulas that
+//! go with them, for [companions](crate::companions), [travel](crate::travel), [feeds](crate::feeds) and
+//! [rooms](crate::rooms). Their doc comments become the world file's schema.
+
+pub mod absence;
+pub mod calendar;
+pub mod feed;
+pub mod friendship;
+pub mod group;
+pub mod meditation;
+pub mod moods;
+pub mod newcomers;
+pub mod nuance;
+pub mod opinion;
+pub mod pool;
+pub mod rare_events;
+pub mod rooms;
+pub mod runaway;
+pub mod seasons;
+pub mod synergy;
+pub mod tastes;
+pub mod travel;
+
+use crate::EngineError;
+use parlor_model::World;
+use parlor_model::world::check::Needs;
+
+/// A dialect that settings name: their key, its name, and what it must be.
+pub(crate) type NamedDialect = (&'static str, String, Needs);
+
+/// What a mechanic's settings struct gives to be listed.
+pub(crate) trait MechanicSettings:
+    serde::de::DeserializeOwned + schemars::JsonSchema + 'static
+{
+    /// The table's name under `[mechanics]`.
+    const NAME: &'static str;
+    /// It needs places, and everybody's home.
+    const NEEDS_PLACES: bool = false;
+    /// It brings its own cast, so that the file need not have one.
+    const BRINGS_CAST: bool = false;
+    /// What it makes is some person's own, so the world must be for people who sign in.
+    const NEEDS_SESSIONS: bool = false;
+
+    /// Characters (slugs) that the settings name, each with its key.
+    fn characters(&self) -> Vec<(&'static str, String)> {
+        Vec::new()
+    }
+
+    /// Dialects that the settings name.
+    fn dialects(&self) -> Vec<NamedDialect> {
+        Vec::new()
+    }
+}
+
+/// The settings of a mechanic where the world has it switched on.
+///
+/// # Errors
+/// They can't be read; a checked world's can.
+pub(crate) fn of<S: MechanicSettings>(world: &World) -> Result<Option<S>, EngineError> {
+    let given = world.mechanics.get(S::NAME);
+    given
+        .map(|settings| {
+            serde_json::from_value(settings.clone()).map_err(|error| {
+                EngineError::MechanicSettings {
+                    name: S::NAME,
+                    reason: error.to_string(),
+                }
+            })
+        })
+        .transpose()
+}
