@@ -2,8 +2,9 @@
 //! thousand inputs.
 
 use parlor_import::card::read_card;
-use parlor_model::card::{Card, Greetings, into_png, lore, plain_picture};
+use parlor_model::card::{Card, Greetings, into_png, plain_picture};
 use parlor_model::dice::Dice;
+use parlor_model::prompt::lore_for;
 use parlor_model::{ConversationId, MessageKind, Prompt, PromptLine, Purpose};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -52,8 +53,8 @@ fn speak(card: &Arc<Card>) {
         ..Prompt::new(speaker, Purpose::Reply, Dice::new(7, Uuid::nil()))
     };
     let filling = parlor_model::card::MacroValues::of(&prompt);
-    let once = lore::of_prompt(&prompt);
-    assert_eq!(once, lore::of_prompt(&prompt), "the same dice say the same");
+    let once = lore_for(&prompt);
+    assert_eq!(once, lore_for(&prompt), "the same dice say the same");
     let _ = (card.system(&filling, "x"), card.after(&filling, "x"));
     let _ = (card.examples(&filling), card.scenario(&filling));
     for in_group in [false, true] {

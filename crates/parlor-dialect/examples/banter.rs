@@ -1,7 +1,7 @@
 //! Plays duets with the Friends grammar alone, to read what it says:
 //! `cargo run -p parlor-dialect --example banter -- [conversations] [seed]`
 
-use parlor_dialect::registry::{self, BuildOptions, Dialects};
+use parlor_dialect::registry::{self, BuildOptions, BuiltDialects};
 use parlor_model::dice::Dice;
 use parlor_model::world::check::{self, MechanicEntry, Vocabulary};
 use parlor_model::{Character, MessageKind, Prompt, PromptLine, Purpose, Quote, World};
@@ -55,7 +55,7 @@ fn friends() -> Result<World, Box<dyn std::error::Error>> {
 
 struct Stage<'a> {
     world: World,
-    dialects: Dialects,
+    dialects: BuiltDialects,
     seed: u64,
     vader: SentimentIntensityAnalyzer<'a>,
 }

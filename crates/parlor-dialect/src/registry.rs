@@ -139,11 +139,11 @@ pub enum BuildError {
 
 /// The dialects of a world, ready to speak.
 #[derive(Clone)]
-pub struct Dialects {
+pub struct BuiltDialects {
     by_name: BTreeMap<String, Arc<dyn Dialect>>,
 }
 
-impl Dialects {
+impl BuiltDialects {
     /// The dialect that a character names ([`parlor_model::Character::dialect`]).
     #[must_use]
     pub fn get(&self, name: &str) -> Option<Arc<dyn Dialect>> {
@@ -156,7 +156,7 @@ impl Dialects {
     }
 }
 
-impl fmt::Debug for Dialects {
+impl fmt::Debug for BuiltDialects {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_set().entries(self.names()).finish()
     }
@@ -166,7 +166,7 @@ impl fmt::Debug for Dialects {
 ///
 /// # Errors
 /// [`BuildError`] for a world that has not passed the check.
-pub fn build(world: &World, options: &BuildOptions) -> Result<Dialects, BuildError> {
+pub fn build(world: &World, options: &BuildOptions) -> Result<BuiltDialects, BuildError> {
     let mut bare = BTreeMap::new();
     for (name, spec) in &world.dialects {
         bare.insert(name.as_str(), build_one(world, name, spec)?);
@@ -194,7 +194,7 @@ pub fn build(world: &World, options: &BuildOptions) -> Result<Dialects, BuildErr
             name: character.dialect.clone(),
         });
     }
-    Ok(Dialects { by_name })
+    Ok(BuiltDialects { by_name })
 }
 
 /// Names that a grammar looks for in each line that it answers: of a crowd, the first ones.

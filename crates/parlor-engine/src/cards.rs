@@ -3,7 +3,8 @@
 
 use crate::plan::{Plan, WordSource};
 use crate::scene::Scene;
-use parlor_model::card::{MacroValues, lore};
+use parlor_model::card::MacroValues;
+use parlor_model::prompt::lore_for;
 use parlor_model::{ConversationKind, Dice};
 
 /// The greeting with which the character of the scene opens its conversation, if its card has one.
@@ -22,7 +23,7 @@ pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
 pub(crate) fn add_lore(plan: &mut Plan) {
     for line in &mut plan.lines {
         if let WordSource::Prompt(prompt) = &mut line.words {
-            prompt.lore = lore::of_prompt(prompt);
+            prompt.lore = lore_for(prompt);
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Decide and settle: the two pure halves of a step, before and after the words are found.
 
 use crate::cards;
+use crate::error::EngineError;
 use crate::mechanics::bots::Bots;
 use crate::mechanics::{self, Mechanic};
 use crate::plan::{Decision, Plan, PlannedLine, SettledLine, WordSource};
@@ -11,6 +12,7 @@ use crate::settings;
 use crate::settings::feed::Feed;
 use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};
+use parlor_model::text::printable;
 use parlor_model::{
     Conversation, ConversationKind, ConversationStatus, Dice, Effects, Envelope, EventBody,
     EventId, Guard, Message, MessageId, MessageKind, Name, NewMessage, OutboxRow, Prompt, Purpose,
@@ -30,22 +32,6 @@ pub struct Engine {
     bots: Option<Bots>,
     feed: Option<Feed>,
     rooms: Option<RoomRules>,
-}
-
-/// Why a world can't run.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum EngineError {
-    /// It switches on a mechanic that doesn't exist.
-    #[error("there is no mechanic '{0}'")]
-    UnknownMechanic(String),
-    /// A mechanic's settings can't be read.
-    #[error("the settings of mechanic '{name}' can't be read: {reason}")]
-    MechanicSettings {
-        /// Which.
-        name: &'static str,
-        /// What the parser says.
-        reason: String,
-    },
 }
 
 /// Words that were found for a planned line.
@@ -439,17 +425,5 @@ fn message_of(
         heard_from: std::mem::take(&mut line.heard_from),
         fallback: words.fallback,
         created_at: now,
-    }
-}
-
-/// Text without control characters other than line breaks and tabs: no store, terminal or queue has
-/// a good use for them, and PostgreSQL can't keep NUL.
-pub(crate) fn printable(text: String) -> String {
-    let is_odd = |c: char| c.is_control() && c != '\n' && c != '\t';
-    let is_plain = text.bytes().all(|byte| (b' '..=b'~').contains(&byte));
-    if !is_plain && text.contains(is_odd) {
-        text.replace(is_odd, " ")
-    } else {
-        text
     }
 }

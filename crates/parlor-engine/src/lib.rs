@@ -21,6 +21,7 @@ pub mod bond_graph;
 mod cards;
 pub mod companions;
 pub mod engine;
+mod error;
 pub mod feeds;
 pub mod knowledge;
 pub mod mechanics;
@@ -34,6 +35,7 @@ pub mod settings;
 pub mod travel;
 pub mod treatment;
 
-pub use engine::{Engine, EngineError, SpokenLine};
+pub use engine::{Engine, SpokenLine};
+pub use error::EngineError;
 pub use plan::{Decision, Plan, PlannedLine, WordSource};
 pub use scene::Scene;

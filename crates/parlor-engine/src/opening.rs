@@ -1,7 +1,8 @@
 //! How a conversation comes into being: who, with whom, about what.
 
-use crate::engine::{Engine, printable};
+use crate::engine::Engine;
 use chrono::{DateTime, Utc};
+use parlor_model::text::printable;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
     Character, Conversation, ConversationId, ConversationKind, ConversationStatus, Dice, Effects,

@@ -3,6 +3,7 @@
 use crate::build::{Builder, Mistake};
 use crate::file::{ExperimentFile, feed_defaults};
 use crate::named_files::NamedFiles;
+use crate::parse::parse;
 use crate::plan::{Condition, Study};
 use crate::sweep;
 use parlor_model::Slug;
@@ -95,34 +96,6 @@ fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &NamedFiles<'_>) -> 
         conditions,
         notes: Vec::new(),
     })
-}
-
-/// The tables of a file that is as the schema says.
-pub(super) fn parse(mut json: Value) -> Result<ExperimentFile, Mistake> {
-    let written = json["feed"].take();
-    json["feed"] = overlay(feed_defaults(), &written);
-    serde_json::from_value(json).map_err(|error| Mistake::at("", format!("can't be read: {error}")))
-}
-
-/// `base` with what `changes` says instead, table by table.
-pub(super) fn overlay(mut base: Value, changes: &Value) -> Value {
-    let Value::Object(changes) = changes else {
-        return base;
-    };
-    for (key, change) in changes {
-        let before = base.get(key).cloned().unwrap_or_default();
-        base[key] = if change.is_object() {
-            let before = if before.is_object() {
-                before
-            } else {
-                Value::Object(serde_json::Map::new())
-            };
-            overlay(before, change)
-        } else {
-            change.clone()
-        };
-    }
-    base
 }
 
 fn blame(form: &mut LocatedFile<'_>, mistake: Mistake) {

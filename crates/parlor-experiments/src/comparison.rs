@@ -1,10 +1,9 @@
 //! What came of all runs of a study: each measure by condition and repetition, and how conditions differ.
 
-use crate::outcome::{Diet, RunOutcome};
+use crate::outcome::{Diet, FinishedRun, RunOutcome};
 use crate::plan::{Experiment, Study};
 use crate::questions::AnswerForm;
 use crate::statistics::{MeanEstimate, RunningMean};
-use crate::tables::FinishedRun;
 use indexmap::IndexMap;
 use std::collections::BTreeMap;
 

@@ -21,6 +21,7 @@ mod file;
 mod graph;
 mod named_files;
 mod outcome;
+mod parse;
 mod plan;
 mod population;
 pub mod questions;
@@ -38,8 +39,8 @@ pub use comparison::{Comparison, Measure, PairedDifference};
 pub use file::{AccountState, Behaviour, GraphKind, OpinionRules, SharingRule, ThinkingPrice};
 pub use graph::Graph;
 pub use outcome::{
-    CrowdEvent, CrowdEventKind, DecisionRecord, Deeds, Diet, OpinionSample, PostOutcome,
-    ReachSample, RunOutcome, SurveyAnswer,
+    CrowdEvent, CrowdEventKind, DecisionRecord, Deeds, Diet, FinishedRun, OpinionSample,
+    PostOutcome, ReachSample, RunOutcome, SurveyAnswer,
 };
 pub use plan::{
     AccountSelection, Condition, Correction, CrowdTrigger, Experiment, GraphPlan, Intervention,

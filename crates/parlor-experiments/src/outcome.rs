@@ -2,6 +2,7 @@
 
 use crate::cascade::Cascade;
 use crate::graph::Graph;
+use crate::plan::Study;
 use crate::questions::AccountKind;
 
 /// Everything that is known of a run when it is over.
@@ -233,4 +234,19 @@ pub struct CrowdEvent {
     pub other: Option<u32>,
     /// Which post, or which intervention.
     pub about: Option<u32>,
+}
+
+/// A run that is over, and where it belongs.
+#[derive(Debug, Clone, Copy)]
+pub struct FinishedRun<'a> {
+    /// The study.
+    pub study: &'a Study,
+    /// Its number, from 1.
+    pub number: u32,
+    /// Under which condition, a place in the study's.
+    pub condition: usize,
+    /// Which repetition, from 0.
+    pub repeat: u32,
+    /// What came of it.
+    pub outcome: &'a RunOutcome,
 }

@@ -1,6 +1,6 @@
 //! Who the accounts are: of which group, and how much each topic interests them.
 
-use crate::graph::Graph;
+use crate::graph::{Graph, draw_first};
 use crate::plan::{AccountSelection, Experiment, Pick};
 use crate::questions::{AccountKind, AccountSample};
 use parlor_model::Dice;
@@ -201,14 +201,6 @@ fn active_each(plan: &Experiment, groups: &[u16]) -> Vec<f64> {
         sum
     });
     each.collect()
-}
-
-/// Puts `count` entries drawn by the dice to the front (Fisher and Yates, as far as is needed).
-pub(super) fn draw_first(among: &mut [u32], count: usize, roll: &mut Roll) {
-    for place in 0..count.min(among.len()) {
-        let other = place + roll.below(among.len() - place);
-        among.swap(place, other);
-    }
 }
 
 /// A place, each as likely as its weight is of the whole.

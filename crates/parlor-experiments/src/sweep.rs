@@ -1,10 +1,11 @@
 //! Settings that are tried one after the other, and every combination of them.
 
 use crate::build::Builder;
-use crate::check::parse;
 use crate::named_files::NamedFiles;
+use crate::parse::parse;
 use crate::plan::Condition;
-use parlor_model::world::check::{LocatedFile, suggest};
+use parlor_model::spelling::suggest;
+use parlor_model::world::check::LocatedFile;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 

@@ -18,12 +18,9 @@
 //! Worlds with `access = "session"` are entered as a whole by administrators alone. What people have there is
 //! theirs, and has routes of its own that take a [`Person`].
 
-use crate::api::characters::unknown;
-use crate::auth::{Person, invalid_token};
-use crate::operator;
-use crate::problem::Problem;
-use crate::state::AppState;
-use axum::extract::FromRequestParts;
+use crate::auth::{Auth, Person, invalid_token};
+use crate::operator::{self, Ops};
+use crate::problem::{Problem, unknown_character};
 use axum::http::request::Parts;
 use axum::http::{HeaderValue, StatusCode, header};
 use parlor_model::account::AccountRole;
@@ -31,7 +28,7 @@ use parlor_model::world::Access;
 use parlor_model::{Character, Slug, World};
 use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::keys::KeyRecord;
-use std::convert::Infallible;
+use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -55,14 +52,6 @@ enum Identity {
     Key(KeyRecord),
 }
 
-impl FromRequestParts<AppState> for Viewer {
-    type Rejection = Infallible;
-
-    async fn from_request_parts(parts: &mut Parts, app: &AppState) -> Result<Self, Infallible> {
-        Ok(Self::of(parts, app).await)
-    }
-}
-
 impl From<Person> for Viewer {
     /// A person with what is theirs, whatever else they may do.
     fn from(person: Person) -> Self {
@@ -79,14 +68,14 @@ impl From<Option<KeyRecord>> for Viewer {
 }
 
 impl Identity {
-    async fn of(parts: &Parts, app: &AppState) -> Self {
-        let person = match app.auth.person_of(&parts.method, &parts.headers).await {
+    async fn of(parts: &Parts, auth: &Auth, store: &dyn Store) -> Self {
+        let person = match auth.person_of(&parts.method, &parts.headers).await {
             Ok(Some(person)) => person,
             Ok(None) => return Self::Nobody(None),
             Err(problem) => return Self::Nobody(Some(problem)),
         };
         // As their account says now: a token may be older.
-        match app.options.store.account(person.account).await {
+        match store.account(person.account).await {
             Ok(Some(account)) => Self::Person {
                 person,
                 is_admin: account.role == AccountRole::Admin,
@@ -103,9 +92,15 @@ impl Identity {
 
 impl Viewer {
     /// Who sent a request with this head.
-    pub(crate) async fn of(parts: &mut Parts, app: &AppState) -> Self {
-        let who = Identity::of(parts, app).await;
-        let operates = operator::check(parts, &app.options, who.is_admin()).await;
+    pub(crate) async fn of(
+        parts: &mut Parts,
+        auth: &Auth,
+        store: &dyn Store,
+        ops: Ops,
+        allowed_hosts: &[String],
+    ) -> Self {
+        let who = Identity::of(parts, auth, store).await;
+        let operates = operator::check(parts, ops, allowed_hosts, who.is_admin()).await;
         Self {
             who,
             operates: operates.map_err(Some),
@@ -113,8 +108,8 @@ impl Viewer {
     }
 
     /// Who shows this access token, with what is theirs.
-    pub(crate) async fn with_token(token: &str, app: &AppState) -> Self {
-        match app.auth.person(token).await {
+    pub(crate) async fn with_token(token: &str, auth: &Auth) -> Self {
+        match auth.person(token).await {
             Ok(person) => person.into(),
             Err(problem) => Self::plain(Identity::Nobody(Some(problem))),
         }
@@ -205,7 +200,7 @@ impl Viewer {
         }
         let character = world.character(&kept.slug);
         if !character.is_some_and(|character| self.may_list(character)) {
-            return Err(unknown(world, kept.address.as_str()));
+            return Err(unknown_character(world, kept.address.as_str()));
         }
         Err(Problem::new(
             StatusCode::FORBIDDEN,
@@ -260,7 +255,7 @@ impl Viewer {
 
     /// True where they may ask a world's characters for a line: whoever has signed in may where people talk.
     pub(crate) fn may_talk_in(&self, world: &World) -> bool {
-        self.may_enter(world) || (self.account().is_some() && world.routing.answers.is_some())
+        self.may_enter(world) || (self.account().is_some() && world.has_chat())
     }
 
     /// True where they may look at a world's characters one by one: guests and strangers only where it is open or

@@ -2,7 +2,6 @@
 //! token and no login name, also not one that was only tried.
 
 use crate::problem::Problem;
-use crate::ws::CloseReason;
 use axum::http::StatusCode;
 use axum::response::Response;
 use parlor_ports::log_quota::{LogQuota, Permit};
@@ -46,9 +45,9 @@ pub(crate) fn refused(route: &str, problem: &Problem) {
 }
 
 /// A connection is closed by the server.
-pub(crate) fn closed(end: &CloseReason) {
+pub(crate) fn closed(code: u16, why: &str) {
     if may_log() {
-        info!(code = end.0, why = end.1, "a connection is closed");
+        info!(code, why, "a connection is closed");
     }
 }
 

@@ -13,19 +13,17 @@ use crate::api::{
 };
 use crate::auth::forget_silent_guests;
 use crate::docs;
+use crate::limits::RequestLimits;
 use crate::live::LiveView;
 use crate::middleware::cors::Origins;
 use crate::middleware::drain_body::hear_out;
 use crate::middleware::guard::{HostGuard, guard};
 use crate::middleware::observe::{PanicHandler, measure};
 use crate::openapi;
-use crate::options::{AuthMode, GatewayOptions, RequestLimits};
+use crate::options::{AuthMode, GatewayOptions};
 use crate::state::AppState;
 use crate::web::page_beneath;
-use crate::ws::{
-    self,
-    endpoint::{self, ChatEndpoint},
-};
+use crate::ws::endpoint::{self, ChatEndpoint};
 use axum::Router;
 use axum::http::StatusCode;
 use axum::middleware::{from_fn, from_fn_with_state};
@@ -64,7 +62,7 @@ impl Gateway {
         };
         let chat_endpoint = chat_endpoint(&app);
         let characters = characters(&app);
-        let room_endpoint = ws::room::router(app.clone());
+        let room_endpoint = rooms::connection::router(app.clone());
         let watch = me::watch_router(app.clone());
         let page = options.web.then(|| app.clone());
         let router = Router::from(api().with_state(app).merge(health::router(vitals)));
@@ -112,7 +110,8 @@ impl Gateway {
     /// so it must be called in a Tokio runtime.
     pub fn router(self) -> Router {
         tokio::spawn(self.live.tail(self.options.shutdown.clone()));
-        let forgetting = forget_silent_guests(self.options.clone());
+        let forgetting =
+            forget_silent_guests(self.options.store.clone(), self.options.clock.clone());
         tokio::spawn(
             self.options
                 .shutdown

@@ -1,6 +1,6 @@
 //! Extractors that answer with a [`Problem`], and that refuse fields nobody knows.
 
-use crate::options::RequestLimits;
+use crate::limits::RequestLimits;
 use crate::problem::Problem;
 use axum::extract::rejection::{PathRejection, QueryRejection};
 use axum::extract::{FromRef, FromRequest, FromRequestParts, Request};

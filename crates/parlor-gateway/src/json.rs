@@ -232,14 +232,14 @@ pub enum Stage {
 impl Stage {
     /// The one that the world's file names, or else the one that fits its mechanics.
     fn of(world: &model::World) -> Self {
-        use model::world::Stage as Named;
+        use model::world::WorldStage;
         let has = |mechanic| world.mechanics.contains_key(mechanic);
         match world.visiting.stage {
-            Some(Named::Table) => Self::Table,
-            Some(Named::Map) => Self::Map,
-            Some(Named::Nest) => Self::Nest,
-            Some(Named::Street) => Self::Street,
-            Some(Named::Wall) => Self::Wall,
+            Some(WorldStage::Table) => Self::Table,
+            Some(WorldStage::Map) => Self::Map,
+            Some(WorldStage::Nest) => Self::Nest,
+            Some(WorldStage::Street) => Self::Street,
+            Some(WorldStage::Wall) => Self::Wall,
             None if has("travel") => Self::Map,
             None if has("group") => Self::Nest,
             None if has("feed") => Self::Street,
@@ -526,6 +526,116 @@ impl From<model::Message> for SyncLine {
             created_at: message.created_at,
         }
     }
+}
+
+/// A move: some go from one place to another in one message. Also the data of `characters.moved`.
+#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Move {
+    /// Its id.
+    pub(crate) id: Uuid,
+    /// The world's slug.
+    pub(crate) world: String,
+    /// The run that it belongs to.
+    pub(crate) run: Uuid,
+    /// Which of the groups of the run.
+    pub(crate) group: Uuid,
+    /// From where (display name); null at the start of a group.
+    #[schema(required = true)]
+    pub(crate) from: Option<String>,
+    /// To where (display name).
+    pub(crate) to: String,
+    /// Slug of `from`.
+    #[schema(required = true)]
+    pub(crate) from_slug: Option<String>,
+    /// Slug of `to`.
+    pub(crate) to_slug: String,
+    /// The place that they are bound for (display name), where `to` is only on the way there; else null.
+    #[schema(required = true)]
+    pub(crate) bound_for: Option<String>,
+    /// The queue or topic that it is sent to.
+    pub(crate) queue: String,
+    /// Who goes (display names). Nobody at the start of a group.
+    pub(crate) characters: Vec<String>,
+    /// Their slugs, in the same order.
+    pub(crate) slugs: Vec<String>,
+    /// `sent` (on the way) or `arrived`.
+    pub(crate) state: String,
+    /// What happened where they set out: one sentence of at most 20 words.
+    pub(crate) scene: String,
+    /// Who took part in it (display names).
+    pub(crate) took_part: Vec<String>,
+    /// What came of it.
+    pub(crate) consequence: String,
+    /// Who decided: `start`, `script`, `model` or `hand`.
+    pub(crate) by: String,
+    /// When they set out.
+    pub(crate) at: DateTime<Utc>,
+    /// When the other place received them.
+    #[schema(required = true)]
+    pub(crate) arrived_at: Option<DateTime<Utc>>,
+}
+
+impl From<model::Move> for Move {
+    fn from(made: model::Move) -> Self {
+        let name = |named: &model::NameAndSlug| named.name.clone();
+        let slug = |named: &model::NameAndSlug| named.slug.to_string();
+        Self {
+            id: made.id.0,
+            world: made.world.to_string(),
+            run: made.run.0,
+            group: made.group.0,
+            from: made.from.as_ref().map(name),
+            to: name(&made.to),
+            from_slug: made.from.as_ref().map(slug),
+            to_slug: slug(&made.to),
+            bound_for: made.bound_for.as_ref().map(name),
+            queue: made.inbox,
+            characters: made.characters.iter().map(name).collect(),
+            slugs: made.characters.iter().map(slug).collect(),
+            state: match made.state {
+                model::MoveState::Sent => "sent".to_owned(),
+                model::MoveState::Arrived => "arrived".to_owned(),
+            },
+            scene: made.incident.text,
+            took_part: strings(made.incident.took_part),
+            consequence: made.incident.consequence,
+            by: made.by.as_str().to_owned(),
+            at: made.sent_at,
+            arrived_at: made.arrived_at,
+        }
+    }
+}
+
+/// How busy the server is.
+#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+#[schema(example = json!({
+    "messagesPerSecond": 42.0, "messagesPerSecondOver10s": 40.5, "messagesPerSecondOver60s": 12.2,
+    "conversationsActive": 12, "conversationsClosed": 4810, "conversationsAtLeast": false,
+    "outboxDepth": 12, "messagesLost": 0, "liveViewers": 2
+}))]
+pub(crate) struct Stats {
+    /// Messages stored in the last second, as the roles tell.
+    pub(crate) messages_per_second: f64,
+    /// The mean of the last ten seconds.
+    #[serde(rename = "messagesPerSecondOver10s")]
+    pub(crate) messages_per_second_over_10s: f64,
+    /// The mean of the last minute.
+    #[serde(rename = "messagesPerSecondOver60s")]
+    pub(crate) messages_per_second_over_60s: f64,
+    /// Conversations that go on.
+    pub(crate) conversations_active: u32,
+    /// Conversations that are over.
+    pub(crate) conversations_closed: u32,
+    /// There are more than these: counting stops at 100,000.
+    pub(crate) conversations_at_least: bool,
+    /// Envelopes that are still to be sent, or on their way where the bus keeps nothing.
+    pub(crate) outbox_depth: u64,
+    /// Messages that are gone with the process that had them in hand.
+    pub(crate) messages_lost: u64,
+    /// Live-event readers of this gateway.
+    pub(crate) live_viewers: usize,
 }
 
 impl World {

@@ -1,10 +1,7 @@
 //! Who may operate the server: do what concerns everybody, as stopping roles and pausing worlds.
 
-use crate::access::Viewer;
 use crate::middleware::guard::host_of;
-use crate::options::GatewayOptions;
 use crate::problem::Problem;
-use crate::state::AppState;
 use axum::extract::{ConnectInfo, FromRequestParts};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, StatusCode, Version, header};
@@ -37,15 +34,6 @@ pub enum Ops {
 /// anything else.
 pub(crate) struct Operator;
 
-impl FromRequestParts<AppState> for Operator {
-    type Rejection = Problem;
-
-    async fn from_request_parts(parts: &mut Parts, app: &AppState) -> Result<Self, Problem> {
-        let viewer = Viewer::of(parts, app).await;
-        viewer.operate().map(|()| Self)
-    }
-}
-
 /// Whether a request was made on this machine, and by no proxy.
 pub(crate) struct FromHere(pub(crate) bool);
 
@@ -63,11 +51,12 @@ impl<S: Send + Sync> FromRequestParts<S> for FromHere {
 /// Why not, and what would let them.
 pub(crate) async fn check(
     parts: &mut Parts,
-    options: &GatewayOptions,
+    ops: Ops,
+    allowed_hosts: &[String],
     is_admin: bool,
 ) -> Result<(), Problem> {
-    check_page(&parts.headers, &options.allowed_hosts)?;
-    match options.ops {
+    check_page(&parts.headers, allowed_hosts)?;
+    match ops {
         Ops::Open => Ok(()),
         Ops::Loopback if is_admin || is_from_here(parts).await => Ok(()),
         Ops::Loopback => Err(not_operator()),

@@ -1,9 +1,10 @@
 //! What a gateway is given.
 
 use crate::auth::{AuthService, Issuer};
+use crate::ids::Ids;
+use crate::limits::RequestLimits;
 use crate::operator::Ops;
 use crate::proxy::HttpProxy;
-use crate::ws::ChatLimits;
 use crate::ws::proxy::WebSocketProxy;
 use parlor_model::{Clock, Slug};
 use parlor_ports::bots::BotApi;
@@ -11,55 +12,13 @@ use parlor_ports::bus::Bus;
 use parlor_ports::chat::Chat;
 use parlor_ports::completion::CharacterCompletion;
 use parlor_ports::director::Director;
-use parlor_ports::person_usage::PersonLimits;
 use parlor_ports::rooms::RoomApi;
 use parlor_ports::store::Store;
 use parlor_ports::worlds::Worlds;
 use prometheus_client::registry::Registry;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 use tokio_util::sync::CancellationToken;
-use uuid::Uuid;
-
-/// Where new random ids come from, for requests without an `Idempotency-Key`.
-pub type Ids = Arc<dyn Fn() -> Uuid + Send + Sync>;
-
-/// Bounds on what callers may ask.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct RequestLimits {
-    /// Largest request body, in bytes.
-    pub body_bytes_max: usize,
-    /// Longest text of a message, in bytes.
-    pub text_bytes_max: usize,
-    /// Longest topic, in bytes.
-    pub topic_bytes_max: usize,
-    /// Live-event readers at the same time.
-    pub live_readers_max: usize,
-    /// Silence after which a live-event stream says that it is still there.
-    pub live_keep_alive: Duration,
-    /// Longest time until a request is answered (a live-event stream: until it begins).
-    pub request_time_max: Duration,
-    /// Connections of people who talk with characters.
-    pub chat: ChatLimits,
-    /// What one person may spend on language models in a day. Here it is only shown.
-    pub person: PersonLimits,
-}
-
-impl Default for RequestLimits {
-    fn default() -> Self {
-        Self {
-            body_bytes_max: 1 << 20,
-            text_bytes_max: 10_000,
-            topic_bytes_max: 1_000,
-            live_readers_max: 1_000,
-            live_keep_alive: Duration::from_secs(15),
-            request_time_max: Duration::from_secs(30),
-            chat: ChatLimits::default(),
-            person: PersonLimits::default(),
-        }
-    }
-}
 
 /// Where people sign up, in and out.
 #[derive(Clone)]

@@ -259,3 +259,11 @@ impl From<DirectorError> for Problem {
         }
     }
 }
+
+pub(crate) fn unknown_character(world: &parlor_model::World, slug: &str) -> Problem {
+    let slug: String = slug.chars().take(80).collect();
+    Problem::not_found(
+        "unknown_character",
+        format!("there is no character '{slug}' in '{}'", world.name),
+    )
+}

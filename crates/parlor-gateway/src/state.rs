@@ -1,14 +1,16 @@
 //! What the handlers share: the worlds and the ports.
 
 use crate::access::Viewer;
-use crate::api::operations::inboxes::{self, InboxAddress};
-use crate::api::operations::stats::StatsCache;
 use crate::auth::{Auth, Person};
+use crate::inboxes::{self, InboxAddress};
 use crate::json;
+use crate::limits::RequestLimits;
 use crate::live::LiveView;
-use crate::options::{AuthMode, GatewayOptions, RequestLimits};
+use crate::operator::Operator;
+use crate::options::{AuthMode, GatewayOptions};
 use crate::problem::Problem;
-use axum::extract::FromRef;
+use axum::extract::{FromRef, FromRequestParts};
+use axum::http::request::Parts;
 use parking_lot::Mutex;
 use parlor_engine::companions::CompanionRules;
 use parlor_model::room::Room;
@@ -18,7 +20,10 @@ use parlor_ports::director::StartRequest;
 use parlor_ports::presence::{RoleReport, RoleStatus};
 use parlor_ports::rooms::{RoomApi, RoomError};
 use parlor_ports::worlds::WorldList;
+use std::collections::HashMap;
+use std::convert::Infallible;
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 /// Roles that are looked at, at most.
 pub(crate) const ROLES_MAX: u32 = 1_000;
@@ -48,6 +53,23 @@ impl FromRef<AppState> for RequestLimits {
     }
 }
 
+impl FromRequestParts<AppState> for Viewer {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, app: &AppState) -> Result<Self, Infallible> {
+        Ok(app.viewer(parts).await)
+    }
+}
+
+impl FromRequestParts<AppState> for Operator {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, app: &AppState) -> Result<Self, Problem> {
+        let viewer = app.viewer(parts).await;
+        viewer.operate().map(|()| Self)
+    }
+}
+
 impl AppState {
     pub(crate) fn new(options: Arc<GatewayOptions>, live: LiveView) -> Self {
         let clock = options.clock.clone();
@@ -65,6 +87,19 @@ impl AppState {
             inboxes: Arc::default(),
             figures: Arc::default(),
         }
+    }
+
+    /// Who sent a request with this head.
+    pub(crate) async fn viewer(&self, parts: &mut Parts) -> Viewer {
+        let options = &self.options;
+        Viewer::of(
+            parts,
+            &self.auth,
+            &*options.store,
+            options.ops,
+            &options.allowed_hosts,
+        )
+        .await
     }
 
     /// The inboxes of all worlds; listed anew when a cast has changed.
@@ -237,5 +272,24 @@ impl AppState {
     ) -> Result<json::Started, Problem> {
         let started = self.options.director.start(&world.name, request).await?;
         Ok(json::Started::of(started))
+    }
+}
+
+/// How long figures are good for.
+const FRESH: Duration = Duration::from_secs(1);
+
+/// Figures that were asked for a moment ago, by what they are of.
+#[derive(Debug, Default)]
+pub(crate) struct StatsCache(Mutex<HashMap<String, (Instant, json::Stats)>>);
+
+impl StatsCache {
+    pub(crate) fn fresh(&self, of: &str) -> Option<json::Stats> {
+        let figures = self.0.lock();
+        let (at, stats) = figures.get(of)?;
+        (at.elapsed() < FRESH).then(|| stats.clone())
+    }
+
+    pub(crate) fn keep(&self, of: String, stats: json::Stats) {
+        self.0.lock().insert(of, (Instant::now(), stats));
     }
 }

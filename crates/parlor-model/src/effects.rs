@@ -5,7 +5,7 @@ use crate::envelope::Envelope;
 use crate::id::{ConversationId, EventId, RunId};
 use crate::latency::LatencyBreakdown;
 use crate::name::{Name, Slug};
-use crate::travel::NewMove;
+use crate::travel::{Move, Traveller};
 use chrono::{DateTime, Utc};
 use std::sync::Arc;
 
@@ -128,4 +128,33 @@ impl Effects {
             && self.clears.is_empty()
             && self.guard == Guard::None
     }
+}
+
+/// A move to be written.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewMove {
+    /// The move, on its way.
+    pub made: Move,
+    /// Those of [`Move::characters`], in the same order.
+    pub travellers: Vec<Traveller>,
+    /// How many the place that they go to holds, with those who are on their way to it; `None`: any
+    /// number.
+    pub room: Option<u32>,
+}
+
+/// A run of a world's journeys.
+#[derive(Debug, Clone, PartialEq)]
+pub struct NewTravelRun {
+    /// Its id.
+    pub id: RunId,
+    /// The world.
+    pub world: Slug,
+    /// When it begins.
+    pub at: DateTime<Utc>,
+    /// Everybody (slugs), each with the place where they begin.
+    pub cast: Vec<(Slug, Slug)>,
+    /// Where groups begin ([`crate::MovedBy::Start`]).
+    pub starts: Vec<Move>,
+    /// Their envelopes.
+    pub sends: Vec<OutboxRow>,
 }

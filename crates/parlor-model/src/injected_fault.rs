@@ -1,6 +1,6 @@
 //! Faults that somebody switches on, to see what a server does about them.
 
-use crate::world::Pace;
+use crate::pace::Pace;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -91,8 +91,7 @@ impl FaultKind {
             .into_iter()
             .find(|kind| kind.name() == name)
             .ok_or_else(|| {
-                let hint =
-                    crate::world::check::suggest(name, "the faults", Self::ALL.map(Self::name));
+                let hint = crate::spelling::suggest(name, "the faults", Self::ALL.map(Self::name));
                 format!("there is no such fault: {}", hint.unwrap_or_default())
             })
     }

@@ -23,15 +23,15 @@ pub mod id;
 pub mod injected_fault;
 pub mod json_schema;
 pub mod latency;
-pub mod line_changes;
 pub mod name;
 pub mod nameless;
+mod pace;
 pub mod past_talks;
 pub mod prompt;
 pub mod recall;
-pub mod redelivery;
 pub mod room;
 pub mod session;
+pub mod spelling;
 pub mod talk;
 pub mod text;
 pub mod trace;
@@ -49,17 +49,15 @@ pub use conversation::{
 };
 pub use crisis::{Crisis, CrisisHelp};
 pub use dice::{Dice, Roll};
-pub use effects::{Effects, Guard, NewMessage, OutboxRow};
-pub use envelope::{Envelope, EnvelopeError, EventBody, Opening};
+pub use effects::{Effects, Guard, NewMessage, NewMove, NewTravelRun, OutboxRow};
+pub use envelope::{Envelope, EnvelopeError, EventBody, Opening, Redelivery};
 pub use id::{AccountId, ConversationId, EventId, MessageId, RunId};
 pub use latency::LatencyBreakdown;
-pub use line_changes::{LineChanges, LineEdit};
 pub use name::{InvalidSlug, Name, Slug};
-pub use prompt::{ChatPrompt, ChatTask, Prompt, PromptLine, Purpose, Quote, Recollection, Setting};
-pub use redelivery::Redelivery;
-pub use session::{AnswerState, AnswerTask, Session, SessionEvent, SessionLine};
-pub use talk::{Cue, SpeechAct};
-pub use travel::{
-    Incident, Move, MoveState, MovedBy, NameAndSlug, NewMove, NewTravelRun, Traveller,
+pub use prompt::{ChatPrompt, ChatTask, Prompt, PromptLine, Purpose, Quote, Recollection};
+pub use session::{
+    AnswerState, AnswerTask, LineChanges, LineEdit, Session, SessionEvent, SessionLine,
 };
-pub use world::{Character, Origin, Place, World};
+pub use talk::{Cue, SpeechAct};
+pub use travel::{Incident, Move, MoveState, MovedBy, NameAndSlug, Traveller};
+pub use world::{Character, Origin, Place, Setting, World};

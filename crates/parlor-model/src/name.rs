@@ -9,6 +9,9 @@ use std::fmt;
 use std::str::FromStr;
 use uuid::Uuid;
 
+/// Longest name of a character, place or dialect, in characters.
+pub const NAME_CHARS_MAX: usize = 60;
+
 /// A display name, of a character or a person. Up to 24 bytes need no memory beside themselves: every
 /// line names those who say and hear it several times over.
 pub type Name = CompactString;

@@ -5,9 +5,9 @@
 
 use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
-use crate::line_changes::{LineChanges, LineEdit};
 use crate::name::{Name, Slug};
 use crate::session::SessionLine;
+use crate::session::{LineChanges, LineEdit};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

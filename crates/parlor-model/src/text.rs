@@ -103,6 +103,19 @@ pub fn grouped(number: impl std::fmt::Display) -> String {
     grouped
 }
 
+/// Text without control characters other than line breaks and tabs: no store, terminal or queue has
+/// a good use for them, and PostgreSQL can't keep NUL.
+#[must_use]
+pub fn printable(text: String) -> String {
+    let is_odd = |c: char| c.is_control() && c != '\n' && c != '\t';
+    let is_plain = text.bytes().all(|byte| (b' '..=b'~').contains(&byte));
+    if !is_plain && text.contains(is_odd) {
+        text.replace(is_odd, " ")
+    } else {
+        text
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,11 +1,10 @@
 //! Journeys: characters of a world are at places and go from one to the next, several in one
 //! message. A [`Move`] is the data of its envelope, a row of the store and a live event, all the same.
 
-use crate::effects::OutboxRow;
 use crate::id::{ConversationId, EventId, RunId};
 use crate::name::Name;
 use crate::name::Slug;
-use crate::world::Pace;
+use crate::pace::Pace;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 
@@ -153,18 +152,6 @@ pub struct Traveller {
     pub tired: u32,
 }
 
-/// A move to be written.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NewMove {
-    /// The move, on its way.
-    pub made: Move,
-    /// Those of [`Move::characters`], in the same order.
-    pub travellers: Vec<Traveller>,
-    /// How many the place that they go to holds, with those who are on their way to it; `None`: any
-    /// number.
-    pub room: Option<u32>,
-}
-
 /// Somebody who is at a place, or has just come there.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Occupant {
@@ -200,20 +187,3 @@ pub struct PlaceRecord {
 
 /// Most of those who are at a place that one arrival looks at.
 pub const HERE_MAX: u32 = 64;
-
-/// A run of a world's journeys.
-#[derive(Debug, Clone, PartialEq)]
-pub struct NewTravelRun {
-    /// Its id.
-    pub id: RunId,
-    /// The world.
-    pub world: Slug,
-    /// When it begins.
-    pub at: DateTime<Utc>,
-    /// Everybody (slugs), each with the place where they begin.
-    pub cast: Vec<(Slug, Slug)>,
-    /// Where groups begin ([`MovedBy::Start`]).
-    pub starts: Vec<Move>,
-    /// Their envelopes.
-    pub sends: Vec<OutboxRow>,
-}

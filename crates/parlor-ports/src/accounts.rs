@@ -36,8 +36,6 @@ pub const ENDED_FOR: TimeDelta = TimeDelta::hours(1);
 pub const KEY_SILENCE_MAX: TimeDelta = TimeDelta::days(1);
 /// Public keys that are read, at most: those published last.
 pub const PUBLIC_KEYS_MAX: u32 = 100;
-/// Longest key of a payment, in bytes.
-pub const PAYMENT_KEY_BYTES_MAX: usize = 200;
 
 /// What an account's password is checked against, in the PHC string format. Not shown by accident.
 #[derive(Clone, PartialEq, Eq)]

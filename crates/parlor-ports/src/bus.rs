@@ -8,7 +8,6 @@
 use crate::error::PortResult;
 use crate::faults::FaultSwitches;
 use crate::server::ServerReport;
-use crate::store::StoreIdentity;
 use async_trait::async_trait;
 use bytes::Bytes;
 use chrono::{DateTime, Utc};
@@ -16,6 +15,7 @@ use parlor_model::world::Topology;
 use parlor_model::{Envelope, EventId, Slug};
 use serde::Serialize;
 use std::sync::Arc;
+use uuid::Uuid;
 
 /// What a bus can do, asked once at start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -170,6 +170,15 @@ pub enum Ownership {
     Nobodys,
     /// The bus does not tell, for this reason.
     Unknown(String),
+}
+
+/// What tells a store from others whose servers use the same broker.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct StoreIdentity {
+    /// Made with the store; a backup of it has the same.
+    pub id: Uuid,
+    /// The store ends with its process, and the next one has another id.
+    pub passing: bool,
 }
 
 /// How envelopes reach inboxes.

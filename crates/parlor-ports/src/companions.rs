@@ -11,9 +11,8 @@
 mod runs;
 
 pub use self::runs::{
-    BULK_LINES_MAX, BatchResult, BulkLine, BulkOutcome, BulkTalk, ClaimedBatch, CompanionChange,
-    Generation, GenerationRun, HouseholdResult, NewCompanionRun, NewRunaway, PoolState, RunStatus,
-    RunTotals,
+    BatchResult, BulkLine, BulkOutcome, BulkTalk, ClaimedBatch, CompanionChange, Generation,
+    GenerationRun, HouseholdResult, NewCompanionRun, NewRunaway, PoolState, RunStatus, RunTotals,
 };
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};

@@ -47,6 +47,7 @@ pub mod recall;
 pub mod recent_messages;
 pub mod room_store;
 pub mod rooms;
+mod scene;
 pub mod server;
 pub mod session_edits;
 pub mod sessions;

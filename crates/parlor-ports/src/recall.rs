@@ -9,7 +9,7 @@
 
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};
-use crate::store::{SceneRecord, SceneRequest};
+use crate::scene::{SceneRecord, SceneRequest};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::Name;

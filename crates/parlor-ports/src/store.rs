@@ -9,6 +9,9 @@
 //! say to characters, [`Companions`] what they own, [`Generation`] the runs in which that talks, and
 //! [`Journeys`] where everybody is, [`Belongings`] what else is kept of people. A store implements them all; [`Store`] is the sum.
 
+pub use crate::bus::StoreIdentity;
+pub use crate::scene::{SceneRecord, SceneRequest};
+
 use crate::accounts::AccountStore;
 use crate::archive::Archive;
 use crate::belongings::Belongings;
@@ -38,53 +41,12 @@ use crate::webhooks::Webhooks;
 use crate::witnesses::Witnesses;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::Name;
 use parlor_model::world::Pace;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, ConversationStatus, Effects, EventId, Message,
     MessageId, Move, OutboxRow, Slug,
 };
-use std::sync::Arc;
 use std::time::Duration;
-use uuid::Uuid;
-
-/// What a worker needs to know for one event.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SceneRequest {
-    /// The conversation.
-    pub conversation: ConversationId,
-    /// The message that the event is about; `None` for an opening.
-    pub message: Option<MessageId>,
-    /// Who looks (display name): only what they said, heard or overheard is remembered.
-    pub viewer: Name,
-    /// At most this many remembered messages.
-    pub window: u32,
-    /// At most this many older lines that fit what is being said. 0 costs nothing.
-    pub recall: u32,
-}
-
-/// What the store knows for one event.
-#[derive(Debug, Clone, PartialEq)]
-pub struct SceneRecord {
-    /// The conversation as it stands.
-    pub conversation: Arc<Conversation>,
-    /// The message that the event is about, as stored; `None` when the request named none or the
-    /// store has no such message in this conversation.
-    pub message: Option<Arc<Message>>,
-    /// The viewer's memory up to and including that message, oldest first: the latest `window`
-    /// messages of the conversation whose audience holds the viewer. Lines after the message are
-    /// left out. For an opening: whatever there is.
-    pub memory: Vec<Arc<Message>>,
-    /// Older lines that fit what is being said (the message, for an opening the topic), best first:
-    /// of this and other conversations, only such as the viewer said, heard or overheard, said by or
-    /// to somebody of the conversation, and none that is in `memory`. Found by the index of
-    /// [`crate::recall::Recall`], put in order by [`parlor_model::recall`].
-    pub recalled: Vec<Message>,
-    /// The world is paused.
-    pub paused: bool,
-    /// The pace that somebody set; `None`: the world's own.
-    pub pace: Option<Pace>,
-}
 
 /// What became of one step's effects.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -337,15 +299,6 @@ pub trait Changes: Send + Sync {
     /// A number that changes soon after something was committed by this process. Others' commits
     /// are found by asking [`Changes::changes`] now and then.
     fn commits(&self) -> tokio::sync::watch::Receiver<u64>;
-}
-
-/// What tells a store from others whose servers use the same broker.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct StoreIdentity {
-    /// Made with the store; a backup of it has the same.
-    pub id: Uuid,
-    /// The store ends with its process, and the next one has another id.
-    pub passing: bool,
 }
 
 /// What an operator and the commands need.

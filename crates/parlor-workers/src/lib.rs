@@ -20,6 +20,7 @@ pub mod relay;
 pub mod replay;
 pub mod retry;
 pub mod rooms;
+mod served_inboxes;
 pub mod step;
 pub mod traffic;
 pub mod travel;

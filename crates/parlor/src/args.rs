@@ -56,7 +56,7 @@ pub(crate) struct SettingsArgs {
     pub(crate) chat_addr: Option<String>,
     /// Who may stop and start roles, replay and drop dead letters over HTTP [default: loopback]
     #[arg(long, global = true, value_name = "WHO")]
-    pub(crate) ops: Option<Ops>,
+    pub(crate) ops: Option<OpsSetting>,
     /// What is logged, by level or target (warn, info, parlor_bus=debug, ..)
     #[arg(long, global = true, value_name = "FILTER")]
     pub(crate) log: Option<String>,
@@ -78,7 +78,8 @@ pub(crate) enum LogFormat {
 /// Who may stop and start roles, replay and drop dead letters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum Ops {
+#[serde(rename = "Ops")]
+pub(crate) enum OpsSetting {
     /// Whoever may call the server
     Open,
     /// Who calls from this machine, and by no proxy

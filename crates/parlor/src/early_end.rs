@@ -5,8 +5,9 @@ use anyhow::Result;
 use async_trait::async_trait;
 use clap::Args;
 use parking_lot::Mutex;
-use parlor_dialect::llm::clean::ThinksAloud;
-use parlor_dialect::llm::model::{Completion, Model, ModelError, ModelRequest, ReplySink};
+use parlor_dialect::llm::model::{
+    Completion, Model, ModelError, ModelRequest, ReplySink, ThinksAloud,
+};
 use std::io::{self, Write};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

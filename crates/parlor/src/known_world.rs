@@ -2,7 +2,7 @@
 
 use crate::worlds;
 use anyhow::bail;
-use parlor_model::world::check::suggest;
+use parlor_model::spelling::suggest;
 use parlor_model::{Slug, World};
 use parlor_ports::inspect::Inspection;
 use parlor_ports::presence::Presence;

@@ -3,11 +3,13 @@
 
 mod addresses;
 mod args;
+mod bundled;
 mod cli;
 mod commands;
 mod config;
 mod data_dir;
 mod early_end;
+mod ids;
 mod known_world;
 mod output;
 mod reader;
@@ -19,6 +21,7 @@ mod telemetry;
 mod topics;
 mod worlds;
 
+use clap::CommandFactory;
 use cli::{Cli, Command};
 use std::io::Write;
 use std::process::ExitCode;
@@ -74,7 +77,7 @@ fn main() -> ExitCode {
 
 async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
     match cli.command {
-        Command::Completions { shell } => commands::plain::completions(shell),
+        Command::Completions { shell } => commands::plain::completions(shell, Cli::command()),
         Command::Schema { what } => commands::plain::schema(what),
         Command::Openapi { worlds } => commands::plain::openapi(&worlds),
         Command::New { name, chat, force } => commands::plain::new(&name, chat, force),

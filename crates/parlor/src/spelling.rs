@@ -6,7 +6,7 @@
 use crate::cli::Cli;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, CommandFactory, Parser};
-use parlor_model::world::check::suggest;
+use parlor_model::spelling::suggest;
 use std::ffi::OsString;
 
 /// Words of one command line that are spelled anew, at most.

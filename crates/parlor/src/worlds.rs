@@ -1,17 +1,16 @@
 //! Finds world files: those that come with the program, and people's own.
 
+use crate::bundled::{self, BUNDLED};
 use crate::topics::{self, feed};
 use anyhow::{Context, bail};
-use include_dir::{Dir, include_dir};
-use parlor_model::world::check::{self, FileProblem, FileProblems, Vocabulary, suggest};
+use parlor_model::spelling::suggest;
+use parlor_model::world::check::{self, FileProblem, FileProblems, Vocabulary};
 use parlor_model::{World, encoding};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-
-static BUNDLED: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../worlds");
 
 /// Largest world file that is read at all; the check refuses smaller ones, with a better message.
 const FILE_BYTES_MAX: u64 = 64 << 20;
@@ -127,13 +126,6 @@ pub(crate) fn load_all(names: &[String]) -> anyhow::Result<Vec<Arc<World>>> {
     Ok(worlds)
 }
 
-/// The text of a bundled file.
-pub(crate) fn bundled(file: &str) -> Option<&'static str> {
-    BUNDLED
-        .get_file(file)
-        .and_then(include_dir::File::contents_utf8)
-}
-
 /// True where this name stands for a world that comes with the program, not for a file.
 pub(crate) fn is_bundled(name: &str) -> bool {
     !Path::new(name).is_file()
@@ -161,7 +153,7 @@ fn find(name: &str) -> anyhow::Result<WorldSource> {
             dir: Some(dir),
         });
     }
-    if let Some(text) = bundled(&format!("{name}.toml")) {
+    if let Some(text) = bundled::text(&format!("{name}.toml")) {
         return Ok(WorldSource {
             name: format!("{name}.toml"),
             text: text.to_owned(),
@@ -207,7 +199,7 @@ fn find_topics(
                 read_bytes(Path::new(&file)).map_err(|error| wrong(format!("{error:#}")))?;
             (bytes, false)
         }
-        _ => match bundled(&file) {
+        _ => match bundled::text(&file) {
             Some(text) => (text.as_bytes().to_vec(), source.dir.is_none()),
             None => return Err(wrong(format!("there is no file '{file}' beside this one"))),
         },
@@ -267,7 +259,7 @@ pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
     Ok(decoded.text.into_owned())
 }
 
-fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
+pub(crate) fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
     let context = || format!("'{}' can't be read", path.display());
     let file = std::fs::File::open(path).with_context(context)?;
     let mut bytes = Vec::new();

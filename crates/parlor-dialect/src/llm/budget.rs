@@ -44,7 +44,7 @@ pub(super) struct Ticket {
 }
 
 /// The budget of one world.
-pub(super) struct Budget {
+pub(super) struct WorldBudget {
     world: Slug,
     limits: DailyLimits,
     store: Arc<dyn UsageStore>,
@@ -65,7 +65,7 @@ struct BudgetState {
     corrections: BTreeMap<NaiveDate, UsageCorrection>,
 }
 
-impl Budget {
+impl WorldBudget {
     pub(super) fn new(
         world: Slug,
         limits: DailyLimits,

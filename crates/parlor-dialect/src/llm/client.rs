@@ -7,6 +7,10 @@
 //!
 //! A slot is held while an attempt is on its way and not while a retry waits.
 
+use super::http::ClientBuildError;
+use super::model::{
+    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud, reborrowed,
+};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -18,38 +22,12 @@ use parlor_model::{Clock, Dice, Roll};
 use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer};
 use parlor_ports::{exemplar, metric};
 
-use super::clean::ThinksAloud;
 use super::gate::Gate;
 use super::keys::ProviderKeys;
-use super::model::{
-    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, reborrowed,
-};
 use super::options::ClientOptions;
 use super::spec::{ModelSpec, NamedModel, Provider};
 use super::tokens::estimate;
 use super::transport::{AttemptError, NextAttempt, Reply, Transport};
-
-/// Why a client can't be made. Never repeats a key.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum ClientBuildError {
-    /// `none` is no model.
-    #[error("there is no model to ask: the model is 'none'")]
-    NoModel,
-    /// The provider's own address is asked with a key, and there is none.
-    #[error("{model} needs a key: set {variable}, or {variable}_FILE to a file that holds it")]
-    NoKey {
-        /// The model.
-        model: String,
-        /// The variable that holds the key.
-        variable: &'static str,
-    },
-    /// More models than one process may talk to.
-    #[error("there are {0} models already; name fewer different ones")]
-    TooMany(usize),
-    /// The HTTP client can't be made.
-    #[error("the HTTP client can't be made: {0}")]
-    Http(String),
-}
 
 /// A [`Model`] behind a provider's API.
 pub struct Client {

@@ -1,8 +1,8 @@
 //! A line while a model writes it: cleaned as it grows, shown to whoever watches, and ended as soon as it can't
 //! become any longer.
 
-use super::clean::{Speakers, Stream, ThinksAloud, broken_off, clean};
-use super::model::{Completion, ReplySink};
+use super::clean::{Speakers, Stream, broken_off, clean};
+use super::model::{Completion, ReplySink, ThinksAloud};
 use super::repeats::SaidBefore;
 use std::ops::ControlFlow;
 use tokio::sync::mpsc;

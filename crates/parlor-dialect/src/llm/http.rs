@@ -3,7 +3,6 @@
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use reqwest::redirect::Policy;
 
-use super::client::ClientBuildError;
 use super::keys::ProviderKey;
 use super::options::ClientOptions;
 use super::spec::{NamedModel, Provider};
@@ -19,6 +18,28 @@ const IDLE_CONNECTIONS_MAX: usize = 256;
 pub fn install_tls() {
     // An error says that another one is set: that one serves as well.
     let _ = rustls::crypto::ring::default_provider().install_default();
+}
+
+/// Why a client can't be made. Never repeats a key.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ClientBuildError {
+    /// `none` is no model.
+    #[error("there is no model to ask: the model is 'none'")]
+    NoModel,
+    /// The provider's own address is asked with a key, and there is none.
+    #[error("{model} needs a key: set {variable}, or {variable}_FILE to a file that holds it")]
+    NoKey {
+        /// The model.
+        model: String,
+        /// The variable that holds the key.
+        variable: &'static str,
+    },
+    /// More models than one process may talk to.
+    #[error("there are {0} models already; name fewer different ones")]
+    TooMany(usize),
+    /// The HTTP client can't be made.
+    #[error("the HTTP client can't be made: {0}")]
+    Http(String),
 }
 
 /// A client for `model`. The key is a default header of it, marked as sensitive: nothing above it

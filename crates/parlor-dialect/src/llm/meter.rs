@@ -3,9 +3,10 @@
 //! One [`UsageMeter`] keeps the books of a process; [`UsageMeter::metered`] puts it before a model for one
 //! world. What is counted goes to the store about once a second, in one go.
 
-use super::budget::{Budget, Ticket};
-use super::clean::ThinksAloud;
-use super::model::{Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink};
+use super::budget::{Ticket, WorldBudget};
+use super::model::{
+    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud,
+};
 use super::people::{PersonBooks, PersonCall, SpendingRules};
 use super::tokens::estimate;
 use async_trait::async_trait;
@@ -40,7 +41,7 @@ type Figures = HashMap<(BudgetDay, String), Usage>;
 pub struct UsageMeter {
     store: Arc<dyn UsageStore>,
     clock: Arc<dyn Clock>,
-    budgets: Mutex<BTreeMap<Slug, Arc<Budget>>>,
+    budgets: Mutex<BTreeMap<Slug, Arc<WorldBudget>>>,
     figures: Mutex<Figures>,
     people: Arc<PersonBooks>,
 }
@@ -77,7 +78,7 @@ impl UsageMeter {
         };
         let new = || {
             let (store, clock) = (self.store.clone(), self.clock.clone());
-            Arc::new(Budget::new(world.name.clone(), limits, store, clock))
+            Arc::new(WorldBudget::new(world.name.clone(), limits, store, clock))
         };
         let mut budgets = self.budgets.lock();
         let budget = budgets.entry(world.name.clone()).or_insert_with(new);
@@ -147,7 +148,7 @@ impl UsageMeter {
 struct MeteredModel {
     model: Arc<dyn Model>,
     world: Slug,
-    budget: Arc<Budget>,
+    budget: Arc<WorldBudget>,
     meter: Arc<UsageMeter>,
 }
 

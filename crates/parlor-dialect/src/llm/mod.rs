@@ -46,7 +46,8 @@ mod transport;
 mod wire;
 
 pub use breaker::BreakerOptions;
-pub use client::{Client, ClientBuildError};
+pub use client::Client;
+pub use http::ClientBuildError;
 pub use http::install_tls;
 pub use keys::{KeyError, ProviderKey, ProviderKeys};
 pub use meter::UsageMeter;

@@ -9,8 +9,6 @@ use parlor_ports::PortError;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::clean::ThinksAloud;
-
 /// Characters that a [`ModelError`]'s message has at most.
 pub const MESSAGE_CHARS_MAX: usize = 300;
 
@@ -88,6 +86,18 @@ pub trait Model: Send + Sync {
 
     /// Somebody else speaks the line that this model was asked for: for those who keep the books.
     fn fell_back(&self) {}
+}
+
+/// Whether a model writes its reasoning into its replies. Where the chat template begins it, only its end
+/// tells it from what is said.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ThinksAloud {
+    /// Its replies have shown that it does not.
+    No,
+    /// One of them has, or a few: enough to show the next before it is whole, not to end it early.
+    Hardly,
+    /// It does, or nothing is known of it: nothing is shown before the end of the reasoning, or of the reply.
+    Perhaps,
 }
 
 /// What a model is asked.

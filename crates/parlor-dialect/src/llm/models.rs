@@ -5,7 +5,7 @@
 //! only where the operator lists it. Otherwise a file could make the server call any machine that it
 //! can reach, with a key.
 
-use super::client::ClientBuildError;
+use super::http::ClientBuildError;
 use super::model::Model;
 use super::pool::Clients;
 use super::spec::{ModelSpec, SpecError};

@@ -1,12 +1,13 @@
 //! One client per model, one gate per endpoint.
 
+use super::http::ClientBuildError;
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
 use parlor_model::{Clock, Dice};
 
-use super::client::{Client, ClientBuildError};
+use super::client::Client;
 use super::gate::Gate;
 use super::keys::ProviderKeys;
 use super::model::Model;

@@ -2,10 +2,10 @@
 //! date within the year: a request has as few settings as it can do with, what its provider refuses is
 //! left out from then on, and what an answer shows of the model is remembered.
 
+use super::model::{ModelRequest, ThinksAloud};
 use std::collections::BTreeSet;
 
-use super::clean::{ThinksAloud, Thoughts};
-use super::model::ModelRequest;
+use super::clean::Thoughts;
 use super::spec::{NamedModel, Provider};
 
 /// Tokens of thought in one reply above which a model is told to think less: a line of talk needs few.

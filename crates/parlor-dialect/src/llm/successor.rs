@@ -1,18 +1,17 @@
 //! The default model, and who speaks once its provider has it no longer: programs outlive models.
 
+use super::http::ClientBuildError;
+use super::model::{
+    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud, reborrowed,
+};
 use std::sync::Arc;
 
 use async_trait::async_trait;
 use serde::Deserialize;
 use tokio::sync::OnceCell;
 
-use super::clean::ThinksAloud;
-use super::client::ClientBuildError;
 use super::http;
 use super::keys::ProviderKeys;
-use super::model::{
-    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, reborrowed,
-};
 use super::options::ClientOptions;
 use super::spec::NamedModel;
 
@@ -28,7 +27,8 @@ const LIST_BYTES_MAX: usize = 4 << 20;
 const STANDING_NAMES: [&str; 2] = ["gemini-flash-lite-latest", "gemini-flash-latest"];
 
 /// Makes a client for another model of the same provider.
-type Build = Box<dyn Fn(&NamedModel) -> Result<Arc<dyn Model>, ClientBuildError> + Send + Sync>;
+type BuildClient =
+    Box<dyn Fn(&NamedModel) -> Result<Arc<dyn Model>, ClientBuildError> + Send + Sync>;
 
 /// A model in whose place the newest of its kind speaks when the provider says that there is no such model.
 pub(super) struct ModelWithSuccessor {
@@ -36,7 +36,7 @@ pub(super) struct ModelWithSuccessor {
     named: NamedModel,
     keys: ProviderKeys,
     options: ClientOptions,
-    build: Build,
+    build: BuildClient,
     /// Set once the list of models was read; empty where none of them fits.
     successor: OnceCell<Option<Arc<dyn Model>>>,
 }
@@ -51,7 +51,7 @@ impl ModelWithSuccessor {
         named: NamedModel,
         keys: ProviderKeys,
         options: ClientOptions,
-        build: Build,
+        build: BuildClient,
     ) -> Result<Self, ClientBuildError> {
         Ok(Self {
             first: build(&named)?,

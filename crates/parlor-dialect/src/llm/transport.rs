@@ -3,6 +3,8 @@
 //! The crate writes the providers' request bodies and reads their replies. Address, key, timeouts
 //! and limits are ours, and so is the choice of settings.
 
+use super::http::ClientBuildError;
+use super::model::{ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud, reborrowed};
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,14 +18,12 @@ use reqwest::header::CONTENT_TYPE;
 use tracing::instrument::WithSubscriber;
 use tracing::subscriber::NoSubscriber;
 
-use super::clean::{ThinksAloud, is_all_thought, thoughts_of};
-use super::client::ClientBuildError;
+use super::clean::{is_all_thought, thoughts_of};
 use super::context::ReportedContext;
 use super::fault::{self, ErrorContext};
 use super::frames::{StreamState, StreamTimeout};
 use super::http;
 use super::keys::ProviderKey;
-use super::model::{ModelError, ModelFault, ModelRequest, ReplySink, reborrowed};
 use super::ollama;
 use super::options::ClientOptions;
 use super::settings::{AcceptedSettings, RequestSetting};

@@ -5,8 +5,8 @@
 //! node of the level before how many children it has, for each child the distance of its token to
 //! its elder sibling's and how often it was seen. A space before a token is its first character.
 
+use super::ngram::{EDGE, NGram, WORDS_MAX};
 use super::tokens::TOKEN_BYTES_MAX;
-use super::train::{EDGE, NGram, WORDS_MAX};
 use super::trie::Trie;
 use flate2::Compression;
 use flate2::bufread::ZlibDecoder;

@@ -12,6 +12,7 @@
 //! may come from anywhere; speaking draws only from the prompt's dice.
 
 mod file;
+mod ngram;
 mod tokens;
 mod train;
 mod trie;
@@ -20,6 +21,7 @@ pub use file::InvalidModel;
 pub use train::{Learnt, MarkovOrder, TrainError, Trainer};
 
 use async_trait::async_trait;
+use ngram::EDGE;
 use parlor_model::dice::Roll;
 use parlor_model::text::tidy;
 use parlor_model::{Prompt, Purpose};
@@ -27,7 +29,6 @@ use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use std::collections::HashMap;
 use tokens::balance;
-use train::EDGE;
 use trie::{ROOT, Trie};
 use unicode_segmentation::UnicodeSegmentation;
 

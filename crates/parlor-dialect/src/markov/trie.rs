@@ -4,7 +4,7 @@
 //! of the same run without its oldest token (its *suffix*), so that a step is one draw among the
 //! children and at most a few hops, and what was never seen falls back to a shorter memory.
 
-use super::train::EDGE;
+use super::ngram::EDGE;
 use parlor_model::dice::Roll;
 use std::ops::Range;
 

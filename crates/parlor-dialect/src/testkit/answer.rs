@@ -22,7 +22,7 @@ const FLUSHED_WITHIN: Duration = Duration::from_millis(30);
 
 const PAGE: &str = "<!doctype html><html><body><h1>502 Bad Gateway</h1></body></html>";
 
-type Chunks = Pin<Box<dyn Stream<Item = Result<Bytes, io::Error>> + Send>>;
+type BodyStream = Pin<Box<dyn Stream<Item = Result<Bytes, io::Error>> + Send>>;
 
 /// What is done with the pieces of a body: where it ends.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -140,13 +140,13 @@ fn half(wire: &'static dyn Wire, asked: &Asked, said: &Said, end: End) -> Respon
     let middle = (text.len() / 2..text.len())
         .find(|at| text.is_char_boundary(*at))
         .unwrap_or_default();
-    let first: Chunks = Box::pin(stream::iter([Ok(Bytes::from(text[..middle].to_owned()))]));
+    let first: BodyStream = Box::pin(stream::iter([Ok(Bytes::from(text[..middle].to_owned()))]));
     // What is written goes out while the rest is waited for.
     let cut = stream::once(async {
         tokio::time::sleep(FLUSHED_WITHIN).await;
         Err(io::Error::new(io::ErrorKind::ConnectionReset, "cut"))
     });
-    let body: Chunks = match end {
+    let body: BodyStream = match end {
         End::Proper => first,
         End::Cut => Box::pin(first.chain(cut)),
         End::Stall => Box::pin(first.chain(stream::pending())),

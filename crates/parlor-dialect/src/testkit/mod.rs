@@ -25,5 +25,8 @@ mod server;
 mod wire;
 
 pub use fault::{Fault, Script};
-pub use server::{FAKE_KEY, FakeProvider};
+pub use server::FakeProvider;
 pub use wire::Asked;
+
+/// The key that every API of a [`FakeProvider`] takes.
+pub const FAKE_KEY: &str = "fake_key_that_must_not_leak";

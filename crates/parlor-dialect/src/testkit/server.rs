@@ -1,5 +1,6 @@
 //! The server.
 
+use super::FAKE_KEY;
 use std::collections::VecDeque;
 use std::future;
 use std::net::SocketAddr;
@@ -23,9 +24,6 @@ use super::fault::{Fault, Script};
 use super::wire::{Asked, Said, Wire};
 use super::{anthropic::Anthropic, gemini::Gemini, ollama::Ollama, openai::OpenAi};
 use crate::llm::{ModelSpec, Provider, ProviderKey, ProviderKeys};
-
-/// The key that every API of a [`FakeProvider`] takes.
-pub const FAKE_KEY: &str = "fake_key_that_must_not_leak";
 
 /// Requests that are kept; older ones are dropped.
 const KEPT_MAX: usize = 4_096;

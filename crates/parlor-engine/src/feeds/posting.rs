@@ -1,11 +1,12 @@
 //! How posts come into being: on whose feed, in which words.
 
-use crate::engine::{Engine, printable};
+use crate::engine::Engine;
 use crate::sentiment;
 use crate::treatment::Treatment;
 use chrono::{DateTime, Utc};
 use parlor_model::Name;
 use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
+use parlor_model::text::printable;
 use parlor_model::{
     Character, Conversation, ConversationKind, ConversationStatus, Dice, Message, MessageId,
     MessageKind, Prompt, PromptLine, Purpose, SpeakerRole,

@@ -26,11 +26,11 @@ pub trait Mechanic: Send + Sync {
 pub struct MechanicRegistration {
     /// What the file format needs to know.
     pub file: MechanicEntry,
-    build: Build,
+    build: BuildMechanic,
 }
 
 /// Reads a mechanic's settings, and gives the mechanic if it acts.
-type Build = fn(&serde_json::Value) -> Result<Option<Box<dyn Mechanic>>, serde_json::Error>;
+type BuildMechanic = fn(&serde_json::Value) -> Result<Option<Box<dyn Mechanic>>, serde_json::Error>;
 
 /// Every mechanic there is, in the order in which they are asked.
 pub const ALL: &[MechanicRegistration] = &[
@@ -65,7 +65,7 @@ const fn settings_only<S: MechanicSettings>() -> MechanicRegistration {
     entry::<S>(|value| serde_json::from_value::<S>(value.clone()).map(|_| None))
 }
 
-const fn entry<S: MechanicSettings>(build: Build) -> MechanicRegistration {
+const fn entry<S: MechanicSettings>(build: BuildMechanic) -> MechanicRegistration {
     MechanicRegistration {
         file: MechanicEntry {
             name: S::NAME,

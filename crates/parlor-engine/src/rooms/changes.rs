@@ -2,8 +2,8 @@
 //! of the change, and nobody else.
 
 use super::{RoomRules, queue, turn_after};
-use crate::engine::printable;
 use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::text::printable;
 use parlor_model::{LineEdit, MessageId};
 use uuid::Uuid;
 

@@ -12,7 +12,6 @@ mod stake;
 pub use seating::SeatRefusal;
 
 use crate::EngineError;
-use crate::engine::printable;
 use crate::mechanics::gossip::Gossip;
 use crate::mood::bond_after;
 use crate::sentiment;
@@ -21,6 +20,7 @@ use crate::treatment::Treatment;
 use addressing::{Addressing, is_question};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
+use parlor_model::text::printable;
 use parlor_model::{Character, Dice, LineChanges, MessageId, SpeakerRole, World};
 use std::sync::Arc;
 use uuid::Uuid;

@@ -48,7 +48,7 @@ pub struct Feed {
     #[schemars(range(min = 0.0, max = 1.0))]
     pub unfollow: f64,
     /// What the recommender goes by.
-    pub weights: Weights,
+    pub weights: RankingWeights,
     /// Hours that count as now when it is asked what is being talked about; the seven times as long before
     /// them are what is usual.
     #[schemars(range(min = 1, max = 168))]
@@ -58,7 +58,8 @@ pub struct Feed {
 /// What the recommender goes by: how much each matters. Below 0 it speaks against a post.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct Weights {
+#[schemars(rename = "Weights")]
+pub struct RankingWeights {
     /// That it is new: 1 for a post of this moment, half of that after each `half_life_minutes`.
     #[schemars(range(min = -100.0, max = 100.0))]
     pub recency: f64,
@@ -88,13 +89,13 @@ impl Default for Feed {
             repost: 0.03,
             follow: 0.05,
             unfollow: 0.01,
-            weights: Weights::default(),
+            weights: RankingWeights::default(),
             trends_hours: 1,
         }
     }
 }
 
-impl Default for Weights {
+impl Default for RankingWeights {
     fn default() -> Self {
         Self {
             recency: 1.0,
@@ -266,7 +267,7 @@ mod tests {
     #[test]
     fn the_recommender_adds_up_what_its_weights_say_rc9() {
         let feed = Feed {
-            weights: Weights {
+            weights: RankingWeights {
                 recency: 2.0,
                 half_life_minutes: 30.0,
                 interest: 3.0,

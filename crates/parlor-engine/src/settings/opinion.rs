@@ -54,7 +54,8 @@ pub type Traits = [f64; 5];
 /// Weights of the five traits.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct Weights {
+#[schemars(rename = "Weights")]
+pub struct TraitWeights {
     /// Of openness to experience.
     #[schemars(range(min = -2.0, max = 2.0))]
     pub openness: f64,
@@ -72,7 +73,7 @@ pub struct Weights {
     pub neuroticism: f64,
 }
 
-impl Weights {
+impl TraitWeights {
     /// What these traits come to: each around its middle, times its weight.
     fn of(&self, traits: &Traits) -> f64 {
         let weights = [
@@ -97,10 +98,10 @@ pub struct Opinion {
     #[schemars(range(min = 0.0, max = 2.0))]
     pub feeling: f64,
     /// The general lean of a character.
-    pub character: Weights,
+    pub character: TraitWeights,
     /// What a field of interest adds, by a topic's category. What is named here replaces the default
     /// of that category.
-    pub categories: BTreeMap<String, Weights>,
+    pub categories: BTreeMap<String, TraitWeights>,
     /// How much of it is a whim of the moment.
     #[schemars(range(min = 0.0, max = 2.0))]
     pub whim: f64,
@@ -113,11 +114,11 @@ impl Default for Opinion {
     fn default() -> Self {
         Self {
             feeling: 0.5,
-            character: Weights {
+            character: TraitWeights {
                 openness: 0.15,
                 agreeableness: 0.35,
                 neuroticism: -0.25,
-                ..Weights::default()
+                ..TraitWeights::default()
             },
             categories: BTreeMap::new(),
             whim: 0.15,
@@ -172,15 +173,15 @@ impl Opinion {
         }
     }
 
-    fn interest(&self, category: &str) -> Weights {
+    fn interest(&self, category: &str) -> TraitWeights {
         let own = self.categories.get(category).copied();
         own.unwrap_or_else(|| default_interest(category))
     }
 }
 
 /// The interest that a category of topics belongs to; none for one that is not known.
-fn default_interest(category: &str) -> Weights {
-    let mut weights = Weights::default();
+fn default_interest(category: &str) -> TraitWeights {
+    let mut weights = TraitWeights::default();
     match category {
         "art" | "music" | "books" | "film" | "fashion" => weights.openness = ARTISTIC,
         "science" | "technology" | "nature" | "history" => weights.openness = INVESTIGATIVE,

@@ -1,8 +1,8 @@
 //! What happens at a place, in one sentence of at most twenty words.
 
 use super::Departure;
-use crate::engine::printable;
 use parlor_model::Name;
+use parlor_model::text::printable;
 use parlor_model::travel::{SCENE_CHARS_MAX, SCENE_WORDS_MAX};
 use parlor_model::world::Place;
 use parlor_model::{Character, Dice, Incident, Prompt, Purpose, World};

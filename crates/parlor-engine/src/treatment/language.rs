@@ -1,9 +1,7 @@
 //! What the files in `languages/` say, and what a line means by it.
 
 use super::Treatment;
-use super::line::TokenizedLine;
-use super::pattern::{LISTENER, Lexicon, Pattern, PhraseSet, Word};
-use super::reading::LineReading;
+use super::pattern::{LISTENER, Lexicon, Pattern, PhraseSet, WordId};
 use foldhash::{HashMap, HashMapExt, HashSet};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -69,7 +67,7 @@ pub(super) enum Scope {
 }
 
 #[derive(Debug)]
-pub(super) struct Rule {
+pub(super) struct TreatmentRule {
     pattern: Pattern,
     pub(super) meaning: PatternMeaning,
     pub(super) scope: Scope,
@@ -78,11 +76,11 @@ pub(super) struct Rule {
 /// What one file says.
 #[derive(Debug)]
 pub(super) struct Language {
-    rules: Vec<Rule>,
+    rules: Vec<TreatmentRule>,
     /// The rules that can begin with a word.
-    by_first_word: HashMap<Word, Vec<usize>>,
+    by_first_word: HashMap<WordId, Vec<usize>>,
     /// Words with which a rule can begin that ends a clause whose beginning may be anything.
-    endings: HashSet<Word>,
+    endings: HashSet<WordId>,
     around: PhraseSet,
     reported: PhraseSet,
     not_reported: PhraseSet,
@@ -92,7 +90,7 @@ pub(super) struct Language {
 /// All languages that are known.
 #[derive(Debug)]
 pub(super) struct Languages {
-    vocabulary: Lexicon,
+    pub(super) vocabulary: Lexicon,
     languages: Vec<Language>,
     /// For each word, a bit for each language in which a clause may begin with it.
     beginnings: Vec<u32>,
@@ -135,14 +133,8 @@ impl Languages {
         })
     }
 
-    /// What a text does to `listener`.
-    pub(super) fn treatment(&self, text: &str, listener: &str) -> Option<Treatment> {
-        let line = TokenizedLine::read(text, listener, &self.vocabulary);
-        LineReading::new(&line, self).treatment()
-    }
-
     /// The languages that a clause may be in, with their numbers.
-    pub(super) fn of(&self, words: &[Word]) -> impl Iterator<Item = (usize, &Language)> {
+    pub(super) fn of(&self, words: &[WordId]) -> impl Iterator<Item = (usize, &Language)> {
         let first = words
             .first()
             .map_or(0, |word| self.beginnings[*word as usize]);
@@ -151,7 +143,7 @@ impl Languages {
     }
 
     /// Those of some languages, a bit for each, in which the words tell what somebody said.
-    pub(super) fn that_report(&self, words: &[Word], languages: u32) -> u32 {
+    pub(super) fn that_report(&self, words: &[WordId], languages: u32) -> u32 {
         let reporting = self.numbered(languages);
         let reporting = reporting.filter(|(_, language)| language.reports(words));
         reporting.fold(0, |bits, (number, _)| bits | 1 << number)
@@ -187,7 +179,7 @@ impl Language {
             (&file.elsewhere, PatternMeaning::Elsewhere, Scope::Clause),
         ];
         let mut rules = Vec::new();
-        let mut by_first_word: HashMap<Word, Vec<usize>> = HashMap::new();
+        let mut by_first_word: HashMap<WordId, Vec<usize>> = HashMap::new();
         for (patterns, meaning, scope) in parts {
             for pattern in patterns {
                 let pattern = Pattern::parse(pattern, &file.lists, vocabulary)?;
@@ -197,7 +189,7 @@ impl Language {
                         with_it.push(rules.len());
                     }
                 }
-                rules.push(Rule {
+                rules.push(TreatmentRule {
                     pattern,
                     meaning,
                     scope,
@@ -221,14 +213,14 @@ impl Language {
     }
 
     /// Words that rules begin with: all, or those of what ends a clause.
-    fn rules(&self, at_the_end: bool) -> impl Iterator<Item = Word> {
+    fn rules(&self, at_the_end: bool) -> impl Iterator<Item = WordId> {
         let rules = self.rules.iter();
         let rules = rules.filter(move |rule| !at_the_end || rule.pattern.is_open_before);
         rules.flat_map(|rule| rule.pattern.first_words())
     }
 
     /// The rules that make a clause up; `None` where not all of it is understood.
-    pub(super) fn read_clause(&self, words: &[Word]) -> Option<Vec<&Rule>> {
+    pub(super) fn read_clause(&self, words: &[WordId]) -> Option<Vec<&TreatmentRule>> {
         let mut found = Vec::new();
         let mut at = 0;
         while at < words.len() {
@@ -249,7 +241,7 @@ impl Language {
     }
 
     /// The rule that covers most of the first words, and how many it covers.
-    fn longest(&self, words: &[Word]) -> Option<(&Rule, usize)> {
+    fn longest(&self, words: &[WordId]) -> Option<(&TreatmentRule, usize)> {
         let rules = self.by_first_word.get(words.first()?)?;
         let rules = rules.iter().map(|rule| &self.rules[*rule]);
         let fitting = rules.filter_map(|rule| Some((rule, rule.pattern.length(words)?)));
@@ -262,7 +254,7 @@ impl Language {
         Some((rule, if is_open { words.len() } else { length }))
     }
 
-    fn around(&self, words: &[Word]) -> Option<usize> {
+    fn around(&self, words: &[WordId]) -> Option<usize> {
         let is_listener = words.first() == Some(&LISTENER);
         if is_listener {
             Some(1)
@@ -272,7 +264,7 @@ impl Language {
     }
 
     /// The rule that ends a clause whose beginning may be anything.
-    fn at_the_end(&self, words: &[Word]) -> Option<&Rule> {
+    fn at_the_end(&self, words: &[WordId]) -> Option<&TreatmentRule> {
         let mut places = (1..words.len()).filter(|at| self.endings.contains(&words[*at]));
         places.find_map(|at| {
             let (rule, length) = self.longest(&words[at..])?;
@@ -285,7 +277,7 @@ impl Language {
     }
 
     /// True when a clause sets a condition: who says "if you trust them, you are a fool" means anybody.
-    pub(super) fn is_condition(&self, words: &[Word]) -> bool {
+    pub(super) fn is_condition(&self, words: &[WordId]) -> bool {
         let mut rest = words;
         while self.unless.longest(rest).is_none() {
             match self.around(rest) {
@@ -297,7 +289,7 @@ impl Language {
     }
 
     /// True when the words tell what somebody said.
-    fn reports(&self, words: &[Word]) -> bool {
+    fn reports(&self, words: &[WordId]) -> bool {
         let mut at = 0;
         while at < words.len() {
             let rest = &words[at..];

@@ -15,6 +15,7 @@ mod language;
 mod line;
 mod pattern;
 mod reading;
+mod tokens;
 
 use language::Languages;
 use parlor_model::Message;

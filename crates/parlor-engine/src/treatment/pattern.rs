@@ -1,20 +1,20 @@
 //! Patterns of words, as the files in `languages/` write them.
 
-use super::line::{LineToken, cut, fold};
+use super::tokens::{LineToken, cut, fold};
 use foldhash::{HashMap, HashMapExt};
 use std::collections::BTreeMap;
 
 /// A word by its number; 0: one that no file knows.
-pub(super) type Word = u32;
+pub(super) type WordId = u32;
 /// Stands for what the listener is called.
-pub(super) const LISTENER: Word = 1;
+pub(super) const LISTENER: WordId = 1;
 /// Words that a pattern looks at, at most.
 const WORDS_MAX: usize = 16;
 
 /// All words of the files.
 #[derive(Debug, Default)]
 pub(super) struct Lexicon {
-    numbers: HashMap<Box<str>, Word>,
+    numbers: HashMap<Box<str>, WordId>,
     /// Letters of the longest word of a script that leaves no spaces.
     dense_max: usize,
 }
@@ -33,12 +33,12 @@ impl Lexicon {
     }
 
     /// The number of a word in lower case.
-    pub(super) fn word(&self, word: &str) -> Option<Word> {
+    pub(super) fn word(&self, word: &str) -> Option<WordId> {
         self.numbers.get(word).copied()
     }
 
     /// Words that nothing parts: always the longest that is known, else one letter.
-    pub(super) fn split(&self, run: &str) -> Vec<Word> {
+    pub(super) fn split(&self, run: &str) -> Vec<WordId> {
         let mut words = Vec::new();
         let mut rest = run;
         while !rest.is_empty() {
@@ -71,7 +71,7 @@ impl Lexicon {
     }
 }
 
-type Phrase = Box<[Word]>;
+type Phrase = Box<[WordId]>;
 
 /// Phrases of which any may stand in a place.
 #[derive(Debug, Default)]
@@ -98,7 +98,7 @@ impl PhraseSet {
     }
 
     /// How long the phrases are that `words` begin with.
-    fn lengths(&self, words: &[Word]) -> impl Iterator<Item = usize> {
+    fn lengths(&self, words: &[WordId]) -> impl Iterator<Item = usize> {
         let first = words.first().copied().unwrap_or_default();
         let from = self.0.partition_point(|phrase| phrase[0] < first);
         let alike = self.0[from..].iter().take_while(move |p| p[0] == first);
@@ -108,16 +108,16 @@ impl PhraseSet {
     }
 
     /// How long the longest phrase is that `words` begin with.
-    pub(super) fn longest(&self, words: &[Word]) -> Option<usize> {
+    pub(super) fn longest(&self, words: &[WordId]) -> Option<usize> {
         self.lengths(words).max()
     }
 
     /// True when one of the phrases is somewhere in `words`.
-    pub(super) fn are_in(&self, words: &[Word]) -> bool {
+    pub(super) fn are_in(&self, words: &[WordId]) -> bool {
         (0..words.len()).any(|at| self.longest(&words[at..]).is_some())
     }
 
-    pub(super) fn first_words(&self) -> impl Iterator<Item = Word> {
+    pub(super) fn first_words(&self) -> impl Iterator<Item = WordId> {
         self.0.iter().map(|phrase| phrase[0])
     }
 }
@@ -184,7 +184,7 @@ impl Pattern {
     }
 
     /// Words that it can begin with.
-    pub(super) fn first_words(&self) -> impl Iterator<Item = Word> {
+    pub(super) fn first_words(&self) -> impl Iterator<Item = WordId> {
         let needed = self.elements.iter().position(|e| !e.may_be_missing);
         let first = &self.elements[..=needed.unwrap_or(0)];
         first
@@ -193,7 +193,7 @@ impl Pattern {
     }
 
     /// How many words it covers from the first on, at most; `None` where it doesn't fit.
-    pub(super) fn length(&self, words: &[Word]) -> Option<usize> {
+    pub(super) fn length(&self, words: &[WordId]) -> Option<usize> {
         furthest(&self.elements, &words[..words.len().min(WORDS_MAX)])
     }
 }
@@ -202,7 +202,7 @@ fn without<'a>(text: &'a str, stripped: Option<&'a str>) -> (&'a str, bool) {
     (stripped.unwrap_or(text), stripped.is_some())
 }
 
-fn furthest(elements: &[Element], words: &[Word]) -> Option<usize> {
+fn furthest(elements: &[Element], words: &[WordId]) -> Option<usize> {
     let Some((element, rest)) = elements.split_first() else {
         return Some(0);
     };

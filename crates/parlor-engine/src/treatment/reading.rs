@@ -108,3 +108,11 @@ impl LineReading {
         is_understood && (self.not_aimed | sentence.conditional) & found.language == 0
     }
 }
+
+impl Languages {
+    /// What a text does to `listener`.
+    pub(super) fn treatment(&self, text: &str, listener: &str) -> Option<Treatment> {
+        let line = TokenizedLine::read(text, listener, &self.vocabulary);
+        LineReading::new(&line, self).treatment()
+    }
+}

@@ -12,7 +12,7 @@ use crate::plan::{AccountSelection, Experiment, InterventionAction, Pick, Tracke
 use crate::questions::Thinking;
 use crate::span::millis;
 use parlor_import::profiles::Profiles;
-use parlor_model::world::check::suggest;
+use parlor_model::spelling::suggest;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -4,7 +4,7 @@ use super::{Builder, Mistake};
 use crate::file::GroupTable;
 use crate::plan::{Experiment, PopulationGroup, Roster};
 use parlor_import::profiles::{LineFinding, plain_name};
-use parlor_model::world::check::suggest;
+use parlor_model::spelling::suggest;
 use std::collections::BTreeSet;
 
 /// Whether two names of groups or topics differ in no more than case and what stands between their words.

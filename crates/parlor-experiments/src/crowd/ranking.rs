@@ -2,7 +2,7 @@
 //! of a hundred posts: what does not depend on the post is worked out once, and nothing is sorted.
 
 use crate::timeline::{LATEST_MAX, UNREAD_MAX};
-use parlor_engine::settings::feed::Weights;
+use parlor_engine::settings::feed::RankingWeights;
 
 /// Most posts that are offered to a reader.
 pub(super) const OFFERED_MAX: usize = UNREAD_MAX + LATEST_MAX;
@@ -10,13 +10,13 @@ pub(super) const OFFERED_MAX: usize = UNREAD_MAX + LATEST_MAX;
 /// `Feed::score` for fixed weights.
 #[derive(Debug)]
 pub(super) struct PostScorer {
-    weights: Weights,
+    weights: RankingWeights,
     /// Less so many half-lives a millisecond.
     ageing: f64,
 }
 
 impl PostScorer {
-    pub(super) fn new(weights: Weights) -> Self {
+    pub(super) fn new(weights: RankingWeights) -> Self {
         Self {
             weights,
             ageing: -1.0 / (weights.half_life_minutes.max(1.0) * 60_000.0),
@@ -119,7 +119,7 @@ mod tests {
             weights in prop::array::uniform4(-3.0..3.0_f64),
         ) {
             let [recency, interest, popularity, closeness] = weights;
-            let weights = Weights { recency, interest, popularity, closeness, half_life_minutes: 20.0 };
+            let weights = RankingWeights { recency, interest, popularity, closeness, half_life_minutes: 20.0 };
             let (feed, scorer) = (Feed { weights, ..Feed::default() }, PostScorer::new(weights));
             let (mut by_interest, mut by_time) = (RankTournament::new(), RankTournament::new());
             let candidates: Vec<_> = posts.into_iter().map(|(age, interest, likes, followed)| {

@@ -6,12 +6,11 @@ mod small_world;
 
 use crate::file::GraphKind;
 use crate::plan::GraphPlan;
-use crate::population::draw_first;
 use parlor_model::Dice;
 use parlor_model::dice::Roll;
 
 /// Two who know each other. In a scale-free graph the first one came later.
-pub(super) type Tie = (u32, u32);
+pub(super) type AccountPair = (u32, u32);
 
 /// A directed graph of who follows whom, in which follows come and go.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -110,6 +109,14 @@ impl Graph {
     }
 }
 
+/// Puts `count` entries drawn by the dice to the front (Fisher and Yates, as far as is needed).
+pub(super) fn draw_first(among: &mut [u32], count: usize, roll: &mut Roll) {
+    for place in 0..count.min(among.len()) {
+        let other = place + roll.below(among.len() - place);
+        among.swap(place, other);
+    }
+}
+
 /// Puts a number into a sorted list, or takes it out. False when that changes nothing.
 fn change(list: &mut Vec<u32>, number: u32, is_in: bool) -> bool {
     match (list.binary_search(&number), is_in) {
@@ -123,7 +130,12 @@ fn change(list: &mut Vec<u32>, number: u32, is_in: bool) -> bool {
 }
 
 /// Ties as follows: both ways, or with the chance that `mutual` leaves only one.
-fn direct(ties: &[Tie], mutual: f64, first_follows: bool, roll: &mut Roll) -> Vec<(u32, u32)> {
+fn direct(
+    ties: &[AccountPair],
+    mutual: f64,
+    first_follows: bool,
+    roll: &mut Roll,
+) -> Vec<(u32, u32)> {
     let mut follows = Vec::with_capacity(ties.len() * 2);
     for &(one, other) in ties {
         if roll.chance(mutual) {

@@ -1,7 +1,7 @@
 //! Random graphs: each pair is tied with the same chance. Erdős and Rényi, "On random graphs I" (1959), in
 //! Gilbert's form G(n, p).
 
-use super::Tie;
+use super::AccountPair;
 use parlor_model::dice::Roll;
 
 /// The ties of a graph in which everybody has `degree` in the mean.
@@ -9,7 +9,7 @@ use parlor_model::dice::Roll;
 /// The pairs are not asked one by one: how many are left out until the next tie follows a geometric
 /// distribution. Batagelj and Brandes, "Efficient generation of large random networks" (2005), algorithm 1; it
 /// takes time in proportion to the ties.
-pub(super) fn ties(accounts: u32, degree: u32, roll: &mut Roll) -> Vec<Tie> {
+pub(super) fn ties(accounts: u32, degree: u32, roll: &mut Roll) -> Vec<AccountPair> {
     let chance = f64::from(degree) / f64::from(accounts.saturating_sub(1).max(1));
     if chance >= 1.0 {
         return (1..accounts)

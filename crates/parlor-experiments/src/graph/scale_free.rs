@@ -1,7 +1,7 @@
 //! Scale-free graphs: whoever comes ties themselves to those who have many ties already. Barabási and Albert,
 //! "Emergence of scaling in random networks" (1999).
 
-use super::Tie;
+use super::AccountPair;
 use parlor_model::dice::Roll;
 
 /// The ties of a graph that grows account by account, each newcomer tied to `each` others. It begins as a star
@@ -9,7 +9,7 @@ use parlor_model::dice::Roll;
 ///
 /// Every account stands in a list as often as it has ties, so that an entry drawn from it is an account drawn
 /// by its ties (Batagelj and Brandes 2005, algorithm 5).
-pub(super) fn ties(accounts: u32, each: u32, roll: &mut Roll) -> Vec<Tie> {
+pub(super) fn ties(accounts: u32, each: u32, roll: &mut Roll) -> Vec<AccountPair> {
     let each = each.clamp(1, accounts.saturating_sub(1).max(1));
     let count = accounts as usize * each as usize;
     let mut ties = Vec::with_capacity(count);

@@ -1,20 +1,20 @@
 //! Small worlds: neighbours on a ring, and a few ties that lead far away. Watts and Strogatz, "Collective
 //! dynamics of 'small-world' networks" (1998).
 
-use super::Tie;
+use super::AccountPair;
 use parlor_model::dice::Roll;
 use std::collections::HashSet;
 
 /// The ties of a ring on which each account is tied to its `degree` nearest, and each tie leads to somebody
 /// drawn by the dice instead with the chance `rewire`. Nobody is tied twice to the same, or to themselves; who
 /// is tied to all keeps the tie as it is.
-pub(super) fn ties(accounts: u32, degree: u32, rewire: f64, roll: &mut Roll) -> Vec<Tie> {
+pub(super) fn ties(accounts: u32, degree: u32, rewire: f64, roll: &mut Roll) -> Vec<AccountPair> {
     let half = degree / 2;
     let near = |one: u32, step: u32| (one, (one + step) % accounts);
-    let mut ties: Vec<Tie> = (1..=half)
+    let mut ties: Vec<AccountPair> = (1..=half)
         .flat_map(|step| (0..accounts).map(move |one| near(one, step)))
         .collect();
-    let mut known: HashSet<Tie> = ties.iter().map(|tie| sorted(*tie)).collect();
+    let mut known: HashSet<AccountPair> = ties.iter().map(|tie| sorted(*tie)).collect();
     for tie in &mut ties {
         if !roll.chance(rewire) {
             continue;
@@ -32,6 +32,6 @@ pub(super) fn ties(accounts: u32, degree: u32, rewire: f64, roll: &mut Roll) -> 
     ties
 }
 
-fn sorted((one, other): Tie) -> Tie {
+fn sorted((one, other): AccountPair) -> AccountPair {
     (one.min(other), one.max(other))
 }

@@ -8,8 +8,8 @@ mod odd;
 pub use odd::ModelDescription;
 
 use crate::comparison::{CROWD, Comparison, Measure, PairedDifference};
+use crate::outcome::FinishedRun;
 use crate::plan::Study;
-use crate::tables::FinishedRun;
 use indexmap::IndexMap;
 use quick_xml::escape::escape;
 

@@ -6,7 +6,7 @@
 
 use super::{COLOURS, colour, figure, key};
 use crate::graph::Graph;
-use crate::tables::FinishedRun;
+use crate::outcome::FinishedRun;
 use foldhash::HashMap;
 use parlor_model::text::grouped;
 use quick_xml::escape::escape;

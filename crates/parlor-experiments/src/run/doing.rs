@@ -1,10 +1,10 @@
 //! What the experimenter does to a crowd: posts that are followed, and interventions.
 
 use super::Simulation;
-use crate::check::overlay;
+use crate::graph::draw_first;
 use crate::outcome::CrowdEventKind;
+use crate::parse::overlay;
 use crate::plan::{AccountSelection, InterventionAction, Pick};
-use crate::population::draw_first;
 
 impl Simulation<'_> {
     pub(super) fn launch(&mut self, place: usize, at_ms: u64) {

@@ -5,7 +5,7 @@ mod columns;
 mod rows;
 
 use crate::comparison::Comparison;
-use crate::outcome::RunOutcome;
+use crate::outcome::FinishedRun;
 use crate::plan::{Study, text_of};
 use crate::statistics::MeanEstimate;
 use serde_json::Value;
@@ -71,21 +71,6 @@ pub enum Cell<'a> {
     Real(f64),
     /// A text.
     Text(&'a str),
-}
-
-/// A run that is over, and where it belongs.
-#[derive(Debug, Clone, Copy)]
-pub struct FinishedRun<'a> {
-    /// The study.
-    pub study: &'a Study,
-    /// Its number, from 1.
-    pub number: u32,
-    /// Under which condition, a place in the study's.
-    pub condition: usize,
-    /// Which repetition, from 0.
-    pub repeat: u32,
-    /// What came of it.
-    pub outcome: &'a RunOutcome,
 }
 
 /// Takes one row after the other.

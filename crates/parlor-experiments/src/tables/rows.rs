@@ -1,7 +1,7 @@
 //! The rows that a run adds to each table.
 
-use super::{Cell, FinishedRun, Take, hours, seconds, whole, with_settings};
-use crate::outcome::CrowdEventKind;
+use super::{Cell, Take, hours, seconds, whole, with_settings};
+use crate::outcome::{CrowdEventKind, FinishedRun};
 use crate::plan::Condition;
 
 /// An opinion is kept with seven digits, and written with no more.

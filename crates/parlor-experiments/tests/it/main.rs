@@ -7,8 +7,8 @@ mod profiles;
 mod thinking;
 
 use parlor_experiments::questions::NoRespondents;
-use parlor_experiments::tables::{Cell, FinishedRun, Table};
-use parlor_experiments::{CrowdEventKind, RunOutcome, Study, load, schema};
+use parlor_experiments::tables::{Cell, Table};
+use parlor_experiments::{CrowdEventKind, FinishedRun, RunOutcome, Study, load, schema};
 use parlor_model::world::check::FileProblems;
 
 fn read(file: &str) -> Result<Vec<u8>, String> {

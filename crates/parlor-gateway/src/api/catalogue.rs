@@ -1,12 +1,11 @@
 //! Characters that come to a world while it runs, as cards, and leave it again; and pictures.
 
-use super::characters::unknown;
 use crate::access::Viewer;
 use crate::extract::{KnownFields, Path, Query, read_body};
+use crate::limits::RequestLimits;
 use crate::middleware::etag;
 use crate::operator::Operator;
-use crate::options::RequestLimits;
-use crate::problem::Problem;
+use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::{Request, State};
@@ -210,7 +209,7 @@ async fn remove(
                 "not_in_catalogue",
                 format!("'{slug}' is in the world's file: take them out there"),
             ),
-            _ => unknown(&world, &slug),
+            _ => unknown_character(&world, &slug),
         });
     };
     viewer.may_remove(&world, &kept)?;
@@ -218,7 +217,7 @@ async fn remove(
         .remove_character(&world.name, &kept.slug, None)
         .await?
     {
-        return Err(unknown(&world, &slug));
+        return Err(unknown_character(&world, &slug));
     }
     if let Some(owner) = kept.owner {
         tracing::warn!(admin = %viewer.name(), account = %owner,
@@ -295,7 +294,7 @@ async fn picture(
     if !has_face && !viewer.may_meet_cast(&world) {
         return Err(viewer.kept_out(&world));
     }
-    let character = character.ok_or_else(|| unknown(&world, &slug))?;
+    let character = character.ok_or_else(|| unknown_character(&world, &slug))?;
     shown(&app, &world, character, &headers).await
 }
 

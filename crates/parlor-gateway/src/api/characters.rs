@@ -3,13 +3,13 @@
 use crate::access::Viewer;
 use crate::extract::Path;
 use crate::json::{Character, List, Message};
-use crate::problem::Problem;
+use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
 use parlor_engine::mood;
-use parlor_model::{Name, World};
+use parlor_model::Name;
 use serde::Serialize;
 use std::collections::BTreeSet;
 use utoipa::ToSchema;
@@ -79,7 +79,7 @@ async fn character(
 ) -> Result<Json<CharacterDetail>, Problem> {
     let world = app.enter(&viewer, &world)?;
     let character = viewer.find(&world, &slug);
-    let character = character.ok_or_else(|| unknown(&world, &slug))?;
+    let character = character.ok_or_else(|| unknown_character(&world, &slug))?;
     let store = &app.options.store;
     let mut lines = store
         .witnessed(&world.name, &character.name, WITNESSED_MAX)
@@ -141,14 +141,6 @@ async fn character_moods(
         })
     });
     Ok(Json(List::whole(moods.collect())))
-}
-
-pub(crate) fn unknown(world: &World, slug: &str) -> Problem {
-    let slug: String = slug.chars().take(80).collect();
-    Problem::not_found(
-        "unknown_character",
-        format!("there is no character '{slug}' in '{}'", world.name),
-    )
 }
 
 impl From<mood::Bond> for Bond {

@@ -4,9 +4,9 @@
 use crate::access::Viewer;
 use crate::api::travel::json::RunBegun;
 use crate::extract::{KnownFields, Query};
+use crate::ids::Ids;
 use crate::json::{Started, SyncLine};
 use crate::middleware::observe::{RouteLabel, json};
-use crate::options::Ids;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -166,7 +166,7 @@ pub(crate) async fn alias_or_nothing(
     let mut response = if request.method() == Method::GET {
         let (mut parts, _) = request.into_parts();
         let viewer = match &triggers.app {
-            Some(app) => Viewer::of(&mut parts, app).await,
+            Some(app) => app.viewer(&mut parts).await,
             None => Viewer::from(None),
         };
         match triggers.start(trigger, &viewer).await {

@@ -1,10 +1,9 @@
 //! What a character's page shows, for every kind of character. Nothing of it comes from anybody's own talks.
 
-use super::characters::unknown;
 use crate::access::Viewer;
 use crate::extract::Path;
 use crate::json::Character;
-use crate::problem::Problem;
+use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -120,7 +119,7 @@ async fn character_profile(
     let me = viewer
         .find_named(&world, &slug)
         .filter(|me| viewer.may_list(me) || viewer.may_meet_cast(&world));
-    let me = me.ok_or_else(|| unknown(&world, &slug))?;
+    let me = me.ok_or_else(|| unknown_character(&world, &slug))?;
     let (mut lines, mut moves) = (Vec::new(), Vec::new());
     if app.listened(&viewer, None)?.contains(&world.name) {
         lines = app

@@ -39,7 +39,7 @@ struct SignInSet {
     /// When each was heard of.
     ended: HashMap<Uuid, Instant>,
     /// Connections of those that have not ended.
-    connected: HashMap<Uuid, OpenConnections>,
+    connected: HashMap<Uuid, SignInConnections>,
     /// Where the list goes on; `None` before it was read.
     next: Option<u64>,
     /// When it was last asked for.
@@ -48,7 +48,7 @@ struct SignInSet {
     is_followed: bool,
 }
 
-struct OpenConnections {
+struct SignInConnections {
     over: CancellationToken,
     count: usize,
 }
@@ -108,7 +108,7 @@ impl EndedSignIns {
         let connected = known
             .connected
             .entry(sign_in)
-            .or_insert_with(|| OpenConnections {
+            .or_insert_with(|| SignInConnections {
                 over: CancellationToken::new(),
                 count: 0,
             });

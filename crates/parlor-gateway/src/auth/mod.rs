@@ -72,11 +72,11 @@ pub struct Auth {
     pub(crate) ended: EndedSignIns,
     issuer: Option<Issuer>,
     known: Arc<Mutex<AuthCache>>,
-    asked: Arc<tokio::sync::Mutex<Option<Asked>>>,
+    asked: Arc<tokio::sync::Mutex<Option<KeyFetch>>>,
 }
 
 /// When the store was last asked for keys, and whether it gave them.
-type Asked = (Instant, PortResult<()>);
+type KeyFetch = (Instant, PortResult<()>);
 
 #[derive(Default)]
 struct AuthCache {

@@ -11,7 +11,7 @@ use super::submitted::Proxies;
 use super::throttle::{SignInAttempt, Throttle};
 use super::token::{Signer, VerifiedToken};
 use super::{Auth, Person, SignUp, device, invalid_token, signed_out};
-use crate::options::Ids;
+use crate::ids::Ids;
 use crate::problem::Problem;
 use axum::extract::FromRef;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};

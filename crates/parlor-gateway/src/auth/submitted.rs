@@ -1,7 +1,7 @@
 //! Small bodies of fields, as JSON or as a form, and where a request comes from.
 
 use crate::extract::{KnownFields, is_json, parse_object, read_body};
-use crate::options::RequestLimits;
+use crate::limits::RequestLimits;
 use crate::problem::Problem;
 use axum::body::Body;
 use axum::extract::{ConnectInfo, Form, FromRef, FromRequest, FromRequestParts, Request};

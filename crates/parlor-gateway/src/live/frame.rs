@@ -154,10 +154,7 @@ fn write(buffer: &mut BytesMut, change: Change) {
                 pace: pace.to_string(),
             }),
         ),
-        Happening::Moved(made) => (
-            "characters.moved",
-            to_json(&crate::api::travel::json::Move::from(*made)),
-        ),
+        Happening::Moved(made) => ("characters.moved", to_json(&json::Move::from(*made))),
         Happening::Paused(paused) => {
             let event = if paused {
                 "world.paused"

@@ -32,7 +32,7 @@ impl From<FrameMistake> for ServerFrame<'_> {
     }
 }
 
-pub(super) fn mistake(code: &'static str, message: &str) -> FrameMistake {
+pub(crate) fn mistake(code: &'static str, message: &str) -> FrameMistake {
     FrameMistake(code, message.to_owned())
 }
 
@@ -74,12 +74,12 @@ pub(crate) fn read(
     Ok(ClientFrame::Command(command))
 }
 
-pub(super) fn object(text: &str) -> Result<Map<String, Value>, FrameMistake> {
+pub(crate) fn object(text: &str) -> Result<Map<String, Value>, FrameMistake> {
     serde_json::from_str(text)
         .map_err(|_| mistake("invalid_json", "send a JSON object: {\"content\": \"..\"}"))
 }
 
-pub(super) fn content(
+pub(crate) fn content(
     sent: &mut Map<String, Value>,
     bytes_max: usize,
 ) -> Result<String, FrameMistake> {
@@ -90,7 +90,7 @@ pub(super) fn content(
 }
 
 /// The id that the sender has given their line, if any.
-pub(super) fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> {
+pub(crate) fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> {
     let read = |id: &Value| {
         let id = id.as_str().and_then(|id| id.parse().ok());
         id.ok_or_else(|| mistake("invalid_id", "'id' must be a UUID of your own"))

@@ -1,11 +1,11 @@
 //! One connection, from the first frame to the last.
 
-use super::ChatLimits;
 use super::client_frame::{ClientFrame, read};
 use super::frame::ServerFrame;
 use super::narrator::Narrator;
 use super::socket::{CloseReason, Ending, Incoming, TimedSocket};
 use crate::auth::SignInWatch;
+use crate::limits::ChatLimits;
 use axum::extract::ws::{Utf8Bytes, WebSocket};
 use parlor_model::{ConversationId, CrisisHelp, MessageId, SessionLine};
 use parlor_ports::chat::{

@@ -2,13 +2,14 @@
 
 use super::connection::Connection;
 use super::frame::ServerFrame;
+use super::handshake;
 use super::socket::{CloseReason, close};
-use super::{ChatLimits, handshake};
 use crate::access::Viewer;
 use crate::access_log;
 use crate::auth::{Auth, Person};
 use crate::extract::{KnownFields, Path, Query};
-use crate::options::{Ids, RequestLimits};
+use crate::ids::Ids;
+use crate::limits::{ChatLimits, RequestLimits};
 use crate::problem::Problem;
 use axum::Router;
 use axum::extract::ws::{WebSocket, WebSocketUpgrade};

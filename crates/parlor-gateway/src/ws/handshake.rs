@@ -18,11 +18,11 @@ const AROUND: usize = 1_024;
 const READ_BUFFER: usize = 2_048;
 
 /// Largest frame, in bytes, for a text that may be so long.
-pub(super) fn frame_bytes_max(text_bytes_max: usize) -> usize {
+pub(crate) fn frame_bytes_max(text_bytes_max: usize) -> usize {
     text_bytes_max * ESCAPED + AROUND
 }
 
-pub(super) fn bounded(upgrade: WebSocketUpgrade, text_bytes_max: usize) -> WebSocketUpgrade {
+pub(crate) fn bounded(upgrade: WebSocketUpgrade, text_bytes_max: usize) -> WebSocketUpgrade {
     upgrade
         .protocols([PROTOCOL])
         .read_buffer_size(READ_BUFFER)
@@ -32,7 +32,7 @@ pub(super) fn bounded(upgrade: WebSocketUpgrade, text_bytes_max: usize) -> WebSo
 }
 
 /// Who asks at `route`, by a header, a cookie, or the token of the query.
-pub(super) async fn person(
+pub(crate) async fn person(
     auth: &Auth,
     route: &'static str,
     (method, headers): (&Method, &HeaderMap),

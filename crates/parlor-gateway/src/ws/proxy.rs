@@ -4,7 +4,7 @@
 
 use crate::access_log;
 use crate::auth::Proxies;
-use crate::options::RequestLimits;
+use crate::limits::RequestLimits;
 use crate::problem::Problem;
 use crate::proxy::{HttpProxy, copied, hand_back};
 use crate::ws::CloseReason;

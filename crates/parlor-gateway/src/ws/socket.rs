@@ -1,7 +1,7 @@
 //! A person's WebSocket, whatever is talked over it: bounds on sending, on silence and on frames that can't be read.
 
-use super::ChatLimits;
 use crate::access_log;
+use crate::limits::ChatLimits;
 use crate::problem::Problem;
 use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket};
 use axum::http::StatusCode;
@@ -13,7 +13,7 @@ use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
 const WRONG_MAX: u32 = 20;
 
 /// Why a connection goes on no longer: `None` where the other side is gone.
-pub(super) type Ending = Option<CloseReason>;
+pub(crate) type Ending = Option<CloseReason>;
 
 /// Why the server ends a connection: the code and a word for people.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,15 +44,15 @@ impl CloseReason {
         4404,
         "the character is gone: what was said can be read, but not gone on with",
     );
-    pub(super) const ROOM_GONE: Self =
+    pub(crate) const ROOM_GONE: Self =
         Self(4410, "the room was deleted, or your seat was taken away");
-    pub(super) const NO_ROOM: Self = Self(
+    pub(crate) const NO_ROOM: Self = Self(
         4404,
         "you have no seat in such a room, or its world has no rooms",
     );
     const IDLE: Self = Self(4408, "nothing was said for a long time");
-    pub(super) const SLOW: Self = Self(4409, "frames were not read: resume with after");
-    pub(super) const GONE: Self = Self(4410, "the session was deleted");
+    pub(crate) const SLOW: Self = Self(4409, "frames were not read: resume with after");
+    pub(crate) const GONE: Self = Self(4410, "the session was deleted");
     pub(crate) const FULL: Self = Self(4429, "too many connections");
 
     /// For somebody who can't come in because of this.
@@ -66,7 +66,7 @@ impl CloseReason {
     }
 }
 
-pub(super) struct TimedSocket {
+pub(crate) struct TimedSocket {
     socket: WebSocket,
     limits: ChatLimits,
     ping: Interval,
@@ -76,14 +76,14 @@ pub(super) struct TimedSocket {
 }
 
 /// What a socket has to be answered for.
-pub(super) enum Incoming {
+pub(crate) enum Incoming {
     Text(Utf8Bytes),
     /// It is time to ask whether the other side is still there: [`TimedSocket::ping`].
     PingDue,
 }
 
 impl TimedSocket {
-    pub(super) fn new(socket: WebSocket, limits: ChatLimits) -> Self {
+    pub(crate) fn new(socket: WebSocket, limits: ChatLimits) -> Self {
         let now = Instant::now();
         let mut ping = interval_at(now + limits.ping_every, limits.ping_every);
         ping.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -98,7 +98,7 @@ impl TimedSocket {
     }
 
     /// Waits for a frame. Nothing is lost where the wait is given up.
-    pub(super) async fn next(&mut self) -> Result<Incoming, Ending> {
+    pub(crate) async fn next(&mut self) -> Result<Incoming, Ending> {
         loop {
             let message = tokio::select! {
                 message = self.socket.recv() => message,
@@ -119,11 +119,11 @@ impl TimedSocket {
     }
 
     /// Counts the connection as in use now.
-    pub(super) fn keep_open(&mut self) {
+    pub(crate) fn keep_open(&mut self) {
         self.said_at = Instant::now();
     }
 
-    pub(super) async fn ping(&mut self) -> Result<(), Ending> {
+    pub(crate) async fn ping(&mut self) -> Result<(), Ending> {
         if self.heard_at.elapsed() > self.limits.silence_max {
             return Err(None);
         }
@@ -134,12 +134,12 @@ impl TimedSocket {
     }
 
     /// The last frame could be read.
-    pub(super) fn understood(&mut self) {
+    pub(crate) fn understood(&mut self) {
         self.wrong = 0;
     }
 
     /// Says what is wrong with the last frame.
-    pub(super) async fn refuse(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
+    pub(crate) async fn refuse(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
         self.wrong += 1;
         self.send(frame).await?;
         if self.wrong >= WRONG_MAX {
@@ -148,7 +148,7 @@ impl TimedSocket {
         Ok(())
     }
 
-    pub(super) async fn send(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
+    pub(crate) async fn send(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
         self.send_message(Message::Text(frame)).await
     }
 
@@ -160,7 +160,7 @@ impl TimedSocket {
         }
     }
 
-    pub(super) async fn end(self, ended: Result<(), Ending>) {
+    pub(crate) async fn end(self, ended: Result<(), Ending>) {
         if let Err(Some(reason)) = ended {
             close(self.socket, reason, self.limits.send_time_max).await;
         }
@@ -169,7 +169,7 @@ impl TimedSocket {
 
 /// Ends a connection with a code.
 pub(crate) async fn close(mut socket: WebSocket, end: CloseReason, send_time_max: Duration) {
-    access_log::closed(&end);
+    access_log::closed(end.0, end.1);
     let frame = CloseFrame {
         code: end.0,
         reason: Utf8Bytes::from_static(end.1),

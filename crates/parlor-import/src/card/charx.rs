@@ -22,7 +22,7 @@ const STARTS_MAX: usize = 8;
 /// Begin of a file's record in the archive's directory.
 const RECORD: &[u8; 4] = b"PK\x01\x02";
 
-type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
+type Charx<'a> = ZipArchive<Cursor<&'a [u8]>>;
 
 pub(super) fn is_zip(bytes: &[u8]) -> bool {
     bytes.starts_with(FILE) || bytes.starts_with(b"PK\x05\x06")
@@ -97,7 +97,7 @@ fn check_count(bytes: &[u8]) -> Result<(), CardError> {
 }
 
 /// The file at `path`, unpacked; the directory's figures are checked, and then not relied upon.
-fn unpack(archive: &mut Archive<'_>, path: &str, max: usize) -> Result<Vec<u8>, CardError> {
+fn unpack(archive: &mut Charx<'_>, path: &str, max: usize) -> Result<Vec<u8>, CardError> {
     let damaged = |reason: String| CardError::Charx(format!("'{}': {reason}", shorten(path)));
     let mut file = archive.by_name(path).map_err(|error| match error {
         zip::result::ZipError::FileNotFound => damaged("there is no such file in it".to_owned()),

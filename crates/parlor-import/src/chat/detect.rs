@@ -62,9 +62,9 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
     }
 }
 
-type Found = Option<Result<ChatFormat, &'static str>>;
+type FormatGuess = Option<Result<ChatFormat, &'static str>>;
 
-fn markup(head: &str) -> Found {
+fn markup(head: &str) -> FormatGuess {
     let has = |part: &str| head.contains(part);
     if has("<smses") {
         Some(Ok(ChatFormat::Sms))
@@ -82,7 +82,7 @@ fn markup(head: &str) -> Found {
 }
 
 /// Keys that only one program writes, in front of others that several do.
-fn json(head: &str) -> Found {
+fn json(head: &str) -> FormatGuess {
     const TELLING: [(&[&str], ChatFormat); 13] = [
         (&["conversationId", "createdAt"], ChatFormat::Parlor),
         (&["chat_metadata"], ChatFormat::SillyTavern),

@@ -20,10 +20,10 @@ pub(super) struct WhatsApp<R> {
     lines: LineReader<R>,
     line: String,
     /// How messages begin in this file.
-    style: Option<Style>,
+    style: Option<MessageStyle>,
     /// Lines that begin as messages of another chat do: somebody sent them.
     quoted: u64,
-    speakers: Speakers,
+    speakers: SenderCache,
     /// The message that the next line may go on with.
     open: Option<PendingMessage>,
     /// Messages wait until the dates tell whether the day or the month comes first.
@@ -34,7 +34,7 @@ pub(super) struct WhatsApp<R> {
 }
 
 /// What stands in front of colons, and the name that it is.
-type Speakers = HashMap<String, (SenderKind, String)>;
+type SenderCache = HashMap<String, (SenderKind, String)>;
 
 struct PendingMessage {
     stamp: Stamp,
@@ -54,7 +54,7 @@ enum SenderKind {
 
 /// How a message begins; within a file all do so alike.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Style {
+struct MessageStyle {
     bracket: StampDelimiter,
     form: StampFormat,
 }
@@ -97,8 +97,8 @@ impl<'a> MessageHead<'a> {
         })
     }
 
-    fn style(&self) -> Style {
-        Style {
+    fn style(&self) -> MessageStyle {
+        MessageStyle {
             bracket: self.bracket,
             form: self.stamp.form,
         }
@@ -161,7 +161,7 @@ impl<R: Read> WhatsApp<R> {
             line: String::new(),
             style: None,
             quoted: 0,
-            speakers: Speakers::new(),
+            speakers: SenderCache::new(),
             open: None,
             waiting: VecDeque::new(),
             guess: Guess::default(),
@@ -229,7 +229,7 @@ fn go_on(open: &mut Option<PendingMessage>, line: &str, number: u64, skips: &mut
 }
 
 /// The name of whoever says a text; nobody's is what the program or the group itself says.
-fn who_says(speakers: &mut Speakers, name: &str, text: &str) -> Option<String> {
+fn who_says(speakers: &mut SenderCache, name: &str, text: &str) -> Option<String> {
     let Some((speaker, name)) = speakers.get_mut(name) else {
         let speaker = if is_notice(name) {
             SenderKind::Nobody

@@ -1,6 +1,5 @@
 //! Which columns of a table say who follows whom: by their headings, else by what they hold.
 
-use super::table::is_blank;
 use csv::StringRecord;
 use std::collections::HashSet;
 
@@ -217,4 +216,9 @@ fn like_columns(rows: &[StringRecord]) -> [usize; 2] {
     } else {
         [0, 1]
     }
+}
+
+pub(super) fn is_blank(row: &StringRecord) -> bool {
+    row.iter().all(|cell| cell.trim().is_empty())
+        || row.get(0).is_some_and(|first| first.starts_with("```"))
 }

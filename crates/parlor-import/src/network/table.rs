@@ -1,7 +1,7 @@
 //! Tables: a follow a line.
 
 use super::GraphBuilder;
-use super::columns::{ColumnLayout, is_number};
+use super::columns::{ColumnLayout, is_blank, is_number};
 use csv::{Reader, ReaderBuilder, StringRecord};
 use std::borrow::Cow;
 use std::collections::HashSet;
@@ -158,20 +158,15 @@ fn is_remark(line: &str) -> bool {
     line.is_empty() || line.starts_with(['#', '%']) || line.starts_with("```")
 }
 
-pub(super) fn is_blank(row: &StringRecord) -> bool {
-    row.iter().all(|cell| cell.trim().is_empty())
-        || row.get(0).is_some_and(|first| first.starts_with("```"))
-}
-
 /// The rows of a table; remarks are passed over.
 struct Rows<'a> {
-    source: RowSource<'a>,
+    source: RowReader<'a>,
     row: StringRecord,
     /// How many there were.
     number: usize,
 }
 
-enum RowSource<'a> {
+enum RowReader<'a> {
     /// Quotes need a parser.
     Quoted(Box<Reader<&'a [u8]>>),
     Lines {
@@ -189,9 +184,9 @@ impl<'a> Rows<'a> {
             Some(byte) => {
                 let mut builder = ReaderBuilder::new();
                 let builder = builder.has_headers(false).flexible(true).delimiter(byte);
-                RowSource::Quoted(Box::new(builder.from_reader(text.as_bytes())))
+                RowReader::Quoted(Box::new(builder.from_reader(text.as_bytes())))
             }
-            None => RowSource::Lines {
+            None => RowReader::Lines {
                 lines: text.split('\n'),
                 line: 0,
                 separator,
@@ -208,14 +203,14 @@ impl<'a> Rows<'a> {
     fn next(&mut self) -> Result<Option<(usize, u64, &StringRecord)>, String> {
         loop {
             let line = match &mut self.source {
-                RowSource::Quoted(reader) => {
+                RowReader::Quoted(reader) => {
                     let read = reader.read_record(&mut self.row);
                     if !read.map_err(|error| format!("can't be read as a table: {error}"))? {
                         return Ok(None);
                     }
                     self.row.position().map_or(0, csv::Position::line)
                 }
-                RowSource::Lines {
+                RowReader::Lines {
                     lines,
                     line,
                     separator,

@@ -1,7 +1,6 @@
 //! Which column of a file of profiles says what, by its heading.
 
-use super::records::ProfileRecord;
-use super::{plain_name, values};
+use super::{ProfileRecord, plain_name, values};
 
 /// Headings of what an account is called, the likeliest to be unique first.
 const NAMES: [&str; 12] = [

@@ -11,7 +11,6 @@ use foldhash::HashMap;
 use indexmap::IndexMap;
 use parlor_model::encoding;
 use parlor_model::text::{grouped, shorten};
-use records::ProfileRecord;
 use std::sync::Arc;
 
 /// Most groups that a file names.
@@ -47,6 +46,18 @@ impl LineFinding {
             self.message += &format!(", like {} more below", grouped(others));
         }
         self
+    }
+}
+
+/// One profile: a cell for each heading, or fewer.
+struct ProfileRecord {
+    line: usize,
+    cells: Vec<String>,
+}
+
+impl ProfileRecord {
+    fn cell(&self, column: usize) -> &str {
+        self.cells.get(column).map_or("", String::as_str)
     }
 }
 

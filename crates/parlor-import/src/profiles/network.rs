@@ -3,7 +3,7 @@
 use super::{LineFinding, Profiles, name_key};
 use crate::network::EdgeList;
 use foldhash::HashMap;
-use parlor_model::world::check::suggest;
+use parlor_model::spelling::suggest;
 
 /// For so many strangers their line and a likely name are looked for.
 const LOOKED_UP_MAX: usize = 21;

@@ -1,7 +1,7 @@
 //! A file of profiles as rows under headings, whether it is a table or JSON.
 
-use super::LineFinding;
 use super::fields::ProfileLayout;
+use super::{LineFinding, ProfileRecord};
 use crate::network::is_no_letter;
 use indexmap::IndexSet;
 use serde_json::Value;
@@ -13,18 +13,6 @@ const SEPARATORS: [u8; 4] = *b"|\t;,";
 const TITLE_ROWS_MAX: usize = 20;
 /// Most different keys of a JSON file that are looked at.
 const KEYS_MAX: usize = 200;
-
-/// One profile: a cell for each heading, or fewer.
-pub(super) struct ProfileRecord {
-    pub(super) line: usize,
-    cells: Vec<String>,
-}
-
-impl ProfileRecord {
-    pub(super) fn cell(&self, column: usize) -> &str {
-        self.cells.get(column).map_or("", String::as_str)
-    }
-}
 
 /// All profiles of a file.
 #[derive(Default)]

@@ -4,10 +4,8 @@ use super::lore::{forms, without_decorators};
 use super::members::Members;
 use super::picture::BASE64;
 use super::{Card, CardError, CardFields, TEXTS_V1, Version, png};
-use crate::world::Character;
 use base64::Engine as _;
 use serde_json::json;
-use std::sync::Arc;
 
 /// Lists that version 2 or 3 requires.
 const LISTS: [&str; 3] = ["alternate_greetings", "group_only_greetings", "tags"];
@@ -31,31 +29,10 @@ const NEWER: &str = "This character card is of version 3 of the format. A progra
 const PLAIN: (u32, u32, [u8; 3]) = (400, 600, [0x6f, 0x4e, 0x37]);
 
 impl Card {
-    /// A character as a card: its own, or one made from what the world says of it. Traits, likes and
-    /// dialect are in `extensions.parlor`.
-    #[must_use]
-    pub fn of(character: &Character) -> Arc<Self> {
-        if let Some(card) = &character.card {
-            return card.clone();
-        }
-        let sayings = character
-            .catchphrases
-            .iter()
-            .map(|saying| format!("<START>\n{{{{char}}}}: {saying}"));
-        let mut data = Members::default();
-        data.put("name", &character.name);
-        data.put("description", &character.persona);
-        data.put("mes_example", &sayings.collect::<Vec<_>>().join("\n"));
-        let parlor = json!({
-            "traits": character.traits,
-            "likes": character.likes,
-            "catchphrases": character.catchphrases,
-            "dialect": character.dialect,
-            "style": character.style,
-        });
-        data.put("extensions", &json!({ "parlor": parlor }));
+    /// A card of version 3 with these fields, which Parlor has written itself.
+    pub(crate) fn of_fields(mut data: Members) -> Self {
         complete(&mut data);
-        Arc::new(Self {
+        Self {
             version: Version::V3,
             foreign: None,
             outer: Members::envelope("chara_card_v3", "3.0"),
@@ -63,7 +40,7 @@ impl Card {
             data,
             picture: None,
             warnings: Vec::new(),
-        })
+        }
     }
 
     /// The card as JSON of version 3. A card of version 3 comes back as it was read; an older one

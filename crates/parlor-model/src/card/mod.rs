@@ -26,14 +26,12 @@ pub use fields::{Asset, CardFields, DepthPrompt};
 pub use lore::file::Lorebook;
 pub use macros::MacroValues;
 pub use members::Members;
-pub use own::{ParlorExtension, Visibility};
+pub use own::{ParlorExtension, Style, Visibility};
 pub use picture::{BASE64, Media, Picture};
 pub use words::{Example, ExampleLine, Greetings};
 
 use crate::dice::Dice;
-use crate::name::Slug;
-use crate::world::file::NAME_CHARS_MAX;
-use crate::world::{Character, Origin};
+use crate::name::{NAME_CHARS_MAX, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -252,22 +250,6 @@ impl Card {
         card.data.put("first_mes", &greeting);
         greeting.clone_into(&mut card.fields.first_mes);
         card
-    }
-
-    /// The character of this card, of the catalogue. Its dialect is left open.
-    #[must_use]
-    pub fn character(self: &Arc<Self>, slug: Slug) -> Character {
-        let own = self.own();
-        Character {
-            persona: self.persona(),
-            style: self.style(),
-            origin: Origin::Catalogue,
-            owner: own.owner,
-            visibility: own.visibility,
-            card: Some(self.clone()),
-            picture: self.picture.is_some(),
-            ..Character::new(slug, self.name())
-        }
     }
 
     /// Who the character is, in short, for people and for dialects that know nothing of cards.

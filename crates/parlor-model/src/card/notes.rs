@@ -2,7 +2,7 @@
 
 use super::lore::{Book, LoreBudget, tokens};
 use super::{Card, macros};
-use crate::world::file::NAME_CHARS_MAX;
+use crate::name::NAME_CHARS_MAX;
 
 impl Card {
     /// Everything of this card that is not used where a prompt has this many tokens, each a sentence.
@@ -100,7 +100,7 @@ fn without_room(book: &Book, room: LoreBudget) -> Vec<String> {
     if !too_long.is_empty() {
         notes.push(format!(
             "{} never told: lore has {most} tokens in a prompt ('context_tokens_max' of [llm] gives more)",
-            super::lore::named(&too_long)
+            super::lore::named_entries(&too_long)
         ));
     }
     notes

@@ -1,7 +1,7 @@
 //! What this program itself writes into a card, under `extensions.parlor`.
 
 use super::Card;
-use crate::world::Style;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -18,6 +18,16 @@ const TRAITS: [&str; 5] = [
     "agreeableness",
     "neuroticism",
 ];
+
+/// How a language model writes for a character in talks with people.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum Style {
+    /// One line of spoken words.
+    Line,
+    /// As the character's author wants it: paragraphs, *actions*, any length.
+    Roleplay,
+}
 
 /// Who may see and talk with a character.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -86,6 +86,7 @@ pub(super) fn plain(width: u32, height: u32, colour: [u8; 3]) -> Vec<u8> {
 }
 
 /// One chunk: four letters and its data.
+#[derive(Debug)]
 pub struct Chunk<'a> {
     /// `IHDR`, `tEXt`, ..
     pub kind: [u8; 4],

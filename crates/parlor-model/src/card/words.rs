@@ -3,12 +3,7 @@
 use super::macros::cut;
 use super::{Card, MacroValues};
 use crate::dice::Dice;
-use crate::name::Name;
-use crate::nameless::said_to;
-use crate::prompt::{Prompt, Purpose};
-use crate::world::Character;
 use chrono::{DateTime, Utc};
-use uuid::Uuid;
 
 /// Most example dialogues, and lines of one, that are given.
 const EXAMPLES_MAX: usize = 200;
@@ -70,55 +65,10 @@ impl<'a> Greetings<'a> {
 }
 
 impl MacroValues {
-    /// What the macros stand for in a line of `speaker`, said to `to` (display names) in
-    /// `conversation`, with the dice of the line.
-    #[must_use]
-    pub fn new(speaker: &Character, to: &[Name], conversation: Option<Uuid>, dice: Dice) -> Self {
-        let nickname = speaker
-            .card
-            .as_ref()
-            .and_then(|card| card.fields().nickname.clone());
-        Self {
-            me: nickname.unwrap_or_else(|| speaker.name.to_string()),
-            other: if to.is_empty() {
-                "everybody".to_owned()
-            } else {
-                to.join(", ")
-            },
-            dice,
-            lasting: conversation.map_or(dice, |id| dice.about(id)),
-            at: None,
-        }
-    }
-
     /// The same for what is said at this time.
     #[must_use]
     pub fn said_at(self, at: Option<DateTime<Utc>>) -> Self {
         Self { at, ..self }
-    }
-
-    /// What the macros stand for in a line that is prompted.
-    #[must_use]
-    pub fn of(prompt: &Prompt) -> Self {
-        let to = match &prompt.purpose {
-            // A comment is said to nobody, but it is about those who are there.
-            Purpose::Aside => &prompt.present,
-            _ => &prompt.to,
-        };
-        let conversation = prompt.conversation.map(|id| id.0);
-        Self::new(&prompt.speaker, to, conversation, prompt.dice).said_at(prompt.at)
-    }
-}
-
-impl Character {
-    /// The first message of the character's card, as people are met by whom it has not talked with yet.
-    #[must_use]
-    pub fn first_words(&self, to: &[Name]) -> Option<String> {
-        let card = self.card.as_ref()?;
-        let filling = MacroValues::new(self, to, None, Dice::new(0, Uuid::nil()));
-        let words = filling.fill("greeting", &card.fields().first_mes);
-        let words = said_to(to, words.trim().to_owned());
-        (!words.is_empty()).then_some(words)
     }
 }
 

@@ -1,7 +1,7 @@
 //! One language: the file, and what it finds in a text.
 
 use super::letters::Letters;
-use super::phrase::{CrisisPhrase, Key, Named, PhraseSearch, alternatives};
+use super::phrase::{CrisisPhrase, Key, NamedChoices, PhraseSearch, alternatives};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -177,8 +177,8 @@ impl CrisisLanguage {
 }
 
 /// Words may use words that come later.
-fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> Named {
-    let mut named = Named::new();
+fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> NamedChoices {
+    let mut named = NamedChoices::new();
     loop {
         let known = named.len();
         let mut left = Vec::new();
@@ -205,7 +205,7 @@ fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> Named {
 fn phrases(
     key: &str,
     texts: &[String],
-    named: &Named,
+    named: &NamedChoices,
     wrong: &mut Vec<String>,
 ) -> Vec<CrisisPhrase> {
     let mut phrases = Vec::new();

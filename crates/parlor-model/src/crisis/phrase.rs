@@ -30,7 +30,7 @@ const KEY_LETTERS: usize = 3;
 const NO_LETTER: char = '\0';
 
 /// Words that a file has given a name.
-pub(super) type Named = BTreeMap<String, Choice>;
+pub(super) type NamedChoices = BTreeMap<String, Choice>;
 
 /// Pieces of which one is there.
 pub(super) type Choice = Arc<[Alternative]>;
@@ -93,7 +93,7 @@ impl CrisisPhrase {
     ///
     /// # Errors
     /// It can't be read: a sentence.
-    pub(super) fn parse(text: &str, named: &Named) -> Result<Self, String> {
+    pub(super) fn parse(text: &str, named: &NamedChoices) -> Result<Self, String> {
         let pieces = parse(text, named)?;
         let mut first = Vec::new();
         if !needs_letter(&pieces, &mut first) || keys(&pieces).is_none() {
@@ -162,14 +162,14 @@ fn keys_of(piece: &PhrasePiece) -> Option<Vec<Key>> {
 ///
 /// # Errors
 /// One can't be read: a sentence.
-pub(super) fn alternatives(text: &str, named: &Named) -> Result<Choice, String> {
+pub(super) fn alternatives(text: &str, named: &NamedChoices) -> Result<Choice, String> {
     let mut parser = PhraseParser::new(text, named);
     let found = parser.alternatives(0)?;
     parser.end()?;
     Ok(found.into())
 }
 
-fn parse(text: &str, named: &Named) -> Result<Vec<PhrasePiece>, String> {
+fn parse(text: &str, named: &NamedChoices) -> Result<Vec<PhrasePiece>, String> {
     let mut parser = PhraseParser::new(text, named);
     let pieces = parser.sequence(0)?;
     parser.end()?;
@@ -178,11 +178,11 @@ fn parse(text: &str, named: &Named) -> Result<Vec<PhrasePiece>, String> {
 
 struct PhraseParser<'a> {
     rest: &'a str,
-    named: &'a Named,
+    named: &'a NamedChoices,
 }
 
 impl<'a> PhraseParser<'a> {
-    fn new(text: &'a str, named: &'a Named) -> Self {
+    fn new(text: &'a str, named: &'a NamedChoices) -> Self {
         Self {
             rest: text.trim(),
             named,
@@ -309,13 +309,13 @@ impl PhrasePosition {
 }
 
 /// Where in a text the words with a name end, by their address and where they begin.
-type Known = HashMap<(*const Alternative, PhrasePosition), Rc<[PhrasePosition]>>;
+type MatchCache = HashMap<(*const Alternative, PhrasePosition), Rc<[PhrasePosition]>>;
 
 /// Looks for the phrases of one language in a text.
 pub(super) struct PhraseSearch<'a> {
     pub(super) text: &'a Letters,
     has_blanks: bool,
-    known: RefCell<Known>,
+    known: RefCell<MatchCache>,
 }
 
 impl<'a> PhraseSearch<'a> {

@@ -2,6 +2,7 @@
 
 mod cards;
 mod cast;
+mod context;
 mod crisis;
 mod dialects;
 mod document;
@@ -19,10 +20,10 @@ mod words;
 use crate::world::file::WorldFile;
 use crate::world::{DialectKind, DialectSpec, World};
 pub use cards::CardReaders;
+use context::CheckContext;
 use document::Document;
 use findings::Findings;
-pub use form::{LocatedFile, schema_of, suggest};
-use meaning::CheckContext;
+pub use form::{LocatedFile, schema_of};
 use shape::Extent;
 use std::fmt;
 

@@ -4,11 +4,14 @@
 //! Everything has a default, also what the schema requires: a file is checked against the schema
 //! first, and what is wrong in it is left out, so that the rest can be read and checked as well.
 
+use super::llm::OnFailure;
 use super::{
-    Access, DialectKind, ExchangeKind, InboxKind, Llm, Stage, Topic, TriggerStart, WhenWatched,
+    Access, DialectKind, ExchangeKind, InboxKind, Llm, Topic, TriggerStart, WhenWatched, WorldStage,
 };
+use crate::card::Style;
+use crate::name::NAME_CHARS_MAX;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -16,8 +19,6 @@ use std::collections::BTreeMap;
 pub const CHARACTERS_MAX: usize = 100_000;
 /// Most places.
 pub const PLACES_MAX: usize = 1_000;
-/// Longest name of a character, place or dialect, in characters.
-pub const NAME_CHARS_MAX: usize = 60;
 /// Name of the dialect that a world without any speaks.
 pub const DEFAULT_DIALECT: &str = "small-talk";
 /// Largest file of a dialect, in bytes.
@@ -92,8 +93,8 @@ pub struct WorldTable {
     pub guests: bool,
     /// How the page draws the world: "table", "map", "nest", "street" (of posts) or "wall" (of portraits).
     /// Default: what fits its mechanics.
-    #[schemars(with = "Stage")]
-    pub stage: Option<Stage>,
+    #[schemars(with = "WorldStage")]
+    pub stage: Option<WorldStage>,
     /// A directory with pictures of the cast, each named by a slug (ross.svg; or .png, .jpg, .webp) and at most
     /// 1 MiB: a path relative to this file, inside its directory. Who has none there gets a drawn one.
     #[schemars(with = "String", length(min = 1, max = 1000))]
@@ -187,16 +188,6 @@ pub enum PeopleMemory {
     Always,
     /// Within one talk.
     Session,
-}
-
-/// How a language model writes for a character in talks with people.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum Style {
-    /// One line of spoken words.
-    Line,
-    /// As the character's author wants it: paragraphs, *actions*, any length.
-    Roleplay,
 }
 
 impl Default for MemoryTable {
@@ -372,17 +363,6 @@ pub struct PlaceTable {
     /// there first, and on from there. Only those go there for its own sake who like something about it.
     #[schemars(with = "String")]
     pub via: Option<String>,
-}
-
-/// What to do when the language model fails.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
-#[serde(rename_all = "lowercase")]
-pub enum OnFailure {
-    /// The dialect's fallback speaks.
-    #[default]
-    Fallback,
-    /// The line waits until the model answers again.
-    Wait,
 }
 
 /// [llm]: the language model behind dialects of kind "llm".

@@ -1,7 +1,8 @@
 //! What a world says about the language model behind its dialects of kind `llm`.
 
 use super::World;
-use super::file::OnFailure;
+use schemars::JsonSchema;
+use serde::Deserialize;
 use std::collections::BTreeSet;
 
 /// Tokens that a prompt has at most where the world doesn't say.
@@ -11,6 +12,17 @@ const CONTEXT_TOKENS_DEFAULT: u32 = 4_096;
 const REPLY_TOKENS_DEFAULT: u32 = 1_024;
 /// Characters that a line has at most where the world doesn't say.
 const LINE_CHARS_DEFAULT: u32 = 400;
+
+/// What to do when the language model fails.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum OnFailure {
+    /// The dialect's fallback speaks.
+    #[default]
+    Fallback,
+    /// The line waits until the model answers again.
+    Wait,
+}
 
 /// The language model of a world, and its limits.
 #[derive(Debug, Clone, PartialEq, Eq)]

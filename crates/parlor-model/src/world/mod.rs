@@ -2,12 +2,12 @@
 //! rest of Parlor works with; [`file`] is the form that people write.
 
 mod bots;
+mod cards;
 pub mod check;
 pub mod file;
 mod index;
 mod llm;
 mod newcomers;
-mod pace;
 mod place;
 mod remarks;
 mod route;
@@ -15,20 +15,20 @@ mod schedule;
 mod taken;
 mod visiting;
 
-pub use file::{OnFailure, PeopleMemory, Style};
-pub use llm::Llm;
-pub use pace::{InvalidPace, Pace};
+pub use crate::card::Style;
+pub use crate::pace::{InvalidPace, Pace};
+pub use file::PeopleMemory;
+pub use llm::{Llm, OnFailure};
 pub use place::Place;
 pub use route::{Binding, ExchangeKind, InboxKind, Routing, Template, TemplateError, Topology};
 pub use schedule::{DEFAULT_BATCH, Schedule};
 pub use taken::{Objection, TakenNames};
-pub use visiting::{Face, Stage, Visiting, WhenWatched};
+pub use visiting::{Face, Visiting, WhenWatched, WorldStage};
 
 use crate::card::{Card, Visibility};
 use crate::crisis::CrisisHelp;
 use crate::injected_fault::InjectedFault;
 use crate::name::{Name, Slug};
-use crate::prompt::Setting;
 use chrono::{DateTime, Utc};
 use index::CastIndex;
 use serde::{Deserialize, Serialize};
@@ -517,4 +517,15 @@ impl World {
         }
         topology
     }
+}
+
+/// The world that a line is said in.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Setting {
+    /// Its slug.
+    pub world: String,
+    /// Its name for people.
+    pub title: String,
+    /// One sentence about it.
+    pub about: String,
 }

@@ -124,13 +124,6 @@ impl World {
             None => self.routing.of_place(&self.name, place).0,
         }
     }
-
-    /// The place whose inbox this is.
-    #[must_use]
-    pub fn place_of_inbox(&self, inbox: &str) -> Option<&Arc<Place>> {
-        let mut places = self.places.iter();
-        places.find(|place| self.inbox_of_place(place) == inbox)
-    }
 }
 
 impl super::Routing {

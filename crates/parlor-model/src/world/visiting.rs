@@ -12,7 +12,7 @@ use std::sync::Arc;
 #[derive(Debug, Clone, Default)]
 pub struct Visiting {
     /// The stage that its file names; `None`: the one that fits its mechanics.
-    pub stage: Option<Stage>,
+    pub stage: Option<WorldStage>,
     /// Whether the first lines of a talk need no account.
     pub guests: bool,
     /// What happens while somebody looks and nobody talks.
@@ -24,7 +24,8 @@ pub struct Visiting {
 /// How the page draws a world.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
-pub enum Stage {
+#[schemars(rename = "Stage")]
+pub enum WorldStage {
     /// Everybody sits around a table.
     Table,
     /// Places, and the ways between them.

@@ -176,7 +176,7 @@ impl WriteResult {
 }
 
 /// The statements of a step, prepared once for all steps of a batch.
-struct Statements<'c> {
+struct CommitStatements<'c> {
     find: CachedStatement<'c>,
     advance: CachedStatement<'c>,
     message: CachedStatement<'c>,
@@ -184,7 +184,7 @@ struct Statements<'c> {
     clear: CachedStatement<'c>,
 }
 
-impl<'c> Statements<'c> {
+impl<'c> CommitStatements<'c> {
     fn prepare(conn: &'c Connection) -> Result<Self> {
         Ok(Self {
             find: conn.prepare_cached(FIND)?,
@@ -216,7 +216,7 @@ impl<'c> Statements<'c> {
 
 /// Writes a batch: what became of each step.
 pub(crate) fn commit(tx: &mut Tx<'_>, steps: &[EncodedStep]) -> Result<WriteResult> {
-    let mut statements = Statements::prepare(tx.conn)?;
+    let mut statements = CommitStatements::prepare(tx.conn)?;
     let mut lines = Vec::new();
     let mut outcomes = Vec::with_capacity(steps.len());
     for (n, step) in steps.iter().enumerate() {
@@ -227,7 +227,7 @@ pub(crate) fn commit(tx: &mut Tx<'_>, steps: &[EncodedStep]) -> Result<WriteResu
 
 fn write_step(
     tx: &mut Tx<'_>,
-    statements: &mut Statements<'_>,
+    statements: &mut CommitStatements<'_>,
     (n, step): (usize, &EncodedStep),
     lines: &mut Vec<MessagePosition>,
 ) -> Result<CommitOutcome> {
@@ -315,7 +315,11 @@ enum Pass {
 }
 
 /// `None` when the guard does not hold.
-fn check(statements: &mut Statements<'_>, tx: &Tx<'_>, step: &EncodedStep) -> Result<Option<Pass>> {
+fn check(
+    statements: &mut CommitStatements<'_>,
+    tx: &Tx<'_>,
+    step: &EncodedStep,
+) -> Result<Option<Pass>> {
     match step.guard {
         Guard::None => Ok(Some(Pass::Free)),
         Guard::Open => {
@@ -438,7 +442,7 @@ pub(crate) fn happen(
 /// Gives the order and the position that the message got; `None` when it is there already.
 fn say(
     tx: &mut Tx<'_>,
-    statements: &mut Statements<'_>,
+    statements: &mut CommitStatements<'_>,
     step: &EncodedStep,
     said: &EncodedMessage,
     pass: Pass,
@@ -499,11 +503,15 @@ fn say(
 
 /// Puts a row into the outbox, in hand or parked as it says.
 pub(crate) fn send_one(tx: &mut Tx<'_>, sending: &EncodedRow) -> Result<()> {
-    let mut statements = Statements::prepare(tx.conn)?;
+    let mut statements = CommitStatements::prepare(tx.conn)?;
     send(tx, &mut statements, sending)
 }
 
-fn send(tx: &mut Tx<'_>, statements: &mut Statements<'_>, sending: &EncodedRow) -> Result<()> {
+fn send(
+    tx: &mut Tx<'_>,
+    statements: &mut CommitStatements<'_>,
+    sending: &EncodedRow,
+) -> Result<()> {
     keep_row(tx, &mut statements.sending, sending)
 }
 

@@ -2,7 +2,7 @@
 
 use crate::transfer::copy_text;
 use parlor_model::session::character_id;
-use parlor_model::{Slug, envelope, redelivery};
+use parlor_model::{Slug, envelope};
 use rusqlite::functions::FunctionFlags;
 use rusqlite::types::{Value, ValueRef};
 use rusqlite::{Connection, Error};
@@ -30,7 +30,7 @@ const WORDS: [(&str, &[&str]); 9] = [
             envelope::TYPE_OPENING,
             envelope::TYPE_SAID,
             envelope::TYPE_OVERHEARD,
-            redelivery::TYPE_AGAIN,
+            envelope::TYPE_AGAIN,
             envelope::TYPE_WROTE,
             envelope::TYPE_ANSWERED,
             envelope::TYPE_ARRIVAL,

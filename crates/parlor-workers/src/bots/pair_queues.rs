@@ -9,7 +9,7 @@ use crate::step::StepRunner;
 use crate::worker::cast::group_of;
 use crate::worker::character::{CharacterOptions, CharacterRole, Concurrency, Handling};
 use parlor_model::Name;
-use parlor_model::world::{InboxKind, Topology};
+use parlor_model::world::InboxKind;
 use parlor_model::{ConversationKind, ConversationStatus, Origin, Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
@@ -17,7 +17,6 @@ use parlor_ports::store::ConversationFilter;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
@@ -27,32 +26,6 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 const YOUNG: Duration = Duration::from_secs(2);
 /// Conversations read in one go.
 const CONVERSATIONS_AT_ONCE: u32 = 200;
-
-/// The inboxes of conversations that somebody in this process listens to.
-#[derive(Debug, Default)]
-pub(crate) struct ServedInboxes(Mutex<HashSet<String>>);
-
-impl ServedInboxes {
-    pub(crate) async fn has(&self, inbox: &str) -> bool {
-        self.0.lock().await.contains(inbox)
-    }
-
-    /// Makes inboxes, waits for `send`, and leaves them to those who listen there.
-    pub(crate) async fn lend<T>(
-        &self,
-        bus: &Arc<dyn Bus>,
-        topology: &Topology,
-        send: impl Future<Output = T>,
-    ) -> PortResult<T> {
-        let served = self.0.lock().await;
-        bus.declare(topology).await?;
-        let sent = send.await;
-        let inboxes = topology.inboxes.iter().map(|binding| &binding.inbox);
-        let strange = inboxes.filter(|inbox| !served.contains(*inbox));
-        bus.forget(&topology.world, &strange.cloned().collect::<Vec<_>>());
-        Ok(sent)
-    }
-}
 
 /// What listens to the inboxes of some bots' conversations.
 pub(crate) struct Listeners {

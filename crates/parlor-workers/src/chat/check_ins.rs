@@ -4,7 +4,7 @@
 //! was due: whoever is killed in between, and however many look at once, there is one line.
 
 use super::events::Asking;
-use super::service::ChatParts;
+use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
 use parlor_model::check_in::LATE_MAX;
 use parlor_model::{

@@ -14,6 +14,7 @@ use parlor_engine::{Scene, mood};
 use parlor_model::Name;
 use parlor_model::card::{MacroValues, lore};
 use parlor_model::nameless::{NAMELESS, said_to};
+use parlor_model::prompt::lore_for;
 use parlor_model::recall::Reminder;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
@@ -176,7 +177,7 @@ impl CharacterCompletion for CompletionService {
         prompt.to = vec![NAMELESS.into()];
         prompt.crisis = Crisis::Unspoken;
         prompt.chat = Some(Box::default());
-        prompt.lore = lore::of_prompt(&prompt);
+        prompt.lore = lore_for(&prompt);
         let prepared = PreparedAnswer { runtime, prompt };
         prepared.model()?.persona_overflow(&prepared.prompt).await
     }
@@ -428,7 +429,7 @@ impl<'a> CompletionContext<'a> {
             // Nobody is met with a mood then.
             (prompt.mood, prompt.bond) = (None, None);
         }
-        prompt.lore = lore::of_prompt(&prompt);
+        prompt.lore = lore_for(&prompt);
         prompt
     }
 

@@ -3,7 +3,7 @@
 
 use super::check_ins;
 use super::pace::{APART, GATHER};
-use super::service::ChatParts;
+use super::parts::ChatParts;
 use super::writer::{keep, pass_on};
 use crate::step::spans::{CommitTiming, StepSpans};
 use crate::worker::character::{Concurrency, Lane};

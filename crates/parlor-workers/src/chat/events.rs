@@ -1,6 +1,6 @@
 //! What the parts of a chat send each other, apart from lines: tasks for a character, and notices for who is there.
 
-use super::service::ChatParts;
+use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
 use parlor_model::session::character_id;
 use parlor_model::trace::SpanContext;

@@ -28,6 +28,7 @@ mod events;
 pub(crate) mod guests;
 pub mod hub;
 mod pace;
+mod parts;
 pub(crate) mod quota;
 pub mod responder;
 pub mod service;
@@ -35,5 +36,6 @@ mod writer;
 
 pub use dispatcher::{DispatcherOptions, DispatcherRole};
 pub use hub::{Hub, LocalCourier};
+pub use parts::ChatParts;
 pub use responder::{ResponderOptions, ResponderWorker};
-pub use service::{ChatOptions, ChatParts, ChatService};
+pub use service::{ChatOptions, ChatService};

@@ -16,7 +16,7 @@ mod writing;
 use self::answer::Responder;
 use self::memory::Rememberer;
 use super::pace::{APART, GATHER};
-use super::service::ChatParts;
+use super::parts::ChatParts;
 use crate::chat::completion::CompletionService;
 use crate::step::PreparedStep;
 use crate::worker::character::{Concurrency, Lane};

@@ -5,11 +5,9 @@ mod commands;
 
 use super::events::Asking;
 use super::guests;
-use super::hub::Hub;
+use super::parts::ChatParts;
 use super::quota::LineQuota;
 use super::writer::{MessageWriter, WriterHandle};
-use crate::relay::RelayHandle;
-use crate::step::StepRunner;
 use crate::step::root_span::RootSpan;
 use async_trait::async_trait;
 use chrono::TimeDelta;
@@ -19,10 +17,9 @@ use parlor_model::{
     SessionLine, Slug, SpeakerRole, World,
 };
 use parlor_ports::PortResult;
-use parlor_ports::cache::{Cache, SessionHolder};
 use parlor_ports::chat::{
-    Chat, ChatError, CommandResult, Courier, JoinRequest, JoinResult, SessionChoice,
-    SessionCommand, SessionNotice, SessionPush, SessionSlot, Visitor,
+    Chat, ChatError, CommandResult, JoinRequest, JoinResult, SessionChoice, SessionCommand,
+    SessionNotice, SessionPush, SessionSlot, Visitor,
 };
 use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
@@ -72,23 +69,6 @@ impl Default for ChatOptions {
             lines_per_minute_max: 120,
         }
     }
-}
-
-/// What a room works with.
-#[derive(Clone)]
-pub struct ChatParts {
-    /// The worlds, the store, the clock.
-    pub runner: Arc<StepRunner>,
-    /// Sends what tells of lines.
-    pub relay: RelayHandle,
-    /// Makes it quick.
-    pub cache: Arc<dyn Cache>,
-    /// Who is here.
-    pub hub: Arc<Hub>,
-    /// This process, for others.
-    pub here: SessionHolder,
-    /// Carries news to other processes.
-    pub courier: Arc<dyn Courier>,
 }
 
 /// The service.
@@ -436,7 +416,7 @@ impl Chat for ChatService {
 
     async fn look_for_newcomers(&self) {
         for world in self.parts.runner.worlds().all().iter() {
-            if world.routing.answers.is_some() {
+            if world.has_chat() {
                 self.parts.runner.look_for_newcomers(&world.name).await;
             }
         }

@@ -1,7 +1,7 @@
 //! Writes what people say, in natural batches, and tells everybody who should know: those in the
 //! session, the cache, the responder.
 
-use super::service::ChatParts;
+use super::parts::ChatParts;
 use crate::retry::Backoff;
 use futures::future::join_all;
 use parlor_model::{ConversationId, OutboxRow, SessionLine};
@@ -42,11 +42,11 @@ const AGAIN_MAX: usize = 10_000;
 /// How long lines wait that the bus did not take.
 const AGAIN_AFTER: Duration = Duration::from_millis(100);
 
-type Reply = oneshot::Sender<PortResult<Option<SessionLine>>>;
+type WriteReply = oneshot::Sender<PortResult<Option<SessionLine>>>;
 
 /// Has lines written. Cheap to clone.
 #[derive(Clone)]
-pub(super) struct WriterHandle(mpsc::Sender<(NewLine, Reply)>);
+pub(super) struct WriterHandle(mpsc::Sender<(NewLine, WriteReply)>);
 
 impl WriterHandle {
     /// Writes a line; it is on disk when this returns. `None`: its session is gone.
@@ -62,7 +62,7 @@ impl WriterHandle {
 /// The service behind the writer.
 pub(super) struct MessageWriter {
     parts: ChatParts,
-    waiting: mpsc::Receiver<(NewLine, Reply)>,
+    waiting: mpsc::Receiver<(NewLine, WriteReply)>,
 }
 
 impl MessageWriter {
@@ -111,7 +111,7 @@ impl MessageWriter {
 /// Writes a batch, and tells those of this process who are in the sessions.
 async fn write(
     parts: &ChatParts,
-    batch: Vec<(NewLine, Reply)>,
+    batch: Vec<(NewLine, WriteReply)>,
 ) -> Vec<(ConversationId, AppendResult)> {
     let (lines, replies): (Vec<_>, Vec<_>) = batch.into_iter().unzip();
     let sessions: Vec<_> = lines.iter().map(|line| line.session).collect();

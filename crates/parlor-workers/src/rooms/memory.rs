@@ -3,7 +3,7 @@
 //!
 //! A line of another room comes to mind only where every person who listens has heard it, or is whom it is about.
 
-use super::prompt::TurnContext;
+use super::turn::TurnContext;
 use parlor_model::past_talks::PastTalks;
 use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::world::PeopleMemory;

@@ -16,6 +16,7 @@ mod prompt;
 mod service;
 mod speaker;
 mod table;
+mod turn;
 mod watch;
 
 use crate::chat::ChatOptions;

@@ -1,13 +1,14 @@
 //! What a character speaks from in a room: lines that have its seat in their audience, and nothing else.
 
+use super::turn::TurnContext;
 use super::{RoomHost, memory};
 use crate::chat::completion::{PreparedAnswer, chat_model};
 use crate::step::WorldRuntime;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::rooms::RoomRules;
-use parlor_model::card::lore;
+use parlor_model::prompt::lore_for;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
-use parlor_model::{Character, Crisis, Dice, Name, Prompt, Purpose, Quote, World};
+use parlor_model::{Crisis, Dice, Name, Prompt, Purpose, Quote, World};
 use parlor_ports::PortResult;
 use parlor_ports::completion::{CompletionRequest, HistoryLine, HistorySpeaker};
 use parlor_ports::room_store::RoomLineFilter;
@@ -19,18 +20,6 @@ const MODEL_LINES_MAX: u32 = 2_000;
 const BLOCK_LINES: u32 = 100;
 /// What a scripted dialect has in mind, at least.
 const SCRIPTED_LINES_MIN: u32 = 10;
-
-/// One turn, with what it is taken from.
-pub(super) struct TurnContext<'a> {
-    pub(super) room: &'a Room,
-    pub(super) turn: &'a RoomTurn,
-    pub(super) speaker: &'a RoomMember,
-    pub(super) me: Arc<Character>,
-    /// The line that is answered or passed on.
-    pub(super) cause: RoomLine,
-    /// The people who will hear it.
-    pub(super) people: Vec<&'a RoomMember>,
-}
 
 impl RoomHost {
     /// The prompt of a turn; `None` where it can never be taken, because somebody or something in it is gone.
@@ -126,39 +115,7 @@ impl RoomHost {
     }
 }
 
-impl<'a> TurnContext<'a> {
-    fn of(
-        runtime: &WorldRuntime,
-        room: &'a Room,
-        turn: &'a RoomTurn,
-        cause: RoomLine,
-    ) -> Option<Self> {
-        let speaker = room.member(turn.speaker)?;
-        room.member(turn.asker)?;
-        let mut me = runtime.engine.rooms()?.character(room, speaker)?.clone();
-        if me.name != speaker.name {
-            Arc::make_mut(&mut me).name = speaker.name.clone();
-        }
-        let audience = RoomRules::audience(room, turn)
-            .into_iter()
-            .filter_map(|seat| room.member(seat));
-        let people = audience.filter(|member| member.is_person()).collect();
-        let context = Self {
-            room,
-            turn,
-            speaker,
-            me,
-            cause,
-            people,
-        };
-        context.is_own_memory(&context.cause).then_some(context)
-    }
-
-    /// False for what is deleted, and what somebody heard who had the character's slug before.
-    pub(super) fn is_own_memory(&self, line: &RoomLine) -> bool {
-        !line.changes.deleted && self.me.since.is_none_or(|since| since <= line.at)
-    }
-
+impl TurnContext<'_> {
     fn request(&self, history: &[RoomLine], has_model: bool) -> CompletionRequest {
         let room = self.room;
         let line = |line: &RoomLine| {
@@ -249,7 +206,7 @@ impl<'a> TurnContext<'a> {
                 Dice::new(engine.seed(), turn.id.0),
             )
         };
-        prompt.lore = lore::of_prompt(&prompt);
+        prompt.lore = lore_for(&prompt);
         prompt
     }
 }

@@ -23,7 +23,7 @@ use self::speak::DialectMeters;
 use self::timing::{BatchTimer, EventTimer};
 use self::travel::{ArrivalStep, PendingDecision, is_arrival};
 use crate::activity::ActivityLog;
-use crate::bots::pair_queues::ServedInboxes;
+use crate::served_inboxes::ServedInboxes;
 use crate::traffic::Traffic;
 use chrono::{DateTime, Utc};
 use futures::future::join_all;

@@ -4,7 +4,7 @@
 //! What is remembered only proposes. A move is written under its guard, which asks the store; where that says
 //! otherwise, and wherever an arrival would end without a move, the place is read again.
 
-use super::reservations::Reservations;
+use super::reservations::{PlaceKey, Reservations};
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
 use parlor_model::travel::{HERE_MAX, Occupant, PlaceRecord};
@@ -16,9 +16,6 @@ use tokio::sync::OwnedMutexGuard;
 
 /// A place is read again after so long: a pause, a pace and people who came by another way are noticed then.
 const TRUSTED: TimeDelta = TimeDelta::milliseconds(200);
-
-/// A world and one of its places.
-pub(super) type PlaceKey = (Slug, Slug);
 
 /// All rooms that this process has looked into.
 #[derive(Default)]

@@ -1,7 +1,6 @@
 //! People who are spoken for: whom the models of this process are choosing from at the moment, or who leave
 //! with a move that is being written. So nobody at the same place sends the same people on.
 
-use super::place_cache::PlaceKey;
 use parking_lot::Mutex;
 use parlor_model::Slug;
 use parlor_model::travel::{Occupant, PlaceRecord};
@@ -10,6 +9,9 @@ use std::sync::Arc;
 
 /// World, place, character.
 type Offered = (Slug, Slug, Slug);
+
+/// A world and one of its places.
+pub(super) type PlaceKey = (Slug, Slug);
 
 /// Everybody who is spoken for.
 #[derive(Clone, Default)]

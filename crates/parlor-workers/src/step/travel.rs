@@ -2,8 +2,8 @@
 //! (another process, a person), it is looked at again.
 
 use super::decide::refuse;
-use super::place_cache::{Arrival, CachedPlace, PlaceKey};
-use super::reservations::Reservation;
+use super::place_cache::{Arrival, CachedPlace};
+use super::reservations::{PlaceKey, Reservation};
 use super::spans::StepSpans;
 use super::{
     BatchItem, DeferredStep, DeferredWork, PendingResult, PreparedStep, Progress, RunningWorld,

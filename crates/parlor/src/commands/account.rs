@@ -2,6 +2,7 @@
 
 use crate::ExitStatus;
 use crate::config::Config;
+use crate::ids::random_id;
 use crate::output::say;
 use crate::render::{Terminal, plain};
 use crate::server::{resolve, wiring};
@@ -123,7 +124,7 @@ async fn create(
     let password = read_password(&username)?;
     let hash = hash(password).await?;
     let account = Account {
-        id: AccountId(wiring::random_id()),
+        id: AccountId(random_id()),
         username,
         name,
         role: if admin {
@@ -147,7 +148,7 @@ async fn create(
 
 async fn invite(store: &dyn Store, count: u32, expires: TimeDelta) -> anyhow::Result<()> {
     for _ in 0..count {
-        let code = wiring::random_id().simple().to_string();
+        let code = random_id().simple().to_string();
         store
             .add_invitation(&invitations::digest(&code), SystemClock.now() + expires)
             .await?;

@@ -8,7 +8,7 @@ mod roles;
 use crate::config::Config;
 use crate::output::say;
 use crate::render::Terminal;
-use crate::server::{chat, resolve};
+use crate::server::resolve;
 use crate::{ExitStatus, worlds};
 use parlor_model::world::InboxKind;
 use parlor_model::{Clock, SystemClock, World};
@@ -381,7 +381,7 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
 
 /// How those are started who read the inboxes of a world.
 fn readers(world: &World) -> String {
-    let roles = if chat::is_for_people(world) {
+    let roles = if world.has_chat() {
         "mind` and `parlor run dispatcher"
     } else if world.routing.inbox == InboxKind::Place {
         "place"

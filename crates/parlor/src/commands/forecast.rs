@@ -9,6 +9,7 @@ mod reckoning;
 
 use super::bar;
 use crate::config::{Config, Settings};
+use crate::ids::random_id;
 use crate::output::say;
 use crate::server::{resolve, wiring};
 use crate::{ExitStatus, topics, worlds};
@@ -103,7 +104,7 @@ struct Scratch(PathBuf);
 
 impl Scratch {
     fn new() -> anyhow::Result<Self> {
-        let name = format!("parlor-forecast-{}", wiring::random_id());
+        let name = format!("parlor-forecast-{}", random_id());
         let dir = std::env::temp_dir().join(name);
         std::fs::create_dir(&dir)
             .with_context(|| format!("'{}' can't be made: set TMPDIR", dir.display()))?;
@@ -181,7 +182,7 @@ impl Play<'_> {
         let options = ScheduleOptions {
             schedule: Some(schedule.clone()),
             seed: self.seed,
-            holder: wiring::random_id(),
+            holder: random_id(),
             source: self.source(),
             work: GenerationOptions {
                 workers: 1,

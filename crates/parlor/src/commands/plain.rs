@@ -1,11 +1,9 @@
 //! `schema`, `openapi`, `new`, `completions`: need no settings and no server.
 
 use crate::args::SchemaKind;
-use crate::cli::Cli;
 use crate::output::say;
-use crate::{ExitStatus, worlds};
+use crate::{ExitStatus, bundled, worlds};
 use anyhow::{Context, bail};
-use clap::CommandFactory;
 use parlor_model::Slug;
 use parlor_model::world::check;
 use std::io::Write;
@@ -42,7 +40,7 @@ pub(crate) fn new(name: &str, for_chat: bool, force: bool) -> anyhow::Result<Exi
     } else {
         "new.toml.template"
     };
-    let template = worlds::bundled(template).context("the template is in the program")?;
+    let template = bundled::text(template).context("the template is in the program")?;
     let title = if slug.as_str() == name {
         title_of(name)
     } else {
@@ -97,9 +95,12 @@ fn title_of(slug: &str) -> String {
 }
 
 /// Prints a completion script.
-pub(crate) fn completions(shell: clap_complete::Shell) -> anyhow::Result<ExitStatus> {
+pub(crate) fn completions(
+    shell: clap_complete::Shell,
+    mut command: clap::Command,
+) -> anyhow::Result<ExitStatus> {
     let mut script = Vec::new();
-    clap_complete::generate(shell, &mut Cli::command(), "parlor", &mut script);
+    clap_complete::generate(shell, &mut command, "parlor", &mut script);
     std::io::stdout().lock().write_all(&script)?;
     Ok(ExitStatus::Well)
 }

@@ -132,7 +132,7 @@ async fn start(
     let (mut trigger, mut sign_in, mut chat_endpoint) = (None, None, None);
     match args.role {
         RoleName::Gateway | RoleName::Characters => {
-            let for_people = worlds.iter().any(|world| chat::is_for_people(world));
+            let for_people = worlds.iter().any(|world| world.has_chat());
             // Who deletes what they said does it here, and whoever holds the session is told.
             let room = (for_people && args.role == RoleName::Gateway).then(|| {
                 let parts = outside(&runner, &relay_handle, &cache);
@@ -164,7 +164,7 @@ async fn start(
         }
         RoleName::Character => {
             for world in &worlds {
-                if chat::is_for_people(world) {
+                if world.has_chat() {
                     bail!(
                         "the characters of '{}' answer people: run its mind and its dispatcher",
                         world.name
@@ -241,7 +241,7 @@ async fn start(
             if args.role == RoleName::Dispatcher {
                 chat::webhooks(lifecycle, &runner);
             }
-            for world in worlds.iter().filter(|world| chat::is_for_people(world)) {
+            for world in worlds.iter().filter(|world| world.has_chat()) {
                 if args.role == RoleName::Mind {
                     chat::responder(lifecycle, &settings, world, &parts, &bus);
                 } else {

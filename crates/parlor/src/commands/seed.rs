@@ -1,6 +1,7 @@
 //! `parlor seed`: makes people with companions, for trials. Nobody can sign in as one of them.
 
 use crate::config::Config;
+use crate::ids::random_id;
 use crate::output::say;
 use crate::server::{resolve, wiring};
 use crate::{ExitStatus, worlds};
@@ -59,7 +60,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
             .give_companions(&world.name, account.id, &companions, SystemClock.now())
             .await?;
         if args.coins > 0 {
-            let key = format!("seed {}", wiring::random_id());
+            let key = format!("seed {}", random_id());
             let coins = i64::from(args.coins);
             store
                 .pay(account.id, coins, &key, SystemClock.now())

@@ -97,7 +97,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     }
     let indexer = Indexer::new(store.clone(), clock.clone());
     lifecycle.helper(indexer.run(lifecycle.shutdown.clone()));
-    let for_people = worlds.iter().any(|world| chat::is_for_people(world));
+    let for_people = worlds.iter().any(|world| world.has_chat());
     if for_people {
         chat::webhooks(&lifecycle, &runner);
     }
@@ -125,7 +125,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         },
     )?;
     for world in &worlds {
-        if let (true, Some(parts)) = (chat::is_for_people(world), &talk) {
+        if let (true, Some(parts)) = (world.has_chat(), &talk) {
             chat::responder(&lifecycle, &settings, world, parts, &bus);
             chat::dispatcher(&lifecycle, &settings, world, parts, &bus);
             continue;
@@ -227,7 +227,7 @@ fn banner(
             "  seed       {seed}   (the same dice again: --seed {seed})"
         ))?;
         say(&format!("  next       {}", starts.in_words(world)))?;
-        if chat::is_for_people(world) {
+        if world.has_chat() {
             say(&format!(
                 "  sign up    curl -X POST http://{address}/register -H 'content-type: application/json' \\"
             ))?;

@@ -1,6 +1,7 @@
 //! `parlor webhook`: addresses that are told what happens in people's talks. Works beside a running server.
 
 use crate::config::{Config, redact};
+use crate::ids::random_id;
 use crate::output::say;
 use crate::server::{resolve, wiring};
 use crate::{ExitStatus, known_world};
@@ -71,10 +72,7 @@ async fn add(
     let world = match world {
         Some(name) => {
             let known = known_world::find(store, &name).await?;
-            if known
-                .file
-                .is_some_and(|world| world.routing.answers.is_none())
-            {
+            if known.file.is_some_and(|world| !world.has_chat()) {
                 bail!(
                     "webhooks tell of people's talks, and nobody talks with the characters of '{}': \
                      GET /api/events follows what those say to each other",
@@ -88,7 +86,7 @@ async fn add(
     let mut secret = vec![0; SECRET_BYTES];
     getrandom::fill(&mut secret).context("the system gives no random bytes")?;
     let webhook = Webhook {
-        id: wiring::random_id(),
+        id: random_id(),
         url,
         secret,
         world,

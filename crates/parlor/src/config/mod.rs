@@ -10,7 +10,7 @@ mod urls;
 use self::people::IssuerSettings;
 pub(crate) use self::redact::redact;
 use self::urls::{SERVERS, password, with_password, without_driver};
-use crate::args::{LogFormat, Ops, SettingsArgs};
+use crate::args::{LogFormat, OpsSetting, SettingsArgs};
 use crate::config::bus_prefix::BusPrefix;
 use anyhow::Context;
 use figment::providers::{Format, Serialized};
@@ -68,6 +68,9 @@ const PASSWORDS: [(&str, &str); 3] = [
     ("cache", "PARLOR_CACHE_PASSWORD"),
     ("store", "PARLOR_STORE_PASSWORD"),
 ];
+
+/// The value of `llm` that leaves the choice to the keys that are there.
+pub(crate) const AUTO: &str = "auto";
 
 /// The settings in force.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -129,7 +132,7 @@ pub(crate) struct Settings {
     /// Whether the web page is served beside the API.
     pub(crate) web: bool,
     /// Who may stop and start roles, replay and drop dead letters.
-    pub(crate) ops: Ops,
+    pub(crate) ops: OpsSetting,
     /// Who may make an account for themselves.
     pub(crate) sign_up: SignUp,
     /// Whether the first lines of a talk need no account; overrides the worlds' own.
@@ -388,7 +391,7 @@ impl Settings {
             bus_prefix: BusPrefix::default(),
             store: "sqlite".into(),
             cache: "memory".into(),
-            llm: crate::server::models::AUTO.into(),
+            llm: AUTO.into(),
             llm_timeout: Pace::new(llm.timeout),
             llm_attempts_max: llm.attempts_max,
             llm_concurrency_max: llm.concurrency_max,
@@ -407,7 +410,7 @@ impl Settings {
             allowed_hosts: Vec::new(),
             allowed_origins: Vec::new(),
             trusted_proxies: Vec::new(),
-            ops: Ops::Loopback,
+            ops: OpsSetting::Loopback,
             sign_up: SignUp::Open,
             guests: None,
             when_watched: None,

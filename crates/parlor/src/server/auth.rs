@@ -1,7 +1,7 @@
 //! Where people sign in: here, or at the roles to which a gateway forwards.
 
-use super::wiring::random_id;
 use crate::config::Settings;
+use crate::ids::random_id;
 use anyhow::Context;
 use parlor_gateway::auth::{Proxies, SigningKey};
 use parlor_gateway::{Auth, AuthMode, AuthService, HttpProxy, Upstreams, WebSocketProxy};

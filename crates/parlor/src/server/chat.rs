@@ -1,8 +1,8 @@
 //! People talk with characters: puts the parts of it together.
 
 use crate::config::Settings;
+use crate::ids::random_id;
 use crate::server::lifecycle::Lifecycle;
-use crate::server::wiring;
 use crate::server::workers::load;
 use parlor_gateway::webhooks::WebhookSender;
 use parlor_model::World;
@@ -18,11 +18,6 @@ use parlor_workers::rooms::RoomService;
 use parlor_workers::{RelayHandle, StepRunner};
 use std::sync::Arc;
 
-/// True for a world whose characters people talk with.
-pub(crate) fn is_for_people(world: &World) -> bool {
-    world.routing.answers.is_some()
-}
-
 /// What the parts share. `address`: where this process is told what is new; `others` tells other
 /// processes.
 pub(crate) fn parts(
@@ -34,7 +29,7 @@ pub(crate) fn parts(
 ) -> ChatParts {
     let hub = Arc::new(Hub::default());
     let here = SessionHolder {
-        instance: wiring::random_id(),
+        instance: random_id(),
         address,
     };
     let courier = LocalCourier {
@@ -76,7 +71,7 @@ pub(crate) fn rooms(
         runner.clone(),
         cache.clone(),
         options(settings),
-        wiring::random_id,
+        random_id,
         shutdown,
     );
     lifecycle.helper(rooms.clone().watch());

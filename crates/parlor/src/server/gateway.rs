@@ -1,9 +1,9 @@
 //! Puts the HTTP side of a process together.
 
-use crate::args::Ops;
+use crate::args::OpsSetting;
 use crate::config::Settings;
+use crate::ids::random_id;
 use crate::server::lifecycle::Lifecycle;
-use crate::server::wiring;
 use crate::server::workers::bot_service;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
 use parlor_model::{Clock, Slug};
@@ -78,7 +78,7 @@ fn gateway_options(
             parts.settings.llm_concurrency_max,
         )),
         clock: parts.clock.clone(),
-        ids: Arc::new(wiring::random_id),
+        ids: Arc::new(random_id),
         metrics: parts.metrics.clone(),
         limits: RequestLimits {
             body_bytes_max: parts.settings.limits.body_bytes,
@@ -88,9 +88,9 @@ fn gateway_options(
         },
         web: parts.settings.web,
         ops: match parts.settings.ops {
-            Ops::Open => parlor_gateway::Ops::Open,
-            Ops::Loopback => parlor_gateway::Ops::Loopback,
-            Ops::Off => parlor_gateway::Ops::Off,
+            OpsSetting::Open => parlor_gateway::Ops::Open,
+            OpsSetting::Loopback => parlor_gateway::Ops::Loopback,
+            OpsSetting::Off => parlor_gateway::Ops::Off,
         },
         sign_in: crate::server::auth::sign_in(parts.settings, parts.store, parts.clock)?,
         issuer: parts.settings.issuer()?,

@@ -1,8 +1,8 @@
 //! Which language model speaks: the setting, the keys of the environment, and what to tell people.
 
-use crate::config::{Config, Settings};
+use crate::config::{AUTO, Config, Settings};
 use crate::early_end::EarlyEnd;
-use crate::server::wiring;
+use crate::ids::random_id;
 use anyhow::Context;
 use parlor_dialect::llm::{
     ClientOptions, Clients, DEFAULT_MODEL, ModelSpec, Models, NamedModel, Provider, ProviderKeys,
@@ -12,9 +12,6 @@ use parlor_model::world::DialectKind;
 use parlor_model::{Clock, Dice, Slug, World};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-
-/// The setting that leaves the choice to the keys that are there.
-pub(crate) const AUTO: &str = "auto";
 
 /// What a process does with language models.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -76,7 +73,7 @@ pub(crate) fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Resul
     let settings = &config.settings;
     let keys = config.keys()?;
     let default = spec(settings, &keys)?;
-    let dice = Dice::new(0, wiring::random_id());
+    let dice = Dice::new(0, random_id());
     let clients = Clients::new(keys, options(settings), clock, dice);
     if !default.is_none() {
         clients.get(&default).context("setting 'llm'")?;
@@ -173,9 +170,7 @@ pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Re
         return Ok(());
     }
     let keys = config.keys()?;
-    let for_people = worlds
-        .iter()
-        .filter(|world| world.routing.answers.is_some());
+    let for_people = worlds.iter().filter(|world| world.has_chat());
     let mut names = for_people
         .flat_map(|world| named(world, settings, &keys))
         .map(|model| model.name());

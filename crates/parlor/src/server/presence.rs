@@ -1,7 +1,7 @@
 //! How a process tells the others that it is there.
 
+use crate::ids::random_id;
 use crate::server::lifecycle::Lifecycle;
-use crate::server::wiring;
 use chrono::{DateTime, Utc};
 use parlor_model::{Slug, World};
 use parlor_ports::presence::RoleReport;
@@ -35,7 +35,7 @@ pub(crate) fn announce(
         deliveries,
         ..report(role, cast, runner.clock().now())
     };
-    let id = place.unwrap_or_else(wiring::random_id);
+    let id = place.unwrap_or_else(random_id);
     let service = PresenceRole::new(PresenceOptions { id, report }, runner.clone());
     lifecycle.helper(service.run(lifecycle.shutdown.clone()));
 }

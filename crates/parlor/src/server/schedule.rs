@@ -1,6 +1,7 @@
 //! Lets a world's companions talk at the times of its schedule.
 
 use crate::config::Settings;
+use crate::ids::random_id;
 use crate::server::lifecycle::Lifecycle;
 use crate::server::wiring::{self, Authors};
 use crate::topics;
@@ -42,7 +43,7 @@ pub(crate) fn start(
     let options = ScheduleOptions {
         schedule: world.schedule.clone().filter(|_| is_timed),
         seed: wiring::seed_of(settings, world),
-        holder: wiring::random_id(),
+        holder: random_id(),
         source,
         work: GenerationOptions::default(),
     };

@@ -5,9 +5,9 @@ use super::supervisor::{self, RoleProcess};
 use crate::ExitStatus;
 use crate::args::{SettingsArgs, UpArgs};
 use crate::config::{Config, Settings, redact};
+use crate::ids::random_id;
 use crate::output::say;
 use crate::render::Terminal;
-use crate::server::chat;
 use crate::server::lifecycle::Lifecycle;
 use crate::server::presence::{self, RoleScope};
 use crate::server::transcript::transcript;
@@ -27,11 +27,11 @@ use tokio::sync::mpsc;
 /// The usual ports of the gateway, and of the roles to which it hands requests on: of each the port,
 /// the role, and the variable that tells others where it is.
 const GATEWAY_PORT: u16 = 8000;
-const AUTH: Known = (3001, "auth", "PARLOR_AUTH_ADDR");
-const CHARACTERS: Known = (3000, "characters", "PARLOR_CHARACTERS_ADDR");
-const CHAT: Known = (8004, "chat-ws", "PARLOR_CHAT_ADDR");
+const AUTH: RoleAddress = (3001, "auth", "PARLOR_AUTH_ADDR");
+const CHARACTERS: RoleAddress = (3000, "characters", "PARLOR_CHARACTERS_ADDR");
+const CHAT: RoleAddress = (8004, "chat-ws", "PARLOR_CHAT_ADDR");
 
-type Known = (u16, &'static str, &'static str);
+type RoleAddress = (u16, &'static str, &'static str);
 
 /// The port at which others look for a role; 0, any, where nobody does.
 pub(crate) fn usual_port(role: &str) -> u16 {
@@ -74,7 +74,7 @@ pub(crate) async fn run(
     let mut plans = RolePlan::all(&args, &parts.worlds);
     let mut found = RoleAddresses::default();
     found.add(AUTH, settings.auth_addr.as_ref(), listen)?;
-    if parts.worlds.iter().any(|world| chat::is_for_people(world)) {
+    if parts.worlds.iter().any(|world| world.has_chat()) {
         found.add(CHARACTERS, settings.characters_addr.as_ref(), listen)?;
         found.add(CHAT, settings.chat_addr.as_ref(), listen)?;
     }
@@ -228,7 +228,7 @@ impl RoleAddresses {
     /// A role that is started by the side of a gateway, unless the settings say where it is.
     fn add(
         &mut self,
-        (port, role, variable): Known,
+        (port, role, variable): RoleAddress,
         upstreams: Option<&String>,
         gateway: SocketAddr,
     ) -> anyhow::Result<()> {
@@ -288,7 +288,7 @@ impl RoleSpawner {
             plan.args.push(format!("--nice={NICE}"));
         }
         RoleProcess {
-            id: wiring::random_id(),
+            id: random_id(),
             program: self.program.clone(),
             env: self.env.clone(),
             restart: self.restart,
@@ -311,7 +311,7 @@ impl RoleSpawner {
         let mut changes = runner.worlds().changes();
         let places = self.worlds.iter().zip(0..);
         let mut alone: Vec<_> = places
-            .filter(|(world, _)| !chat::is_for_people(world))
+            .filter(|(world, _)| !world.has_chat())
             // Where places have the inboxes, newcomers need no process.
             .filter(|(world, _)| world.routing.inbox != InboxKind::Place)
             .map(|(world, n)| (world.name.clone(), n))
@@ -371,11 +371,11 @@ impl RolePlan {
             jobs.args.push(starts.to_owned());
             plans.push(jobs);
         }
-        if worlds.iter().any(|world| chat::is_for_people(world)) {
+        if worlds.iter().any(|world| world.has_chat()) {
             plans.extend(["mind", "dispatcher"].map(|role| Self::helper(role, args)));
         }
         for (n, (world, file)) in worlds.iter().zip(&args.worlds).enumerate() {
-            if chat::is_for_people(world) {
+            if world.has_chat() {
                 continue;
             }
             if world.has_bots() {

@@ -1,10 +1,11 @@
 //! Puts a server together: worlds, store, bus, step runner, relay, director.
 
 use crate::config::{Config, Settings};
+use crate::ids::random_id;
 use crate::server::capabilities::fits;
 use crate::server::catalogue::{Casts, CatalogueFollower, Recast};
 use crate::server::models::{self, ModelUse};
-use crate::server::{chat, ownership, recording, resolve};
+use crate::server::{ownership, recording, resolve};
 use crate::{data_dir, telemetry, worlds};
 use anyhow::{Context, bail};
 use parlor_bus::faulty::FaultyBus;
@@ -32,7 +33,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::sync::Mutex;
-use uuid::Uuid;
 
 /// Pause between lines where nobody says otherwise: slow enough to follow.
 pub(crate) const PACE_DEFAULT: Duration = Duration::from_secs(1);
@@ -161,7 +161,7 @@ pub(crate) async fn assemble(
     for world in &worlds {
         fits(world, bus.capabilities())?;
     }
-    let for_people = worlds.iter().find(|world| chat::is_for_people(world));
+    let for_people = worlds.iter().find(|world| world.has_chat());
     if let Some(world) = for_people
         && purpose.apart
         && !cache.capabilities().shared
@@ -398,15 +398,6 @@ pub(crate) fn pace_of(settings: &Settings, world: &World) -> Duration {
         .map_or(PACE_DEFAULT, Pace::duration)
 }
 
-/// A random id, for what callers start without naming it.
-pub(crate) fn random_id() -> Uuid {
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "the one place that makes ids out of nothing"
-    )]
-    Uuid::new_v4()
-}
-
 /// Refuses a world that lives on what was said, where that is not kept.
 ///
 /// # Errors
@@ -416,7 +407,7 @@ fn can_pass(world: &World) -> anyhow::Result<()> {
         "places that people travel between"
     } else if world.mechanics.contains_key("group") {
         "companions"
-    } else if chat::is_for_people(world) {
+    } else if world.has_chat() {
         "people who talk with its characters"
     } else {
         return Ok(());

@@ -1,8 +1,8 @@
 //! Starts the workers of a world: its characters, places, bots and jobs.
 
 use crate::config::Settings;
+use crate::ids::random_id;
 use crate::server::lifecycle::Lifecycle;
-use crate::server::{chat, wiring};
 use anyhow::{Context, bail};
 use parlor_gateway::RoleTrigger;
 use parlor_model::world::TriggerStart;
@@ -26,7 +26,7 @@ pub(crate) struct ConversationKeys(pub(crate) Arc<dyn Fn() -> Uuid + Send + Sync
 
 impl Default for ConversationKeys {
     fn default() -> Self {
-        Self(Arc::new(wiring::random_id))
+        Self(Arc::new(random_id))
     }
 }
 
@@ -155,7 +155,7 @@ pub(crate) fn start_bots(
         count: bots.count,
         names: bots.names,
         dialect: bots.dialect,
-        host: wiring::random_id(),
+        host: random_id(),
         keys: keys.0.clone(),
         load: load(settings),
     };
@@ -177,7 +177,7 @@ pub(crate) fn bot_service(
         bus.clone(),
         relay.clone(),
         director.clone(),
-        Arc::new(wiring::random_id),
+        Arc::new(random_id),
     ))
 }
 
@@ -289,7 +289,7 @@ impl Starts {
     /// What a world will do by itself, for people.
     pub(crate) fn in_words(self, world: &World) -> String {
         match (self, world.trigger.start) {
-            _ if chat::is_for_people(world) => {
+            _ if world.has_chat() => {
                 "they wait for somebody to sign up and talk, at /chat or /rooms".to_owned()
             }
             _ if world.has_bots() => "bots come, talk and go by themselves".to_owned(),
@@ -320,7 +320,7 @@ pub(crate) fn jobs(
     keys: &ConversationKeys,
 ) {
     // Bots begin by themselves.
-    if chat::is_for_people(world) || world.has_bots() {
+    if world.has_chat() || world.has_bots() {
         return;
     }
     let always = world.trigger.start == TriggerStart::Always || starts == Starts::Endless;

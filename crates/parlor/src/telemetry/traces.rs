@@ -1,7 +1,7 @@
 //! Traces, sent to a collector by OTLP over HTTP. Switched on and set up by the variables that
 //! OpenTelemetry defines: `OTEL_EXPORTER_OTLP_ENDPOINT` says where to.
 
-use crate::server::wiring;
+use crate::ids::random_id;
 use anyhow::{Context, bail};
 use chrono::{DateTime, Utc};
 use opentelemetry::trace::{
@@ -99,7 +99,7 @@ fn resource(service: &str) -> Resource {
         .with_attributes([
             KeyValue::new("service.namespace", "parlor"),
             KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
-            KeyValue::new("service.instance.id", wiring::random_id().to_string()),
+            KeyValue::new("service.instance.id", random_id().to_string()),
             KeyValue::new("process.pid", i64::from(std::process::id())),
         ])
         .build()
@@ -157,7 +157,7 @@ impl Tracer for Otlp {
     }
 
     fn fresh(&self) -> Uuid {
-        wiring::random_id()
+        random_id()
     }
 
     fn now(&self) -> DateTime<Utc> {

@@ -3,8 +3,8 @@
 
 pub(crate) mod feed;
 
+use crate::bundled;
 use crate::topics::feed::{TOPICS_MAX, tidy, topics_of};
-use crate::worlds;
 use anyhow::{Context, bail};
 use async_trait::async_trait;
 use parlor_engine::settings::pool::Pool;
@@ -161,7 +161,7 @@ impl NamedSource {
             download(&self.source).await?
         } else {
             let bytes = match tokio::fs::read(&self.source).await {
-                Err(error) if error.kind() == ErrorKind::NotFound => worlds::bundled(&self.source)
+                Err(error) if error.kind() == ErrorKind::NotFound => bundled::text(&self.source)
                     .map(|text| text.as_bytes().to_vec())
                     .ok_or(error),
                 read => read,

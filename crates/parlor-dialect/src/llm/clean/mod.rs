@@ -18,7 +18,7 @@ mod stream;
 mod thoughts;
 
 pub use labels::{CastNames, Speakers};
-pub use stream::{Stream, ThinksAloud};
+pub use stream::Stream;
 pub(in crate::llm) use thoughts::Thoughts;
 
 /// Bytes of what is said that are looked at; a line is far shorter.

@@ -2,6 +2,7 @@
 
 use super::thoughts::{HINT_BYTES_MAX, Splitter, may_be_thought};
 use super::{Speakers, clean, narration, roleplay, shape};
+use crate::llm::model::ThinksAloud;
 
 /// Bytes of a reply that are looked at as they come, besides those of the longest line: room for what
 /// is cleaned away. What comes later is only in the whole line. Each word looks at all of it once
@@ -26,18 +27,6 @@ const DOUBT_BYTES: usize = 4 << 10;
 
 /// Bytes before which nothing is shown of a reply of a model that hardly thinks aloud.
 const DOUBT_SHOWN_BYTES: usize = 160;
-
-/// Whether a model writes its reasoning into its replies. Where the chat template begins it, only its end
-/// tells it from what is said.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ThinksAloud {
-    /// Its replies have shown that it does not.
-    No,
-    /// One of them has, or a few: enough to show the next before it is whole, not to end it early.
-    Hardly,
-    /// It does, or nothing is known of it: nothing is shown before the end of the reasoning, or of the reply.
-    Perhaps,
-}
 
 /// Cleans a reply in pieces. What has been shown is only ever added to; where that can't be, nothing
 /// more is shown, and the whole line takes its place in the end.

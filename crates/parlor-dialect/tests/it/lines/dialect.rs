@@ -3,7 +3,7 @@
 use super::prompt::reply;
 use crate::support::load;
 use parlor_dialect::llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Models, Provider};
-use parlor_dialect::registry::{self, BuildError, BuildOptions, Dialects};
+use parlor_dialect::registry::{self, BuildError, BuildOptions, BuiltDialects};
 use parlor_dialect::testkit::{Asked, FakeProvider, Fault, Script};
 use parlor_model::{AnswerState, CrisisHelp, Dice, MessageKind, Prompt, PromptLine, SystemClock};
 use parlor_ports::PortResult;
@@ -49,7 +49,7 @@ fn models(provider: &FakeProvider, default: ModelSpec) -> Models {
     Models::new(clients).with_default(default)
 }
 
-fn dialects(source: &str, models: Option<Models>) -> Result<Dialects, BuildError> {
+fn dialects(source: &str, models: Option<Models>) -> Result<BuiltDialects, BuildError> {
     let world = load(source).unwrap_or_else(|problems| panic!("{problems}"));
     let models = models.map(Arc::new);
     registry::build(&world, &BuildOptions { models })

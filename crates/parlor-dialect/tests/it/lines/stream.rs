@@ -1,6 +1,7 @@
 //! A reply that is shown while it grows.
 
-use parlor_dialect::llm::clean::{CastNames, Speakers, Stream, ThinksAloud, clean};
+use parlor_dialect::llm::clean::{CastNames, Speakers, Stream, clean};
+use parlor_dialect::llm::model::ThinksAloud;
 use proptest::prelude::*;
 use std::sync::Arc;
 

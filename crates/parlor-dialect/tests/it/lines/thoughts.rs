@@ -1,6 +1,7 @@
 //! Reasoning in the replies of today's models, whole and in pieces.
 
-use parlor_dialect::llm::clean::{CastNames, Speakers, Stream, ThinksAloud, clean};
+use parlor_dialect::llm::clean::{CastNames, Speakers, Stream, clean};
+use parlor_dialect::llm::model::ThinksAloud;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use std::sync::Arc;

@@ -7,7 +7,7 @@ use crate::access::Viewer;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
 use crate::extract::{JsonBody, KnownFields, Path, Query, read_body};
-use crate::options::RequestLimits;
+use crate::limits::RequestLimits;
 use crate::problem::Problem;
 use crate::state::AppState;
 use crate::ws::endpoint::find;
@@ -197,7 +197,7 @@ fn shown(person: &Person, app: &AppState, query: &GalleryQuery) -> Result<Galler
     let worlds = app.options.worlds.all();
     let named = |world: &&Arc<World>| {
         let wanted = query.world.as_deref();
-        world.routing.answers.is_some() && wanted.is_none_or(|name| world.name.as_str() == name)
+        world.has_chat() && wanted.is_none_or(|name| world.name.as_str() == name)
     };
     let all = worlds.iter().filter(named).flat_map(|world| {
         let cast = world.cast.iter();
@@ -350,9 +350,7 @@ async fn create_character(
 /// The world of this name, or the first, in which people talk with characters.
 fn world_of(app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
     let worlds = app.options.worlds.all();
-    let mut open = worlds
-        .iter()
-        .filter(|world| world.routing.answers.is_some());
+    let mut open = worlds.iter().filter(|world| world.has_chat());
     open.find(|world| name.is_none_or(|name| world.name.as_str() == name))
         .cloned()
         .ok_or_else(|| {
@@ -605,7 +603,7 @@ async fn delete_character(
 /// Lets those go from the casts who are no longer in the store.
 pub(crate) async fn look(app: &AppState) {
     for world in app.options.worlds.all().iter() {
-        if world.routing.answers.is_some() {
+        if world.has_chat() {
             app.options.director.look_for_newcomers(&world.name).await;
         }
     }

@@ -168,7 +168,7 @@ impl DeadLetter {
         let is_common = headers
             .iter()
             .any(|(_, value)| COMMON.contains(&value.as_str()));
-        if world.routing.answers.is_some() && !is_common {
+        if world.has_chat() && !is_common {
             letter.body.clear();
             // What sort of event it is.
             letter
@@ -194,37 +194,6 @@ impl DeadLetter {
 pub(crate) struct DeadLettersTaken {
     /// How many were sent again, or thrown away.
     pub(crate) count: u64,
-}
-
-/// How busy the server is.
-#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-#[schema(example = json!({
-    "messagesPerSecond": 42.0, "messagesPerSecondOver10s": 40.5, "messagesPerSecondOver60s": 12.2,
-    "conversationsActive": 12, "conversationsClosed": 4810, "conversationsAtLeast": false,
-    "outboxDepth": 12, "messagesLost": 0, "liveViewers": 2
-}))]
-pub(crate) struct Stats {
-    /// Messages stored in the last second, as the roles tell.
-    pub(crate) messages_per_second: f64,
-    /// The mean of the last ten seconds.
-    #[serde(rename = "messagesPerSecondOver10s")]
-    pub(crate) messages_per_second_over_10s: f64,
-    /// The mean of the last minute.
-    #[serde(rename = "messagesPerSecondOver60s")]
-    pub(crate) messages_per_second_over_60s: f64,
-    /// Conversations that go on.
-    pub(crate) conversations_active: u32,
-    /// Conversations that are over.
-    pub(crate) conversations_closed: u32,
-    /// There are more than these: counting stops at 100,000.
-    pub(crate) conversations_at_least: bool,
-    /// Envelopes that are still to be sent, or on their way where the bus keeps nothing.
-    pub(crate) outbox_depth: u64,
-    /// Messages that are gone with the process that had them in hand.
-    pub(crate) messages_lost: u64,
-    /// Live-event readers of this gateway.
-    pub(crate) live_viewers: usize,
 }
 
 /// A message as it is on the bus: a CloudEvents 1.0 event. Its data is the message.

@@ -1,44 +1,22 @@
 //! How busy the server is, from figures that cost little, and at most once a second.
 
 use crate::access::Viewer;
-use crate::api::operations::json::Stats;
 use crate::extract::{KnownFields, Query};
+use crate::json::Stats;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use parking_lot::Mutex;
 use parlor_model::Slug;
 use parlor_ports::inspect::COUNTED_MAX;
 use serde::Deserialize;
-use std::collections::HashMap;
-use std::time::{Duration, Instant};
 use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// How long figures are good for.
-const FRESH: Duration = Duration::from_secs(1);
-
 /// Stand for all open worlds and for all there are: no world is called so.
 const OPEN: &str = "";
 const ALL: &str = "*";
-
-/// Figures that were asked for a moment ago, by world, [`OPEN`] or [`ALL`].
-#[derive(Debug, Default)]
-pub(crate) struct StatsCache(Mutex<HashMap<String, (Instant, Stats)>>);
-
-impl StatsCache {
-    fn fresh(&self, of: &str) -> Option<Stats> {
-        let figures = self.0.lock();
-        let (at, stats) = figures.get(of)?;
-        (at.elapsed() < FRESH).then(|| stats.clone())
-    }
-
-    fn keep(&self, of: String, stats: Stats) {
-        self.0.lock().insert(of, (Instant::now(), stats));
-    }
-}
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(stats))

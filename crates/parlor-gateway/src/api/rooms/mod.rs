@@ -1,6 +1,7 @@
 //! Rooms of several people and characters: making them, and reading what one heard. They are talked in at
 //! `/ws/rooms/{id}`.
 
+pub(crate) mod connection;
 pub(crate) mod json;
 mod lines;
 mod members;

@@ -1,90 +1,11 @@
 //! The shapes of journeys.
 
-use chrono::{DateTime, Utc};
+use crate::json::Move;
 use parlor_model as model;
 use serde::Serialize;
 use std::sync::Arc;
 use utoipa::ToSchema;
 use uuid::Uuid;
-
-/// A move: some go from one place to another in one message. Also the data of `characters.moved`.
-#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct Move {
-    /// Its id.
-    pub(crate) id: Uuid,
-    /// The world's slug.
-    pub(crate) world: String,
-    /// The run that it belongs to.
-    pub(crate) run: Uuid,
-    /// Which of the groups of the run.
-    pub(crate) group: Uuid,
-    /// From where (display name); null at the start of a group.
-    #[schema(required = true)]
-    pub(crate) from: Option<String>,
-    /// To where (display name).
-    pub(crate) to: String,
-    /// Slug of `from`.
-    #[schema(required = true)]
-    pub(crate) from_slug: Option<String>,
-    /// Slug of `to`.
-    pub(crate) to_slug: String,
-    /// The place that they are bound for (display name), where `to` is only on the way there; else null.
-    #[schema(required = true)]
-    pub(crate) bound_for: Option<String>,
-    /// The queue or topic that it is sent to.
-    pub(crate) queue: String,
-    /// Who goes (display names). Nobody at the start of a group.
-    pub(crate) characters: Vec<String>,
-    /// Their slugs, in the same order.
-    pub(crate) slugs: Vec<String>,
-    /// `sent` (on the way) or `arrived`.
-    pub(crate) state: String,
-    /// What happened where they set out: one sentence of at most 20 words.
-    pub(crate) scene: String,
-    /// Who took part in it (display names).
-    pub(crate) took_part: Vec<String>,
-    /// What came of it.
-    pub(crate) consequence: String,
-    /// Who decided: `start`, `script`, `model` or `hand`.
-    pub(crate) by: String,
-    /// When they set out.
-    pub(crate) at: DateTime<Utc>,
-    /// When the other place received them.
-    #[schema(required = true)]
-    pub(crate) arrived_at: Option<DateTime<Utc>>,
-}
-
-impl From<model::Move> for Move {
-    fn from(made: model::Move) -> Self {
-        let name = |named: &model::NameAndSlug| named.name.clone();
-        let slug = |named: &model::NameAndSlug| named.slug.to_string();
-        Self {
-            id: made.id.0,
-            world: made.world.to_string(),
-            run: made.run.0,
-            group: made.group.0,
-            from: made.from.as_ref().map(name),
-            to: name(&made.to),
-            from_slug: made.from.as_ref().map(slug),
-            to_slug: slug(&made.to),
-            bound_for: made.bound_for.as_ref().map(name),
-            queue: made.inbox,
-            characters: made.characters.iter().map(name).collect(),
-            slugs: made.characters.iter().map(slug).collect(),
-            state: match made.state {
-                model::MoveState::Sent => "sent".to_owned(),
-                model::MoveState::Arrived => "arrived".to_owned(),
-            },
-            scene: made.incident.text,
-            took_part: crate::json::strings(made.incident.took_part),
-            consequence: made.incident.consequence,
-            by: made.by.as_str().to_owned(),
-            at: made.sent_at,
-            arrived_at: made.arrived_at,
-        }
-    }
-}
 
 /// The journey of a character, or a part of it.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]

@@ -4,10 +4,10 @@ pub(crate) mod json;
 
 use super::{cursor, limit};
 use crate::access::Viewer;
-use crate::api::travel::json::{Journey, Move, PlaceNow, PlaceState, RunBegun, States};
+use crate::api::travel::json::{Journey, PlaceNow, PlaceState, RunBegun, States};
 use crate::extract::{JsonBody, KnownFields, Path, Query};
-use crate::json::List;
-use crate::problem::Problem;
+use crate::json::{List, Move};
+use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -43,12 +43,12 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
-pub(crate) struct WorldQuery {
+pub(crate) struct TravelWorldQuery {
     /// Slug of the world; the server's first one with places where left out.
     world: Option<String>,
 }
 
-impl KnownFields for WorldQuery {
+impl KnownFields for TravelWorldQuery {
     const NAMES: &'static [&'static str] = &["world"];
 }
 
@@ -58,7 +58,7 @@ impl KnownFields for WorldQuery {
 /// where they go, and is named in `travelling` too. Of each place at most 1,000 are named; `count` is of
 /// all.
 #[utoipa::path(get, path = "/states", tag = "journeys",
-    params(WorldQuery),
+    params(TravelWorldQuery),
     responses(
         (status = 200, body = States, description = "As it is now."),
         (status = 400, description = "`invalid_query`, `unknown_field`"),
@@ -69,7 +69,7 @@ impl KnownFields for WorldQuery {
 async fn states(
     viewer: Viewer,
     State(app): State<AppState>,
-    Query(query): Query<WorldQuery>,
+    Query(query): Query<TravelWorldQuery>,
 ) -> Result<Json<States>, Problem> {
     let world = travelling(&viewer, &app, query.world.as_deref())?;
     Ok(Json(States::of(&world, now(&app, &world).await?)))
@@ -157,7 +157,7 @@ async fn journey(
 ) -> Result<Json<Journey>, Problem> {
     let world = travelling(&viewer, &app, query.world.as_deref())?;
     let character = viewer.find_named(&world, &name).cloned();
-    let character = character.ok_or_else(|| super::characters::unknown(&world, &name))?;
+    let character = character.ok_or_else(|| unknown_character(&world, &name))?;
     let from = query.cursor.as_deref().map(cursor).transpose()?;
     let store = &app.options.store;
     let found = store.where_is(&world.name, &character.slug).await?;
@@ -311,7 +311,7 @@ async fn begin(
 ///
 /// A new run in which nobody sets out. What was on its way no longer arrives. For who may operate the server.
 #[utoipa::path(delete, path = "/reset", tag = "journeys",
-    params(WorldQuery),
+    params(TravelWorldQuery),
     responses(
         (status = 200, body = States, description = "Everybody is at home."),
         (status = 400, description = "`invalid_query`, `unknown_field`"),
@@ -323,7 +323,7 @@ async fn begin(
 async fn reset(
     viewer: Viewer,
     State(app): State<AppState>,
-    Query(query): Query<WorldQuery>,
+    Query(query): Query<TravelWorldQuery>,
 ) -> Result<Json<States>, Problem> {
     let world = travelling(&viewer, &app, query.world.as_deref())?;
     viewer.operate()?;

@@ -25,7 +25,7 @@ impl FromRequestParts<OpenAiState> for Caller {
                 Ok(Self(Viewer::from(Some(key))))
             }
             Some(text) if text.split('.').count() == 3 => {
-                Ok(Self(Viewer::with_token(text, &talks.app).await))
+                Ok(Self(Viewer::with_token(text, &talks.app.auth).await))
             }
             _ => Ok(Self(Viewer::from(None))),
         }

@@ -5,7 +5,7 @@ use super::failure::failed;
 use super::format::{AnswerFormat, AnswerHeader, FinalAnswer};
 use super::help::Help;
 use super::request::TalkRequest;
-use super::stream::{AnswerStream, Finding};
+use super::stream::{AnswerStream, PendingAnswer};
 use super::{CHAT_TIME_MAX, OpenAiState, models};
 use crate::access::Viewer;
 use crate::problem::Problem;
@@ -93,7 +93,7 @@ async fn streamed<W: AnswerFormat>(
     let options = &talks.app.options;
     let (completion, id) = (options.completion.clone(), asked.id);
     let after = help.paragraph().unwrap_or_default().to_owned();
-    let finding: Finding = async move {
+    let finding: PendingAnswer = async move {
         let answer = completion.answer_to(asked, listener).await;
         answer.or_else(|error| help.answer_for(&error, id).ok_or(error))
     }

@@ -17,7 +17,7 @@ mod request;
 mod responses;
 mod stream;
 
-use crate::options::RequestLimits;
+use crate::limits::RequestLimits;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;

@@ -16,7 +16,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
 /// An answer that is being found.
-pub(super) type Finding = BoxFuture<'static, Result<CharacterAnswer, CompletionError>>;
+pub(super) type PendingAnswer = BoxFuture<'static, Result<CharacterAnswer, CompletionError>>;
 
 /// What comes next of an answer.
 enum AnswerEvent {
@@ -33,7 +33,7 @@ pub(super) struct AnswerStream<W> {
     pieces: mpsc::Receiver<String>,
     /// Tokens that the character speaks from. They are known before the first piece.
     tokens_in: oneshot::Receiver<usize>,
-    finding: Option<Finding>,
+    finding: Option<PendingAnswer>,
     /// Follows the line, whatever becomes of it; may be empty.
     after: String,
     frames: VecDeque<Bytes>,
@@ -43,7 +43,7 @@ impl<W: AnswerFormat> AnswerStream<W> {
     pub(super) fn new(
         mut wording: W,
         cutter: StopFilter,
-        finding: Finding,
+        finding: PendingAnswer,
         pieces: mpsc::Receiver<String>,
         tokens_in: oneshot::Receiver<usize>,
         after: String,

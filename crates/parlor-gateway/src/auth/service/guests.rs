@@ -2,14 +2,14 @@
 
 use super::{AuthService, too_many};
 use crate::auth::{GrantToken, PresentedCredential, SignUp, device};
-use crate::options::GatewayOptions;
 use crate::problem::Problem;
 use axum::http::{HeaderMap, StatusCode};
 use chrono::TimeDelta;
-use parlor_model::AccountId;
 use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::{AccountId, Clock};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::GrantKind;
+use parlor_ports::store::Store;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -108,14 +108,14 @@ pub(crate) fn no_guests() -> Problem {
 }
 
 /// Deletes guests who have not come back; never ends. Any number of processes may do so.
-pub(crate) async fn forget_silent_guests(options: Arc<GatewayOptions>) {
-    let options = &*options;
+pub(crate) async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn Clock>) {
+    let (store, clock) = (&*store, &*clock);
     let forget = || async move {
-        let before = options.clock.now() - KEPT_FOR;
-        for guest in options.store.silent_guests(before, FORGET_AT_ONCE).await? {
+        let before = clock.now() - KEPT_FOR;
+        for guest in store.silent_guests(before, FORGET_AT_ONCE).await? {
             // They may have signed up this very moment.
-            if options.store.guest_lines(guest).await?.is_some() {
-                options.store.delete_account(guest).await?;
+            if store.guest_lines(guest).await?.is_some() {
+                store.delete_account(guest).await?;
             }
         }
         PortResult::Ok(())

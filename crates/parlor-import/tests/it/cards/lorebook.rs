@@ -1,9 +1,9 @@
 //! Which lore is active, and where it goes.
 
 use super::{card, v3};
-use parlor_model::card::Card;
-use parlor_model::card::MacroValues;
-use parlor_model::card::lore::{Lore, LoreContext, LorePlace, LoreRole, active, of_prompt};
+use parlor_model::card::lore::{Lore, LoreContext, LorePlace, LoreRole, active};
+use parlor_model::card::{Card, MacroValues};
+use parlor_model::prompt::lore_for;
 use parlor_model::{ConversationId, Dice, MessageKind, Prompt, PromptLine, Purpose, Slug};
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -289,7 +289,7 @@ fn lore_goes_where_the_entry_or_its_decorators_say_with_macros_filled() {
     );
     let lore = |text: &str, place, role| (text.to_owned(), place, role);
     use {LorePlace as At, LoreRole as By};
-    let told = of_prompt(&prompt(card, &["hi"]));
+    let told = lore_for(&prompt(card, &["hi"]));
     assert!(told.iter().all(|lore| lore.constant));
     let told = told
         .into_iter()
@@ -310,9 +310,9 @@ fn lore_goes_where_the_entry_or_its_decorators_say_with_macros_filled() {
 fn what_a_conversation_is_about_brings_lore_up_before_anything_is_said() {
     let card = with_book(json!([{ "keys": ["lamp"], "content": "A" }]), json!({}));
     let mut prompt = prompt(card, &[]);
-    assert!(of_prompt(&prompt).is_empty());
+    assert!(lore_for(&prompt).is_empty());
     prompt.topic = Some("the old lamp".into());
-    assert_eq!(of_prompt(&prompt).len(), 1);
+    assert_eq!(lore_for(&prompt).len(), 1);
 }
 
 /// An entry as SillyTavern writes it into cards, with these settings.
@@ -476,14 +476,14 @@ fn a_key_may_name_who_speaks() {
         json!({}),
     );
     assert_eq!(
-        of_prompt(&prompt(card.clone(), &["Tell me about Marla"])).len(),
+        lore_for(&prompt(card.clone(), &["Tell me about Marla"])).len(),
         2
     );
     let mut by_another = prompt(card, &["Ross is late"]);
     by_another.memory[0].from = "Ann".into();
-    assert_eq!(of_prompt(&by_another).len(), 1);
+    assert_eq!(lore_for(&by_another).len(), 1);
     by_another.memory[0].text = "Hm.".into();
-    assert!(of_prompt(&by_another).is_empty());
+    assert!(lore_for(&by_another).is_empty());
 }
 
 #[test]
@@ -498,7 +498,7 @@ fn entries_say_how_deep_they_go_and_whose_words_they_are() {
         ]),
         json!({}),
     );
-    let told = of_prompt(&prompt(card, &["the lamp"]));
+    let told = lore_for(&prompt(card, &["the lamp"]));
     let told: Vec<_> = told.iter().map(|lore| (lore.place, lore.role)).collect();
     assert_eq!(
         told,
@@ -516,7 +516,7 @@ fn the_note_of_a_card_goes_among_the_lines() {
     let mut json = v3();
     json["data"]["extensions"]["depth_prompt"] =
         json!({ "prompt": "{{char}} is tired.", "depth": 1, "role": "system" });
-    let told = of_prompt(&prompt(card(&json), &["hi"]));
+    let told = lore_for(&prompt(card(&json), &["hi"]));
     assert_eq!(told.len(), 1);
     assert_eq!(
         (told[0].text.as_str(), told[0].place),
@@ -536,7 +536,7 @@ fn one_long_entry_silences_nobody_and_a_constant_one_speaks() {
         ]),
         json!({}),
     );
-    let told = of_prompt(&prompt(card.clone(), &["Do you like tea by the harbour?"]));
+    let told = lore_for(&prompt(card.clone(), &["Do you like tea by the harbour?"]));
     let told: Vec<&str> = told.iter().map(|lore| lore.text.as_str()).collect();
     assert_eq!(told[..2], ["The tea comes from Ceylon.", "It is winter."]);
     assert!(told.len() == 3 && told[2].len() < 16_000 && told[2].starts_with("The old"));

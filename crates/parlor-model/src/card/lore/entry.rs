@@ -3,7 +3,7 @@
 use super::decorators::Decorators;
 use super::forms::{SILLYTAVERN, is_of_sillytavern};
 use super::keys::{KeyId, KeyStyle, KeysBuilder, Patterns};
-use super::{Book, LorePlace, LoreRole, count};
+use super::{Book, LorePlace, LoreRole, count, named_entries};
 use crate::card::limits::LORE_ENTRIES_MAX;
 use crate::card::members::{Members, number, truth};
 use std::collections::BTreeMap;
@@ -16,8 +16,6 @@ const WEIGHT: f64 = 100.0;
 const GROUPS_MAX: usize = 8;
 /// Words of its content that an entry without a name is called by.
 const TITLE_WORDS: usize = 4;
-/// Entries that are named in a warning.
-const NAMED_MAX: usize = 3;
 /// Settings that entries of SillyTavern may have and that are not used here.
 const UNUSED: [(&str, &str); 10] = [
     ("cooldown", "cooldown"),
@@ -332,7 +330,7 @@ impl UnusedSettings {
         if !self.silent.is_empty() {
             warnings.push(format!(
                 "{} without a key that can be found: nothing brings {} up",
-                entries(&self.silent),
+                named_entries(&self.silent),
                 if self.silent.len() == 1 { "it" } else { "them" }
             ));
         }
@@ -341,7 +339,7 @@ impl UnusedSettings {
         if !book.recursive && !waiting.is_empty() {
             warnings.push(format!(
                 "{} only brought up by others, and this book has no recursive_scanning",
-                entries(&waiting)
+                named_entries(&waiting)
             ));
         }
         for (what, count) in self.settings {
@@ -349,29 +347,6 @@ impl UnusedSettings {
                 "{what} of lore entries is not used; the entries are told without it: {count}"
             ));
         }
-    }
-}
-
-/// Entries at the begin of a sentence: the first by name, of many the number.
-pub(in crate::card) fn entries(names: &[String]) -> String {
-    let short = |name: &String| -> String {
-        let name: String = name.chars().filter(|c| !c.is_control()).take(40).collect();
-        format!("'{name}'")
-    };
-    let named: Vec<String> = names
-        .iter()
-        .filter(|name| !name.trim().is_empty())
-        .take(NAMED_MAX)
-        .map(short)
-        .collect();
-    let of = match (named.len(), names.len()) {
-        (0, _) => String::new(),
-        (named_count, count) if named_count < count => format!(" ({}, ..)", named.join(", ")),
-        _ => format!(" ({})", named.join(", ")),
-    };
-    match names.len() {
-        1 => format!("1 lore entry{of} is"),
-        count => format!("{count} lore entries{of} are"),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Finds the keys of a lorebook in a text: all plain keys of a kind in one pass, and each regular
 //! expression in one of its own. Keys that are the same are looked for once.
 
-use super::entry::entries;
+use super::named_entries;
 use crate::card::MacroValues;
 use crate::card::limits::{
     LORE_KEY_BYTES_MAX, LORE_KEYS_BYTES_MAX, LORE_KEYS_MAX, LORE_NAMED_KEYS_MAX,
@@ -271,7 +271,7 @@ impl KeysBuilder {
             self.dropped.dedup();
             warnings.push(format!(
                 "{count} keys of the lorebook are not used: it has too many, or they are too long; {} without them",
-                entries(&self.dropped)
+                named_entries(&self.dropped)
             ));
         }
         let mut plain: IndexMap<PlainMatch, (Vec<KeyId>, Vec<&String>)> = IndexMap::new();

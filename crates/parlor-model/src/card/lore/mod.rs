@@ -20,11 +20,9 @@ pub use entry::{Logic, LoreEntry};
 pub use room::{LoreBudget, TokenRequest, head, share, tokens};
 
 use super::MacroValues;
-use super::limits::{LORE_ENTRIES_MAX, LORE_TOKENS_MAX};
+use super::limits::LORE_ENTRIES_MAX;
 use super::members::Members;
-use crate::prompt::Prompt;
 use entry::UnusedSettings;
-pub(super) use entry::entries as named;
 use keys::{KeysBuilder, LoreKeys};
 
 /// Where the content of an entry goes in a prompt.
@@ -153,57 +151,8 @@ pub(super) fn count(number: f64) -> Option<u32> {
     fits.then_some(number as u32)
 }
 
-/// What the speaker's lorebook and the notes of its card add to a prompt, in the order in which it goes in.
-#[must_use]
-pub fn of_prompt(prompt: &Prompt) -> Vec<Lore> {
-    let Some(card) = &prompt.speaker.card else {
-        return Vec::new();
-    };
-    let filling = MacroValues::of(prompt);
-    let fields = card.fields();
-    let mut lore = match &fields.book {
-        Some(book) => of_book(book, prompt, &filling),
-        None => Vec::new(),
-    };
-    lore.extend(fields.depth_prompt.as_ref().map(|said| Lore {
-        text: filling.fill("depth_prompt", &said.text).trim().to_owned(),
-        place: LorePlace::Depth(said.depth),
-        role: said.role,
-        constant: true,
-        priority: f64::MAX,
-    }));
-    lore.retain(|lore| !lore.text.is_empty());
-    lore
-}
-
-fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
-    // What the conversation is about counts as the first thing said in it.
-    let topic = prompt.topic.iter().map(|topic| ("", topic.as_str()));
-    let said = prompt.memory.iter();
-    let said = said.map(|line| (line.from.as_str(), line.text.as_str()));
-    let (speakers, lines): (Vec<&str>, Vec<&str>) = topic.chain(said).unzip();
-    let in_group = prompt.present.len() > 2;
-    let is_mine = prompt.present.first() == Some(&prompt.speaker.name);
-    let card = prompt.speaker.card.as_deref().filter(|_| is_mine);
-    let greeting =
-        card.and_then(|card| super::Greetings::new(card, in_group).choose(filling.lasting));
-    let all_said = prompt.order.saturating_sub(1);
-    let talk = LoreContext {
-        lines: &lines,
-        speakers: &speakers,
-        said: all_said / prompt.present.len().max(2) as u32,
-        all_said,
-        greeting: greeting.map(|(index, _)| index),
-        filling: Some(filling),
-    };
-    active(book, &talk, LORE_TOKENS_MAX)
-        .into_iter()
-        .map(|active| active.lore(filling))
-        .collect()
-}
-
 impl ActiveEntry<'_> {
-    fn lore(&self, filling: &MacroValues) -> Lore {
+    pub(crate) fn lore(&self, filling: &MacroValues) -> Lore {
         let entry = self.entry;
         let part = format!("lore/{}", entry.name);
         let text = filling.fill(&part, &entry.content);
@@ -219,5 +168,31 @@ impl ActiveEntry<'_> {
             constant: entry.is_constant(),
             priority: entry.importance(),
         }
+    }
+}
+
+/// Entries that are named in a warning.
+const NAMED_MAX: usize = 3;
+
+/// Entries at the begin of a sentence: the first by name, of many the number.
+pub(super) fn named_entries(names: &[String]) -> String {
+    let short = |name: &String| -> String {
+        let name: String = name.chars().filter(|c| !c.is_control()).take(40).collect();
+        format!("'{name}'")
+    };
+    let named: Vec<String> = names
+        .iter()
+        .filter(|name| !name.trim().is_empty())
+        .take(NAMED_MAX)
+        .map(short)
+        .collect();
+    let of = match (named.len(), names.len()) {
+        (0, _) => String::new(),
+        (named_count, count) if named_count < count => format!(" ({}, ..)", named.join(", ")),
+        _ => format!(" ({})", named.join(", ")),
+    };
+    match names.len() {
+        1 => format!("1 lore entry{of} is"),
+        count => format!("{count} lore entries{of} are"),
     }
 }

@@ -1,9 +1,9 @@
 //! Reads the cards that characters of a world file name.
 
-use super::dialects::is_inside;
-use super::findings::{Findings, shorten};
-use super::meaning::CheckContext;
+use super::context::{CheckContext, check_inside};
+use super::findings::Findings;
 use crate::card::{Card, CardError, Lorebook};
+use crate::spelling::shorten;
 use std::sync::Arc;
 
 /// Most that the cards of a world have together, in bytes.
@@ -74,16 +74,7 @@ impl<'a> Cards<'a> {
         findings: &mut Findings,
         parse: impl FnOnce(&[u8]) -> Result<T, CardError>,
     ) -> Option<T> {
-        if !is_inside(path) {
-            findings.add(at, || {
-                (
-                    format!(
-                        "'{}' is not inside the directory of this file",
-                        shorten(path)
-                    ),
-                    "write a relative path without '..', with / between its parts".to_owned(),
-                )
-            });
+        if !check_inside(path, at, findings) {
             return None;
         }
         if findings.is_full() {

@@ -1,14 +1,15 @@
 //! Checks the characters: names, slugs, dialects.
 
 use super::cards::Cards;
-use super::findings::{Diagnosis, Findings, list, shorten, suggest};
-use super::meaning::CheckContext;
+use super::context::CheckContext;
+use super::findings::{Diagnosis, Findings};
 use super::slugs;
 use crate::card::Card;
-use crate::name::Slug;
+use crate::name::{NAME_CHARS_MAX, Slug};
+use crate::spelling::{list, shorten, suggest};
 use crate::world::Character;
 use crate::world::Style;
-use crate::world::file::{CharacterTable, DEFAULT_DIALECT, NAME_CHARS_MAX};
+use crate::world::file::{CharacterTable, DEFAULT_DIALECT};
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::Arc;

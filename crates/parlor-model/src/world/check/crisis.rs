@@ -1,9 +1,9 @@
 //! Reads the files of `[crisis]`.
 
-use super::dialects::is_inside;
-use super::findings::{Findings, shorten};
-use super::meaning::CheckContext;
+use super::context::{CheckContext, check_inside};
+use super::findings::Findings;
 use crate::crisis::CrisisHelp;
+use crate::spelling::shorten;
 use crate::world::file::CrisisTable;
 use std::sync::Arc;
 
@@ -19,16 +19,7 @@ pub(super) fn check(
     let mut help = CrisisHelp::default();
     for (index, path) in table.files.iter().enumerate() {
         let at = meaning.at(&format!("/crisis/files/{index}"));
-        if !is_inside(path) {
-            findings.add(at, || {
-                (
-                    format!(
-                        "'{}' is not inside the directory of this file",
-                        shorten(path)
-                    ),
-                    "write a relative path without '..', with / between its parts".to_owned(),
-                )
-            });
+        if !check_inside(path, at, findings) {
             continue;
         }
         if findings.is_full() {

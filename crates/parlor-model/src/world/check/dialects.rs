@@ -1,9 +1,10 @@
 //! Checks the dialects and reads their files.
 
 use super::cast::wrong_name;
-use super::findings::{Findings, list, shorten, suggest};
-use super::meaning::CheckContext;
+use super::context::{CheckContext, check_inside};
+use super::findings::Findings;
 use crate::json_schema::escape;
+use crate::spelling::{list, shorten, suggest};
 use crate::world::file::{DEFAULT_DIALECT, DIALECT_BYTES_MAX, DialectTable};
 use crate::world::{DialectKind, DialectSpec};
 use serde_json::Value;
@@ -180,16 +181,7 @@ impl DialectCheck<'_> {
                 )
             });
         }
-        if !is_inside(path) {
-            findings.add(self.at("file"), || {
-                (
-                    format!(
-                        "'{}' is not inside the directory of this file",
-                        shorten(path)
-                    ),
-                    "write a relative path without '..', with / between its parts".to_owned(),
-                )
-            });
+        if !check_inside(path, self.at("file"), findings) {
             return None;
         }
         if findings.is_full() {
@@ -219,13 +211,6 @@ impl DialectCheck<'_> {
             }
         }
     }
-}
-
-/// A relative path that stays below the directory it starts from, on every system.
-pub(super) fn is_inside(path: &str) -> bool {
-    !path.contains(['\\', ':'])
-        && !path.chars().any(char::is_control)
-        && path.split('/').all(|part| !part.is_empty() && part != "..")
 }
 
 fn kind_name(kind: DialectKind) -> &'static str {

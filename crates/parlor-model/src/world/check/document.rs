@@ -1,6 +1,7 @@
 //! The text of a world file as a tree in which everything knows its place.
 
-use super::findings::{Findings, shorten};
+use super::findings::Findings;
+use crate::spelling::shorten;
 use serde_json::{Map, Number, Value};
 use toml::Spanned;
 use toml::de::{DeInteger, DeTable, DeValue};

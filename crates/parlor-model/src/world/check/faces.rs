@@ -1,9 +1,9 @@
 //! Finds the pictures of the cast in the directory that `[world] faces` names.
 
-use super::dialects::is_inside;
-use super::findings::{Findings, shorten};
-use super::meaning::CheckContext;
+use super::context::{CheckContext, check_inside};
+use super::findings::Findings;
 use crate::name::Slug;
+use crate::spelling::shorten;
 use crate::world::{Character, Face};
 use std::collections::BTreeMap;
 
@@ -22,14 +22,7 @@ pub(super) fn find(
         return faces;
     };
     let at = meaning.at("/world/faces");
-    if !is_inside(directory) {
-        let name = shorten(directory);
-        findings.add(at, || {
-            (
-                format!("'{name}' is not inside the directory of this file"),
-                "write a relative path without '..', with / between its parts".to_owned(),
-            )
-        });
+    if !check_inside(directory, at, findings) {
         return faces;
     }
     let mut total_bytes = 0;

@@ -91,13 +91,3 @@ pub fn schema_of<T: JsonSchema>() -> Value {
     schema::tidy(&mut schema);
     schema
 }
-
-/// What is most like `word` among these, or all of them where they are few: "did you mean '..'?".
-#[must_use]
-pub fn suggest<'c>(
-    word: &str,
-    kind: &str,
-    candidates: impl IntoIterator<Item = &'c str> + Clone,
-) -> Option<String> {
-    super::findings::suggest(word, kind, candidates)
-}

@@ -2,30 +2,22 @@
 //! world.
 
 use super::cast::{self, CheckedCast};
-use super::document::Document;
-use super::findings::{Diagnosis, Findings, list, nearest, shorten};
-use super::{Vocabulary, crisis, dialects, faces, places, routes};
+use super::context::CheckContext;
+use super::findings::{Diagnosis, Findings};
+use super::{crisis, dialects, faces, places, routes};
 use crate::injected_fault::{FaultTable, InjectedFault};
 use crate::json_schema::escape;
 use crate::name::Slug;
+use crate::spelling::{list, nearest, shorten};
 use crate::world::file::{LlmTable, ScheduleTable, WorldFile};
 use crate::world::{
-    Access, DialectKind, DialectSpec, InvalidPace, Llm, Memory, Pace, Schedule, Topic, Trigger,
-    TriggerStart, Visiting, World, WorldParts,
+    Access, DialectSpec, InvalidPace, Llm, Memory, Pace, Schedule, Topic, Trigger, TriggerStart,
+    Visiting, World, WorldParts,
 };
 use chrono::NaiveDate;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-
-/// What the checks look things up in.
-pub(super) struct CheckContext<'a> {
-    pub(super) document: &'a Document<'a>,
-    pub(super) vocabulary: &'a Vocabulary,
-    pub(super) read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
-    /// Names under `[dialects]`, also of those that are not right.
-    pub(super) dialects: Vec<String>,
-}
 
 impl CheckContext<'_> {
     /// Checks everything and makes the world; `None` when a part without a default is missing (the
@@ -91,10 +83,6 @@ impl CheckContext<'_> {
             places: places.list,
             topics,
         }))
-    }
-
-    pub(super) fn at(&self, pointer: &str) -> usize {
-        self.document.value_at(pointer)
     }
 
     fn name(&self, name: &str, findings: &mut Findings) -> Option<Slug> {
@@ -168,22 +156,6 @@ impl CheckContext<'_> {
                 "set access = \"session\" in [world]".to_owned(),
             )
         });
-    }
-
-    /// Is it the name of a model? The kind of dialect that asks models knows.
-    pub(super) fn model(&self, model: Option<&str>, pointer: &str, findings: &mut Findings) {
-        let kinds = &self.vocabulary.dialects;
-        let asks = kinds.iter().find(|entry| entry.kind == DialectKind::Llm);
-        let (Some(model), Some(entry)) = (model, asks) else {
-            return;
-        };
-        let spec = DialectSpec {
-            model: Some(model.to_owned()),
-            ..DialectSpec::new(DialectKind::Llm)
-        };
-        for sentence in (entry.check)(&spec) {
-            findings.add(self.at(pointer), || sentence.clone());
-        }
     }
 
     fn topics(&self, topics: &[Value], findings: &mut Findings) -> Vec<Topic> {

@@ -2,11 +2,12 @@
 
 use super::Needs;
 use super::cast::{self, CheckedCast};
-use super::findings::{Diagnosis, Findings, list, shorten, suggest};
-use super::meaning::CheckContext;
+use super::context::CheckContext;
+use super::findings::{Diagnosis, Findings};
 use super::slugs;
 use crate::name::Name;
 use crate::name::Slug;
+use crate::spelling::{list, shorten, suggest};
 use crate::world::file::{CharacterTable, PlaceTable, WorldFile};
 use crate::world::{DialectKind, DialectSpec, InboxKind, Place};
 use std::collections::{BTreeMap, HashMap};

@@ -1,9 +1,10 @@
 //! Checks names on the bus and paths on the web.
 
 use super::cast::CheckedCast;
-use super::findings::{Findings, shorten};
-use super::meaning::CheckContext;
+use super::context::CheckContext;
+use super::findings::Findings;
 use crate::name::Slug;
+use crate::spelling::shorten;
 use crate::world::file::RoutingTable;
 use crate::world::route::PLACEHOLDERS;
 use crate::world::{Character, ExchangeKind, InboxKind, Place, Routing, Template};

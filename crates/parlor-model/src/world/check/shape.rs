@@ -1,9 +1,10 @@
 //! Holds a file against its JSON Schema and says in plain words what differs.
 
 use super::document::{Document, unescape};
-use super::findings::{Diagnosis, Findings, shorten, suggest};
+use super::findings::{Diagnosis, Findings};
 use super::words::{entries_of, is_or_are, label, no_choice, plain, table, wrong_type};
 use crate::json_schema::{Validator, Violation, ViolationDetail, escape};
+use crate::spelling::{shorten, suggest};
 use serde_json::Value;
 
 /// How much of the file there is.

@@ -1,8 +1,9 @@
 //! The plain words for types, tables and values.
 
 use super::document::unescape;
-use super::findings::{Diagnosis, list, nearest, shorten};
+use super::findings::Diagnosis;
 use crate::json_schema::types;
+use crate::spelling::{list, nearest, shorten};
 use serde_json::Value;
 
 /// `1.0` is written `1`.

@@ -5,7 +5,7 @@ use super::memory::Rememberer;
 use super::writing::{Interruption, Writing};
 use super::{ResponseOutcome, write_it};
 use crate::chat::completion::{CompletionService, PreparedAnswer, chat_model};
-use crate::chat::service::ChatParts;
+use crate::chat::parts::ChatParts;
 use crate::step::PreparedStep;
 use crate::step::spans::StepSpans;
 use parlor_model::trace::SpanContext;

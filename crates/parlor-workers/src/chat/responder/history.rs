@@ -1,6 +1,6 @@
 //! The lines of a session that a character answers from, and whether it is still to answer at all.
 
-use crate::chat::service::ChatParts;
+use crate::chat::parts::ChatParts;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{
     AnswerState, AnswerTask, Character, ConversationId, MessageId, Session, SessionEvent,

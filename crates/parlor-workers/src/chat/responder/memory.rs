@@ -120,7 +120,7 @@ impl Rememberer {
         let lines = due
             .lines
             .iter()
-            .map(|line| prompt_line(line, &Speakers::of(prompt)));
+            .map(|line| prompt_line(line, &SpeakerPair::of(prompt)));
         let lines: Vec<_> = lines.collect();
         let memory = PersonMemory {
             summary: model.summarize(prompt, &due.memory.summary, &lines).await?,
@@ -149,12 +149,12 @@ fn lacking(
 }
 
 /// Who talks.
-struct Speakers {
+struct SpeakerPair {
     character: Name,
     person: Name,
 }
 
-impl Speakers {
+impl SpeakerPair {
     fn of(prompt: &Prompt) -> Self {
         Self {
             character: prompt.speaker.name.clone(),
@@ -163,7 +163,7 @@ impl Speakers {
     }
 }
 
-fn prompt_line(line: &SessionLine, speakers: &Speakers) -> PromptLine {
+fn prompt_line(line: &SessionLine, speakers: &SpeakerPair) -> PromptLine {
     PromptLine {
         from: match line.role {
             SpeakerRole::Ai => speakers.character.clone(),
@@ -180,7 +180,7 @@ async fn recall(world: &World, past: Vec<SessionLine>, prompt: &mut Prompt) -> P
     if past.is_empty() {
         return Ok(());
     }
-    let (speakers, crisis) = (Speakers::of(prompt), world.crisis.clone());
+    let (speakers, crisis) = (SpeakerPair::of(prompt), world.crisis.clone());
     let unanswered = prompt
         .memory
         .iter()
@@ -206,7 +206,7 @@ async fn recall(world: &World, past: Vec<SessionLine>, prompt: &mut Prompt) -> P
 fn choose(
     past: &[SessionLine],
     said: &str,
-    speakers: &Speakers,
+    speakers: &SpeakerPair,
     crisis: Option<&CrisisHelp>,
 ) -> (Vec<Recollection>, Vec<Recollection>) {
     let talks = PastTalks::new(past);

@@ -2,7 +2,7 @@
 
 use super::history::SessionHistory;
 use crate::chat::completion::PreparedAnswer;
-use crate::chat::service::ChatParts;
+use crate::chat::parts::ChatParts;
 use parking_lot::Mutex;
 use parlor_model::{SessionEvent, SpeakerRole};
 use parlor_ports::cache::SessionHolder;

@@ -3,6 +3,7 @@
 
 use super::{CardImportArgs, ListArgs, RemoveArgs, printable_note, read_cards, read_lorebook};
 use crate::config::Config;
+use crate::ids::random_id;
 use crate::output::say;
 use crate::server::catalogue::close_conversations_of;
 use crate::server::{resolve, wiring};
@@ -11,8 +12,8 @@ use anyhow::bail;
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::card::{Card, Lorebook};
 use parlor_model::session::character_id;
+use parlor_model::spelling::suggest;
 use parlor_model::world::Objection;
-use parlor_model::world::check::suggest;
 use parlor_model::{Clock, Slug, SystemClock, World};
 use parlor_ports::catalogue::{
     CardImportError, CardImporter, CatalogueListing, ImportOptions, Requester, SlugChoice,
@@ -90,7 +91,7 @@ async fn import_one(
         slug: slug.map_or(SlugChoice::FromName, SlugChoice::Given),
         replace: args.replace,
         requester: Requester::Operator,
-        id: wiring::random_id(),
+        id: random_id(),
     };
     let imported = importer.import(card, &options, SystemClock.now()).await;
     let imported = imported

@@ -169,8 +169,12 @@ fn read_lorebook(path: &Path) -> anyhow::Result<Lorebook> {
 
 /// A file's bytes, as many as a card may have.
 fn read_file(path: &Path) -> anyhow::Result<Vec<u8>> {
+    read_at_most(path, limits::FILE_BYTES_MAX as u64)
+}
+
+/// A file's bytes; one with more than `max` is refused.
+pub(super) fn read_at_most(path: &Path, max: u64) -> anyhow::Result<Vec<u8>> {
     let context = || format!("'{}' can't be read", path.display());
-    let max = limits::FILE_BYTES_MAX as u64;
     let mut bytes = Vec::new();
     File::open(path)
         .with_context(context)?

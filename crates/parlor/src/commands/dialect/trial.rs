@@ -1,8 +1,8 @@
 //! `parlor dialect try`: some lines of a dialect's file, in a world made for it.
 
 use super::{TryArgs, TryKind};
+use crate::ids::random_id;
 use crate::output::say;
-use crate::server::wiring;
 use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
 use futures::executor::block_on;
@@ -12,13 +12,9 @@ use parlor_model::dice::Dice;
 use parlor_model::world::check;
 use parlor_model::{MessageKind, Prompt, PromptLine, Purpose, World};
 use std::cell::Cell;
-use std::io::Read;
-use std::path::Path;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Largest file that is read.
-const FILE_BYTES_MAX: u64 = 64 << 20;
 /// Lines that the two remember.
 const WINDOW: usize = 5;
 /// The dialect's name in the world.
@@ -26,7 +22,7 @@ const NAME: &str = "it";
 
 /// Says the lines.
 pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatus> {
-    let bytes = read(&args.file)?;
+    let bytes = worlds::read_bytes(&args.file)?;
     let kind = match args.kind {
         Some(kind) => kind,
         None => kind_of(&bytes).with_context(|| args.file.display().to_string())?,
@@ -34,7 +30,7 @@ pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatu
     let world = world(args, kind, bytes)?;
     let dialects = registry::build(&world, &BuildOptions::default())?;
     let dialect = dialects.get(NAME).context("the dialect was built")?;
-    let seed = seed.unwrap_or_else(|| wiring::random_id().as_u64_pair().0);
+    let seed = seed.unwrap_or_else(|| random_id().as_u64_pair().0);
     let mut memory: Vec<PromptLine> = Vec::new();
     for n in 0..args.lines {
         let me = (n % 2) as usize;
@@ -69,23 +65,6 @@ fn line(from: &str, text: &str) -> PromptLine {
         kind: MessageKind::Line,
         sentiment: 0.0,
     }
-}
-
-fn read(path: &Path) -> anyhow::Result<Vec<u8>> {
-    let context = || format!("'{}' can't be read", path.display());
-    let file = std::fs::File::open(path).with_context(context)?;
-    let mut bytes = Vec::new();
-    file.take(FILE_BYTES_MAX + 1)
-        .read_to_end(&mut bytes)
-        .with_context(context)?;
-    if bytes.len() as u64 > FILE_BYTES_MAX {
-        bail!(
-            "'{}' is larger than {} MiB",
-            path.display(),
-            FILE_BYTES_MAX >> 20
-        );
-    }
-    Ok(bytes)
 }
 
 /// What a file looks like.

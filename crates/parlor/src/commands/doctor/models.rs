@@ -19,7 +19,7 @@ const CHECK: &str = "llm";
 const ASKED_MAX: usize = 20;
 
 /// A model, and a world that may ask it.
-type Named<'w> = (ModelSpec, Option<&'w Arc<World>>);
+type ModelOfWorld<'w> = (ModelSpec, Option<&'w Arc<World>>);
 
 /// One line for each model that the settings and the worlds name.
 pub(super) async fn findings(config: &Config, worlds: &[Arc<World>]) -> Vec<Finding> {
@@ -55,8 +55,8 @@ pub(super) async fn findings(config: &Config, worlds: &[Arc<World>]) -> Vec<Find
 
 /// The models that may be asked, each once with a world that names it; and what is wrong with the
 /// others.
-fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<Named<'w>>, Vec<Finding>) {
-    let mut specs: BTreeMap<String, Named<'w>> = BTreeMap::new();
+fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<ModelOfWorld<'w>>, Vec<Finding>) {
+    let mut specs: BTreeMap<String, ModelOfWorld<'w>> = BTreeMap::new();
     let mut findings = Vec::new();
     let default = models.default_spec();
     if !default.is_none() {

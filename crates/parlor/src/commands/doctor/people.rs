@@ -3,7 +3,6 @@
 use super::roles::RunningRoles;
 use super::{ANSWER_WITHIN, Finding, GatewayAccess};
 use crate::config::Config;
-use crate::server::chat;
 use chrono::{DateTime, Utc};
 use parlor_gateway::GrpcCourier;
 use parlor_gateway::auth::{TokenError, Verifier};
@@ -44,7 +43,7 @@ pub(super) async fn findings(
     if let (Some(token), Some((store, _))) = (place.token, store) {
         findings.push(self::token(store, token, now).await);
     }
-    if worlds.iter().any(|world| chat::is_for_people(world)) {
+    if worlds.iter().any(|world| world.has_chat()) {
         findings.push(chat_ws(&client, place.chat_url.unwrap_or(place.url), place.token).await);
         if let Some((_, known)) = store {
             findings.extend(deliveries(known).await);

@@ -3,7 +3,6 @@
 
 use super::Finding;
 use crate::config::Settings;
-use crate::server::chat;
 use chrono::{DateTime, Utc};
 use parlor_model::{Origin, World};
 
@@ -82,7 +81,7 @@ fn of_world(known: &RunningRoles, world: &World, settings: &Settings) -> Finding
     for role in roles.chain(world.has_bots().then_some("directory")) {
         need(role, &|record| serves(record, role));
     }
-    if chat::is_for_people(world) {
+    if world.has_chat() {
         let apart = settings.characters_addr.as_ref().map(|_| "characters");
         for role in ["chat-ws", "mind", "dispatcher"].into_iter().chain(apart) {
             need(role, &|record| serves(record, role));

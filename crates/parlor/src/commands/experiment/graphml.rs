@@ -1,7 +1,7 @@
 //! Graphs as GraphML, which networkx, igraph and Gephi read.
 
 use super::sheet::create;
-use parlor_experiments::tables::FinishedRun;
+use parlor_experiments::FinishedRun;
 use quick_xml::escape::escape;
 use std::io::{BufWriter, Write};
 use std::path::Path;

@@ -6,7 +6,6 @@ mod export;
 mod graphml;
 mod interview;
 mod manifest;
-mod page;
 mod parquet;
 mod progress;
 mod read;

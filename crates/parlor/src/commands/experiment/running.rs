@@ -1,10 +1,10 @@
 //! `parlor experiment run`.
 
+use super::asking::page::ParticipantPage;
 use super::asking::{Answering, CapArgs, ReplyJournal, StudyModels};
 use super::estimate;
 use super::export::{Export, REPORT, ResultFormat, make_room};
 use super::manifest::Manifest;
-use super::page::ParticipantPage;
 use super::read::{self, Inputs};
 use super::runs::{self, RunOptions};
 use super::stop::StopSignal;

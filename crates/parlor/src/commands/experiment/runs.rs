@@ -3,9 +3,8 @@
 use super::progress::ExperimentProgress;
 use crate::commands::bar::DRAWN_EVERY;
 use futures::{StreamExt, stream};
-use parlor_experiments::Study;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion, Respondents};
-use parlor_experiments::tables::FinishedRun;
+use parlor_experiments::{FinishedRun, Study};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use tokio::time::MissedTickBehavior;

@@ -1,8 +1,7 @@
 //! What came of an experiment, for the terminal.
 
 use super::runs;
-use parlor_experiments::tables::FinishedRun;
-use parlor_experiments::{Comparison, CrowdEventKind, MeanEstimate, Study};
+use parlor_experiments::{Comparison, CrowdEventKind, FinishedRun, MeanEstimate, Study};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 

@@ -2,9 +2,9 @@
 
 use super::class::Membership;
 use super::course::{self, Lesson};
+use super::progress::LessonProgress;
 use super::servers::LessonServers;
 use crate::config::Settings;
-use crate::server::wiring::random_id;
 use anyhow::Context;
 use parlor_ports::private;
 use serde::{Deserialize, Serialize};
@@ -27,41 +27,6 @@ pub(super) fn home(settings: &Settings) -> anyhow::Result<PathBuf> {
     )?)
 }
 
-/// Which goals are reached, and whether the question is answered: an empty file for each, so that several processes can
-/// take notes.
-pub(super) struct LessonProgress(PathBuf);
-
-impl LessonProgress {
-    /// Of the latest attempt at a lesson that has ended.
-    pub(super) fn past(home: &Path, lesson: &Lesson) -> Self {
-        Self(home.join(format!("past-{}", lesson.number)))
-    }
-
-    pub(super) fn is_begun(&self) -> bool {
-        self.0.is_dir()
-    }
-
-    /// How many goals are reached.
-    pub(super) fn reached(&self, lesson: &Lesson) -> usize {
-        (0..lesson.goals.len())
-            .take_while(|goal| self.0.join(goal.to_string()).exists())
-            .count()
-    }
-
-    pub(super) fn reach(&self, goal: usize) -> std::io::Result<()> {
-        fs::write(self.0.join(goal.to_string()), "")
-    }
-
-    pub(super) fn is_understood(&self) -> bool {
-        self.0.join("understood").exists()
-    }
-
-    pub(super) fn understand(&self) -> std::io::Result<()> {
-        private::create_dir(&self.0)?;
-        fs::write(self.0.join("understood"), "")
-    }
-}
-
 /// What an attempt was set up with.
 #[derive(Serialize, Deserialize)]
 pub(super) struct AttemptRecord {
@@ -72,17 +37,12 @@ pub(super) struct AttemptRecord {
     pub(super) has_shell: bool,
 }
 
-pub(super) struct Attempt {
+pub(super) struct LessonAttempt {
     pub(super) folder: PathBuf,
     pub(super) record: AttemptRecord,
 }
 
-impl Attempt {
-    /// A name for one that nobody else has, in a class or on a broker.
-    pub(super) fn new_name(lesson: &Lesson) -> String {
-        format!("lesson{}_{:08x}", lesson.number, random_id().as_fields().0)
-    }
-
+impl LessonAttempt {
     /// Makes the folder, with the files that the lesson brings. Whoever holds the file that is given back owns it.
     pub(super) fn create(
         home: &Path,

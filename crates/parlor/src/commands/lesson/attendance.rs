@@ -1,6 +1,6 @@
 //! What a process does that was started inside a lesson: it ends with it, and a server notes the goals that are reached.
 
-use super::attempt::Attempt;
+use super::attempt::LessonAttempt;
 use crate::server::lifecycle::Lifecycle;
 use crate::{ExitStatus, addresses};
 use anyhow::Context;
@@ -15,7 +15,7 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(3);
 /// Lets this process end with the lesson that it was started in, if any. Whoever serves the API at `listen` looks out
 /// for the goals.
 pub(crate) fn attend(listen: Option<SocketAddr>) {
-    let Some(attempt) = Attempt::current() else {
+    let Some(attempt) = LessonAttempt::current() else {
         return;
     };
     let attendance = attempt.attend();
@@ -34,7 +34,7 @@ pub(crate) fn attend(listen: Option<SocketAddr>) {
 }
 
 /// Notes each goal that is reached by now, in their order. The lesson's server is at `url`.
-pub(super) async fn look_for_goals(attempt: &Attempt, url: &str) -> Option<()> {
+pub(super) async fn look_for_goals(attempt: &LessonAttempt, url: &str) -> Option<()> {
     let (lesson, progress) = (attempt.lesson().ok()?, attempt.progress());
     for (number, goal) in lesson
         .goals

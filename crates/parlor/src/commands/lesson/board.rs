@@ -3,10 +3,11 @@
 use super::class::{ClassServers, LessonStanding, NAME_CHARS_MAX, StudentReport};
 use super::course;
 use crate::config::Config;
+use crate::ids::random_id;
 use crate::output::say;
 use crate::render::plain;
 use crate::server::lifecycle::Lifecycle;
-use crate::server::wiring::{bind, random_id};
+use crate::server::wiring::bind;
 use axum::extract::{DefaultBodyLimit, State};
 use axum::http::{StatusCode, header};
 use axum::response::{Html, IntoResponse};

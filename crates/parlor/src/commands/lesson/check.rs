@@ -1,9 +1,10 @@
 //! Where a student stands: in one lesson, with a hint, and in all.
 
-use super::attempt::{Attempt, LessonProgress};
+use super::attempt::LessonAttempt;
 use super::attendance::look_for_goals;
 use super::class::Membership;
 use super::course::{self, Lesson};
+use super::progress::LessonProgress;
 use crate::ExitStatus;
 use crate::output::say;
 use crate::render::Terminal;
@@ -45,16 +46,16 @@ pub(super) fn list(home: &Path) -> anyhow::Result<()> {
 }
 
 /// The attempt that this shell is in, or else the latest one that is open.
-fn attempt_at(home: &Path, lesson: &Lesson) -> Option<Attempt> {
-    let is_it = |attempt: &Attempt| {
+fn attempt_at(home: &Path, lesson: &Lesson) -> Option<LessonAttempt> {
+    let is_it = |attempt: &LessonAttempt| {
         attempt.is_open()
             && attempt
                 .lesson()
                 .is_ok_and(|its| its.number == lesson.number)
     };
-    Attempt::current()
+    LessonAttempt::current()
         .filter(is_it)
-        .or_else(|| Attempt::all(home).into_iter().rfind(is_it))
+        .or_else(|| LessonAttempt::all(home).into_iter().rfind(is_it))
 }
 
 /// Says which goals are reached, and asks the question or judges its `answer`.
@@ -64,12 +65,13 @@ pub(super) async fn run(
     answer: Option<&str>,
 ) -> anyhow::Result<ExitStatus> {
     let attempt = attempt_at(home, lesson);
-    if let (Some(current), Ok(url)) = (Attempt::current(), std::env::var("server")) {
+    if let (Some(current), Ok(url)) = (LessonAttempt::current(), std::env::var("server")) {
         look_for_goals(&current, &url).await;
     }
-    let progress = attempt
-        .as_ref()
-        .map_or_else(|| LessonProgress::past(home, lesson), Attempt::progress);
+    let progress = attempt.as_ref().map_or_else(
+        || LessonProgress::past(home, lesson),
+        LessonAttempt::progress,
+    );
     say(&Terminal::stdout().bold(&format!("{}. {}", lesson.number, lesson.title())))?;
     let is_well = match answer {
         Some(letter) => judge(lesson, &progress, letter)?,

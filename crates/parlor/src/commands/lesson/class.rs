@@ -1,9 +1,9 @@
 //! A student's side of a class: joining it, and telling its board where one is.
 
-use super::attempt::LessonProgress;
 use super::course::Lesson;
+use super::progress::LessonProgress;
+use crate::ids::random_id;
 use crate::output::say;
-use crate::server::wiring::random_id;
 use anyhow::{Context, bail};
 use parlor_ports::private;
 use serde::{Deserialize, Serialize};

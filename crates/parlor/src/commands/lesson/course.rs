@@ -3,7 +3,7 @@
 use super::goal::Goal;
 use anyhow::bail;
 use include_dir::{Dir, include_dir};
-use parlor_model::world::check::suggest;
+use parlor_model::spelling::suggest;
 use serde::Deserialize;
 use std::sync::LazyLock;
 

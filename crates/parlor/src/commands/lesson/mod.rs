@@ -11,13 +11,14 @@ mod check;
 mod class;
 mod course;
 mod goal;
+mod progress;
 mod servers;
 mod shell;
 mod text;
 
 pub(crate) use attendance::attend;
 
-use self::attempt::Attempt;
+use self::attempt::LessonAttempt;
 use self::course::Lesson;
 use crate::ExitStatus;
 use crate::config::Config;
@@ -110,7 +111,7 @@ pub(crate) async fn run(config: &Config, args: LessonArgs) -> anyhow::Result<Exi
 fn named_or_current(number: Option<String>) -> anyhow::Result<&'static Lesson> {
     match number {
         Some(number) => course::find(&number),
-        None => Attempt::current()
+        None => LessonAttempt::current()
             .context("say which lesson, as in: parlor lesson check 2")?
             .lesson(),
     }

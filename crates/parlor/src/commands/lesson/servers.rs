@@ -1,10 +1,10 @@
 //! What an attempt has on the servers that a class shares: names on the broker, and a schema.
 
-use super::attempt::Attempt;
 use super::class::ClassServers;
 use super::course::{Lesson, NeededServer};
 use crate::config::bus_prefix::BusPrefix;
 use crate::config::{Settings, redact};
+use crate::ids::random_id;
 use crate::server::resolve;
 use crate::worlds;
 use anyhow::Context;
@@ -62,7 +62,7 @@ impl LessonServers {
         let partitions = format!("partitions={}", lesson.partitions.unwrap_or(1));
         let kafka = choose(NeededServer::Kafka).map(|url| with_query(&url, &partitions));
         Self {
-            name: Attempt::new_name(lesson),
+            name: format!("lesson{}_{:08x}", lesson.number, random_id().as_fields().0),
             bus: choose(NeededServer::RabbitMq).or(kafka),
             postgres: choose(NeededServer::Postgres),
         }

@@ -1,14 +1,14 @@
 //! Setting a lesson up, the shell in which it is done, and cleaning up after it.
 
-use super::attempt::{self, Attempt};
+use super::attempt::{self, LessonAttempt};
 use super::class::Membership;
 use super::course::Lesson;
 use super::servers::LessonServers;
 use super::text;
 use crate::config::Config;
+use crate::ids::random_id;
 use crate::output::say;
 use crate::render::Terminal;
-use crate::server::wiring::random_id;
 use anyhow::{Context, bail};
 use std::fmt::Write as _;
 use std::io::IsTerminal;
@@ -41,7 +41,7 @@ pub(super) async fn begin(
     home: &Path,
     lesson: &'static Lesson,
 ) -> anyhow::Result<()> {
-    if let Some(current) = Attempt::current().filter(Attempt::is_owned) {
+    if let Some(current) = LessonAttempt::current().filter(LessonAttempt::is_owned) {
         bail!(
             "you are in lesson {} still: leave it with exit",
             current.lesson()?.number
@@ -62,17 +62,17 @@ pub(super) async fn begin(
         .unwrap_or_default();
     let servers = LessonServers::choose(&config.settings, &class, lesson);
     servers.reach().await?;
-    let abandoned = Attempt::all(home)
+    let abandoned = LessonAttempt::all(home)
         .into_iter()
         .filter(|attempt| attempt.record.has_shell && !attempt.is_owned());
-    for attempt in abandoned.chain(Attempt::current()) {
+    for attempt in abandoned.chain(LessonAttempt::current()) {
         attempt
             .end()
             .await
             .unwrap_or_else(|error| eprintln!("note: {error:#}"));
     }
     let has_shell = std::io::stdin().is_terminal();
-    let (attempt, _owner) = Attempt::create(home, lesson, servers, has_shell)?;
+    let (attempt, _owner) = LessonAttempt::create(home, lesson, servers, has_shell)?;
     let attended = enter(&attempt, lesson).await;
     if has_shell || attended.is_err() {
         attempt.end().await?;
@@ -85,7 +85,7 @@ pub(super) async fn begin(
     Ok(())
 }
 
-async fn enter(attempt: &Attempt, lesson: &Lesson) -> anyhow::Result<()> {
+async fn enter(attempt: &LessonAttempt, lesson: &Lesson) -> anyhow::Result<()> {
     attempt.record.servers.prepare().await?;
     let variables = variables(attempt)?;
     let script = attempt.own("enter");
@@ -113,7 +113,7 @@ async fn enter(attempt: &Attempt, lesson: &Lesson) -> anyhow::Result<()> {
 }
 
 async fn run_shell(
-    attempt: &Attempt,
+    attempt: &LessonAttempt,
     lesson: &Lesson,
     variables: Vec<(&'static str, String)>,
 ) -> anyhow::Result<()> {
@@ -153,7 +153,7 @@ async fn run_shell(
     }
 }
 
-async fn report(attempt: &Attempt, lesson: &Lesson) {
+async fn report(attempt: &LessonAttempt, lesson: &Lesson) {
     if let Some(class) = attempt.record.class.as_ref().filter(|_| attempt.is_open()) {
         class.report(lesson, &attempt.progress(), true).await;
     }
@@ -162,12 +162,12 @@ async fn report(attempt: &Attempt, lesson: &Lesson) {
 /// Cleans up the attempt that this shell is in; outside of one, all at which nobody sits.
 pub(super) async fn end(home: &Path) -> anyhow::Result<()> {
     let left = || {
-        Attempt::all(home)
+        LessonAttempt::all(home)
             .into_iter()
             .filter(|attempt| !attempt.is_owned())
             .collect()
     };
-    let attempts: Vec<_> = Attempt::current().map_or_else(left, |current| vec![current]);
+    let attempts: Vec<_> = LessonAttempt::current().map_or_else(left, |current| vec![current]);
     if attempts.is_empty() {
         say("There is nothing to clean up.")?;
     }
@@ -184,7 +184,7 @@ pub(super) async fn end(home: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn variables(attempt: &Attempt) -> anyhow::Result<Vec<(&'static str, String)>> {
+fn variables(attempt: &LessonAttempt) -> anyhow::Result<Vec<(&'static str, String)>> {
     let text = |path: &Path| path.to_string_lossy().into_owned();
     let [port, spare, other] = free_ports()?;
     let programs = std::env::current_exe()?

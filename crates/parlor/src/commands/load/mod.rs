@@ -5,8 +5,8 @@ mod crowd;
 mod figures;
 
 use crate::ExitStatus;
+use crate::ids::random_id;
 use crate::output::say;
-use crate::server::wiring;
 use anyhow::{Context, bail};
 use clap::Args;
 use crowd::ReaderPool;
@@ -128,7 +128,7 @@ async fn start_all(
         let slot = at_once.clone().acquire_owned().await?;
         let mut request = client
             .post(url.clone())
-            .header("idempotency-key", wiring::random_id().to_string())
+            .header("idempotency-key", random_id().to_string())
             .json(&serde_json::json!({}));
         if let Some(key) = &args.key {
             request = request.bearer_auth(key);

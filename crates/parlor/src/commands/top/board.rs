@@ -1,12 +1,12 @@
 //! The state of the screen: what was told, what is looked at, and what keys change. Does no I/O.
 
-use super::facts::{Answer, MessageRow, Refused, WorldSnapshot};
+use super::facts::{MessageRow, PaneResult, Refused, ScreenData, WorldSnapshot};
 use super::panes::Tab;
-use super::table::{PaneRow, Sort, arrange};
+use super::table::{ColumnOrder, PaneRow, arrange};
 use super::transcript::LiveTranscript;
 use chrono::{DateTime, Utc};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Depths of an inbox that are kept, one a second.
@@ -43,22 +43,11 @@ pub(super) enum ServerUpdate {
     Away(Refused),
 }
 
-/// What is on the screen, apart from the reader's own doing.
-#[derive(Debug, Clone, Default)]
-pub(super) struct ScreenData {
-    pub(super) figures: WorldSnapshot,
-    /// Depth of each inbox, oldest first.
-    pub(super) depths: Arc<HashMap<String, VecDeque<u64>>>,
-    /// Lines said a second, oldest first.
-    pub(super) rates: VecDeque<u64>,
-    pub(super) at: DateTime<Utc>,
-}
-
 /// How one looks at a pane.
 #[derive(Debug, Clone, Default)]
 pub(super) struct PaneView {
     pub(super) filter: String,
-    pub(super) sort: Sort,
+    pub(super) sort: ColumnOrder,
     /// The selected row, and what it shows.
     selected: usize,
     key: Option<String>,
@@ -371,7 +360,7 @@ fn remember(history: &mut VecDeque<u64>, value: u64) {
     history.push_back(value);
 }
 
-fn keep<T>(now: &mut Answer<T>, before: Answer<T>) {
+fn keep<T>(now: &mut PaneResult<T>, before: PaneResult<T>) {
     if now.is_none() {
         *now = before;
     }

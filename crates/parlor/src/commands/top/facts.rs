@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, Utc};
 use serde::Deserialize;
-use std::collections::HashMap;
+use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
 /// Why something can't be shown, in the server's words.
@@ -142,7 +142,7 @@ pub(super) struct PaneRows<T> {
     pub(super) more: bool,
 }
 
-pub(super) type Answer<T> = Option<Result<Arc<PaneRows<T>>, Refused>>;
+pub(super) type PaneResult<T> = Option<Result<Arc<PaneRows<T>>, Refused>>;
 
 /// A world as it was told of at one moment; `None`: nobody asked.
 #[derive(Debug, Clone, Default)]
@@ -151,10 +151,10 @@ pub(super) struct WorldSnapshot {
     /// All worlds of the server, in its order.
     pub(super) worlds: Vec<String>,
     pub(super) stats: Option<StatsRow>,
-    pub(super) inboxes: Answer<InboxRow>,
-    pub(super) people: Answer<ResidentRow>,
-    pub(super) talks: Answer<ConversationRow>,
-    pub(super) roles: Answer<RoleRow>,
+    pub(super) inboxes: PaneResult<InboxRow>,
+    pub(super) people: PaneResult<ResidentRow>,
+    pub(super) talks: PaneResult<ConversationRow>,
+    pub(super) roles: PaneResult<RoleRow>,
 }
 
 /// The cast of a world without bots as people who are there: since when a role acts for them, and in how
@@ -193,4 +193,15 @@ pub(super) fn cast(
         }
     };
     characters.into_iter().map(person).collect()
+}
+
+/// What is on the screen, apart from the reader's own doing.
+#[derive(Debug, Clone, Default)]
+pub(super) struct ScreenData {
+    pub(super) figures: WorldSnapshot,
+    /// Depth of each inbox, oldest first.
+    pub(super) depths: Arc<HashMap<String, VecDeque<u64>>>,
+    /// Lines said a second, oldest first.
+    pub(super) rates: VecDeque<u64>,
+    pub(super) at: DateTime<Utc>,
 }

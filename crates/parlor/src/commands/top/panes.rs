@@ -1,7 +1,6 @@
 //! What each pane shows, as rows.
 
-use super::board::ScreenData;
-use super::facts::{Answer, ConversationRow, InboxRow, ResidentRow, RoleRow};
+use super::facts::{ConversationRow, InboxRow, PaneResult, ResidentRow, RoleRow, ScreenData};
 use super::table::{Highlight, PaneCell, PaneColumn, PaneRow};
 use ratatui::layout::Constraint::{self, Fill, Length};
 
@@ -103,7 +102,7 @@ impl Tab {
 
     /// How many there are (of conversations: that go on), and whether there are more than that.
     pub(super) fn count(self, shown: &ScreenData) -> Option<(u64, bool)> {
-        fn of<T>(answer: &Answer<T>) -> Option<(u64, bool)> {
+        fn of<T>(answer: &PaneResult<T>) -> Option<(u64, bool)> {
             let told = answer.as_ref()?.as_ref().ok()?;
             Some((told.count as u64, told.more))
         }
@@ -117,7 +116,10 @@ impl Tab {
     }
 }
 
-fn rows<T>(answer: &Answer<T>, row: impl Fn(&T) -> PaneRow) -> Option<Result<Vec<PaneRow>, &str>> {
+fn rows<T>(
+    answer: &PaneResult<T>,
+    row: impl Fn(&T) -> PaneRow,
+) -> Option<Result<Vec<PaneRow>, &str>> {
     let answer = answer.as_ref()?;
     Some(match answer {
         Ok(told) => Ok(told.items.iter().map(row).collect()),

@@ -2,7 +2,7 @@
 
 use super::board::{BoardQuery, ServerUpdate};
 use super::facts::{
-    Answer, CharacterRow, ConversationRow, MessageRow, PaneRows, Refused, ResidentRow, RoleRow,
+    CharacterRow, ConversationRow, MessageRow, PaneResult, PaneRows, Refused, ResidentRow, RoleRow,
     RowList, WorldRow, WorldSnapshot, cast,
 };
 use super::panes::Tab;
@@ -39,7 +39,7 @@ enum RequestError {
     Refused(Refused),
 }
 
-type Asked<T> = Result<T, RequestError>;
+type RequestResult<T> = Result<T, RequestError>;
 
 /// A server.
 pub(super) struct ApiClient {
@@ -115,7 +115,7 @@ impl ApiClient {
         }
     }
 
-    async fn figures(&self, wish: &BoardQuery) -> Asked<WorldSnapshot> {
+    async fn figures(&self, wish: &BoardQuery) -> RequestResult<WorldSnapshot> {
         let worlds: RowList<WorldRow> = self.ask("api/worlds", &[]).await?;
         let names = worlds.items.iter();
         let names = names.map(|world| world.name.clone()).collect();
@@ -157,7 +157,7 @@ impl ApiClient {
         &self,
         world: &WorldRow,
         with: Option<&str>,
-    ) -> Asked<PaneRows<ConversationRow>> {
+    ) -> RequestResult<PaneRows<ConversationRow>> {
         let path = format!("api/worlds/{}/conversations", world.name);
         let query = |status| {
             let with = with.map(|name| ("participant", name));
@@ -181,7 +181,7 @@ impl ApiClient {
         world: &WorldRow,
         wish: &BoardQuery,
         told: &WorldSnapshot,
-    ) -> Asked<PaneRows<ResidentRow>> {
+    ) -> RequestResult<PaneRows<ResidentRow>> {
         if !world.has_bots() {
             let path = format!("api/worlds/{}/characters", world.name);
             let characters: RowList<CharacterRow> = self.ask(&path, &[]).await?;
@@ -249,7 +249,7 @@ impl ApiClient {
     }
 
     /// Tells the lines of a conversation until it is over.
-    async fn listen(&self, id: &str, news: &mpsc::Sender<ServerUpdate>) -> Asked<()> {
+    async fn listen(&self, id: &str, news: &mpsc::Sender<ServerUpdate>) -> RequestResult<()> {
         // First the ear, then what was said before: so nothing falls between.
         let stream = self.get("api/events", &[("conversation", id)]).await?;
         let talk: ConversationRow = self.ask(&format!("api/conversations/{id}"), &[]).await?;
@@ -284,7 +284,7 @@ impl ApiClient {
         path: &str,
         query: &[(&str, &str)],
         most: usize,
-    ) -> Asked<PaneRows<T>> {
+    ) -> RequestResult<PaneRows<T>> {
         let limit = most.min(PART).to_string();
         let mut items = Vec::new();
         let mut cursor: Option<String> = None;
@@ -308,14 +308,18 @@ impl ApiClient {
         }
     }
 
-    async fn ask<T: DeserializeOwned>(&self, path: &str, query: &[(&str, &str)]) -> Asked<T> {
+    async fn ask<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        query: &[(&str, &str)],
+    ) -> RequestResult<T> {
         let answer = async { self.get(path, query).await?.json().await.map_err(away) };
         tokio::time::timeout(ANSWER_TIME_MAX, answer)
             .await
             .unwrap_or_else(|_| Err(RequestError::Away("the server takes too long".to_owned())))
     }
 
-    async fn get(&self, path: &str, query: &[(&str, &str)]) -> Asked<Response> {
+    async fn get(&self, path: &str, query: &[(&str, &str)]) -> RequestResult<Response> {
         let url = self
             .base
             .join(path)
@@ -354,13 +358,13 @@ fn heard(id: &str, event: &SseEvent) -> Option<ServerUpdate> {
     }
 }
 
-async fn tell(news: &mpsc::Sender<ServerUpdate>, what: ServerUpdate) -> Asked<()> {
+async fn tell(news: &mpsc::Sender<ServerUpdate>, what: ServerUpdate) -> RequestResult<()> {
     let gone = |_| RequestError::Away("nobody listens any more".to_owned());
     news.send(what).await.map_err(gone)
 }
 
 /// A refusal is an answer; only silence is none.
-fn answer<T>(asked: Asked<PaneRows<T>>) -> Asked<Answer<T>> {
+fn answer<T>(asked: RequestResult<PaneRows<T>>) -> RequestResult<PaneResult<T>> {
     match asked {
         Ok(told) => Ok(Some(Ok(Arc::new(told)))),
         Err(RequestError::Refused(why)) => Ok(Some(Err(why))),
@@ -368,7 +372,7 @@ fn answer<T>(asked: Asked<PaneRows<T>>) -> Asked<Answer<T>> {
     }
 }
 
-fn items<T>(answer: &Answer<T>) -> &[T] {
+fn items<T>(answer: &PaneResult<T>) -> &[T] {
     match answer {
         Some(Ok(told)) => &told.items,
         _ => &[],

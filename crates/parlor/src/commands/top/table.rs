@@ -52,7 +52,7 @@ pub(super) struct PaneRow {
 }
 
 /// By which column; `down`: the largest first. `None` leaves the rows as the server has them.
-pub(super) type Sort = Option<(usize, bool)>;
+pub(super) type ColumnOrder = Option<(usize, bool)>;
 
 impl PaneCell {
     /// The largest are what one looks for first.
@@ -88,7 +88,7 @@ impl PaneCell {
 }
 
 /// Leaves the rows in which every word of `filter` is, and sorts them.
-pub(super) fn arrange(rows: &mut Vec<PaneRow>, filter: &str, sort: Sort) {
+pub(super) fn arrange(rows: &mut Vec<PaneRow>, filter: &str, sort: ColumnOrder) {
     let filter = filter.to_lowercase();
     let words: Vec<_> = filter.split_whitespace().collect();
     rows.retain(|row| words.iter().all(|word| has(row, word)));

@@ -2,8 +2,9 @@
 
 use super::WorldImportArgs;
 use super::bundle::{BUNDLE_BYTES_MAX, BundledCharacter, WorldBundle};
-use crate::commands::card::for_everybody;
+use crate::commands::card::{for_everybody, read_at_most};
 use crate::config::Config;
+use crate::ids::random_id;
 use crate::output::create;
 use crate::output::say;
 use crate::server::{resolve, wiring};
@@ -16,15 +17,15 @@ use parlor_ports::catalogue::{
 };
 use parlor_ports::store::Store;
 use std::collections::BTreeMap;
-use std::fs::{self, File};
-use std::io::{Read, Write};
+use std::fs;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// Unpacks the world. Nothing is written before all of it has been looked at.
 pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Result<ExitStatus> {
     let shown = args.file.display();
-    let bytes = read_file(&args.file)?;
+    let bytes = read_at_most(&args.file, BUNDLE_BYTES_MAX)?;
     let context = || format!("'{shown}' can't be imported");
     let bundle = WorldBundle::read(&bytes).with_context(context)?;
     drop(bytes);
@@ -67,24 +68,6 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
         file.display()
     ))?;
     Ok(ended)
-}
-
-fn read_file(path: &Path) -> anyhow::Result<Vec<u8>> {
-    let context = || format!("'{}' can't be read", path.display());
-    let mut bytes = Vec::new();
-    File::open(path)
-        .with_context(context)?
-        .take(BUNDLE_BYTES_MAX + 1)
-        .read_to_end(&mut bytes)
-        .with_context(context)?;
-    if bytes.len() as u64 > BUNDLE_BYTES_MAX {
-        bail!(
-            "'{}' is too large: at most {} MiB are read",
-            path.display(),
-            BUNDLE_BYTES_MAX >> 20
-        );
-    }
-    Ok(bytes)
 }
 
 /// The cards of a catalogue, with their pictures.
@@ -131,7 +114,7 @@ async fn keep(
         slug: SlugChoice::Preferred(slug.clone()),
         replace: force,
         requester: Requester::Operator,
-        id: wiring::random_id(),
+        id: random_id(),
     };
     let imported = importer.import(card, &options, SystemClock.now()).await;
     let imported = imported.map_err(|error| match error {

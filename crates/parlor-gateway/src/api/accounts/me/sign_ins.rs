@@ -3,9 +3,10 @@
 use crate::api::accounts::json::{Grant, SignIn};
 use crate::auth::{Person, SignInWatch};
 use crate::extract::Id;
+use crate::limits::ChatLimits;
 use crate::problem::Problem;
 use crate::state::AppState;
-use crate::ws::{ChatLimits, CloseReason, close};
+use crate::ws::{CloseReason, close};
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
 use axum::extract::{Extension, State};

@@ -7,6 +7,7 @@
 mod caps;
 mod choice;
 mod journal;
+pub(super) mod page;
 pub(super) mod prompt;
 pub(super) mod reply;
 
@@ -14,12 +15,12 @@ pub(super) use caps::{CapArgs, ModelSpending};
 pub(super) use choice::StudyModels;
 pub(super) use journal::{REPLIES, ReplyJournal, ReplyKey};
 
-use super::page::ParticipantPage;
 use super::runs::StudyRespondents;
 use super::stop::{StopReason, StopSignal};
 use choice::ChosenModel;
 use futures::{StreamExt, stream};
 use journal::{KeptReply, PERSON};
+use page::ParticipantPage;
 use parking_lot::Mutex;
 use parlor_dialect::llm::model::{ModelError, ModelFault};
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};

@@ -1,8 +1,11 @@
 //! A person's talk with a character: the session, and the lines said in it.
 
+mod line_changes;
+
+pub use line_changes::{LineChanges, LineEdit, VERSIONS_MAX};
+
 use crate::conversation::{ConversationStatus, SpeakerRole};
 use crate::id::{ConversationId, MessageId};
-use crate::line_changes::LineChanges;
 use crate::name::Slug;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};

@@ -3,8 +3,8 @@
 
 mod form;
 
-use super::stop::StopSignal;
-use crate::server::wiring::random_id;
+use crate::commands::experiment::stop::StopSignal;
+use crate::ids::random_id;
 use anyhow::Context;
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, Form, Path, State};
@@ -51,7 +51,7 @@ struct ParticipantSeat {
     turn: tokio::sync::Mutex<()>,
 }
 
-pub(super) struct ParticipantPage {
+pub(crate) struct ParticipantPage {
     address: SocketAddr,
     /// Each with the secret part of its link.
     seats: Vec<(String, ParticipantSeat)>,
@@ -60,7 +60,7 @@ pub(super) struct ParticipantPage {
 
 impl ParticipantPage {
     /// Listens on loopback until the process ends.
-    pub(super) async fn serve(held: &Participants, port: u16) -> anyhow::Result<Arc<Self>> {
+    pub(crate) async fn serve(held: &Participants, port: u16) -> anyhow::Result<Arc<Self>> {
         let listener = tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await;
         let listener = listener.with_context(|| {
             format!("the page for participants can't have port {port}: choose another with --port")
@@ -81,7 +81,7 @@ impl ParticipantPage {
         Ok(page)
     }
 
-    pub(super) fn links(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn links(&self) -> impl Iterator<Item = String> {
         self.seats
             .iter()
             .map(|(secret, _)| format!("http://{}/{secret}", self.address))
@@ -95,7 +95,7 @@ impl ParticipantPage {
     }
 
     /// A person's reply, empty where none came in time; `None` after a stop.
-    pub(super) async fn ask(&self, question: &CrowdQuestion, stop: &StopSignal) -> Option<String> {
+    pub(crate) async fn ask(&self, question: &CrowdQuestion, stop: &StopSignal) -> Option<String> {
         let (_, seat) = self.seats.get(question.seat?)?;
         let _turn = seat.turn.lock().await;
         if stop.reason().is_some() {
@@ -129,7 +129,7 @@ impl ParticipantPage {
     }
 
     /// Tells those who are there that it is over.
-    pub(super) async fn close(&self) {
+    pub(crate) async fn close(&self) {
         let mut is_watched = false;
         for (_, seat) in &self.seats {
             let mut state = seat.state.lock();

@@ -3,14 +3,14 @@
 mod frames;
 
 use self::frames::{RoomClientFrame, RoomFrame, failure, read};
-use super::frame::{ServerFrame, state_in_words};
-use super::handshake;
-use super::socket::{CloseReason, Ending, Incoming, TimedSocket, close};
 use crate::api::rooms::json::RoomMemberShape;
 use crate::auth::Person;
 use crate::extract::{KnownFields, Path, Query};
 use crate::problem::Problem;
 use crate::state::AppState;
+use crate::ws::frame::{ServerFrame, state_in_words};
+use crate::ws::handshake;
+use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket, close};
 use axum::Router;
 use axum::extract::State;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;

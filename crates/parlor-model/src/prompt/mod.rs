@@ -1,12 +1,16 @@
 //! What a dialect is given to speak from.
 
+mod card;
+
+pub use card::lore_for;
+
 use crate::card::lore::Lore;
 use crate::conversation::MessageKind;
 use crate::crisis::Crisis;
 use crate::dice::Dice;
 use crate::id::ConversationId;
 use crate::name::Name;
-use crate::world::{Character, Style};
+use crate::world::{Character, Setting, Style};
 use chrono::{DateTime, Utc};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -68,17 +72,6 @@ pub struct Recollection {
     pub line: PromptLine,
     /// When it was said.
     pub at: DateTime<Utc>,
-}
-
-/// The world that a line is said in.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Setting {
-    /// Its slug.
-    pub world: String,
-    /// Its name for people.
-    pub title: String,
-    /// One sentence about it.
-    pub about: String,
 }
 
 /// What a character is to write to a person.

@@ -1,10 +1,13 @@
 //! What is on the bus: CloudEvents 1.0 events in binary mode (attributes as headers, JSON data as
 //! body). Adapters put their transport's prefix before the attribute names.
 
+mod redelivery;
+
+pub use redelivery::{Redelivery, TYPE_AGAIN};
+
 use crate::conversation::Message;
 use crate::id::{ConversationId, EventId};
 use crate::name::Slug;
-use crate::redelivery::{Redelivery, TYPE_AGAIN};
 use crate::session::SessionEvent;
 use crate::trace::SpanContext;
 use crate::travel::Move;

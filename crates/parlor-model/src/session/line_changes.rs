@@ -1,6 +1,6 @@
 //! What a person does to a line of their session after it was said. The line keeps its id and its order.
 
-use crate::session::SessionLine;
+use super::SessionLine;
 use serde::{Deserialize, Serialize};
 
 /// Versions of a line that are kept: the oldest go.

@@ -1,6 +1,6 @@
 //! An event that was put back: it waits in the outbox and comes again, in an envelope of its own.
 
-use crate::envelope::{Envelope, EventBody};
+use super::{Envelope, EventBody};
 use crate::id::EventId;
 use crate::travel::Move;
 use serde::{Deserialize, Serialize};

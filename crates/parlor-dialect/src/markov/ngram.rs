@@ -1,0 +1,44 @@
+//! Tokens by their numbers, and runs of them as keys.
+
+/// Most distinct tokens; later ones are not learnt.
+pub(super) const WORDS_MAX: usize = 1 << 20;
+
+/// Where a sentence begins and ends.
+pub(super) const EDGE: u32 = 0;
+
+/// Bits of a token in a key. Five tokens fit.
+const TOKEN_BITS: u32 = 24;
+
+/// A run of up to five tokens: the first in the highest of 24-bit fields, [`EDGE`] behind the end
+/// of a sentence.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct NGram(u128);
+
+impl NGram {
+    pub(super) fn of(tokens: impl Iterator<Item = u32>) -> Self {
+        let mut key = 0u128;
+        for (place, token) in (0..5).zip(tokens) {
+            key |= u128::from(token) << (TOKEN_BITS * (4 - place));
+        }
+        Self(key)
+    }
+
+    /// The token at a place from 0 to 4.
+    pub(super) fn token(self, place: u32) -> u32 {
+        let field = self.0 >> (TOKEN_BITS * (4 - place));
+        u32::try_from(field & ((1 << TOKEN_BITS) - 1)).unwrap_or(EDGE)
+    }
+
+    pub(super) fn renumbered(self, new_ids: &[u32]) -> Self {
+        Self::of((0..5).map(|place| {
+            let token = self.token(place) as usize;
+            new_ids.get(token).copied().unwrap_or(EDGE)
+        }))
+    }
+
+    /// Spreads keys evenly, for choosing some of them: Fibonacci hashing of both halves.
+    pub(super) fn spread(self) -> u64 {
+        let [low, high] = [self.0 as u64, (self.0 >> 64) as u64];
+        (low ^ high.rotate_left(29)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 16
+    }
+}

@@ -1,0 +1,80 @@
+//! Cuts a text into words, and folds the ways to write one.
+
+use unicode_normalization::UnicodeNormalization;
+
+/// A piece of a text.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum LineToken<'a> {
+    Word(&'a str),
+    /// Words that nothing parts, as in Chinese and Japanese.
+    Dense(&'a str),
+    /// The end of a clause.
+    Pause,
+    /// The end of a sentence.
+    Stop,
+}
+
+/// Cuts a folded text. An apostrophe or a hyphen within a word parts it as a space does.
+pub(super) fn cut(text: &str, mut found: impl FnMut(LineToken<'_>)) {
+    let mut rest = text;
+    let mut before = ' ';
+    while let Some(first) = rest.chars().next() {
+        let is_alike = |c: &char| is_letter(*c) && is_dense(*c) == is_dense(first);
+        let length: usize = if is_letter(first) {
+            let letters = rest.chars().take_while(is_alike);
+            letters.map(char::len_utf8).sum()
+        } else {
+            first.len_utf8()
+        };
+        let (piece, after) = rest.split_at(length);
+        match first {
+            _ if is_dense(first) => found(LineToken::Dense(piece)),
+            _ if is_letter(first) => found(LineToken::Word(piece)),
+            '.' | '!' | '?' | '。' | '।' | '؟' | '۔' | '\n' => found(LineToken::Stop),
+            '\'' | '’' | '‘' | 'ʼ' | '`' | '-' | '_'
+                if is_letter(before) && after.starts_with(is_letter) => {}
+            _ if first.is_whitespace() => {}
+            _ => found(LineToken::Pause),
+        }
+        before = piece.chars().next_back().unwrap_or(first);
+        rest = after;
+    }
+}
+
+fn is_letter(c: char) -> bool {
+    // Signs that join the letters of Hindi count as letters.
+    c.is_alphanumeric() || c == '\u{94d}'
+}
+
+/// Han and kana.
+fn is_dense(c: char) -> bool {
+    matches!(u32::from(c), 0x3005..=0x3007 | 0x3040..=0x30FF | 0x3400..=0x4DBF | 0x4E00..=0x9FFF)
+}
+
+/// A text without what people leave out when they type: accents, vowel points, forms of one letter.
+pub(super) fn fold(text: &str) -> String {
+    if text.is_ascii() {
+        return text.to_owned();
+    }
+    let mut folded = String::with_capacity(text.len());
+    for c in text.nfkd().filter(|c| !is_left_out(*c)).nfc() {
+        match c {
+            'ß' => folded.push_str("ss"),
+            'ł' => folded.push('l'),
+            'Ł' => folded.push('L'),
+            'ı' => folded.push('i'),
+            'ø' => folded.push('o'),
+            'ة' => folded.push('ه'),
+            'ى' => folded.push('ي'),
+            'ँ' => folded.push('ं'),
+            _ => folded.push(c),
+        }
+    }
+    folded
+}
+
+/// Accents, vowel points of Arabic, dots under letters of Hindi, what is not seen.
+fn is_left_out(c: char) -> bool {
+    matches!(u32::from(c),
+        0x0300..=0x036F | 0x0640 | 0x064B..=0x065F | 0x0670 | 0x093C | 0x200B..=0x200F | 0xFE0F)
+}

@@ -1,0 +1,64 @@
+//! Which inboxes the worlds have.
+
+use crate::access::Viewer;
+use parlor_model::world::InboxKind;
+use parlor_model::{Character, Slug, World};
+use std::collections::HashMap;
+use std::sync::Arc;
+
+/// An inbox, by its names.
+#[derive(Debug, Clone)]
+pub(crate) struct InboxAddress {
+    pub(crate) name: String,
+    pub(crate) world: Slug,
+    /// Whose it is; `None` where several share it.
+    pub(crate) character: Option<Arc<Character>>,
+    pub(crate) kind: InboxKind,
+}
+
+impl InboxAddress {
+    /// True where somebody may find it, who may enter these worlds.
+    pub(crate) fn is_for(&self, viewer: &Viewer, entered: &[Slug]) -> bool {
+        let character = self.character.as_ref();
+        entered.contains(&self.world)
+            && character.is_none_or(|character| viewer.may_list(character))
+    }
+}
+
+/// The inboxes of these worlds, one world after the other.
+pub(crate) fn places(worlds: &[Arc<World>]) -> Vec<InboxAddress> {
+    worlds.iter().flat_map(|world| places_of(world)).collect()
+}
+
+fn places_of(world: &World) -> Vec<InboxAddress> {
+    let mut places: Vec<InboxAddress> = Vec::with_capacity(world.cast.len());
+    let mut known = HashMap::new();
+    let own = |character: &&Arc<Character>| match world.routing.inbox {
+        // Where places have the inboxes, those of the cast are theirs.
+        InboxKind::Place => world.home_of(character).is_none(),
+        // Those of conversations are listed as they are now.
+        InboxKind::Conversation => character.inbox.is_some(),
+        InboxKind::Character | InboxKind::Shared => true,
+    };
+    for character in world.cast.iter().filter(own) {
+        let name = world.inbox_of(character);
+        if let Some(place) = known.get(&name).and_then(|at: &usize| places.get_mut(*at)) {
+            place.character = None;
+            continue;
+        }
+        known.insert(name.clone(), places.len());
+        places.push(InboxAddress {
+            name,
+            world: world.name.clone(),
+            character: Some(character.clone()),
+            kind: world.routing.inbox,
+        });
+    }
+    places.extend(world.places.iter().map(|place| InboxAddress {
+        name: world.inbox_of_place(place),
+        world: world.name.clone(),
+        character: None,
+        kind: InboxKind::Place,
+    }));
+    places
+}

@@ -1,0 +1,68 @@
+//! What the speaker's card adds to a prompt.
+
+use super::{Prompt, Purpose};
+use crate::card::limits::LORE_TOKENS_MAX;
+use crate::card::lore::{Book, Lore, LoreContext, LorePlace, active};
+use crate::card::{Greetings, MacroValues};
+
+impl MacroValues {
+    /// What the macros stand for in a line that is prompted.
+    #[must_use]
+    pub fn of(prompt: &Prompt) -> Self {
+        let to = match &prompt.purpose {
+            // A comment is said to nobody, but it is about those who are there.
+            Purpose::Aside => &prompt.present,
+            _ => &prompt.to,
+        };
+        let conversation = prompt.conversation.map(|id| id.0);
+        Self::new(&prompt.speaker, to, conversation, prompt.dice).said_at(prompt.at)
+    }
+}
+
+/// What the speaker's lorebook and the notes of its card add to a prompt, in the order in which it goes in.
+#[must_use]
+pub fn lore_for(prompt: &Prompt) -> Vec<Lore> {
+    let Some(card) = &prompt.speaker.card else {
+        return Vec::new();
+    };
+    let filling = MacroValues::of(prompt);
+    let fields = card.fields();
+    let mut lore = match &fields.book {
+        Some(book) => of_book(book, prompt, &filling),
+        None => Vec::new(),
+    };
+    lore.extend(fields.depth_prompt.as_ref().map(|said| Lore {
+        text: filling.fill("depth_prompt", &said.text).trim().to_owned(),
+        place: LorePlace::Depth(said.depth),
+        role: said.role,
+        constant: true,
+        priority: f64::MAX,
+    }));
+    lore.retain(|lore| !lore.text.is_empty());
+    lore
+}
+
+fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
+    // What the conversation is about counts as the first thing said in it.
+    let topic = prompt.topic.iter().map(|topic| ("", topic.as_str()));
+    let said = prompt.memory.iter();
+    let said = said.map(|line| (line.from.as_str(), line.text.as_str()));
+    let (speakers, lines): (Vec<&str>, Vec<&str>) = topic.chain(said).unzip();
+    let in_group = prompt.present.len() > 2;
+    let is_mine = prompt.present.first() == Some(&prompt.speaker.name);
+    let card = prompt.speaker.card.as_deref().filter(|_| is_mine);
+    let greeting = card.and_then(|card| Greetings::new(card, in_group).choose(filling.lasting));
+    let all_said = prompt.order.saturating_sub(1);
+    let talk = LoreContext {
+        lines: &lines,
+        speakers: &speakers,
+        said: all_said / prompt.present.len().max(2) as u32,
+        all_said,
+        greeting: greeting.map(|(index, _)| index),
+        filling: Some(filling),
+    };
+    active(book, &talk, LORE_TOKENS_MAX)
+        .into_iter()
+        .map(|active| active.lore(filling))
+        .collect()
+}

@@ -1,0 +1,74 @@
+//! What to say of a name that nobody knows: "did you mean ..?"
+
+/// What to write instead of `word`: the nearest candidate, or all of them when they are few.
+#[must_use]
+pub fn suggest<'c>(
+    word: &str,
+    kind: &str,
+    candidates: impl IntoIterator<Item = &'c str> + Clone,
+) -> Option<String> {
+    if let Some(near) = nearest(word, candidates.clone()) {
+        return Some(format!("did you mean '{near}'?"));
+    }
+    let all = list(candidates);
+    (!all.is_empty()).then(|| format!("{kind}: {all}"))
+}
+
+/// The candidate that is most like `word`, if one is like it at all.
+pub(crate) fn nearest<'c>(
+    word: &str,
+    candidates: impl IntoIterator<Item = &'c str>,
+) -> Option<&'c str> {
+    /// Longer words are not misspelt names; comparing takes the product of the lengths.
+    const WORD_CHARS_MAX: usize = 80;
+    /// More candidates than anybody can mean.
+    const CANDIDATES_MAX: usize = 1000;
+
+    if word.chars().nth(WORD_CHARS_MAX).is_some() {
+        return None;
+    }
+    let word = word.to_lowercase();
+    let chars = word.chars().count();
+    let allowed = (chars / 3).max(1).min(chars.saturating_sub(1));
+    candidates
+        .into_iter()
+        .take(CANDIDATES_MAX)
+        .filter(|candidate| candidate.len() <= 4 * WORD_CHARS_MAX)
+        .map(|candidate| {
+            (
+                strsim::damerau_levenshtein(&word, &candidate.to_lowercase()),
+                candidate,
+            )
+        })
+        .filter(|(distance, _)| *distance <= allowed)
+        .min_by_key(|(distance, _)| *distance)
+        .map(|(_, candidate)| candidate)
+}
+
+/// The words with commas between them, the first dozen.
+pub(crate) fn list<'c>(words: impl IntoIterator<Item = &'c str>) -> String {
+    const LISTED: usize = 12;
+    let mut words = words.into_iter();
+    let mut text = words
+        .by_ref()
+        .take(LISTED)
+        .map(shorten)
+        .collect::<Vec<_>>()
+        .join(", ");
+    let left = words.count();
+    if left > 0 {
+        text.push_str(&format!(" and {left} more"));
+    }
+    text
+}
+
+/// The text as far as it fits into a message, without control characters.
+pub(crate) fn shorten(text: &str) -> String {
+    const CHARS_MAX: usize = 60;
+    let clean = |c: char| if c.is_control() { ' ' } else { c };
+    let mut short: String = text.chars().take(CHARS_MAX).map(clean).collect();
+    if text.chars().nth(CHARS_MAX).is_some() {
+        short.push('…');
+    }
+    short
+}

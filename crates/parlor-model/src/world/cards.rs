@@ -1,0 +1,89 @@
+//! From cards to characters, and back.
+
+use super::{Character, Origin};
+use crate::card::{Card, MacroValues, Members};
+use crate::dice::Dice;
+use crate::name::{Name, Slug};
+use crate::nameless::said_to;
+use serde_json::json;
+use std::sync::Arc;
+use uuid::Uuid;
+
+impl Card {
+    /// The character of this card, of the catalogue. Its dialect is left open.
+    #[must_use]
+    pub fn character(self: &Arc<Self>, slug: Slug) -> Character {
+        let own = self.own();
+        Character {
+            persona: self.persona(),
+            style: self.style(),
+            origin: Origin::Catalogue,
+            owner: own.owner,
+            visibility: own.visibility,
+            card: Some(self.clone()),
+            picture: self.picture().is_some(),
+            ..Character::new(slug, self.name())
+        }
+    }
+
+    /// A character as a card: its own, or one made from what the world says of it. Traits, likes and
+    /// dialect are in `extensions.parlor`.
+    #[must_use]
+    pub fn of(character: &Character) -> Arc<Self> {
+        if let Some(card) = &character.card {
+            return card.clone();
+        }
+        let sayings = character
+            .catchphrases
+            .iter()
+            .map(|saying| format!("<START>\n{{{{char}}}}: {saying}"));
+        let mut data = Members::default();
+        data.put("name", &character.name);
+        data.put("description", &character.persona);
+        data.put("mes_example", &sayings.collect::<Vec<_>>().join("\n"));
+        let parlor = json!({
+            "traits": character.traits,
+            "likes": character.likes,
+            "catchphrases": character.catchphrases,
+            "dialect": character.dialect,
+            "style": character.style,
+        });
+        data.put("extensions", &json!({ "parlor": parlor }));
+        Arc::new(Self::of_fields(data))
+    }
+}
+
+impl MacroValues {
+    /// What the macros stand for in a line of `speaker`, said to `to` (display names) in
+    /// `conversation`, with the dice of the line.
+    #[must_use]
+    pub fn new(speaker: &Character, to: &[Name], conversation: Option<Uuid>, dice: Dice) -> Self {
+        let nickname = speaker
+            .card
+            .as_ref()
+            .and_then(|card| card.fields().nickname.clone());
+        Self {
+            me: nickname.unwrap_or_else(|| speaker.name.to_string()),
+            other: if to.is_empty() {
+                "everybody".to_owned()
+            } else {
+                to.join(", ")
+            },
+            dice,
+            lasting: conversation.map_or(dice, |id| dice.about(id)),
+            at: None,
+        }
+    }
+}
+
+impl Character {
+    /// The first message of the character's card, as people are met by whom it has not talked with yet.
+    #[must_use]
+    pub fn first_words(&self, to: &[Name]) -> Option<String> {
+        let card = self.card.as_ref()?;
+        let filling = MacroValues::new(self, to, None, Dice::new(0, Uuid::nil()));
+        let words = filling.fill("greeting", &card.fields().first_mes);
+        let words = said_to(to, words.trim().to_owned());
+        (!words.is_empty()).then_some(words)
+    }
+}

@@ -1,0 +1,53 @@
+//! A turn that is about to be taken.
+
+use crate::step::WorldRuntime;
+use parlor_engine::rooms::RoomRules;
+use parlor_model::Character;
+use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn};
+use std::sync::Arc;
+
+/// One turn, with what it is taken from.
+pub(super) struct TurnContext<'a> {
+    pub(super) room: &'a Room,
+    pub(super) turn: &'a RoomTurn,
+    pub(super) speaker: &'a RoomMember,
+    pub(super) me: Arc<Character>,
+    /// The line that is answered or passed on.
+    pub(super) cause: RoomLine,
+    /// The people who will hear it.
+    pub(super) people: Vec<&'a RoomMember>,
+}
+
+impl<'a> TurnContext<'a> {
+    pub(super) fn of(
+        runtime: &WorldRuntime,
+        room: &'a Room,
+        turn: &'a RoomTurn,
+        cause: RoomLine,
+    ) -> Option<Self> {
+        let speaker = room.member(turn.speaker)?;
+        room.member(turn.asker)?;
+        let mut me = runtime.engine.rooms()?.character(room, speaker)?.clone();
+        if me.name != speaker.name {
+            Arc::make_mut(&mut me).name = speaker.name.clone();
+        }
+        let audience = RoomRules::audience(room, turn)
+            .into_iter()
+            .filter_map(|seat| room.member(seat));
+        let people = audience.filter(|member| member.is_person()).collect();
+        let context = Self {
+            room,
+            turn,
+            speaker,
+            me,
+            cause,
+            people,
+        };
+        context.is_own_memory(&context.cause).then_some(context)
+    }
+
+    /// False for what is deleted, and what somebody heard who had the character's slug before.
+    pub(super) fn is_own_memory(&self, line: &RoomLine) -> bool {
+        !line.changes.deleted && self.me.since.is_none_or(|since| since <= line.at)
+    }
+}

@@ -1,0 +1,34 @@
+//! Which inboxes of conversations this process listens to.
+
+use parlor_model::world::Topology;
+use parlor_ports::PortResult;
+use parlor_ports::bus::Bus;
+use std::collections::HashSet;
+use std::sync::Arc;
+use tokio::sync::Mutex;
+
+/// The inboxes of conversations that somebody in this process listens to.
+#[derive(Debug, Default)]
+pub(crate) struct ServedInboxes(pub(crate) Mutex<HashSet<String>>);
+
+impl ServedInboxes {
+    pub(crate) async fn has(&self, inbox: &str) -> bool {
+        self.0.lock().await.contains(inbox)
+    }
+
+    /// Makes inboxes, waits for `send`, and leaves them to those who listen there.
+    pub(crate) async fn lend<T>(
+        &self,
+        bus: &Arc<dyn Bus>,
+        topology: &Topology,
+        send: impl Future<Output = T>,
+    ) -> PortResult<T> {
+        let served = self.0.lock().await;
+        bus.declare(topology).await?;
+        let sent = send.await;
+        let inboxes = topology.inboxes.iter().map(|binding| &binding.inbox);
+        let strange = inboxes.filter(|inbox| !served.contains(*inbox));
+        bus.forget(&topology.world, &strange.cloned().collect::<Vec<_>>());
+        Ok(sent)
+    }
+}

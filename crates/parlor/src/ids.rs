@@ -1,0 +1,12 @@
+//! Random ids.
+
+use uuid::Uuid;
+
+/// A random id, for what callers start without naming it.
+pub(crate) fn random_id() -> Uuid {
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "the one place that makes ids out of nothing"
+    )]
+    Uuid::new_v4()
+}
