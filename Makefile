@@ -93,6 +93,7 @@ test-stores: ## Run the tests of the store adapters
 
 lint: needs lint-scripts ## Check format, clippy, scripts, dependencies and who may know whom
 	$(CARGO) fmt --all --check
+	tests/lint-modules
 	$(CLIPPY)
 	tests/lint-new $(TOOLS)/lint
 	@$(MAKE) --no-print-directory lint-dependencies
