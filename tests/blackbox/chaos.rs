@@ -21,6 +21,8 @@ const BETWEEN: Duration = Duration::from_millis(1_500);
 /// Who starts conversations at the same time, and how often each.
 const PEOPLE: usize = 6;
 const START_EVERY: Duration = Duration::from_millis(200);
+/// Conversations that are started at once.
+const BURST: usize = 100;
 /// How long nothing may happen after the last accident before everything is over: a role that was
 /// killed often is started again after a growing pause.
 const END_WITHIN: Duration = Duration::from_secs(90);
@@ -53,6 +55,30 @@ async fn roles_killed_many_times_lose_and_repeat_nothing() {
     }
     let started = load.ends().await;
     all_is_well("role kills", kills, &scratch, &started).await;
+}
+
+/// Workers say many lines in one commit, but only under load: so each kill follows a burst of conversations.
+#[tokio::test]
+async fn workers_killed_under_load_lose_and_repeat_nothing() {
+    let kills = repeats(6, 30);
+    let _alone = ONE_AT_A_TIME.lock().await;
+    let scratch = Scratch::new(Setting::Split).await;
+    let server = scratch.launch(&["--pace", "0", "--quiet", "--no-start", "--workers", "2"]);
+    let workers = [1, 2].map(|n| format!("{}-{n}", scratch.world.name));
+    let mut dice = Dice::printed("kills of workers");
+    let mut started = Vec::new();
+    for kill in 0..kills {
+        server
+            .roles_ready(&["gateway", "relay", &workers[0], &workers[1]])
+            .await;
+        let (api, wish) = (server.api().await, json!({}));
+        let burst = (0..BURST).map(|_| api.start(&scratch.world.name, &wish));
+        started.extend(futures::future::join_all(burst).await);
+        dice.moment(BETWEEN / 30).await;
+        server.roles()[&workers[kill % 2]].kill();
+    }
+    assert!(!server.roles().contains_key("ross"));
+    all_is_well_with(2, "worker kills", kills, &scratch, &started).await;
 }
 
 #[tokio::test]
@@ -208,6 +234,17 @@ async fn start_once(api: &Api, path: &str, key: &str) -> Option<String> {
 
 /// Waits for the end of everything, prints the counts, and holds them against what was promised.
 async fn all_is_well(accident: &str, count: usize, scratch: &Scratch, started: &[String]) {
+    all_is_well_with(1, accident, count, scratch, started).await;
+}
+
+/// The same where each inbox has this many consumers.
+async fn all_is_well_with(
+    consumers: u32,
+    accident: &str,
+    count: usize,
+    scratch: &Scratch,
+    started: &[String],
+) {
     let since = Instant::now();
     let ledger = once_over(scratch).await;
     let tally = ledger.tally();
@@ -235,7 +272,7 @@ async fn all_is_well(accident: &str, count: usize, scratch: &Scratch, started: &
         started,
         &tally,
     );
-    nothing_is_left(scratch).await;
+    nothing_is_left(scratch, consumers).await;
 }
 
 /// Waits until every conversation is over and nothing is on its way, as long as that takes while more is
@@ -280,7 +317,7 @@ fn each_start_is_there(
 }
 
 /// No inbox holds a message, and nothing was put aside.
-async fn nothing_is_left(scratch: &Scratch) {
+async fn nothing_is_left(scratch: &Scratch, consumers: u32) {
     let letters = scratch.dead_letters(&["list", "--json"]).await;
     assert_eq!(letters.json_lines(), Vec::<Value>::new());
     // What lies in a topic stays there; how far its group is behind the bus's own tests count.
@@ -293,7 +330,7 @@ async fn nothing_is_left(scratch: &Scratch) {
         within(
             END_WITHIN,
             &format!("{queue} is empty and has its consumer"),
-            || async { (plain.depth(&queue).await == Some((0, 1))).then_some(()) },
+            || async { (plain.depth(&queue).await == Some((0, consumers))).then_some(()) },
         )
         .await;
     }

@@ -84,6 +84,9 @@ pub struct Effects {
     pub event: EventId,
     /// When they hold.
     pub guard: Guard,
+    /// True when this step was decided on top of the one before it in the batch, before that was written. It is stale
+    /// if that one is, whatever its own guard says.
+    pub follows: bool,
     /// Conversations that come into being; closed ones where the first line is the last.
     pub opened: Vec<Conversation>,
     /// Messages said.
@@ -104,6 +107,7 @@ impl Effects {
         Self {
             event,
             guard: Guard::None,
+            follows: false,
             opened: Vec::new(),
             messages: Vec::new(),
             moves: Vec::new(),

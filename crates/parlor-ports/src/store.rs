@@ -72,7 +72,8 @@ pub trait StepStore: Send + Sync {
     /// ([`parlor_model::Guard`]), and tells what became of each. On disk when it returns. A message
     /// under [`parlor_model::Guard::Aside`] gets its `order` here (its envelopes, if any, are not
     /// changed). Every opened, closed, and every message is in the log of changes. Calling it again
-    /// with the same effects writes nothing twice (they come back `Stale`).
+    /// with the same effects writes nothing twice (they come back `Stale`). A step that
+    /// [follows](Effects::follows) a stale one is stale too.
     ///
     /// # Errors
     /// Retryable when the store is away; then nothing or everything of the batch was written.

@@ -122,6 +122,10 @@ pub(crate) struct UpArgs {
     /// Start each role as a process of its own (needs a shared bus and store)
     #[arg(long)]
     pub(crate) split: bool,
+    /// With --split: start N processes that each act for the whole cast, instead of one for each character. Much
+    /// quicker under load. Default for a cast of more than 32: one for each processor, up to 8
+    #[arg(long, requires = "split", value_name = "N", value_parser = clap::value_parser!(u32).range(1..=64))]
+    pub(crate) workers: Option<u32>,
     /// With --split: leave a role that ended as it is, instead of starting it again
     #[arg(long, requires = "split")]
     pub(crate) no_restart: bool,

@@ -112,6 +112,8 @@ pub(crate) struct Ledger<'a> {
     pub(crate) sends: BTreeMap<EventId, &'a OutboxRow>,
     pub(crate) clears: BTreeSet<EventId>,
     changes: i64,
+    /// True when the step that was booked last is stale.
+    is_stale: bool,
 }
 
 /// A message that names a conversation which nobody opened: (message, conversation).
@@ -141,7 +143,8 @@ impl<'a> Ledger<'a> {
                 self.clears.insert(*id);
             }
         }
-        if !self.holds(step) {
+        self.is_stale = (step.follows && self.is_stale) || !self.holds(step);
+        if self.is_stale {
             return Ok(CommitOutcome::Stale);
         }
         let mut ended = Vec::new();

@@ -400,11 +400,13 @@ fn clears_only(step: &Effects) -> bool {
 }
 
 /// The conversations that steps advance, when that is all they do to conversations that are there
-/// already, each once; else `None`. Such steps need no look at the tables: their guards say all.
+/// already, each in one chain; else `None`. Such steps need no look at the tables: their guards say all.
 fn advanced(steps: &[Effects]) -> Option<Vec<ConversationId>> {
     let mut advanced = Vec::with_capacity(steps.len());
     for step in steps {
         match &step.guard {
+            Guard::Advance { conversation, .. }
+                if step.follows && advanced.last() == Some(conversation) => {}
             Guard::Advance { conversation, .. } => advanced.push(*conversation),
             Guard::None if step.messages.is_empty() && step.opened.is_empty() => {}
             Guard::None | Guard::Aside { .. } | Guard::Open | Guard::Travel { .. } => return None,

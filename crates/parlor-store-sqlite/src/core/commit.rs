@@ -46,6 +46,7 @@ pub(crate) const CLEAR: &str = "DELETE FROM outbox WHERE id = ?1 AND taken_at IS
 /// The effects of one step, with all that needs no database done by the caller.
 pub(crate) struct EncodedStep {
     guard: Guard,
+    follows: bool,
     opened: Vec<(Conversation, String)>,
     messages: Vec<EncodedMessage>,
     moves: Vec<EncodedMove>,
@@ -82,6 +83,7 @@ impl EncodedStep {
         };
         Ok(Self {
             guard: effects.guard.clone(),
+            follows: effects.follows,
             opened: effects.opened.iter().map(named).collect::<Result<_>>()?,
             messages: effects.messages.iter().map(said).collect::<Result<_>>()?,
             moves: effects
@@ -220,7 +222,12 @@ pub(crate) fn commit(tx: &mut Tx<'_>, steps: &[EncodedStep]) -> Result<WriteResu
     let mut lines = Vec::new();
     let mut outcomes = Vec::with_capacity(steps.len());
     for (n, step) in steps.iter().enumerate() {
-        outcomes.push(write_step(tx, &mut statements, (n, step), &mut lines)?);
+        let is_orphan = step.follows && outcomes.last() == Some(&CommitOutcome::Stale);
+        outcomes.push(if is_orphan {
+            CommitOutcome::Stale
+        } else {
+            write_step(tx, &mut statements, (n, step), &mut lines)?
+        });
     }
     Ok(WriteResult { outcomes, lines })
 }

@@ -85,8 +85,15 @@ impl EphemeralStore {
         let now = self.clock.now();
         self.change(|state| {
             state.refuse(steps)?;
-            let outcomes = steps.iter().map(|step| state.write(step, now));
-            let outcomes = outcomes.collect();
+            let mut outcomes = Vec::with_capacity(steps.len());
+            for step in steps {
+                let is_orphan = step.follows && outcomes.last() == Some(&CommitOutcome::Stale);
+                outcomes.push(if is_orphan {
+                    CommitOutcome::Stale
+                } else {
+                    state.write(step, now)
+                });
+            }
             state.talks.make_room();
             Ok(outcomes)
         })

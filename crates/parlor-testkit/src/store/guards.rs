@@ -50,6 +50,54 @@ pub async fn advance_on_another_count_is_stale(store: Arc<dyn Store>) {
     assert_eq!(all_messages(&store, talk.id).await.len(), 1);
 }
 
+fn following(step: Effects) -> Effects {
+    Effects {
+        follows: true,
+        ..step
+    }
+}
+
+/// Steps that follow each other in one batch are stored as if each had been committed alone.
+pub async fn a_chain_is_written_whole_and_in_order(store: Arc<dyn Store>) {
+    let talk = conversation(1);
+    apply(&store, vec![open(&talk)]).await;
+    apply(&store, vec![say(&talk, 1), following(say(&talk, 2))]).await;
+    let rest = [comment(&talk, 1), say_last(&talk, 4)].map(following);
+    apply(&store, [vec![say(&talk, 3)], rest.to_vec()].concat()).await;
+
+    let said = all_messages(&store, talk.id).await;
+    let orders: Vec<_> = said.iter().map(|m| (m.kind, m.order)).collect();
+    let (line, aside) = (MessageKind::Line, MessageKind::Aside);
+    assert_eq!(
+        orders,
+        [(line, 1), (line, 2), (line, 3), (aside, 1), (line, 4)]
+    );
+    let now = stored(&store, talk.id).await;
+    assert_eq!((now.exchanges, now.status), (4, ConversationStatus::Closed));
+}
+
+/// Somebody else said the first line of a chain. The second would fit the count, but it answers other words.
+pub async fn what_follows_a_stale_step_is_stale(store: Arc<dyn Store>) {
+    let (talk, other) = (conversation(1), conversation(2));
+    apply(&store, vec![open(&talk), open(&other), say(&talk, 1)]).await;
+
+    let late = [comment(&talk, 1), say(&talk, 2)].map(following);
+    let timely = vec![say(&other, 1), following(say(&other, 2))];
+    let outcomes = commit(
+        &store,
+        [vec![say(&talk, 1)], late.to_vec(), timely].concat(),
+    )
+    .await;
+
+    let applied: Vec<_> = outcomes
+        .iter()
+        .map(|o| *o == CommitOutcome::Applied)
+        .collect();
+    assert_eq!(applied, [false, false, false, true, true]);
+    assert_eq!(all_messages(&store, talk.id).await.len(), 1);
+    assert_eq!(all_messages(&store, other.id).await.len(), 2);
+}
+
 /// Nobody speaks in a conversation that was never opened.
 pub async fn advance_on_an_unknown_conversation_is_stale(store: Arc<dyn Store>) {
     let talk = conversation(1);

@@ -249,6 +249,8 @@ macro_rules! store_passing_conformance {
             advance_on_an_unknown_conversation_is_stale
             advance_of_many_at_once_applies_one
             advance_closes_and_then_nothing_more_is_said
+            a_chain_is_written_whole_and_in_order
+            what_follows_a_stale_step_is_stale
             open_applies_once
             open_lets_its_own_messages_in
             no_guard_writes_nothing_twice

@@ -1,7 +1,7 @@
 //! Which bots a host holds: they join the directory, keep their lease, and leave.
 
 use super::{AT_ONCE, BotsRole, DRAWS_MAX, directory, lease};
-use crate::worker::character::{CharacterOptions, CharacterRole};
+use crate::worker::character::{CharacterOptions, CharacterRole, Handling};
 use parlor_model::Slug;
 use parlor_model::world::InboxKind;
 use parlor_ports::directory::NewBot;
@@ -18,6 +18,7 @@ impl BotsRole {
         tracing::warn!(world.name = %name, "the bots were silent for too long and come again");
         let earlier = self.returning.take().map(|(names, _)| names);
         let held = std::mem::take(&mut self.held);
+        self.runner.local_cast().remove(name, &held);
         self.returning = Some((earlier.unwrap_or(held), Instant::now()));
         self.arriving.clear();
         // Their inboxes are taken away. Whoever acted there ends, and how is no longer of interest.
@@ -154,6 +155,10 @@ impl BotsRole {
         self.runner.look_for_newcomers(name).await;
         metrics::counter!(metric::BOTS_CAME).increment(self.arriving.len() as u64);
         let arrived = std::mem::take(&mut self.arriving);
+        // Where bots are told how to handle a message, each has to come by the bus.
+        if self.options.load.chain > 1 && self.handling == Handling::default() {
+            self.runner.local_cast().add(name, &arrived);
+        }
         let new = topology.inboxes.into_iter().map(|binding| binding.inbox);
         // An inbox of one's own is new; others may be served already.
         let own = world.routing.inbox == InboxKind::Character;
@@ -213,6 +218,7 @@ impl BotsRole {
         };
         let (store, host) = (self.runner.store().clone(), self.options.host);
         let now = self.now();
+        self.runner.local_cast().remove(&name, &self.leaving);
         directory::see_off(&world, &self.leaving, &store, &self.bus, now).await?;
         store.let_go(&name, host, &self.leaving).await?;
         for inbox in world.inboxes_of_bots(&self.leaving) {

@@ -56,6 +56,17 @@ impl DecidedBatch {
         };
         self.taken.push(taken);
     }
+
+    /// Adds a step of a chain: the first one as the next event's, the others to the same event.
+    pub(super) fn add(&mut self, step: PreparedStep) {
+        match self.places.last() {
+            Some(&place) if step.effects.follows => {
+                self.settled.push(step);
+                self.places.push(place);
+            }
+            _ => self.push(Progress::Commit(step)),
+        }
+    }
 }
 
 impl StepRunner {
@@ -142,8 +153,15 @@ impl StepRunner {
             places,
         } = decided;
         for (place, written) in places.into_iter().zip(self.write_spoken(settled).await) {
-            if let Some(taken) = taken.get_mut(place) {
-                *taken = written;
+            match (taken.get_mut(place), written) {
+                // The later steps of a chain add what they send to the first one's.
+                (Some(BatchItem::Over(StepResult::Done(rows))), written) => {
+                    if let BatchItem::Over(StepResult::Done(more)) = written {
+                        rows.extend(more);
+                    }
+                }
+                (Some(taken), written) => *taken = written,
+                (None, _) => {}
             }
         }
         taken
@@ -250,7 +268,7 @@ fn kind_of(kind: MessageKind) -> usize {
 impl BatchCounts {
     fn add(&mut self, effects: &Effects, outcome: &CommitOutcome, world: Option<Arc<World>>) {
         if *outcome == CommitOutcome::Stale {
-            self.stale += 1;
+            self.stale += u64::from(!effects.follows);
             return;
         }
         travel::count(effects);

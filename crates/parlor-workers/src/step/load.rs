@@ -17,17 +17,12 @@ impl StepRunner {
         let runtime = runtime.as_deref();
         let world = runtime.map(|runtime| runtime.engine.world());
         let viewer = world.and_then(|world| world.character(&event.recipient));
-        let memory = world.map(|world| world.memory);
-        let voice = viewer.and_then(|viewer| runtime?.dialects.get(&viewer.dialect));
-        let looks_back = voice.and_then(|voice| voice.looks_back());
         SceneRequest {
             conversation: event.conversation,
             message: message_of(&event.body),
             viewer: viewer.map(|viewer| viewer.name.clone()).unwrap_or_default(),
-            window: memory.map_or(0, |memory| {
-                memory.window.min(looks_back.unwrap_or(u32::MAX))
-            }),
-            recall: memory.map_or(0, |memory| memory.recall),
+            window: (runtime.zip(viewer)).map_or(0, |(runtime, viewer)| runtime.window_of(viewer)),
+            recall: world.map_or(0, |world| world.memory.recall),
         }
     }
 }

@@ -3,9 +3,11 @@
 
 mod cancellation;
 mod casting;
+mod chain;
 mod commit;
 mod decide;
 mod load;
+mod local_cast;
 mod place_cache;
 mod requeue;
 mod reservations;
@@ -18,6 +20,7 @@ mod travel;
 
 pub use self::casting::Casting;
 use self::commit::{DecidedBatch, PendingResult};
+pub use self::local_cast::LocalCast;
 use self::spans::StepSpans;
 use self::speak::DialectMeters;
 use self::timing::{BatchTimer, EventTimer};
@@ -31,7 +34,9 @@ use parking_lot::{Mutex, RwLock};
 use parlor_engine::plan::WordSource;
 use parlor_engine::{Decision, Engine, Plan, Scene, SpokenLine};
 use parlor_model::world::Pace;
-use parlor_model::{Clock, Effects, Envelope, EventId, LatencyBreakdown, OutboxRow, Slug, World};
+use parlor_model::{
+    Character, Clock, Effects, Envelope, EventId, LatencyBreakdown, OutboxRow, Slug, World,
+};
 use parlor_ports::decision::DecisionModel;
 use parlor_ports::dialect::Dialect;
 use parlor_ports::store::Store;
@@ -57,6 +62,16 @@ pub struct WorldRuntime {
     pub engine: Engine,
     /// Its dialects.
     pub dialects: Dialects,
+}
+
+impl WorldRuntime {
+    /// How many of the latest lines a scene of this character holds.
+    fn window_of(&self, character: &Character) -> u32 {
+        let dialect = self.dialects.get(&character.dialect);
+        let looks_back = dialect.and_then(|dialect| dialect.looks_back());
+        let window = self.engine.world().memory.window;
+        window.min(looks_back.unwrap_or(u32::MAX))
+    }
 }
 
 /// What became of one event.
@@ -168,6 +183,7 @@ pub struct StepRunner {
     traffic: Traffic,
     activity: ActivityLog,
     served: ServedInboxes,
+    local_cast: LocalCast,
     /// Held from sweeping bots out of the directory until their inboxes are taken away.
     pub(crate) sweeping: tokio::sync::Mutex<()>,
 }
@@ -223,6 +239,7 @@ impl StepRunner {
             traffic: Traffic::default(),
             activity: ActivityLog::default(),
             served: ServedInboxes::default(),
+            local_cast: LocalCast::default(),
         }
     }
 
@@ -302,6 +319,12 @@ impl StepRunner {
         &self.served
     }
 
+    /// The characters for whom this process acts.
+    #[must_use]
+    pub fn local_cast(&self) -> &LocalCast {
+        &self.local_cast
+    }
+
     /// True when the bus keeps nothing over a restart.
     #[must_use]
     pub fn outbox_is_the_durability(&self) -> bool {
@@ -345,7 +368,7 @@ impl StepRunner {
     pub async fn perform(&self, events: &[Arc<Envelope>]) -> Vec<StepResult> {
         let mut steps = Vec::new();
         steps.resize_with(events.len(), || StepResult::Nothing);
-        let mut taken: Vec<_> = self.take(events).await.into_iter().enumerate().collect();
+        let mut taken: Vec<_> = self.take(events, 1).await.into_iter().enumerate().collect();
         while !taken.is_empty() {
             let (mut places, mut slow) = (Vec::new(), Vec::new());
             for (place, taken) in taken {
@@ -365,10 +388,10 @@ impl StepRunner {
     }
 
     /// As [`StepRunner::perform`], but does not wait for slow dialects: those steps are left to the
-    /// caller.
-    pub async fn take(&self, events: &[Arc<Envelope>]) -> Vec<BatchItem> {
+    /// caller. Each event may begin a chain of up to `chain` lines.
+    pub async fn take(&self, events: &[Arc<Envelope>], chain: u16) -> Vec<BatchItem> {
         if !events.iter().any(is_arrival) {
-            return self.take_lines(events).await;
+            return self.take_lines(events, chain).await;
         }
         let (taken_at, started) = (self.clock.now(), Instant::now());
         let (arrivals, lines): (Vec<_>, Vec<_>) = events.iter().cloned().partition(is_arrival);
@@ -380,7 +403,7 @@ impl StepRunner {
         let mut received = received.into_iter();
         let mut heard = Vec::new();
         if !lines.is_empty() {
-            heard = self.take_lines(&lines).await;
+            heard = self.take_lines(&lines, chain).await;
         }
         let mut heard = heard.into_iter();
         measured(&arrivals, started);
@@ -395,7 +418,7 @@ impl StepRunner {
         events.iter().map(next).collect()
     }
 
-    async fn take_lines(&self, events: &[Arc<Envelope>]) -> Vec<BatchItem> {
+    async fn take_lines(&self, events: &[Arc<Envelope>], chain: u16) -> Vec<BatchItem> {
         let started = Instant::now();
         let received_at = self.clock.now();
         let records = self.scenes(events).await;
@@ -405,6 +428,7 @@ impl StepRunner {
             metrics::histogram!(metric::LOAD_SECONDS).record(loaded);
         });
         let batch_timer = BatchTimer::new(received_at, loaded);
+        let chain = chain::steps_max(events.len(), chain);
         let mut decided = DecidedBatch::with_capacity(events.len());
         let mut records = records.into_iter();
         let (mut next, mut worded) = (Vec::with_capacity(ABREAST), Vec::with_capacity(ABREAST));
@@ -420,10 +444,10 @@ impl StepRunner {
                 });
             }
             for worded in worded.drain(..) {
-                decided.push(match worded {
-                    Continue(worded) => Progress::Commit(self.settle(worded)),
-                    Break(over) => over,
-                });
+                match worded {
+                    Continue(worded) => self.settle_chain(worded, chain, &mut decided).await,
+                    Break(over) => decided.push(over),
+                }
             }
         }
         let taken = self.commit(decided).await;

@@ -64,6 +64,9 @@ impl CastRole {
     pub async fn run(self, cancel: CancellationToken) -> Result<(), PortError> {
         let cancel = cancel.child_token();
         let mut changes = self.runner.worlds().changes();
+        if self.options.whom == CastFilter::All {
+            self.runner.local_cast().add_all(&self.options.world);
+        }
         let mut served = HashSet::new();
         let mut roles = JoinSet::new();
         let ended = loop {

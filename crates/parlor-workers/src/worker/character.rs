@@ -32,6 +32,8 @@ pub struct Concurrency {
     /// Time between the beginnings of two batches, at least: what comes meanwhile is worked on together. Zero
     /// where a batch costs little more than what is in it.
     pub apart: Duration,
+    /// Lines of a conversation that may be said in a row under load without the bus; 1 sends every line.
+    pub chain: u16,
 }
 
 impl Default for Concurrency {
@@ -42,6 +44,7 @@ impl Default for Concurrency {
             lanes: 8,
             slow_max: 1024,
             apart: Duration::ZERO,
+            chain: 1,
         }
     }
 }
@@ -109,6 +112,8 @@ pub(crate) struct Lane {
     relay: RelayHandle,
     settler: Arc<dyn Settler>,
     handling: Handling,
+    /// See [`Concurrency::chain`].
+    chain: u16,
 }
 
 impl CharacterRole {
@@ -176,7 +181,11 @@ impl CharacterRole {
             self.relay,
             subscription.settler(),
         );
-        let lane = Lane { handling, ..lane };
+        let lane = Lane {
+            handling,
+            chain: load.chain,
+            ..lane
+        };
         let (slow, writer) = SlowPath::new(lane.clone(), slow_max.into(), load.batch_max);
         let writer = tokio::spawn(writer);
         let _given_up_with_this = slow.guard();
@@ -245,6 +254,7 @@ impl Lane {
             relay,
             settler,
             handling: Handling::default(),
+            chain: 1,
         }
     }
 
@@ -285,7 +295,7 @@ impl Lane {
         let taken = if events.is_empty() {
             Vec::new()
         } else {
-            self.runner.take(&events).await
+            self.runner.take(&events, self.chain).await
         };
         let mut steps = Vec::with_capacity(taken.len());
         for (delivery, taken) in handled.into_iter().zip(taken) {

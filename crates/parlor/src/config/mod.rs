@@ -27,7 +27,7 @@ use std::path::{Path, PathBuf};
 /// The libraries of the buses report what the buses handle themselves.
 const LIBRARIES: &str = "lapin=off,rdkafka=off,librdkafka=off";
 /// Settings that may have no value.
-const UNSET: [&str; 9] = [
+const UNSET: [&str; 10] = [
     "guests",
     "when_watched",
     "log_file",
@@ -37,6 +37,7 @@ const UNSET: [&str; 9] = [
     "characters_addr",
     "chat_addr",
     "deliveries_at",
+    "tuning.chain",
 ];
 /// Variables of ours that are no settings.
 const NOT_SETTINGS: [&str; 7] = [
@@ -192,6 +193,9 @@ pub(crate) struct Tuning {
     pub(crate) batch: usize,
     /// Steps of one consumer at the same time.
     pub(crate) lanes: usize,
+    /// Lines of a conversation that one process may say in a row without the bus. `None`: as the bus suggests.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) chain: Option<u16>,
     /// Connections to PostgreSQL of one process.
     pub(crate) store_connections: u32,
 }
@@ -433,6 +437,7 @@ impl Settings {
                 prefetch: load.prefetch,
                 batch: load.batch_max,
                 lanes: load.lanes,
+                chain: None,
                 store_connections: 8,
             },
         }
@@ -533,6 +538,7 @@ impl Layer {
             | "tuning.prefetch"
             | "tuning.batch"
             | "tuning.lanes"
+            | "tuning.chain"
             | "tuning.store_connections"
             | "llm_attempts_max"
             | "llm_concurrency_max" => value

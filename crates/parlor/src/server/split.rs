@@ -16,7 +16,7 @@ use crate::server::workers::Starts;
 use anyhow::Context;
 use chrono::{DateTime, Utc};
 use parlor_model::world::{InboxKind, Place};
-use parlor_model::{Clock, Origin, Slug, World};
+use parlor_model::{Character, Clock, Origin, Slug, World};
 use parlor_workers::StepRunner;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::PathBuf;
@@ -49,6 +49,9 @@ pub(crate) fn usual_port(role: &str) -> u16 {
 const PATIENT: [&str; 2] = ["mind", "dispatcher"];
 const NICE: u8 = 10;
 
+/// The largest cast in which everybody gets a process, unless `--workers` says otherwise.
+const APART_MAX: usize = 32;
+
 /// Runs all roles until stopped.
 pub(crate) async fn run(
     config: &Config,
@@ -72,6 +75,12 @@ pub(crate) async fn run(
     let (listen, _reserved) = reserve(settings.listen)
         .with_context(|| format!("no free port at {}", settings.listen.ip()))?;
     let mut plans = RolePlan::all(&args, &parts.worlds);
+    let has_workers = |world: &Arc<World>| workers_of(&args, world).is_some();
+    let has_workers = args.workers.is_some() || parts.worlds.iter().any(has_workers);
+    let usual = has_workers.then_some(wiring::CHAIN);
+    if let Some(chain) = settings.tuning.chain.or(usual) {
+        env.push(("PARLOR_TUNING__CHAIN", chain.to_string()));
+    }
     let mut found = RoleAddresses::default();
     found.add(AUTH, settings.auth_addr.as_ref(), listen)?;
     if parts.worlds.iter().any(|world| world.has_chat()) {
@@ -131,9 +140,8 @@ pub(crate) async fn run(
     if let Some(follower) = parts.follower {
         lifecycle.helper(follower.run(lifecycle.shutdown.clone()));
     }
-    let files = args.worlds.clone();
     let (runner, clock) = (parts.runner.clone(), parts.clock.clone());
-    lifecycle.helper(async move { troupe.grow(&runner, &*clock, &files, newcomers).await });
+    lifecycle.helper(async move { troupe.grow(&runner, &*clock, &args, newcomers).await });
     lifecycle.until_stopped().await;
     parts.bus.close().await;
     parts.store.close().await;
@@ -305,7 +313,7 @@ impl RoleSpawner {
         mut self,
         runner: &StepRunner,
         clock: &dyn Clock,
-        files: &[String],
+        args: &UpArgs,
         newcomers: mpsc::Sender<RoleProcess>,
     ) {
         let mut changes = runner.worlds().changes();
@@ -314,6 +322,8 @@ impl RoleSpawner {
             .filter(|(world, _)| !world.has_chat())
             // Where places have the inboxes, newcomers need no process.
             .filter(|(world, _)| world.routing.inbox != InboxKind::Place)
+            // Workers act for newcomers too.
+            .filter(|(world, _)| workers_of(args, world).is_none())
             .map(|(world, n)| (world.name.clone(), n))
             .collect();
         while !alone.is_empty() {
@@ -325,7 +335,7 @@ impl RoleSpawner {
                     .then(|| world.clone())
             };
             for (world, n) in alone.extract_if(.., |(name, _)| came(name).is_some()) {
-                let (Some(world), Some(file)) = (came(&world), files.get(n)) else {
+                let (Some(world), Some(file)) = (came(&world), args.worlds.get(n)) else {
                     continue;
                 };
                 let process = self.process(RolePlan::newcomers(&world, n, file), clock.now());
@@ -382,25 +392,37 @@ impl RolePlan {
                 plans.push(Self::of_world("directory", n, file, Vec::new()));
                 let usual = world.mechanics["bots"]["count"].as_u64().unwrap_or(20);
                 let count = args.bots.map_or(usual, u64::from);
-                if count > 0 {
-                    let count = ["--count".to_owned(), count.to_string()];
-                    plans.push(Self::of_world("bot", n, file, count.to_vec()));
-                }
+                plans.extend(Self::bots(n, file, count, args.workers.unwrap_or(1)));
             }
             let apart = world.places.iter().map(|place| Self::place(place, n, file));
             plans.extend(apart);
-            let has_inbox = world.routing.inbox != InboxKind::Place;
-            let own = world
-                .cast
-                .iter()
-                .filter(|c| has_inbox && c.origin == Origin::World);
-            plans.extend(own.map(|character| {
+            if let Some(workers) = workers_of(args, world) {
+                let worker =
+                    |i| Self::actor(format!("{}-{i}", world.name), n, file, [], Vec::new());
+                plans.extend((1..=workers).map(worker));
+                continue;
+            }
+            plans.extend(with_inboxes(world).map(|character| {
                 let slug = character.slug.to_string();
                 let name = ["--name".to_owned(), slug.clone()];
                 Self::actor(slug.clone(), n, file, name, vec![slug])
             }));
         }
         plans
+    }
+
+    /// Processes that share `count` bots; none is started without a bot.
+    fn bots(n: usize, file: &str, count: u64, processes: u32) -> impl Iterator<Item = Self> {
+        let processes = u64::from(processes);
+        let shares = (0..processes).map(move |i| (count + i) / processes);
+        shares.filter(|share| *share > 0).map(move |share| {
+            Self::of_world(
+                "bot",
+                n,
+                file,
+                vec!["--count".to_owned(), share.to_string()],
+            )
+        })
     }
 
     /// Acts for all newcomers of a world: there may be thousands, who come and go.
@@ -471,6 +493,26 @@ impl RolePlan {
             worlds: self.world.map_or(worlds, |n| &worlds[n..=n]),
             names: &self.characters,
         }
+    }
+}
+
+/// The characters of a world's file who have inboxes.
+fn with_inboxes(world: &World) -> impl Iterator<Item = &Arc<Character>> {
+    let has_inbox = world.routing.inbox != InboxKind::Place;
+    let cast = world.cast.iter();
+    cast.filter(move |character| has_inbox && character.origin == Origin::World)
+}
+
+/// How many processes act for the whole cast of a world; `None` where each character has its own.
+fn workers_of(args: &UpArgs, world: &World) -> Option<u32> {
+    if chat::is_for_people(world) {
+        return None;
+    }
+    let processors = std::thread::available_parallelism().map_or(1, usize::from);
+    match with_inboxes(world).count() {
+        0 => None,
+        1..=APART_MAX => args.workers,
+        _ => args.workers.or(u32::try_from(processors.min(8)).ok()),
     }
 }
 

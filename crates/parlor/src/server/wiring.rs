@@ -37,6 +37,9 @@ use tokio::sync::Mutex;
 /// Pause between lines where nobody says otherwise: slow enough to follow.
 pub(crate) const PACE_DEFAULT: Duration = Duration::from_secs(1);
 
+/// Lines in a chain, unless the settings name a number or somebody may expect every line on a broker.
+pub(crate) const CHAIN: u16 = 32;
+
 /// Those who write whole conversations, by dialect.
 pub(crate) type Authors = BTreeMap<String, Arc<dyn DecisionModel>>;
 
@@ -149,6 +152,10 @@ pub(crate) async fn assemble(
     let mut bus = resolve::waiting(wait, || resolve::bus(&settings, &store, clock.clone())).await?;
     if let Some(switches) = faults {
         bus = Arc::new(FaultyBus::new(bus, switches));
+    }
+    // Nobody else can listen to the embedded bus, but faults need every line on it.
+    if !bus.capabilities().shared && !purpose.has_faults {
+        settings.tuning.chain.get_or_insert(CHAIN);
     }
     if purpose.apart && !(bus.capabilities().shared && store.is_shared()) {
         bail!(

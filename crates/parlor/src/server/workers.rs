@@ -82,6 +82,7 @@ pub(crate) fn load(settings: &Settings) -> Concurrency {
         prefetch: settings.tuning.prefetch,
         batch_max: settings.tuning.batch,
         lanes: settings.tuning.lanes,
+        chain: settings.tuning.chain.unwrap_or(1),
         // More at once would only wait their turn at the provider, and run out of time there.
         slow_max: u16::try_from(settings.llm_concurrency_max).unwrap_or(u16::MAX),
         ..Concurrency::default()
@@ -236,6 +237,8 @@ pub(crate) fn chosen(
                 cast.join(", ")
             );
         };
+        let slug = std::slice::from_ref(&character.slug);
+        runner.local_cast().add(&world.name, slug);
         let inbox = world.inbox_of(character);
         if !inboxes.contains(&inbox) {
             inboxes.push(inbox);

@@ -1,0 +1,245 @@
+//! Chains: under load, a conversation without pauses goes on in the process that acts for both sides, and its
+//! lines are committed together. Only the envelopes that are left at the end go into the outbox and onto the bus
+//! (docs/decisions/the-step.md).
+
+use super::commit::{DecidedBatch, PendingResult};
+use super::{PreparedStep, Progress, RunningWorld, SpokenStep, StepRunner, speak};
+use parlor_engine::{Decision, Scene};
+use parlor_model::{
+    Character, Conversation, ConversationStatus, Effects, Envelope, EventBody, Guard, Message, Name,
+};
+use std::sync::Arc;
+use std::time::Duration;
+
+/// A smaller batch means that the process keeps up, and then every line takes the bus.
+const LOADED_FROM: usize = 8;
+/// Steps that the chains of one batch may add up to: other writers wait for its commit.
+const BATCH_STEPS_MAX: usize = 2_048;
+
+/// How many steps a chain may have in a batch of `events`, where the settings allow `wanted`.
+pub(super) fn steps_max(events: usize, wanted: u16) -> usize {
+    if events < LOADED_FROM {
+        return 1;
+    }
+    usize::from(wanted).min(BATCH_STEPS_MAX / events).max(1)
+}
+
+/// A conversation as it will be once the steps so far are committed.
+struct Draft {
+    running: RunningWorld,
+    conversation: Arc<Conversation>,
+    pace: Option<Duration>,
+    /// What the first speaker remembered. The store does not say who else heard it.
+    loaded: Vec<Arc<Message>>,
+    /// True when there is nothing before `loaded`.
+    is_whole: bool,
+    /// What was said since, each message with its audience.
+    added: Vec<(Arc<Message>, Arc<[Name]>)>,
+    /// Those of whom it is known that this process acts for them.
+    local: Vec<Arc<Character>>,
+}
+
+/// What becomes of an envelope in a chain.
+enum Link {
+    /// It leads to these effects.
+    Step(Effects),
+    /// It leads to nothing, so nobody needs it.
+    Nothing,
+    /// It has to take the bus.
+    Send,
+}
+
+impl StepRunner {
+    /// Settles a step, and as many as `steps_max` allows of those that follow from it at once.
+    pub(super) async fn settle_chain(
+        &self,
+        first: SpokenStep,
+        steps_max: usize,
+        batch: &mut DecidedBatch,
+    ) {
+        let draft = (steps_max > 1).then(|| Draft::of(&first)).flatten();
+        let mut latest = self.settle(first);
+        let Some(mut draft) = draft else {
+            return batch.push(Progress::Commit(latest));
+        };
+        draft.add(&latest.effects);
+        for _ in 1..steps_max {
+            let aside = match self.follow(&mut draft, &mut latest, is_overheard).await {
+                Link::Step(effects) => Some(follower(&latest, effects)),
+                Link::Nothing => None,
+                // The remark is to come before the answer.
+                Link::Send => break,
+            };
+            let answer = match self.follow(&mut draft, &mut latest, is_said).await {
+                Link::Step(effects) => Some(follower(&latest, effects)),
+                Link::Nothing | Link::Send => None,
+            };
+            batch.add(latest);
+            if let Some(aside) = aside {
+                batch.add(aside);
+            }
+            match answer {
+                Some(answer) => latest = answer,
+                None => return,
+            }
+        }
+        batch.add(latest);
+    }
+
+    /// Handles the envelope of this kind that `step` sends within its conversation, and takes it out of the step
+    /// unless it has to be sent.
+    async fn follow(
+        &self,
+        draft: &mut Draft,
+        step: &mut PreparedStep,
+        is_wanted: fn(&EventBody) -> bool,
+    ) -> Link {
+        let sends = &mut step.effects.sends;
+        let found = sends.iter().position(|row| {
+            row.envelope.conversation == draft.conversation.id && is_wanted(&row.envelope.body)
+        });
+        let Some(at) = found else {
+            return Link::Nothing;
+        };
+        let link = self.step_on(draft, &sends[at].envelope).await;
+        if let Link::Step(effects) = &link {
+            draft.add(effects);
+        }
+        if !matches!(link, Link::Send) {
+            sends.remove(at);
+        }
+        link
+    }
+
+    /// Decides, speaks and settles an envelope against the draft instead of the store.
+    async fn step_on(&self, draft: &mut Draft, envelope: &Arc<Envelope>) -> Link {
+        let Some(scene) = self.scene_in(draft, envelope) else {
+            return Link::Send;
+        };
+        let running = &draft.running;
+        let engine = &running.runtime.engine;
+        let plan = match engine.decide(&scene) {
+            Decision::Speak(plan) => plan,
+            Decision::Nothing => return Link::Nothing,
+            Decision::Refuse(_) | Decision::Unheard => return Link::Send,
+        };
+        if running.is_slow && speak::is_slow(&running.runtime.dialects, &plan) {
+            return Link::Send;
+        }
+        match speak::speak(running, &plan, envelope.traceparent, None).await {
+            Ok(spoken) => Link::Step(engine.settle(&scene, plan, spoken, self.clock.now())),
+            Err(_) => Link::Send,
+        }
+    }
+
+    /// The scene of an envelope; `None` where somebody else acts for its recipient, or the draft knows too little.
+    fn scene_in(&self, draft: &mut Draft, envelope: &Arc<Envelope>) -> Option<Scene> {
+        let (EventBody::Said(heard) | EventBody::Overheard(heard)) = &envelope.body else {
+            return None;
+        };
+        let known = draft.local.iter().find(|c| c.slug == envelope.recipient);
+        let me = match known {
+            Some(me) => me.clone(),
+            None => {
+                let world = draft.running.runtime.engine.world();
+                let me = world.character(&envelope.recipient);
+                let me = me.filter(|me| self.local_cast.has(&world.name, me))?;
+                draft.local.push(me.clone());
+                me.clone()
+            }
+        };
+        Some(Scene {
+            memory: draft.memory(&me, heard)?,
+            envelope: envelope.clone(),
+            me,
+            conversation: draft.conversation.clone(),
+            heard: Some(heard.clone()),
+            recalled: Vec::new(),
+            pace: draft.pace,
+            speaks_itself: false,
+        })
+    }
+}
+
+impl Draft {
+    /// The draft that a step begins; `None` where no chain can follow from it.
+    fn of(first: &SpokenStep) -> Option<Self> {
+        let (running, scene) = (&first.lines.running, &first.lines.scene);
+        let engine = &running.runtime.engine;
+        // Among more than two, the bus decides who answers first. Recall needs the store, and a trace shows every
+        // envelope on its way.
+        let can_chain = scene.pace.unwrap_or(engine.pace()).is_zero()
+            && scene.conversation.participants.len() == 2
+            && scene.conversation.has(&scene.me.name)
+            && engine.world().memory.recall == 0
+            && first.spans.is_none()
+            && first.spoken.is_ok();
+        can_chain.then(|| Self {
+            running: running.clone(),
+            conversation: scene.conversation.clone(),
+            pace: scene.pace,
+            loaded: scene.memory.clone(),
+            is_whole: scene.conversation.lines() == 0
+                || scene.memory.len() < running.runtime.window_of(&scene.me) as usize,
+            added: Vec::new(),
+            local: vec![scene.me.clone()],
+        })
+    }
+
+    fn add(&mut self, effects: &Effects) {
+        let id = self.conversation.id;
+        let own = effects.messages.iter();
+        let own = own.filter(|new| new.message.conversation_id == id);
+        self.added
+            .extend(own.map(|new| (new.message.clone(), new.audience.clone())));
+        if let Guard::Advance { close_at, .. } = effects.guard {
+            let conversation = Arc::make_mut(&mut self.conversation);
+            conversation.exchanges += 1;
+            if close_at.is_some() {
+                conversation.status = ConversationStatus::Closed;
+                conversation.ended_at = close_at;
+            }
+        }
+    }
+
+    /// What the store would give as the memory of `me` up to `heard`; `None` where that may hold more than the
+    /// draft knows.
+    fn memory(&self, me: &Character, heard: &Message) -> Option<Vec<Arc<Message>>> {
+        let window = self.running.runtime.window_of(me) as usize;
+        let added = self.added.iter().rev();
+        let added = added.skip_while(|(message, _)| message.id != heard.id);
+        let added = added.filter(|(_, audience)| audience.contains(&me.name));
+        let mut memory: Vec<_> = added.take(window).map(|(said, _)| said.clone()).collect();
+        let takes_part = self.conversation.has(&me.name);
+        if takes_part {
+            let loaded = self.loaded.iter().rev();
+            let loaded = loaded.filter(|said| said.from == me.name || said.to.contains(&me.name));
+            memory.extend(loaded.take(window - memory.len()).cloned());
+        }
+        // Somebody outside may have overheard any of the loaded lines.
+        let knows_all = self.is_whole && (takes_part || self.loaded.is_empty());
+        memory.reverse();
+        (memory.len() == window || knows_all).then_some(memory)
+    }
+}
+
+fn follower(before: &PreparedStep, effects: Effects) -> PreparedStep {
+    PreparedStep {
+        effects: Effects {
+            follows: true,
+            ..effects
+        },
+        becomes: PendingResult::Step,
+        world: before.world.clone(),
+        trace: before.trace,
+        spans: None,
+    }
+}
+
+fn is_said(body: &EventBody) -> bool {
+    matches!(body, EventBody::Said(_))
+}
+
+fn is_overheard(body: &EventBody) -> bool {
+    matches!(body, EventBody::Overheard(_))
+}
