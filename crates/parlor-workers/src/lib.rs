@@ -22,6 +22,7 @@ pub mod retry;
 pub mod rooms;
 mod served_inboxes;
 pub mod step;
+pub mod time_lapse;
 pub mod traffic;
 pub mod travel;
 pub mod worker;

@@ -2,8 +2,9 @@
 //! on nothing but the seed.
 
 use crate::step::{StepResult, StepRunner};
+use chrono::{DateTime, Utc};
 use parlor_engine::opening::{OpeningError, OpeningRequest};
-use parlor_model::{ManualClock, OutboxRow, Slug};
+use parlor_model::{Envelope, ManualClock, OutboxRow, Slug};
 use parlor_ports::PortError;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, CommitOutcome};
@@ -102,7 +103,7 @@ pub(crate) async fn go_on(
 }
 
 /// A model that asks for time needs real time, whatever the play's clock says.
-async fn wait_for(row: &OutboxRow, runner: &StepRunner) {
+pub(crate) async fn wait_for(row: &OutboxRow, runner: &StepRunner) {
     let wait = (row.due_at - runner.clock().now()).to_std();
     tokio::time::sleep(wait.unwrap_or_default()).await;
 }
@@ -140,6 +141,13 @@ impl DueQueue {
 
     fn pop(&mut self) -> Option<OutboxRow> {
         self.rows.pop_first().map(|(_, row)| row)
+    }
+
+    /// Takes out the events that are due at `now`, in order.
+    pub(crate) fn take_due(&mut self, now: DateTime<Utc>) -> Vec<Arc<Envelope>> {
+        let later = self.rows.split_off(&(now.timestamp_micros(), usize::MAX));
+        let due = std::mem::replace(&mut self.rows, later);
+        due.into_values().map(|row| row.envelope).collect()
     }
 
     /// Takes out the first row that fits.

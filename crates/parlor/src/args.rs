@@ -251,6 +251,31 @@ pub(crate) struct PlayArgs {
     pub(crate) record: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) calls: CallLimit,
+    #[command(flatten)]
+    pub(crate) lapse: TimeLapseArgs,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct TimeLapseArgs {
+    /// Instead of one conversation, let the whole world live for this many simulated hours
+    #[arg(long, value_name = "HOURS", value_parser = number_up_to::<8_760>,
+        conflicts_with_all = ["from", "to", "topic", "message", "record"])]
+    pub(crate) hours: Option<f64>,
+    /// With --hours: how often a character who is free opens a conversation. Default: as the world's bots do, else 1
+    #[arg(long, requires = "hours", value_name = "N", value_parser = number_up_to::<3_600>)]
+    pub(crate) talks_per_hour: Option<f64>,
+    /// With --hours, in a world with bots: how many. Default: what the world says
+    #[arg(long, requires = "hours", value_name = "N", value_parser = clap::value_parser!(u32).range(2..=1_000_000))]
+    pub(crate) bots: Option<u32>,
+    /// With --hours: print no lines, only the totals
+    #[arg(long, short, requires = "hours")]
+    pub(crate) quiet: bool,
+}
+
+fn number_up_to<const MAX: u32>(text: &str) -> Result<f64, String> {
+    let number = text.trim().parse().ok();
+    let number = number.filter(|number| (0.0..=f64::from(MAX)).contains(number));
+    number.ok_or_else(|| format!("write a number from 0 to {MAX}, such as 24 or 0.5"))
 }
 
 #[derive(Debug, Args)]

@@ -1,4 +1,6 @@
-//! `parlor play`: one conversation and its gossip on the terminal, without a server.
+//! `parlor play`: one conversation and its gossip on the terminal, or hours of a whole world, without a server.
+
+mod time_lapse;
 
 use crate::args::{PlayArgs, TranscriptFormat};
 use crate::config::Config;
@@ -22,6 +24,9 @@ use uuid::Uuid;
 /// Plays it, as long as somebody reads it. The clock starts at a fixed moment and moves by the pace, so that the same seed prints
 /// the same bytes.
 pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitStatus> {
+    if let Some(hours) = args.lapse.hours {
+        return time_lapse::run(config, &args, hours).await;
+    }
     let files = worlds::load_with_files(&args.world)?;
     let world = files.world.clone();
     let seed = wiring::seed_of(&config.settings, &world);

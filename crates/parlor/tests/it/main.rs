@@ -11,3 +11,4 @@ mod experiment;
 mod feeds;
 mod replay;
 mod server;
+mod time_lapse;

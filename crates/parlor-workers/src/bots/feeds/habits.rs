@@ -59,11 +59,7 @@ impl Habits {
         let Ok(feeds) = FeedService::of(&self.runner, &self.world) else {
             return;
         };
-        let rates = [
-            (FeedAction::Post, feeds.rules.posts_per_hour),
-            (FeedAction::Read, feeds.rules.reads_per_hour),
-        ];
-        for (act, per_hour) in rates {
+        for (act, per_hour) in feeds.rates() {
             for _ in 0..how_many(bots.len(), per_hour, span, roll) {
                 let Some(bot) = roll.pick(bots) else { return };
                 let Ok(slot) = self.slots.clone().try_acquire_owned() else {
@@ -74,15 +70,27 @@ impl Habits {
                 };
                 let (feeds, seen, key) = (feeds.clone(), self.seen.clone(), (self.keys)());
                 tokio::spawn(async move {
-                    let done = match act {
-                        FeedAction::Post => feeds.say_something(&me, key).await,
-                        FeedAction::Read => feeds.read(&me, &seen).await,
-                    };
-                    if let Err(error) = done {
-                        tracing::debug!(character = %me.slug, %error, "a bot leaves its feed for now");
-                    }
+                    feeds.act(act, &me, key, &seen).await;
                     drop(slot);
                 });
+            }
+        }
+    }
+
+    /// As [`Habits::act`], but one bot after the other and all of them, so that the dice alone decide.
+    pub(crate) async fn act_in_order(&self, bots: &[Slug], span: Duration, roll: &mut Roll) {
+        if bots.is_empty() {
+            return;
+        }
+        let Ok(feeds) = FeedService::of(&self.runner, &self.world) else {
+            return;
+        };
+        let world = feeds.runtime.engine.world();
+        for (act, per_hour) in feeds.rates() {
+            for _ in 0..how_many(bots.len(), per_hour, span, roll) {
+                if let Some(me) = roll.pick(bots).and_then(|bot| world.character(bot)) {
+                    feeds.act(act, me, (self.keys)(), &self.seen).await;
+                }
             }
         }
     }
@@ -107,6 +115,24 @@ fn how_many(crowd: usize, per_hour: f64, span: Duration, roll: &mut Roll) -> usi
 }
 
 impl FeedService {
+    /// How often a bot does each thing in an hour.
+    fn rates(&self) -> [(FeedAction, f64); 2] {
+        [
+            (FeedAction::Post, self.rules.posts_per_hour),
+            (FeedAction::Read, self.rules.reads_per_hour),
+        ]
+    }
+
+    async fn act(&self, act: FeedAction, me: &Arc<Character>, key: Uuid, seen: &Mutex<SeenPosts>) {
+        let done = match act {
+            FeedAction::Post => self.say_something(me, key).await,
+            FeedAction::Read => self.read(me, seen).await,
+        };
+        if let Err(error) = done {
+            tracing::debug!(character = %me.slug, %error, "a bot leaves its feed for now");
+        }
+    }
+
     /// Posts something in the bot's own words.
     async fn say_something(&self, me: &Arc<Character>, key: Uuid) -> Result<(), BotError> {
         let dice = Dice::new(self.runtime.engine.seed(), key);

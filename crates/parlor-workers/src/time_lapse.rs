@@ -1,0 +1,194 @@
+//! Lets a whole world live for hours of simulated time, as fast as the machine can: its characters open
+//! conversations, answer, gossip, post and read, by the same step and the same rules as on a server. The order
+//! depends on nothing but the seed.
+
+use crate::bots::feeds::Habits;
+use crate::play::{DueQueue, PlayError, show_changes, wait_for};
+use crate::step::{StepResult, StepRunner, WorldRuntime};
+use foldhash::HashMap;
+use parlor_engine::mechanics::bots::Bots;
+use parlor_engine::opening::OpeningRequest;
+use parlor_model::dice::Roll;
+use parlor_model::{Character, Clock, ConversationKind, Dice, ManualClock, Name, Origin, Slug};
+use parlor_ports::page::Cursor;
+use parlor_ports::store::{Change, Happening};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+use uuid::Uuid;
+
+/// The clock moves by half a pace, which is when a remark is due, within these bounds.
+const TICK_MIN: Duration = Duration::from_millis(250);
+const TICK_MAX: Duration = Duration::from_secs(10);
+/// Events in one step, and so in one look at the log of changes, which keeps only the latest.
+const BATCH_MAX: usize = 256;
+
+/// What a time lapse needs.
+pub struct TimeLapseOptions {
+    /// The world, which the runner must have.
+    pub world: Slug,
+    /// How long it lives.
+    pub span: Duration,
+    /// How often a character opens a conversation, and with whom.
+    pub rules: Bots,
+    /// All ids derive from it.
+    pub key: Uuid,
+}
+
+/// What happened in a time lapse.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct TimeLapseTotals {
+    /// Conversations that were opened, side threads among them.
+    pub conversations: u64,
+    /// Lines and asides.
+    pub lines: u64,
+    /// Posts, replies and reposts.
+    pub posts: u64,
+}
+
+struct TimeLapse {
+    runner: Arc<StepRunner>,
+    runtime: Arc<WorldRuntime>,
+    rules: Bots,
+    cast: Vec<Arc<Character>>,
+    keys: Arc<dyn Fn() -> Uuid + Send + Sync>,
+    roll: Roll,
+    queue: DueQueue,
+    /// How far the log of changes has been shown.
+    cursor: Cursor,
+    /// In how many conversations each character is.
+    busy: HashMap<Name, u32>,
+    totals: TimeLapseTotals,
+}
+
+/// Runs a world on `runner`, whose clock is `clock`. `show` is given every change as it happens.
+///
+/// # Errors
+/// [`PlayError`].
+pub async fn time_lapse(
+    runner: &Arc<StepRunner>,
+    clock: &ManualClock,
+    options: TimeLapseOptions,
+    mut show: impl FnMut(&Change),
+) -> Result<TimeLapseTotals, PlayError> {
+    let (name, span) = (options.world.clone(), options.span);
+    let mut lapse = TimeLapse::new(runner, options)?;
+    let habits = Habits::new(runner.clone(), name, lapse.keys.clone());
+    let bots = lapse.cast.iter().filter(|c| c.origin == Origin::Registered);
+    let bots: Vec<_> = bots.map(|bot| bot.slug.clone()).collect();
+    let tick = (lapse.runtime.engine.pace() / 2).clamp(TICK_MIN, TICK_MAX);
+    let end = clock.now() + span;
+    while clock.now() < end {
+        lapse.open_conversations(tick).await?;
+        lapse.handle_due(&mut show).await?;
+        habits.act_in_order(&bots, tick, &mut lapse.roll).await;
+        lapse.show_changes(&mut show).await?;
+        clock.advance(tick);
+        // Nothing here has to wait, and the caller may want to stop.
+        tokio::task::consume_budget().await;
+    }
+    Ok(lapse.totals)
+}
+
+impl TimeLapse {
+    fn new(runner: &Arc<StepRunner>, options: TimeLapseOptions) -> Result<Self, PlayError> {
+        let runtime = runner.runtime(&options.world);
+        let runtime = runtime.ok_or(PlayError::UnknownWorld(options.world))?;
+        let (key, drawn) = (options.key, AtomicU64::new(0));
+        let next = move || Uuid::new_v5(&key, &drawn.fetch_add(1, Ordering::Relaxed).to_le_bytes());
+        Ok(Self {
+            runner: runner.clone(),
+            rules: options.rules,
+            cast: runtime.engine.world().public_cast().cloned().collect(),
+            keys: Arc::new(next),
+            roll: Dice::new(runtime.engine.seed(), key).roll("time lapse"),
+            queue: DueQueue::default(),
+            cursor: Cursor::START,
+            busy: HashMap::default(),
+            totals: TimeLapseTotals::default(),
+            runtime,
+        })
+    }
+
+    /// Lets those who are free open the conversations that fall within `span`.
+    async fn open_conversations(&mut self, span: Duration) -> Result<(), PlayError> {
+        let chance = Bots::chance_within(self.rules.opens_per_minute, span);
+        let mut steps = Vec::new();
+        for place in self.roll.which(self.cast.len(), chance) {
+            let from = &self.cast[place];
+            if self.busy.get(&from.name).copied().unwrap_or(0) >= self.rules.talks_max {
+                continue;
+            }
+            let to = self.rules.pick(&self.cast, &self.busy, &mut self.roll);
+            let Some(to) = to.filter(|to| to.slug != from.slug) else {
+                continue;
+            };
+            for one in [from, to] {
+                *self.busy.entry(one.name.clone()).or_default() += 1;
+            }
+            let request = OpeningRequest {
+                from: Some(from.clone()),
+                to: Some(to.clone()),
+                ..OpeningRequest::default()
+            };
+            let (key, now) = ((self.keys)(), self.runner.clock().now());
+            steps.push(self.runtime.engine.open(request, key, now)?.effects);
+        }
+        self.runner.store().commit(&steps).await?;
+        for step in steps {
+            self.queue.extend(step.sends);
+        }
+        Ok(())
+    }
+
+    /// Handles the events that are due. What they send waits for a later tick.
+    async fn handle_due(&mut self, show: &mut impl FnMut(&Change)) -> Result<(), PlayError> {
+        let due = self.queue.take_due(self.runner.clock().now());
+        for events in due.chunks(BATCH_MAX) {
+            for step in self.runner.perform(events).await {
+                match step {
+                    StepResult::Done(rows) => self.queue.extend(rows),
+                    StepResult::Waits(row) => {
+                        wait_for(&row, &self.runner).await;
+                        self.queue.extend(vec![row]);
+                    }
+                    StepResult::Nothing | StepResult::Parked => {}
+                    StepResult::Refused(reason) => return Err(PlayError::Refused(reason)),
+                }
+            }
+            self.show_changes(show).await?;
+        }
+        Ok(())
+    }
+
+    async fn show_changes(&mut self, show: &mut impl FnMut(&Change)) -> Result<(), PlayError> {
+        let (busy, totals) = (&mut self.busy, &mut self.totals);
+        let mut note = |change: &Change| {
+            count(&change.what, busy, totals);
+            show(change);
+        };
+        self.cursor = show_changes(&self.runner, self.cursor, &mut note).await?;
+        Ok(())
+    }
+}
+
+/// Adds a change to the totals, and keeps track of who is busy.
+fn count(what: &Happening, busy: &mut HashMap<Name, u32>, totals: &mut TimeLapseTotals) {
+    match what {
+        Happening::Message(post) if post.conversation_kind == ConversationKind::Feed => {
+            totals.posts += 1;
+        }
+        Happening::Message(_) => totals.lines += 1,
+        Happening::Opened(opened) if opened.kind != ConversationKind::Feed => {
+            totals.conversations += 1;
+        }
+        Happening::Closed(closed) if closed.kind == ConversationKind::Duet => {
+            for name in &closed.participants {
+                if let Some(talks) = busy.get_mut(name) {
+                    *talks = talks.saturating_sub(1);
+                }
+            }
+        }
+        _ => {}
+    }
+}

@@ -1,0 +1,127 @@
+//! `parlor play --hours`: a whole world on a simulated clock.
+
+use super::{curtain_up, show};
+use crate::args::PlayArgs;
+use crate::config::Config;
+use crate::early_end::EarlyEnd;
+use crate::server::{chat, models, wiring};
+use crate::{ExitStatus, worlds};
+use anyhow::{bail, ensure};
+use parlor_dialect::llm::UsageMeter;
+use parlor_engine::Engine;
+use parlor_engine::mechanics::bots::Bots;
+use parlor_model::{Clock, Dice, ManualClock, SystemClock, World};
+use parlor_ports::store::{Change, Store, Upkeep};
+use parlor_store_sqlite::{LineRetention, SqliteOptions, SqliteStore};
+use parlor_workers::StepRunner;
+use parlor_workers::time_lapse::{TimeLapseOptions, time_lapse};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+use uuid::Uuid;
+
+/// Conversations that a character opens in an hour, in a world whose file does not say.
+const TALKS_PER_HOUR: f64 = 1.0;
+
+/// Prints what is said in `hours`, then the totals. The same seed prints the same bytes.
+pub(super) async fn run(
+    config: &Config,
+    args: &PlayArgs,
+    hours: f64,
+) -> anyhow::Result<ExitStatus> {
+    let world = worlds::load_with_files(&args.world)?.world;
+    refuse_others(&world, args)?;
+    let seed = wiring::seed_of(&config.settings, &world);
+    let pace = wiring::pace_of(&config.settings, &world);
+    let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
+    let rules = rules_of(&Engine::new(world.clone(), seed, pace)?, args);
+    let world = with_bots(world, &rules, Dice::new(seed, key));
+    let characters = world.public_cast().count();
+    ensure!(
+        characters > 1,
+        "'{}' has nobody to talk with: add characters, or --bots N",
+        world.name
+    );
+
+    let clock = Arc::new(ManualClock::new(curtain_up()));
+    let options = SqliteOptions {
+        lines: LineRetention::Passing,
+        ..SqliteOptions::memory()
+    };
+    let store = SqliteStore::open(options, clock.clone()).await?;
+    store.migrate().await?;
+    let store: Arc<dyn Store> = Arc::new(store);
+    let now: Arc<dyn Clock> = Arc::new(SystemClock);
+    let meter = UsageMeter::new(store.clone(), now.clone());
+    let end = EarlyEnd::new(args.calls);
+    let models = models::for_play(config, &meter, &end, now)?;
+    let runtime = wiring::runtime(world.clone(), seed, pace, models)?;
+    let runner = Arc::new(StepRunner::new(vec![runtime], store, clock.clone(), false));
+
+    let options = TimeLapseOptions {
+        world: world.name.clone(),
+        span: Duration::from_secs_f64(hours * 3_600.0),
+        rules,
+        key,
+    };
+    let print = |change: &Change| {
+        if !args.lapse.quiet {
+            end.printed(show(&change.what, args.format));
+        }
+    };
+    end.run(async {
+        let totals = time_lapse(&runner, &clock, options, print).await?;
+        eprintln!(
+            "{} · seed {seed} · {characters} characters in {hours} h: {} conversations, {} lines, {} posts",
+            world.title, totals.conversations, totals.lines, totals.posts
+        );
+        Ok(())
+    })
+    .await
+}
+
+/// Refuses worlds whose characters do not simply talk to each other.
+fn refuse_others(world: &World, args: &PlayArgs) -> anyhow::Result<()> {
+    let name = &world.name;
+    if world.mechanics.contains_key("group") {
+        bail!("the companions of '{name}' talk in runs: use `parlor forecast` to see their days");
+    }
+    if world.travels() || chat::is_for_people(world) {
+        bail!(
+            "'{name}' lives on travel or on people, which --hours does not play: use `parlor up`"
+        );
+    }
+    if args.lapse.bots.is_some() && !world.has_bots() {
+        bail!("'{name}' has no bots: leave --bots out, or add [mechanics.bots] to its file");
+    }
+    Ok(())
+}
+
+/// How many bots there are, and how everybody opens conversations.
+fn rules_of(engine: &Engine, args: &PlayArgs) -> Bots {
+    let own = engine.bots().cloned().unwrap_or_else(|| Bots {
+        count: 0,
+        opens_per_minute: TALKS_PER_HOUR / 60.0,
+        ..Bots::default()
+    });
+    let wanted = args.lapse.talks_per_hour.map(|per_hour| per_hour / 60.0);
+    Bots {
+        count: args.lapse.bots.unwrap_or(own.count),
+        opens_per_minute: wanted.unwrap_or(own.opens_per_minute),
+        ..own
+    }
+}
+
+fn with_bots(world: Arc<World>, rules: &Bots, dice: Dice) -> Arc<World> {
+    if rules.count == 0 {
+        return world;
+    }
+    let (mut names, mut roll) = (BTreeSet::new(), dice.roll("names"));
+    while names.len() < rules.count as usize {
+        names.insert(rules.names.draw(&mut roll));
+    }
+    let bots = names
+        .into_iter()
+        .map(|name| world.bot_of(name, None, false));
+    Arc::new(world.with_newcomers(bots.map(Arc::new)).0)
+}
