@@ -24,6 +24,7 @@ const BODY_BYTES: usize = 400;
 /// Messages of the bare client.
 const BARE: usize = 50_000;
 /// From when nearly everybody talks until messages are counted: who began last has to come into step.
+/// Fewer than [`ACTIVE`] bots need less.
 const SETTLED: Duration = Duration::from_secs(15);
 /// How long messages are counted.
 const COUNTED: Duration = Duration::from_secs(10);
@@ -114,7 +115,7 @@ async fn registered(setting: &Setting, report: &mut Report) -> anyhow::Result<()
 }
 
 /// Messages per second of a crowd in one process.
-pub(crate) async fn in_one_process(setting: &Setting, store: &str) -> anyhow::Result<f64> {
+async fn in_one_process(setting: &Setting, store: &str) -> anyhow::Result<f64> {
     let crowd = Crowd {
         bots: ACTIVE,
         talks: true,
@@ -122,6 +123,24 @@ pub(crate) async fn in_one_process(setting: &Setting, store: &str) -> anyhow::Re
         inbox: "character",
         servers: vec!["--store".into(), store.into()],
         tuning: &FOR_A_CROWD,
+    };
+    let (per_s, _killed) = crowd.messages_per_s(setting, store).await?;
+    Ok(per_s)
+}
+
+/// Messages per second of bots in one process who answer at once, with the default settings.
+pub(crate) async fn without_pauses(
+    setting: &Setting,
+    bots: u32,
+    store: &str,
+) -> anyhow::Result<f64> {
+    let crowd = Crowd {
+        bots,
+        talks: true,
+        pace: "0",
+        inbox: "character",
+        servers: vec!["--store".into(), store.into()],
+        tuning: &[],
     };
     let (per_s, _killed) = crowd.messages_per_s(setting, store).await?;
     Ok(per_s)
@@ -228,7 +247,8 @@ impl Crowd<'_> {
         running
             .until("parlor_conversations_opened_total", |opened| opened >= most)
             .await?;
-        tokio::time::sleep(SETTLED).await;
+        tokio::time::sleep(SETTLED.mul_f64((f64::from(self.bots) / f64::from(ACTIVE)).max(0.2)))
+            .await;
         let (before, began) = (running.figure(SAID).await?, Instant::now());
         tokio::time::sleep(COUNTED).await;
         let said = running.figure(SAID).await? - before;
@@ -303,7 +323,7 @@ impl Running {
     }
 }
 
-fn set(file: &mut Table, part: &str, key: &str, value: impl Into<Value>) {
+pub(crate) fn set(file: &mut Table, part: &str, key: &str, value: impl Into<Value>) {
     let part = file.entry(part).or_insert_with(|| Table::new().into());
     if let Some(part) = part.as_table_mut() {
         part.insert(key.into(), value.into());

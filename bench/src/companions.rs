@@ -6,7 +6,7 @@
 //! of its own, to which the same client says the same lines.
 
 use crate::people::{AT_ONCE, Person, Socket, many};
-use crate::processors::{Shares, Ticks};
+use crate::processors::{Shares, Ticks, other_work};
 use crate::raw::amqp::RawBroker;
 use crate::raw::echo::Echo;
 use crate::raw::postgres::RawPostgres;
@@ -35,7 +35,8 @@ const WARM_UP: usize = 200;
 /// Lines a second, by how many people, for how long; first half as many, which shows what of the time is
 /// waiting for processors.
 const RATE: usize = 500;
-const RATES: [usize; 2] = [RATE / 2, RATE];
+/// Each rate, and whether other programs keep all processors busy meanwhile.
+const RATES: [(usize, bool); 3] = [(RATE / 2, false), (RATE, false), (RATE, true)];
 const TALKERS: usize = 1_000;
 const TALK: Duration = Duration::from_secs(10);
 /// People who say the next line as soon as they are answered.
@@ -46,6 +47,7 @@ const BODY_BYTES: usize = 450;
 const COMMITS: usize = 300;
 /// Messages of the bare two hops.
 const BARE: usize = 30_000;
+const BESIDE: &str = ", all processors busy";
 const SAID: &str = "I have been thinking about the weather on the mountain.";
 
 /// Percentiles of each round, in milliseconds.
@@ -90,13 +92,15 @@ impl Talk {
         self.stolen.push(said.processors.stolen);
     }
 
-    fn tell(&self, report: &mut Report, rate: usize) {
-        let at = format!("{rate} lines/s, {TALKERS} people");
+    fn tell(&self, report: &mut Report, (rate, is_busy): (usize, bool)) {
+        let beside = if is_busy { BESIDE } else { "" };
+        let at = format!("{rate} lines/s, {TALKERS} people{beside}");
         // What must be reached is reached at the full rate.
         let most = |ms: f64| (rate == RATE).then_some(ms);
         self.echo.tell(report, &format!("echo at {at}"), most(10.0));
         let name = format!("line to the character's answer at {at}");
-        self.answer.tell(report, &name, most(50.0));
+        self.answer
+            .tell(report, &name, most(50.0).filter(|_| !is_busy));
         for (what, shares) in [("idle", &self.idle), ("stolen", &self.stolen)] {
             let name = format!("processors {what} at {at}");
             report.add(Figure::new(name, "%", spread(shares)));
@@ -118,6 +122,7 @@ struct Rounds {
     answered_kb: Vec<f64>,
     bare_echo: Times,
     bare_commit: Times,
+    bare_commit_busy: Times,
     talks: [Talk; RATES.len()],
     bare_hops: Vec<f64>,
     lines: Vec<f64>,
@@ -145,6 +150,10 @@ pub(crate) async fn measure(
         let mut postgres = RawPostgres::open(&servers.postgres_url).await?;
         let commits = postgres.commits(COMMITS, BODY_BYTES).await?;
         rounds.bare_commit.add(commits);
+        let others = other_work()?;
+        let commits = postgres.commits(COMMITS * 10, BODY_BYTES).await?;
+        rounds.bare_commit_busy.add(commits);
+        drop(others);
         postgres.close().await?;
 
         let play = companions(setting, &format!("talk{round}"))?;
@@ -195,6 +204,8 @@ impl Rounds {
             .tell(report, &format!("bare axum echo at {at}"), None);
         self.bare_commit
             .tell(report, "bare PostgreSQL commit, alone", None);
+        self.bare_commit_busy
+            .tell(report, &format!("bare PostgreSQL commit{BESIDE}"), None);
         for (talk, rate) in self.talks.iter().zip(RATES) {
             talk.tell(report, rate);
         }
@@ -332,7 +343,8 @@ impl House {
         let open: Vec<_> = many(TALKERS, |n| self.sit_down(n)).await?;
         let mut open = all_answered(open).await?;
         let mut said = Vec::with_capacity(RATES.len());
-        for rate in RATES {
+        for (rate, is_busy) in RATES {
+            let _others = is_busy.then(other_work).transpose()?;
             let before = Ticks::now()?;
             let (still_open, times) = at_a_rate(open, rate, |socket| {
                 async move {

@@ -37,7 +37,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     for round in 0..setting.rounds {
         let baseline = bare_inserts()?;
         let play = setting.friends(&format!("e{round}"), true)?;
-        let (per_s, counts) = run(setting, &play).await?;
+        let (per_s, counts) = run(setting, &play, CONVERSATIONS).await?;
         ensure!(
             counts.lines == (CONVERSATIONS * LINES) as u64,
             "not every message is stored: {counts:?}"
@@ -46,7 +46,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         exact.1.push(per_s / baseline);
         bare.push(baseline);
         let play = setting.friends(&format!("g{round}"), false)?;
-        chatty.push(run(setting, &play).await?.0);
+        chatty.push(run(setting, &play, CONVERSATIONS).await?.0);
     }
     let spread = |values: Vec<f64>| values.into_iter().collect::<Samples>().spread();
     let name = "bare SQLite: batched inserts, one index beside the primary key";
@@ -73,8 +73,13 @@ fn bare_inserts() -> anyhow::Result<f64> {
     )
 }
 
-async fn run(setting: &Setting, play: &Stageplay) -> anyhow::Result<(f64, load::Counts)> {
-    let house = Embedded::prepare(setting, play, CONVERSATIONS, Duration::ZERO).await?;
+/// Messages per second of this many conversations, and what is stored.
+pub(crate) async fn run(
+    setting: &Setting,
+    play: &Stageplay,
+    conversations: usize,
+) -> anyhow::Result<(f64, load::Counts)> {
+    let house = Embedded::prepare(setting, play, conversations, Duration::ZERO).await?;
     let (server, started) = house.start(setting, play, "0").await?;
     let store = house.store(setting).await?;
     load::until_closed(&*store, &play.world.name, LOOK_EVERY, PATIENCE).await?;

@@ -1,6 +1,7 @@
 //! Runs in which everybody's companions talk: against the fastest bare bulk write of the same rows
 //! into the same tables, and how reads fare meanwhile.
 
+use crate::command::{self, to_its_end};
 use crate::report::{Figure, Report, Target};
 use crate::setting::{Servers, Setting};
 use anyhow::{Context, ensure};
@@ -40,19 +41,18 @@ const STORED_READS_PER_S: u32 = 500;
 /// How long those go on.
 const STORED_READS_FOR: Duration = Duration::from_secs(30);
 const COPIED_AT_ONCE: usize = 1 << 20;
-const LOOK_EVERY: Duration = Duration::from_millis(20);
 const MIB: f64 = 1_048_576.0;
 /// What a run of 100,000 people may take.
 const SECONDS_MAX: f64 = 30.0;
 /// What one of 1,000,000 people may take.
-const LARGE_SECONDS_MAX: f64 = 360.0;
+const LARGE_SECONDS_MAX: f64 = 240.0;
 /// A run may take so many times what the bare write takes.
-const RATIO_MAX: f64 = 2.0;
+const RATIO_MAX: f64 = 1.3;
 
 /// A run, measured from outside.
-struct Run {
-    took: Duration,
-    peak_bytes: u64,
+pub(crate) struct Run {
+    pub(crate) took: Duration,
+    pub(crate) peak_mib: f64,
     summary: Value,
 }
 
@@ -76,7 +76,7 @@ pub(crate) async fn measure(
         bare.push(took.as_secs_f64());
         ratios.push(run.took.as_secs_f64() / took.as_secs_f64());
         runs.push(run.took.as_secs_f64());
-        peaks.push(mib(run.peak_bytes));
+        peaks.push(run.peak_mib);
         reads.push(reads_meanwhile(setting, &servers, dir.path()).await?);
         servers.end().await?;
         let path = format!("sqlite:{}", dir.path().join("town.db").display());
@@ -110,24 +110,26 @@ pub(crate) async fn measure_large(
     report: &mut Report,
     people: u32,
 ) -> anyhow::Result<()> {
+    let run = into_postgres(setting, people).await?;
+    let name = format!("a run for {people} people");
+    let figure = Figure::new(name.clone(), "s", one(run.took.as_secs_f64()));
+    report.add(figure.target(Target::AtMost(
+        LARGE_SECONDS_MAX * (share(people) / 10.0).max(1.0),
+    )));
+    let figure = Figure::new(format!("{name}: peak memory"), "MiB", one(run.peak_mib));
+    report.add(figure.target(Target::AtMost(1e9 / MIB)));
+    Ok(())
+}
+
+/// One run into a new database.
+pub(crate) async fn into_postgres(setting: &Setting, people: u32) -> anyhow::Result<Run> {
     let servers = setting.servers("genlarge").await?;
     let dir = tempfile::tempdir()?;
     seed(setting, &servers.postgres_url, dir.path(), people).await?;
     let run = generate(setting, &servers.postgres_url, dir.path()).await?;
     ensure!(run.summary["conversations"] == people, "{}", run.summary);
     servers.end().await?;
-    let name = format!("a run for {people} people");
-    let figure = Figure::new(name.clone(), "s", one(run.took.as_secs_f64()));
-    report.add(figure.target(Target::AtMost(
-        LARGE_SECONDS_MAX * (share(people) / 10.0).max(1.0),
-    )));
-    let figure = Figure::new(
-        format!("{name}: peak memory"),
-        "MiB",
-        one(mib(run.peak_bytes)),
-    );
-    report.add(figure.target(Target::AtMost(1e9 / MIB)));
-    Ok(())
+    Ok(run)
 }
 
 /// Reads of conversations where very many messages are stored.
@@ -175,25 +177,9 @@ fn share(people: u32) -> f64 {
     (f64::from(people) / 100_000.0).max(1.0)
 }
 
-#[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
-fn mib(bytes: u64) -> f64 {
-    bytes as f64 / MIB
-}
-
 fn parlor(setting: &Setting, store: &str, dir: &Path, args: &[&str]) -> Command {
-    let mut command = Command::new(&setting.program);
-    for (name, _) in std::env::vars_os() {
-        if name.to_string_lossy().starts_with("PARLOR_") {
-            command.env_remove(name);
-        }
-    }
-    command
-        .args(args)
-        .args(["--seed", "7", "--store", store, "--data-dir"])
-        .arg(dir)
-        .current_dir(dir)
-        .stdin(Stdio::null())
-        .kill_on_drop(true);
+    let mut command = command::parlor(setting, dir, args);
+    command.args(["--store", store]);
     command
 }
 
@@ -218,44 +204,13 @@ async fn seed(setting: &Setting, store: &str, dir: &Path, people: u32) -> anyhow
 /// `parlor generate`, from its start to its end.
 async fn generate(setting: &Setting, store: &str, dir: &Path) -> anyhow::Result<Run> {
     let args = ["generate", "chatlings", "--json"];
-    let started = Instant::now();
-    let mut child = parlor(setting, store, dir, &args)
-        .stdout(Stdio::piped())
-        .spawn()?;
-    let mut out = child
-        .stdout
-        .take()
-        .context("its standard output is piped")?;
-    let pid = child.id().context("it runs")?;
-    let mut peak_bytes = 0;
-    let status = loop {
-        tokio::select! {
-            ended = child.wait() => break ended?,
-            () = tokio::time::sleep(LOOK_EVERY) => {
-                peak_bytes = peak_bytes.max(resident_peak(pid).unwrap_or(0));
-            }
-        }
-    };
-    let took = started.elapsed();
-    ensure!(status.success(), "parlor generate: {status}");
-    let mut text = String::new();
-    out.read_to_string(&mut text).await?;
-    let last = text.lines().last().context("a summary")?;
+    let ended = to_its_end(parlor(setting, store, dir, &args)).await?;
+    let last = ended.stdout.lines().last().context("a summary")?;
     Ok(Run {
-        took,
-        peak_bytes,
         summary: serde_json::from_str(last)?,
+        took: ended.took,
+        peak_mib: ended.peak_mib,
     })
-}
-
-/// Most memory that a process had resident so far.
-fn resident_peak(pid: u32) -> Option<u64> {
-    let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-    let line = status
-        .lines()
-        .find_map(|line| line.strip_prefix("VmHWM:"))?;
-    let kib: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
-    Some(kib * 1024)
 }
 
 /// What a run wrote is copied out of its database and into one with the same people and tables, by [`WRITERS`]

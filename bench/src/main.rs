@@ -2,8 +2,10 @@
 //! on the same servers: hardware is noisy, ratios are less so. See `bench/README.md`.
 
 mod bots;
+mod command;
 mod companions;
 mod crowd;
+mod day;
 mod dialects;
 mod embedded;
 mod generation;
@@ -14,16 +16,19 @@ mod peers;
 mod people;
 mod processors;
 mod raw;
+mod released;
 mod report;
 mod rooms;
+mod scale;
 mod setting;
 mod start;
 mod stub;
 mod throughput;
 mod witness;
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use clap::{Parser, Subcommand, ValueEnum};
+use released::Released;
 use report::Report;
 use setting::Setting;
 use std::path::PathBuf;
@@ -61,7 +66,11 @@ enum Item {
     Witness,
     /// Very many bots, in one process and on RabbitMQ
     Bots,
-    /// What people would use instead; only when it is named
+    /// A simulated day of ten thousand characters
+    Day,
+    /// Time and memory at ten times the characters, people and stored messages
+    Scale,
+    /// What people would use instead
     Peers,
 }
 
@@ -99,6 +108,12 @@ struct Options {
     /// Where the figures go, as JSON
     #[arg(long, default_value = "bench/results.json", value_name = "FILE")]
     out: PathBuf,
+    /// The figures of the last release; one that got worse fails the run
+    #[arg(long, default_value = "bench/released.json", value_name = "FILE")]
+    released: PathBuf,
+    /// Make this run's figures those of the last release
+    #[arg(long)]
+    release: bool,
     #[command(subcommand)]
     part: Option<Part>,
 }
@@ -112,6 +127,9 @@ enum Part {
     /// A bare WebSocket server
     #[command(hide = true)]
     Echo,
+    /// Keeps a processor busy until standard input is closed
+    #[command(hide = true)]
+    Busy,
 }
 
 #[tokio::main]
@@ -121,6 +139,7 @@ async fn main() -> anyhow::Result<()> {
     match options.part {
         Some(Part::Stub(options)) => return stub::run(options).await,
         Some(Part::Echo) => return raw::echo::run().await,
+        Some(Part::Busy) => return processors::keep_busy(),
         None => {}
     }
     let program = options.parlor.canonicalize().with_context(|| {
@@ -129,6 +148,7 @@ async fn main() -> anyhow::Result<()> {
             options.parlor.display()
         )
     })?;
+    let released = Released::read(&options.released)?;
     let setting = Setting::new(program, options.rounds)?;
     let mut report = Report::new(&*setting.clock);
     let wanted = |item| options.only.is_empty() || options.only.contains(&item);
@@ -171,7 +191,13 @@ async fn main() -> anyhow::Result<()> {
     if wanted(Item::Bots) {
         bots::measure(&setting, &mut report).await?;
     }
-    if options.only.contains(&Item::Peers) {
+    if wanted(Item::Day) {
+        day::measure(&setting, &mut report).await?;
+    }
+    if wanted(Item::Scale) {
+        scale::measure(&setting, &mut report).await?;
+    }
+    if wanted(Item::Peers) {
         peers::measure(&setting, &mut report).await?;
     }
     if options.only.contains(&Item::GenerationLarge) {
@@ -183,5 +209,14 @@ async fn main() -> anyhow::Result<()> {
     }
     report.write(&options.out)?;
     println!("\n{}", report.markdown());
+    if options.release {
+        return released.replace(&report, &options.released);
+    }
+    let worse = released.worse(&report.figures, &report.machine);
+    ensure!(
+        worse.is_empty(),
+        "worse than in the last release (if the machine was busy, run them again):\n  {}",
+        worse.join("\n  ")
+    );
     Ok(())
 }

@@ -3,7 +3,7 @@
 
 use crate::bots;
 use crate::report::{Figure, Report, Target};
-use crate::setting::Setting;
+use crate::setting::{House, Setting};
 use crate::throughput;
 use anyhow::{Context, bail};
 use parlor_sandbox::Samples;
@@ -15,10 +15,10 @@ use tokio::process::Command;
 
 /// How long a program may take, its start and warming up included.
 const PATIENCE: Duration = Duration::from_secs(180);
-/// Conversations of Parlor across processes.
-const CONVERSATIONS: usize = 1_000;
-/// How far ahead Parlor is meant to be.
-const AHEAD: f64 = 10.0;
+/// Conversations of Parlor across processes: several seconds of work.
+const CONVERSATIONS: usize = 20_000;
+/// Bots of Parlor in one process. Like those of the peers, they answer without a pause.
+const BOTS: u32 = 1_000;
 
 /// Where bots talk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,15 +39,25 @@ impl Place {
         match self {
             Self::Process => "Parlor, one process, not stored",
             Self::Stored => "Parlor, one process, stored in SQLite",
-            Self::Across => "Parlor, --split on RabbitMQ, stored in PostgreSQL",
+            Self::Across => "Parlor, --split --workers 2 on RabbitMQ, stored in PostgreSQL",
         }
     }
 
-    async fn messages_per_s(self, setting: &Setting, round: u32) -> anyhow::Result<f64> {
+    /// How far ahead Parlor is meant to be. The peers across processes store nothing.
+    fn ahead(self) -> f64 {
         match self {
-            Self::Process => bots::in_one_process(setting, "memory").await,
-            Self::Stored => bots::in_one_process(setting, "sqlite").await,
-            Self::Across => throughput::across_processes(setting, round, CONVERSATIONS).await,
+            Self::Process | Self::Stored => 10.0,
+            Self::Across => 3.0,
+        }
+    }
+
+    async fn messages_per_s(self, setting: &Setting) -> anyhow::Result<f64> {
+        match self {
+            Self::Process => bots::without_pauses(setting, BOTS, "memory").await,
+            Self::Stored => bots::without_pauses(setting, BOTS, "sqlite").await,
+            Self::Across => {
+                throughput::across_processes(setting, House::Workers, CONVERSATIONS).await
+            }
         }
     }
 }
@@ -156,8 +166,8 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
             there
         });
         let mut ours = Vec::new();
-        for round in 0..setting.rounds {
-            let own = place.messages_per_s(setting, round).await?;
+        for _ in 0..setting.rounds {
+            let own = place.messages_per_s(setting).await?;
             ours.push(own);
             let mut running = Vec::with_capacity(peers.len());
             for (peer, mut theirs, mut ratios) in peers {
@@ -178,7 +188,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
             report.add(Figure::new(peer.name, "messages/s", spread(theirs)));
             let name = format!("{} ÷ {}", place.name(), peer.name);
             let ratio = Figure::new(name, "", spread(ratios));
-            report.add(ratio.target(Target::AtLeast(AHEAD)));
+            report.add(ratio.target(Target::AtLeast(place.ahead())));
         }
     }
     Ok(())

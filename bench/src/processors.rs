@@ -1,6 +1,28 @@
-//! How busy the machine is, as the kernel counts it.
+//! How busy the machine is, as the kernel counts it, and other work to keep it busy.
 
 use anyhow::Context;
+use std::process::Stdio;
+use tokio::process::{Child, Command};
+
+/// A process for each processor that computes without a pause, at the usual priority, until this is dropped.
+pub(crate) fn other_work() -> anyhow::Result<Vec<Child>> {
+    let program = std::env::current_exe()?;
+    let start = |_| {
+        let mut command = Command::new(&program);
+        command.arg("busy").stdin(Stdio::piped()).kill_on_drop(true);
+        Ok(command.spawn()?)
+    };
+    (0..std::thread::available_parallelism()?.get())
+        .map(start)
+        .collect()
+}
+
+/// What such a process does. It can't outlive the benchmark, which holds its standard input.
+pub(crate) fn keep_busy() -> anyhow::Result<()> {
+    std::thread::spawn(|| (0_u64..).fold(0, |sum, n| std::hint::black_box(sum ^ n)));
+    std::io::copy(&mut std::io::stdin(), &mut std::io::sink())?;
+    Ok(())
+}
 
 /// Time of all processors since the machine started, in ticks.
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -4,16 +4,16 @@ use anyhow::Context;
 use chrono::{DateTime, Utc};
 use parlor_model::Clock;
 use parlor_sandbox::Spread;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 use std::path::Path;
 
 /// Median and ends of several runs.
-#[derive(Debug, Clone, Copy, Serialize)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct Runs {
-    median: f64,
-    min: f64,
-    max: f64,
+    pub(crate) median: f64,
+    pub(crate) min: f64,
+    pub(crate) max: f64,
 }
 
 impl From<Spread> for Runs {
@@ -92,8 +92,8 @@ impl Figure {
 pub(crate) struct Report {
     at: DateTime<Utc>,
     command: String,
-    machine: String,
-    figures: Vec<Figure>,
+    pub(crate) machine: String,
+    pub(crate) figures: Vec<Figure>,
 }
 
 impl Report {

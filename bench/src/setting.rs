@@ -23,6 +23,8 @@ use uuid::Uuid;
 
 /// Processes of `parlor up --split` for the Friends: gateway, relay and four characters.
 const ROLES: usize = 6;
+/// The same with two workers instead of the characters.
+const ROLES_WITH_WORKERS: usize = 4;
 /// A file of PostgreSQL's log, and how many there are to be.
 const LOG_FILE_BYTES: u32 = 16 << 20;
 const LOG_FILES: u32 = 30;
@@ -69,6 +71,8 @@ pub(crate) enum House {
     OneProcess,
     /// `parlor up --split`
     Split,
+    /// `parlor up --split --workers 2`
+    Workers,
 }
 
 impl House {
@@ -76,6 +80,7 @@ impl House {
         match self {
             Self::OneProcess => "one process",
             Self::Split => "--split",
+            Self::Workers => "--split --workers 2",
         }
     }
 }
@@ -152,16 +157,19 @@ impl Setting {
         let mut args = up_args(play);
         args.extend(["--bus".into(), servers.amqp_url.clone()]);
         args.extend(["--store".into(), servers.postgres_url.clone()]);
-        let mut lines = 1;
-        if house == House::Split {
-            args.push("--split".into());
-            lines = ROLES;
+        let lines = match house {
+            House::OneProcess => 1,
+            House::Split => ROLES,
+            House::Workers => ROLES_WITH_WORKERS,
+        };
+        if house != House::OneProcess {
+            args.extend(house.name().split(' ').map(str::to_owned));
         }
         let mut server = ServerProcess::start(&self.program, &args, play.dir.path())?;
         for _ in 0..lines {
             match house {
                 House::OneProcess => server.line(|line| address_in(line).is_some()).await?,
-                House::Split => {
+                House::Split | House::Workers => {
                     server
                         .line(|line| line.contains(" ready on http://"))
                         .await?

@@ -59,6 +59,11 @@ pub(crate) async fn measure(
             House::OneProcess,
             false,
         ),
+        variant(
+            "gossip and asides on, --split --workers 2",
+            House::Workers,
+            false,
+        ),
     ];
     let mut body_bytes = BODY_BYTES;
     let mut bare = Vec::new();
@@ -105,7 +110,7 @@ fn tell(
     conversations: u32,
     body_bytes: usize,
     bare: Vec<f64>,
-    variants: [Variant; 3],
+    variants: [Variant; 4],
 ) {
     let spread = |values: Vec<f64>| values.into_iter().collect::<Samples>().spread();
     let name = format!("bare client: publish, confirm, consume, acknowledge ({body_bytes} B)");
@@ -134,16 +139,20 @@ fn tell(
     }
 }
 
-/// Messages per second of conversations of the Friends whose every role is a process.
+/// Messages per second of conversations of the Friends in several processes.
 pub(crate) async fn across_processes(
     setting: &Setting,
-    round: u32,
+    house: House,
     conversations: usize,
 ) -> anyhow::Result<f64> {
-    let part = format!("across{round}");
+    let part = format!("across{conversations}");
     let servers = setting.servers(&part).await?;
     let play = setting.friends(&part, true)?;
-    let (per_s, _) = run(setting, &servers, &play, House::Split, conversations).await?;
+    let (per_s, counts) = run(setting, &servers, &play, house, conversations).await?;
+    ensure!(
+        counts.lines == (conversations * LINES) as u64,
+        "not every message is stored: {counts:?}"
+    );
     servers.remove(&play.world.topology()).await?;
     servers.end().await?;
     Ok(per_s)

@@ -1,0 +1,95 @@
+//! The figures of the last release, and which of a run's figures are worse.
+
+use crate::report::{Figure, Report, Runs, Target};
+use anyhow::Context;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::path::Path;
+
+/// A figure is worse when its best round is behind the release's worst round by more than this factor: runs on a
+/// quiet machine differ that much.
+const NOISE: f64 = 1.25;
+/// The same for the slowest of a hundred, which one hiccup moves.
+const NOISE_OF_P99: f64 = 2.0;
+/// Units of figures that say little about the machine: ratios, shares and memory.
+const PORTABLE: [&str; 4] = ["", "%", "MiB", "kB"];
+
+/// The figures that have a target, by name.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Released(BTreeMap<String, ReleasedFigure>);
+
+#[derive(Debug, Serialize, Deserialize)]
+struct ReleasedFigure {
+    machine: String,
+    #[serde(flatten)]
+    runs: Runs,
+}
+
+impl Released {
+    pub(crate) fn read(path: &Path) -> anyhow::Result<Self> {
+        let read = || anyhow::Ok(serde_json::from_slice(&std::fs::read(path)?)?);
+        read().with_context(|| format!("'{}' can't be read", path.display()))
+    }
+
+    /// Takes over the figures of a run, keeps the others, and writes all of them.
+    pub(crate) fn replace(mut self, report: &Report, path: &Path) -> anyhow::Result<()> {
+        for figure in report.figures.iter().filter(|f| f.target.is_some()) {
+            let (machine, runs) = (report.machine.clone(), figure.runs);
+            self.0
+                .insert(figure.name.clone(), ReleasedFigure { machine, runs });
+        }
+        let json = serde_json::to_string_pretty(&self)? + "\n";
+        std::fs::write(path, json).with_context(|| format!("'{}' can't be written", path.display()))
+    }
+
+    /// A line for each figure that got worse. Times and rates count only on the same kind of machine.
+    pub(crate) fn worse(&self, figures: &[Figure], machine: &str) -> Vec<String> {
+        let compare = |figure: &Figure| {
+            let then = self.0.get(&figure.name)?;
+            let is_comparable = then.machine == machine || PORTABLE.contains(&figure.unit);
+            let noise = if figure.name.contains("p99") {
+                NOISE_OF_P99
+            } else {
+                NOISE
+            };
+            let is_worse = match figure.target? {
+                Target::AtLeast(_) => figure.runs.max * noise < then.runs.min,
+                Target::AtMost(_) => figure.runs.min > then.runs.max * noise,
+            };
+            let (name, now, then) = (&figure.name, figure.runs.median, then.runs.median);
+            (is_comparable && is_worse).then(|| format!("{name}: {now:.2}, was {then:.2}"))
+        };
+        figures.iter().filter_map(compare).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::report::spread;
+
+    fn worse(unit: &'static str, target: Target, now: &[f64], machine: &str) -> bool {
+        let then = r#"{"x": {"machine": "here", "median": 100, "min": 90, "max": 110}}"#;
+        let released: Released = serde_json::from_str(then).unwrap();
+        let figures = ["x", "new"].map(|name| Figure::new(name, unit, spread(now)).target(target));
+        released.worse(&figures, machine).len() == 1
+    }
+
+    #[test]
+    fn a_figure_is_worse_when_all_its_rounds_are_beyond_noise() {
+        let (rate, time) = (Target::AtLeast(1.0), Target::AtMost(1_000.0));
+        assert!(worse("lines/s", rate, &[60.0, 70.0], "here"));
+        assert!(!worse("lines/s", rate, &[60.0, 80.0], "here"));
+        assert!(!worse("lines/s", rate, &[500.0], "here"));
+        assert!(worse("s", time, &[140.0], "here"));
+        assert!(!worse("s", time, &[10.0], "here"));
+    }
+
+    #[test]
+    fn on_another_machine_only_ratios_and_memory_count() {
+        let most = Target::AtMost(1_000.0);
+        assert!(!worse("s", most, &[500.0], "there"));
+        assert!(worse("", most, &[500.0], "there"));
+        assert!(worse("MiB", most, &[500.0], "there"));
+    }
+}
