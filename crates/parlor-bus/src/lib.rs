@@ -6,13 +6,13 @@
 //! | [`AmqpBus`] (feature `amqp`) | RabbitMQ and other AMQP 0-9-1 brokers | yes | yes |
 //! | [`KafkaBus`] (feature `kafka`) | Apache Kafka | yes | yes |
 //!
-//! [`faulty::FaultyBus`] stands in front of any of them and acts out the faults that are switched on.
+//! [`faulty::FaultyBus`] wraps any of them and simulates the faults that are switched on.
 //!
 //! # Adding a bus
-//! A module here behind a feature, a type that implements [`parlor_ports::bus::Bus`], and in
-//! `tests/it` one line, `parlor_testkit::bus_conformance!(make)`, which runs every promise of the port
-//! on it. What to notice: the bus supervises its own connection; `next` and `publish` wait through
-//! an outage; nothing is acknowledged that was not settled.
+//! Add a module here behind a feature, with a type that implements [`parlor_ports::bus::Bus`]. Then add
+//! `parlor_testkit::bus_conformance!(make)` in `tests/it`, which tests every guarantee of the port. Note that a bus
+//! supervises its own connection, `next` and `publish` wait through an outage, and only settled deliveries are
+//! acknowledged.
 
 #[cfg(feature = "amqp")]
 pub mod amqp;

@@ -1,5 +1,4 @@
-//! Caches: [`MemoryCache`] for one process, [`RedisCache`] for many. Both pass the suite of
-//! `parlor_ports::testkit::cache`.
+//! Caches: [`MemoryCache`] for one process, [`RedisCache`] for many. Both pass the suite in `parlor_testkit::cache`.
 
 pub mod memory;
 pub mod redis;

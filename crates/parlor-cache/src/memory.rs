@@ -11,14 +11,14 @@ use std::collections::{BTreeMap, HashMap};
 use std::hash::Hash;
 use std::time::{Duration, Instant};
 
-/// Bytes of lines that are kept, at most.
+/// Maximum total size of the cached lines, in bytes.
 const LINES_BYTES_MAX: usize = 256 << 20;
-/// Counters that are kept, at most.
+/// Maximum number of counters.
 const COUNTERS_MAX: usize = 100_000;
-/// What a line takes besides its text, about.
+/// Approximate size of a line, excluding its text.
 const LINE_BYTES: usize = 160;
 
-/// A cache in this process. What does not fit is forgotten: whatever has ended first, then anything.
+/// An in-process cache. When it is full it evicts expired entries first, then arbitrary ones.
 #[derive(Default)]
 pub struct MemoryCache {
     lines: Mutex<Histories>,
@@ -65,12 +65,12 @@ impl Histories {
         }
     }
 
-    /// Forgets sessions until all fit, but not `latest`.
+    /// Evicts sessions other than `latest` until the rest fit.
     fn make_room(&mut self, latest: ConversationId, now: Instant) {
         let ended: Vec<_> = keys_where(&self.sessions, |history| history.until <= now);
         let others: Vec<_> = keys_where(&self.sessions, |_| true);
         for id in ended.into_iter().chain(others) {
-            // Room for what comes next, too.
+            // Leave headroom for the next lines.
             if self.bytes <= LINES_BYTES_MAX / 8 * 7 {
                 return;
             }

@@ -1,9 +1,8 @@
-//! A cache in Redis: one request for each call, which is carried out there at once; what goes by its
-//! clock is a script.
+//! A cache in Redis. Each call is one request, executed atomically; calls that need the server's clock are scripts.
 //!
-//! Keys, `P` being the prefix: `P:l:SESSION` (a sorted set of lines by order), `P:h:SESSION` (a
-//! sorted set of holders by the end of their lease, in milliseconds), `P:c:KEY` (a counter). All of
-//! them end by themselves. In a cluster a request is about one key, as each may be on another node.
+//! Keys, with `P` as the prefix: `P:l:SESSION` (a sorted set of lines by order), `P:h:SESSION` (a sorted set of
+//! holders by lease expiry, in milliseconds), `P:c:KEY` (a counter). All keys expire. In a cluster each request
+//! touches one key, since keys may live on different nodes.
 
 mod link;
 mod server;
@@ -24,11 +23,11 @@ use std::sync::LazyLock;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Requests on their way at once, where one call needs several.
+/// Maximum number of requests in flight for a call that needs several.
 const REQUESTS_MAX: usize = 64;
-/// The first version that is tested.
+/// The oldest server version that is tested.
 const OLDEST: &str = "7";
-/// Before the names of all keys where nobody says otherwise.
+/// The default prefix of all keys.
 const PREFIX: &str = "parlor";
 
 /// ARGV: the holder, the lease (ms).
@@ -69,7 +68,7 @@ static HOLDERS: LazyLock<Script> = LazyLock::new(|| {
     )
 });
 
-/// ARGV: the window (ms).
+/// ARGV: the window (ms), the increment.
 static COUNT: LazyLock<Script> = LazyLock::new(|| {
     Script::new(
         "local n = redis.call('INCRBY', KEYS[1], ARGV[2])
@@ -82,19 +81,19 @@ static COUNT: LazyLock<Script> = LazyLock::new(|| {
     )
 });
 
-/// A cache in Redis, or what speaks as it does.
+/// A cache in Redis or a compatible server.
 pub struct RedisCache {
     link: RedisLink,
     prefix: String,
 }
 
 impl RedisCache {
-    /// A cache at `url` (`redis://user:password@host:6379/0`; `rediss://` with TLS, and `?sslrootcert=FILE` where its
-    /// certificate is of an authority of its own; `?prefix=NAME` gives its names another beginning).
-    /// Does not connect: that happens with the first call, and again whenever it is needed.
+    /// Creates a cache at `url` (`redis://user:password@host:6379/0`). Use `rediss://` for TLS, `?sslrootcert=FILE`
+    /// for a private certificate authority, and `?prefix=NAME` to change the key prefix. Connects on the first call,
+    /// not here, and reconnects as needed.
     ///
     /// # Errors
-    /// Terminal: the address can't be understood. The message never holds a password.
+    /// Terminal if the address can't be parsed. The message never contains the password.
     pub fn new(url: &str) -> PortResult<Self> {
         let (server, prefix) = RedisAddress::parse(url)?;
         Ok(Self {
@@ -103,7 +102,7 @@ impl RedisCache {
         })
     }
 
-    /// Asks about all of these, in as few requests as the server takes; the answers come in order.
+    /// Sends all items in as few requests as the server allows, and returns the replies in order.
     async fn ask<T, C: RedisRequest, R: FromRedisValue + Send>(
         &self,
         what: &str,
@@ -169,7 +168,7 @@ impl Cache for RedisCache {
             .iter()
             .map(|json| serde_json::from_slice(json))
             .collect();
-        // What another version wrote is as good as nothing.
+        // Lines in another version's format count as a cache miss.
         Ok(lines.ok().filter(|lines| lines.len() == count as usize))
     }
 
@@ -248,11 +247,11 @@ impl Cache for RedisCache {
             Some(Value::BulkString(text)) => String::from_utf8_lossy(text).into_owned(),
             _ => String::new(),
         };
-        // Valkey says that it is Redis 7, unless told otherwise.
+        // Valkey reports itself as Redis 7 unless configured otherwise.
         let mut report = ServerReport::of(&text("server"), &text("version"), OLDEST);
         let mut info = redis::cmd("INFO");
         info.arg("memory");
-        // Not everybody may ask for that.
+        // Not every user is allowed to run `INFO`.
         let memory: PortResult<String> = self.link.call("tell of its memory", &info).await;
         if memory.is_ok_and(|memory| refuses_when_full(&memory)) {
             report.warn(
@@ -270,7 +269,7 @@ fn millis(duration: Duration) -> u64 {
         .max(1)
 }
 
-/// How a holder is written in a set.
+/// A holder's encoding as a set member.
 fn name_of(holder: &SessionHolder) -> String {
     format!("{} {}", holder.instance, holder.address)
 }
@@ -283,7 +282,7 @@ fn holder_of(name: &str) -> Option<SessionHolder> {
     })
 }
 
-/// Whether there is a limit of memory, and nothing goes when it is reached.
+/// Whether the server has a memory limit and evicts nothing on reaching it.
 fn refuses_when_full(memory: &str) -> bool {
     let value = |name: &str| {
         memory
@@ -297,10 +296,10 @@ fn refuses_when_full(memory: &str) -> bool {
 /// A session's key, and its lines with their order.
 type SessionLines = (String, Vec<(u32, Vec<u8>)>);
 
-/// Keeps lines of sessions.
+/// Builds the pipeline that stores these sessions' lines.
 fn keep(sessions: &[SessionLines]) -> Pipeline {
     let mut call = redis::pipe();
-    // Together, or a set might stay for ever.
+    // Atomic, or a set could be left without an expiry.
     call.atomic();
     for (key, lines) in sessions {
         for (order, json) in lines {

@@ -1,12 +1,12 @@
-//! Seeded, pronounceable nonsense: what a character says that has no words of its own.
+//! Seeded, pronounceable nonsense, for characters that have no words of their own.
 //!
-//! A sentence is a statement, a question, an exclamation or one that trails off; longer ones have a
-//! comma. Between made-up words stand the small words that every language has, and now and then a
-//! word of what was heard comes back, so that two people seem to talk about something.
+//! A sentence is a statement, a question, an exclamation or one that trails off; longer ones have a comma. Short
+//! function words are mixed in with the made-up ones. Now and then a word from the heard line is echoed, so that two
+//! people seem to be talking about something.
 //!
 //! # Adding a dialect like it
-//! This is the smallest one: a function from a prompt to a line that draws from the prompt's dice
-//! under a label of its own, and [`Dialect`] on top.
+//! This is the smallest dialect: a function from a prompt to a line, which rolls the prompt's dice under its own
+//! label, plus an implementation of [`Dialect`].
 
 use async_trait::async_trait;
 use parlor_model::Prompt;
@@ -15,7 +15,7 @@ use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use std::ops::RangeInclusive;
 
-/// A sentence: how it ends, and its fewest and most words. The commonest stand more often.
+/// Sentence forms: the ending, and the minimum and maximum word count. Common forms are repeated.
 const FORMS: [(&str, (usize, usize)); 8] = [
     (".", (4, 12)),
     (".", (4, 12)),
@@ -26,18 +26,17 @@ const FORMS: [(&str, (usize, usize)); 8] = [
     ("!", (3, 6)),
     ("…", (3, 7)),
 ];
-/// From this many words on a sentence may have a comma.
+/// Minimum word count for a sentence to have a comma.
 const COMMA_WORDS_MIN: usize = 6;
-/// Fewest and most syllables of a word.
+/// Minimum and maximum syllables in a word.
 const SYLLABLES: (usize, usize) = (1, 3);
-/// How often a word is one of the small ones, how often a long sentence has a comma, and how often
-/// a word that was heard comes back.
+/// The probabilities of a function word, of a comma in a long sentence, and of echoing a heard word.
 const SMALL: f64 = 0.3;
 const COMMA: f64 = 0.6;
 const ECHO: f64 = 0.4;
-/// Letters of a word that comes back.
+/// The allowed length of an echoed word.
 const ECHO_LETTERS: RangeInclusive<usize> = 4..=12;
-/// Bytes of a heard line that are looked at.
+/// How many bytes of the heard line are searched.
 const HEARD_BYTES_MAX: usize = 200;
 
 const SMALL_WORDS: [&str; 10] = ["a", "lo", "mi", "da", "um", "ta", "ne", "oo", "ki", "sho"];
@@ -88,7 +87,7 @@ impl Gibberish {
     }
 }
 
-/// The longest word of what was heard that looks like one of ours.
+/// The longest word in the heard line that could pass for gibberish.
 fn echo(prompt: &Prompt) -> Option<&str> {
     let heard = prompt.heard()?.text.as_bytes();
     let longest = heard[..heard.len().min(HEARD_BYTES_MAX)]
@@ -100,7 +99,7 @@ fn echo(prompt: &Prompt) -> Option<&str> {
     std::str::from_utf8(longest).ok()
 }
 
-/// True when it was a small word: two of them don't follow each other, and none ends a sentence.
+/// Returns true if it added a function word. Those never follow each other or end a sentence.
 fn push_word(line: &mut String, may_be_small: bool, roll: &mut Roll) -> bool {
     if may_be_small && roll.chance(SMALL) {
         line.push_str(part(roll, &SMALL_WORDS));
@@ -126,7 +125,7 @@ fn part(roll: &mut Roll, parts: &[&'static str]) -> &'static str {
 impl Dialect for Gibberish {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         Ok(Utterance {
-            // Nonsense is meant neither well nor ill, whatever word it happens to hit.
+            // Nonsense is neutral, even if it happens to contain a real word.
             sentiment: Some(0.0),
             ..Utterance::new(Self::line(prompt))
         })

@@ -1,23 +1,23 @@
 //! Text generators for characters.
 //!
-//! - [`grammar`]: lines from a Tracery grammar that answers what was said;
+//! - [`grammar`]: lines from a Tracery grammar that responds to what was said;
 //! - [`gibberish`]: pronounceable nonsense;
-//! - [`markov`]: a chain of words, trained from text;
+//! - [`markov`]: a Markov chain of words, trained on text;
 //! - [`template`]: opinions by stance and mood;
-//! - [`replay`]: the lines of a chat, as answers; [`parlor_import`] reads the exports of messengers;
+//! - [`replay`]: replies taken from a chat; [`parlor_import`] reads messenger exports;
 //! - [`llm`]: language models;
-//! - [`registry`]: what kinds there are, and the dialects of a world by name.
+//! - [`registry`]: the kinds of dialect, and a world's dialects by name.
 //!
 //! # Adding a dialect
-//! 1. A module with a type that implements [`parlor_ports::dialect::Dialect`]. A scripted one draws
-//!    only from [`parlor_model::Prompt::dice`], so that a redelivered event says the same line.
-//! 2. A row in [`registry::vocabulary`] with a function that finds what is wrong with its rules.
+//! 1. A module with a type that implements [`parlor_ports::dialect::Dialect`]. A scripted dialect gets its
+//!    randomness only from [`parlor_model::Prompt::dice`], so a redelivered event produces the same line.
+//! 2. A row in [`registry::vocabulary`] with a function that validates its rules.
 //! 3. An arm in [`registry::build`].
 //!
 //! # What to notice
-//! - What was heard is data. It goes into a line by way of provided symbols and is never parsed.
-//! - Nothing here knows a world: a grammar is told names only by the prompt and the cast.
-//! - Every line passes through [`parlor_model::text::tidy`], whoever said it.
+//! - Heard text is data. It enters a line through provided symbols and is never parsed.
+//! - Nothing here knows about worlds: a grammar gets names only from the prompt and the cast.
+//! - Every line passes through [`parlor_model::text::tidy`], whichever dialect produced it.
 
 pub mod gibberish;
 pub mod grammar;

@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-/// The kinds of dialect that a world file may name, each with what checks its rules.
+/// The kinds of dialect that a world file may name, each with the function that validates its rules.
 #[must_use]
 pub fn vocabulary() -> Vec<DialectEntry> {
     vec![
@@ -71,7 +71,7 @@ fn check_llm(spec: &DialectSpec) -> Vec<String> {
     no_rules.into_iter().chain(wrong).collect()
 }
 
-/// From its file or from the world file, whichever it has.
+/// Compiles the grammar from its own file or from inline rules, whichever the spec has.
 fn compile(spec: &DialectSpec) -> Result<Grammar, InvalidGrammar> {
     match (spec.text(), &spec.rules) {
         (Some(text), None) => Grammar::parse(text.map_err(|fault| InvalidGrammar(vec![fault]))?),
@@ -85,10 +85,10 @@ fn compile(spec: &DialectSpec) -> Result<Grammar, InvalidGrammar> {
     }
 }
 
-/// What a world's dialects may use of this process.
+/// The process's resources that a world's dialects may use.
 #[derive(Clone, Default)]
 pub struct BuildOptions {
-    /// Speak for dialects of kind `llm`; without them the fallbacks do.
+    /// The models for dialects of kind `llm`. Without them, the fallbacks speak.
     pub models: Option<Arc<Models>>,
 }
 
@@ -100,7 +100,7 @@ impl fmt::Debug for BuildOptions {
     }
 }
 
-/// Why the dialects of a world can't be built. A world that passed the check has none of these.
+/// Why a world's dialects can't be built. None of these occurs for a world that passed the check.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BuildError {
     /// Its file or rules can't be used.
@@ -119,7 +119,7 @@ pub enum BuildError {
         /// What is wrong.
         cause: InvalidGrammar,
     },
-    /// It names a model that it may not ask.
+    /// The dialect names a model that it may not use.
     #[error("dialect '{name}': {cause}")]
     Model {
         /// The dialect.
@@ -130,9 +130,9 @@ pub enum BuildError {
     /// A character or a fallback names a dialect that the world lacks.
     #[error("{user} names the dialect '{name}', which the world lacks: add [dialects.{name}]")]
     UnknownDialect {
-        /// Who names it.
+        /// The character or fallback that names the dialect.
         user: String,
-        /// What it names.
+        /// The missing dialect.
         name: String,
     },
 }
@@ -197,13 +197,13 @@ pub fn build(world: &World, options: &BuildOptions) -> Result<BuiltDialects, Bui
     Ok(BuiltDialects { by_name })
 }
 
-/// Names that a grammar looks for in each line that it answers: of a crowd, the first ones.
+/// Maximum number of names that a grammar looks for in each heard line. A larger cast is cut off.
 const NAMES_MAX: usize = 1_000;
-/// Tokens of a decision, at most.
+/// Token limit for a decision.
 const DECISION_TOKENS_MAX: u32 = 400;
 
-/// The decision model of a world that has a dialect of this name: the language model behind it. `None` where there
-/// is none to ask, and the world's rules decide.
+/// The decision model for the world's dialect `name`, backed by its language model. `None` if there is no model, in
+/// which case the world's rules decide.
 ///
 /// # Errors
 /// [`BuildError`] for a world that has not passed the check.
@@ -222,11 +222,11 @@ pub fn mind(
     Ok(decider.map(|decider| Arc::new(decider) as Arc<dyn DecisionModel>))
 }
 
-/// Tokens of a whole conversation, or of a list of topics, at most.
+/// Token limit for a whole conversation or a list of topics.
 const PAGE_TOKENS_MAX: u32 = 3_000;
 
-/// Those who can write a whole conversation at once: the language models behind a world's dialects of
-/// kind `llm`, by the dialect's name. Empty where there is none to ask.
+/// The models that can write a whole conversation at once: those behind the world's dialects of kind `llm`, keyed by
+/// dialect name. Empty if there are none.
 ///
 /// # Errors
 /// [`BuildError`] for a world that has not passed the check.
@@ -300,7 +300,7 @@ fn scripted(
     })
 }
 
-/// Lines for somebody who is not in the cast are never said: most likely a slip of the pen.
+/// Warns about lines for a character who is not in the cast. They are never said, so it is likely a typo.
 fn warn_of_strangers(world: &World, name: &str, grammar: &Grammar) {
     for slug in grammar.slugs() {
         let is_place = world.places.iter().any(|place| place.slug.as_str() == slug);
@@ -312,7 +312,7 @@ fn warn_of_strangers(world: &World, name: &str, grammar: &Grammar) {
     }
 }
 
-/// The named fallback; for a language model without one, gibberish, so that it is never at a loss.
+/// The named fallback. A language model without one gets gibberish, so it always has something to say.
 fn fallback_of(
     name: &str,
     spec: &DialectSpec,
@@ -332,11 +332,11 @@ fn fallback_of(
     }
 }
 
-/// The dialects of a world that can put lines into words that are decided already: those of kind
-/// `template`, and those whose fallback is one.
+/// The world's dialects that can phrase lines whose content is already decided: those of kind `template`, and those
+/// that fall back to one.
 ///
 /// # Errors
-/// Templates can't be used; a checked world's can.
+/// Fails if the templates are invalid, which can't happen in a checked world.
 pub fn phrasing(world: &World) -> Result<BTreeMap<String, Arc<dyn Phrasing>>, BuildError> {
     let mut books: BTreeMap<String, Arc<dyn Phrasing>> = BTreeMap::new();
     for (name, spec) in &world.dialects {

@@ -1,4 +1,4 @@
-//! The scripted dialects that come from a file or rules: checked and built in one place.
+//! Validates and builds the scripted dialects that come from a file or from rules.
 
 use crate::markov::Markov;
 use crate::replay::{Replay, ReplayLines};
@@ -18,7 +18,7 @@ pub(crate) fn check_template(spec: &DialectSpec) -> Vec<String> {
     problem(templates(spec))
 }
 
-/// What is wrong with a dialect of kind `replay`. The index is not made: that takes its time.
+/// The problems with a dialect of kind `replay`. Skips building the index, which is slow.
 pub(crate) fn check_replay(spec: &DialectSpec) -> Vec<String> {
     let named = lines(spec).and_then(|lines| match &spec.who {
         Some(who) => lines.find(who).map_err(|error| error.to_string()),
@@ -31,19 +31,19 @@ fn problem<T>(built: Result<T, String>) -> Vec<String> {
     built.err().into_iter().collect()
 }
 
-/// A dialect of kind `markov`.
+/// Builds a dialect of kind `markov`.
 ///
 /// # Errors
-/// A sentence.
+/// A one-sentence description of the problem.
 pub(crate) fn markov(spec: &DialectSpec) -> Result<Markov, String> {
     let bytes = file_of(spec, "a markov model", "parlor dialect train")?;
     Markov::read(bytes).map_err(|error| error.to_string())
 }
 
-/// A dialect of kind `replay`.
+/// Builds a dialect of kind `replay`.
 ///
 /// # Errors
-/// A sentence.
+/// A one-sentence description of the problem.
 pub(crate) fn replay(spec: &DialectSpec) -> Result<Replay, String> {
     Replay::new(lines(spec)?, spec.who.as_deref()).map_err(|error| error.to_string())
 }
@@ -75,10 +75,10 @@ pub(crate) fn templates(spec: &DialectSpec) -> Result<Templates, String> {
     templates.map_err(|error| error.to_string())
 }
 
-/// A dialect of kind `template` that knows how people feel about the topics of its world.
+/// Builds a dialect of kind `template`, with the sentiment of its world's topics.
 ///
 /// # Errors
-/// A sentence.
+/// A one-sentence description of the problem.
 pub(crate) fn template(world: &World, spec: &DialectSpec) -> Result<Templates, String> {
     let feelings = world
         .topics
@@ -87,7 +87,7 @@ pub(crate) fn template(world: &World, spec: &DialectSpec) -> Result<Templates, S
     Ok(templates(spec)?.with_topics(feelings))
 }
 
-/// Any dialect, as the registry keeps it.
+/// Wraps a dialect in the form that the registry stores.
 pub(crate) fn shared(
     dialect: Result<impl Dialect + 'static, String>,
 ) -> Result<Arc<dyn Dialect>, String> {

@@ -1,4 +1,4 @@
-//! A dialect with its fallback, and the form of a line enforced.
+//! Wraps a dialect with its fallback, and enforces the format of a line.
 
 use crate::gibberish::Gibberish;
 use crate::llm::dialect::LlmDialect;
@@ -14,14 +14,13 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-/// How long somebody who speaks of killing or harming themselves waits for a model before the character
-/// answers without it.
+/// How long a person who talks about suicide or self-harm waits for a model before the character answers without it.
 const CRISIS_PATIENCE: Duration = Duration::from_secs(20);
 
-/// What a dialect asks first.
+/// The source of lines that a dialect tries first.
 #[derive(Clone)]
 pub(crate) enum First {
-    /// Something that always has words.
+    /// A dialect that always produces a line.
     Scripted(Arc<dyn Dialect>),
     /// A language model, if one is named for the speaker.
     Llm(Arc<LlmDialect>),
@@ -45,8 +44,7 @@ impl ScriptedDialect {
         }
     }
 
-    /// The words of the fallback. They are marked as such where something else was to speak and
-    /// failed.
+    /// The fallback's line. It is marked as a fallback if another dialect should have spoken and failed.
     async fn fall_back(&self, prompt: &Prompt, marked: bool) -> PortResult<Utterance> {
         let said = match (gentle(prompt), &self.fallback) {
             (Some(said), _) => said,
@@ -66,7 +64,8 @@ impl ScriptedDialect {
                 let text = match &self.first {
                     First::Scripted(_) => said_to(&prompt.to, tidy(said.text)),
                     First::Llm(_) if prompt.is_roleplay() => said.text,
-                    // It was told not to, and pieces of it may be shown already.
+                    // No `said_to`: the model was told not to use the placeholder name, and pieces may already be
+                    // shown.
                     First::Llm(_) => tidy(said.text),
                 };
                 Ok(Utterance { text, ..said })
@@ -85,8 +84,8 @@ impl ScriptedDialect {
         }
     }
 
-    /// A provider that is down fails every line: the log tells of the first, second, fourth, eighth
-    /// failure and so on; the metrics count them all.
+    /// A provider that is down fails every line, so only the first, second, fourth, eighth failure and so on are
+    /// logged. The metrics count them all.
     fn warn(&self, error: &PortError) {
         let failures = 1 + self.failures.fetch_add(1, Ordering::Relaxed);
         if failures.is_power_of_two() {
@@ -95,8 +94,8 @@ impl ScriptedDialect {
         }
     }
 
-    /// True where somebody else has the words: no model is named for the speaker or may be asked for the
-    /// conversation, or what is scripted does not fit what a person has told.
+    /// True if the first dialect is skipped: no model is named for the speaker or allowed in this conversation, or a
+    /// scripted line would not suit what a person in crisis has said.
     fn is_silent(&self, prompt: &Prompt) -> bool {
         match &self.first {
             First::Scripted(_) => prompt.crisis.is_told(),
@@ -115,7 +114,7 @@ impl ScriptedDialect {
     }
 }
 
-/// What is said instead of a scripted line to somebody who speaks of killing or harming themselves.
+/// The reply that replaces a scripted line when a person talks about suicide or self-harm.
 fn gentle(prompt: &Prompt) -> Option<Utterance> {
     let said: Vec<_> = prompt.memory.iter().map(|line| &*line.text).collect();
     prompt
@@ -124,7 +123,7 @@ fn gentle(prompt: &Prompt) -> Option<Utterance> {
         .map(Utterance::new)
 }
 
-/// Waits for words, for somebody in need not longer than they can.
+/// Awaits the line, with a timeout if the person is in crisis.
 async fn in_time(
     prompt: &Prompt,
     speaking: impl Future<Output = PortResult<Utterance>>,

@@ -6,7 +6,7 @@ use chrono::{DateTime, Datelike, Days, NaiveTime, TimeDelta, Timelike, Utc};
 use parlor_model::{Message, MessageKind, Name};
 use std::collections::{BTreeMap, HashMap};
 
-/// A stretch of time by UTC; a week begins on Monday.
+/// A period of time in UTC. Weeks start on Monday.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BondPeriod {
     /// An hour.
@@ -28,18 +28,18 @@ impl BondPeriod {
     }
 }
 
-/// The lines from one to another within some time.
+/// Statistics of the lines from one speaker to another over some time.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct BondFigures {
-    /// When the first was said, or its period began.
+    /// When the first line was said, or when its period began.
     pub start: DateTime<Utc>,
-    /// When the last was said.
+    /// When the last line was said.
     pub last_at: DateTime<Utc>,
-    /// How many.
+    /// The number of lines.
     pub lines: u32,
     /// Their mean sentiment.
     pub warmth: f64,
-    /// How the two stood after the last.
+    /// The pair's bond after the last line.
     pub affinity: f64,
 }
 
@@ -61,20 +61,20 @@ impl BondFigures {
     }
 }
 
-/// One direction between two.
+/// One direction of a pair's relationship.
 #[derive(Debug, Clone, PartialEq)]
 pub struct BondEdge {
     /// Who speaks.
     pub from: Name,
     /// To whom.
     pub to: Name,
-    /// Over all the time.
+    /// The totals over all time.
     pub total: BondFigures,
     /// For each period with lines, oldest first.
     pub periods: Vec<BondFigures>,
 }
 
-/// What counts of a line between two.
+/// The relevant data of a line between a pair.
 struct PairLine {
     at: DateTime<Utc>,
     sentiment: f64,
@@ -83,7 +83,7 @@ struct PairLine {
     is_back: bool,
 }
 
-/// Gathers lines, the newest first.
+/// Collects lines, which are added newest first.
 #[derive(Default)]
 pub struct BondGraph {
     pairs: HashMap<(Name, Name), Vec<PairLine>>,
@@ -91,7 +91,7 @@ pub struct BondGraph {
 }
 
 impl BondGraph {
-    /// Counts a line for everybody whom it is said to. Asides are said to nobody.
+    /// Counts a line for each of its addressees. Asides have none.
     pub fn add(&mut self, message: &Message) {
         *self.spoken.entry(message.from.clone()).or_default() += 1;
         if message.kind != MessageKind::Line {
@@ -115,7 +115,7 @@ impl BondGraph {
         }
     }
 
-    /// Everybody with the number of their lines, by name; and the edges, those with most lines first.
+    /// Returns everyone's line count by name, and the edges, those with the most lines first.
     #[must_use]
     pub fn finish(self, every: Option<BondPeriod>) -> (BTreeMap<Name, u32>, Vec<BondEdge>) {
         let mut edges = Vec::new();

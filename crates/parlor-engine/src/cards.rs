@@ -1,5 +1,5 @@
-//! What a character's card adds to a step: the greeting that opens a conversation, and the lore that
-//! what is being said brings up.
+//! What a character's card adds to a step: the greeting that opens a conversation, and the lore that the
+//! conversation triggers.
 
 use crate::plan::{Plan, WordSource};
 use crate::scene::Scene;
@@ -7,8 +7,8 @@ use parlor_model::card::MacroValues;
 use parlor_model::prompt::lore_for;
 use parlor_model::{ConversationKind, Dice};
 
-/// The greeting with which the character of the scene opens its conversation, if its card has one.
-/// The dice of the conversation choose it, so that it can be told later which one it was.
+/// The greeting with which the scene's character opens its conversation, if its card has one. The conversation's
+/// dice choose it, so the choice can be reproduced later.
 pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
     let card = scene.me.card.as_ref()?;
     let conversation = &scene.conversation;
@@ -19,7 +19,7 @@ pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
     card.greeting(&filling, in_group)
 }
 
-/// Adds to each prompt of the plan what its speaker's lorebook has to say.
+/// Adds the matching entries of each speaker's lorebook to the plan's prompts.
 pub(crate) fn add_lore(plan: &mut Plan) {
     for line in &mut plan.lines {
         if let WordSource::Prompt(prompt) = &mut line.words {

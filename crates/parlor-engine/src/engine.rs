@@ -1,4 +1,4 @@
-//! Decide and settle: the two pure halves of a step, before and after the words are found.
+//! Decide and settle: the two pure halves of a step, before and after the dialect speaks.
 
 use crate::cards;
 use crate::error::EngineError;
@@ -34,22 +34,22 @@ pub struct Engine {
     rooms: Option<RoomRules>,
 }
 
-/// Words that were found for a planned line.
+/// The words generated for a planned line.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SpokenLine {
     /// One line.
     pub text: String,
-    /// Another dialect than the one asked for spoke.
+    /// A fallback spoke instead of the requested dialect.
     pub fallback: bool,
-    /// How it is meant, -1.0 to 1.0; `None`: as [`sentiment::score`] finds.
+    /// The intended sentiment, -1.0 to 1.0. If `None`, [`sentiment::score`] computes it.
     pub sentiment: Option<f64>,
 }
 
 impl Engine {
-    /// The rules of `world`, with the dice of `seed` and a pause of `pace` between lines.
+    /// The rules of `world`, with dice seeded by `seed` and a pause of `pace` between lines.
     ///
     /// # Errors
-    /// [`EngineError`] when the world switches on what doesn't exist.
+    /// [`EngineError`] if the world switches on a mechanic that doesn't exist.
     pub fn new(world: Arc<World>, seed: u64, pace: Duration) -> Result<Self, EngineError> {
         let mechanics = mechanics::of(&world)?;
         let travel = settings::of(&world)?;
@@ -73,7 +73,7 @@ impl Engine {
         &self.world
     }
 
-    /// The pause between lines, where nobody set another.
+    /// The default pause between lines.
     #[must_use]
     pub fn pace(&self) -> Duration {
         self.pace
@@ -85,7 +85,7 @@ impl Engine {
         self.seed
     }
 
-    /// The settings of journeys, in a world that has them.
+    /// The travel settings, in a world that has them.
     #[must_use]
     pub fn travel(&self) -> Option<&Travel> {
         self.travel.as_ref()
@@ -109,7 +109,7 @@ impl Engine {
         self.rooms.as_ref()
     }
 
-    /// What an event leads to.
+    /// Decides what an event leads to.
     #[must_use]
     pub fn decide(&self, scene: &Scene) -> Decision {
         let first = match &scene.envelope.body {
@@ -132,7 +132,7 @@ impl Engine {
         };
         if let Some(gone) = lines.first().and_then(|line| self.who_is_gone(line)) {
             if self.bots.is_some() {
-                // Bots leave when they like: nobody waits for an answer any more.
+                // Bots can leave at any time, so nobody is waiting for the answer.
                 return Decision::Unheard;
             }
             return Decision::Refuse(format!(
@@ -157,7 +157,7 @@ impl Engine {
         }
     }
 
-    /// What a plan brings about once its lines have words (`spoken`, one for each, in order).
+    /// Computes a plan's effects once its lines have words. `spoken` has one entry per line, in order.
     #[must_use]
     pub fn settle(
         &self,
@@ -261,7 +261,7 @@ impl Engine {
             })
     }
 
-    /// Somebody to whom a line would be said and who is not there; people are in no cast.
+    /// The first addressee who is not in the cast. Sessions are exempt, because people are never in a cast.
     fn who_is_gone<'a>(&self, line: &'a PlannedLine) -> Option<&'a str> {
         if line.conversation.kind == ConversationKind::Session {
             return None;
@@ -331,7 +331,7 @@ impl Engine {
         }
     }
 
-    /// The slugs of those who talk where everybody listens, for messages to people.
+    /// The slugs of the public cast, for messages to people.
     #[must_use]
     pub fn cast_slugs(&self) -> Vec<&Slug> {
         self.world.public_cast().map(|c| &c.slug).collect()
@@ -359,12 +359,12 @@ fn overheard(scene: &Scene) -> Result<Option<PlannedLine>, Decision> {
             scene.conversation.id
         )));
     }
-    // Whoever overhears may have something to add.
+    // A mechanic may still add a remark by the character who overheard.
     Ok(None)
 }
 
-/// Drops what would be said after the stop, and tells the last lines that they are the last. When
-/// the first line falls, all fall: it is the one that guards them.
+/// Drops the lines beyond the exchange limit and marks the last lines as such. If the first line is dropped, all
+/// are, because it carries their guard.
 fn bound(plan: &mut Plan) {
     let Some(max) = plan.exchanges_max else {
         return;
@@ -396,7 +396,7 @@ fn guard_of(line: &PlannedLine, exchanges_max: Option<u32>, now: DateTime<Utc>) 
     }
 }
 
-/// The message that a line becomes; takes its lists of names.
+/// Builds the message for a line, moving the lists of names out of it.
 fn message_of(
     line: &mut PlannedLine,
     event: EventId,
@@ -410,7 +410,7 @@ fn message_of(
         conversation_id: conversation.id,
         parent_id: conversation.parent_id,
         conversation_kind: conversation.kind,
-        // The store numbers an aside.
+        // The store assigns an aside's number.
         order: if line.kind == MessageKind::Aside {
             0
         } else {

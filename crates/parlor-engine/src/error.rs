@@ -9,9 +9,9 @@ pub enum EngineError {
     /// A mechanic's settings can't be read.
     #[error("the settings of mechanic '{name}' can't be read: {reason}")]
     MechanicSettings {
-        /// Which.
+        /// The mechanic.
         name: &'static str,
-        /// What the parser says.
+        /// The parser's error message.
         reason: String,
     },
 }

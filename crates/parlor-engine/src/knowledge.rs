@@ -1,4 +1,4 @@
-//! Who knows something, since when and from whom: from the audiences of the lines that carry it.
+//! Who knows something, since when and from whom, derived from the audiences of the lines that carry it.
 
 use chrono::{DateTime, Utc};
 use parlor_model::{ConversationId, MessageId, Name};
@@ -15,16 +15,16 @@ pub enum TalkKind {
     Room,
 }
 
-/// A line that carries what is asked for: it has its words, or is linked by gossip to one that has.
+/// A line that carries the queried information: it contains the words, or gossip links it to one that does.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WitnessedLine {
     /// Its id.
     pub id: MessageId,
     /// Its conversation, session or room.
     pub conversation: ConversationId,
-    /// Which of these it is.
+    /// Which of the three it is.
     pub talk: TalkKind,
-    /// Its order there.
+    /// Its order within that conversation.
     pub order: u32,
     /// Who said it.
     pub from: Name,
@@ -38,18 +38,19 @@ pub struct WitnessedLine {
     pub passes_on: Option<MessageId>,
 }
 
-/// Somebody who knows it.
+/// Someone who knows the information.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Witness<'a> {
-    /// Who.
+    /// Their name.
     pub name: &'a Name,
-    /// The line from which they first had it.
+    /// The line from which they first learned it.
     pub line: &'a WitnessedLine,
-    /// Who told them, then who told that one, back to who said it first; empty for whoever did.
+    /// The chain of tellers, from the one who told them back to the original speaker. Empty for the original
+    /// speaker.
     pub heard_from: Vec<&'a Name>,
 }
 
-/// Puts lines in the order in which they were said: by time, and never gossip before what it passes on.
+/// Sorts lines chronologically, never placing gossip before the line that it passes on.
 pub fn put_in_order(lines: &mut [WitnessedLine]) {
     let causes: HashMap<_, _> = lines
         .iter()
@@ -66,7 +67,7 @@ pub fn put_in_order(lines: &mut [WitnessedLine]) {
     });
 }
 
-/// Everybody in the audience of these lines, which are in order; the earliest first.
+/// Everyone in the audience of these lines, earliest first. The lines must be in order.
 #[must_use]
 pub fn witnesses(lines: &[WitnessedLine]) -> Vec<Witness<'_>> {
     let by_id: HashMap<_, _> = lines.iter().map(|line| (line.id, line)).collect();

@@ -22,12 +22,12 @@ use parlor_model::recall::nearness;
 use parlor_model::{Message, Name};
 use std::collections::BTreeMap;
 
-/// After this time half of a mood is left.
+/// The half-life of a mood.
 pub const MOOD_HALF_LIFE: TimeDelta = TimeDelta::minutes(10);
-/// After this time half is left of how two stand.
+/// The half-life of a bond.
 pub const BOND_HALF_LIFE: TimeDelta = TimeDelta::days(14);
 
-/// How `one` feels after these lines, as far as they said or were told them; `None` when there are none.
+/// The mood of `one` after the lines that they said or that were said to them. `None` if there are none.
 #[must_use]
 pub fn mood<'a>(one: &str, lines: impl IntoIterator<Item = &'a Message>) -> Option<f64> {
     let own = lines
@@ -36,8 +36,8 @@ pub fn mood<'a>(one: &str, lines: impl IntoIterator<Item = &'a Message>) -> Opti
     course(own.collect(), LEFT_OF_MOOD, MOOD_HALF_LIFE)
 }
 
-/// How `one` stands to any of `others` (display names), by the lines between them among those that
-/// `one` knows; `None` when there are none.
+/// The bond of `one` with any of `others` (display names), from the lines between them that `one` knows. `None` if
+/// there are none.
 #[must_use]
 pub fn bond<'a>(
     one: &str,
@@ -50,21 +50,21 @@ pub fn bond<'a>(
     course(between.collect(), LEFT_OF_BOND, BOND_HALF_LIFE)
 }
 
-/// How two characters stand.
+/// The bond between two characters.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Bond {
     /// With whom (display name).
     pub with: String,
     /// -1.0 (a grudge) to 1.0 (a friend).
     pub affinity: f64,
-    /// Lines between them that were looked at.
+    /// How many lines between them were considered.
     pub lines: u32,
     /// When the latest of them was said.
     pub last_at: DateTime<Utc>,
 }
 
-/// How `one` stands to everybody with whom there are lines among those that `one` knows; who was
-/// spoken with last comes first.
+/// The bonds of `one` with everyone they exchanged lines with, among the lines that `one` knows. The most recent
+/// partner comes first.
 #[must_use]
 pub fn bonds(one: &str, lines: &[Message]) -> Vec<Bond> {
     let mut between: BTreeMap<&str, Vec<&Message>> = BTreeMap::new();
@@ -89,35 +89,35 @@ pub fn bonds(one: &str, lines: &[Message]) -> Vec<Bond> {
     bonds
 }
 
-/// What is left of a mood after one more line, and of a bond.
+/// The fraction of a mood, and of a bond, that remains after each line.
 const LEFT_OF_MOOD: f64 = 0.85;
 const LEFT_OF_BOND: f64 = 0.98;
-/// The latest lines of a talk with people that are looked at for how they treat the character.
+/// How many recent lines of a chat with people count toward how they treat the character.
 pub const TREATED_LINES_MAX: usize = 64;
-/// What an insult takes of the way to -1.0: one annoys, three make furious.
+/// The fraction of the distance to -1.0 that an insult covers: one annoys, three infuriate.
 const HURT: f64 = 0.35;
-/// What kindness gives of the way to 1.0.
+/// The fraction of the distance to 1.0 that kindness covers.
 const WARMTH: f64 = 0.3;
-/// What is left of resentment after an apology.
+/// The fraction of resentment that remains after an apology.
 const LEFT_OF_RESENTMENT: f64 = 0.4;
 
-/// How somebody feels whom people treat so, line by line, oldest first; `None` where no line tells.
+/// A character's mood, given how people treated it in each line, oldest first. `None` if no line has a treatment.
 ///
-/// Kindness soothes and makes nobody merry: who is kind may be sad.
+/// Kindness soothes but does not cheer up, because a kind person may be sad.
 #[must_use]
 pub fn treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Option<f64> {
     let lines = lines.into_iter().map(|line| (LEFT_OF_MOOD, line));
     after(lines, |mood| (mood + WARMTH).min(0.0))
 }
 
-/// How somebody stands to a person who treats them so, line by line, oldest first; `None` where no line
-/// tells.
+/// A character's bond with a person, given how they treated it in each line, oldest first. `None` if no line has a
+/// treatment.
 #[must_use]
 pub fn bond_treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Option<f64> {
     after(lines.into_iter().map(|line| (LEFT_OF_BOND, line)), warmed)
 }
 
-/// How somebody stands to another after one more line that treats them so, `gap` after the one before.
+/// The bond after one more line with this treatment, said `gap` after the previous one.
 #[must_use]
 pub fn bond_after(bond: f64, gap: TimeDelta, line: Option<Treatment>) -> f64 {
     next(
@@ -127,7 +127,7 @@ pub fn bond_after(bond: f64, gap: TimeDelta, line: Option<Treatment>) -> f64 {
     )
 }
 
-/// What lines among characters come to, in whichever order they are given; `None` without any.
+/// The feeling that results from lines between characters, given in any order. `None` if there are none.
 fn course(mut lines: Vec<&Message>, left: f64, half_life: TimeDelta) -> Option<f64> {
     lines.sort_by_key(|line| (line.created_at, line.id));
     let mut before = lines.first()?.created_at;
@@ -142,7 +142,7 @@ fn warmed(feeling: f64) -> f64 {
     feeling + WARMTH * (1.0 - feeling)
 }
 
-/// What is left after lines, oldest first, each with how much is left of the feeling before it.
+/// The feeling after the lines, oldest first. Each line comes with the decay factor to apply before it.
 fn after(
     lines: impl IntoIterator<Item = (f64, Option<Treatment>)>,
     warmed: impl Fn(f64) -> f64,
@@ -166,7 +166,7 @@ fn next(feeling: f64, line: Option<Treatment>, warmed: impl Fn(f64) -> f64) -> f
     }
 }
 
-/// One of them said it to the other.
+/// Whether one of the two said the line to the other.
 fn is_between(line: &Message, one: &str, other: &str) -> bool {
     let said = |from: &str, to: &str| line.from == from && line.to.iter().any(|name| name == to);
     one != other && (said(one, other) || said(other, one))

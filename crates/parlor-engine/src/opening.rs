@@ -1,4 +1,4 @@
-//! How a conversation comes into being: who, with whom, about what.
+//! Opening a conversation: who starts it, with whom, and about what.
 
 use crate::engine::Engine;
 use chrono::{DateTime, Utc};
@@ -14,10 +14,10 @@ use uuid::Uuid;
 /// Longest topic, in characters.
 pub const TOPIC_CHARS_MAX: usize = 500;
 
-/// A wish for a conversation; what is left out is drawn by the dice.
+/// A request for a conversation. The dice choose whatever is left out.
 #[derive(Debug, Clone, Default)]
 pub struct OpeningRequest {
-    /// Who begins.
+    /// The first speaker.
     pub from: Option<Arc<Character>>,
     /// With whom.
     pub to: Option<Arc<Character>>,
@@ -25,7 +25,7 @@ pub struct OpeningRequest {
     pub topic: Option<String>,
     /// The first line.
     pub message: Option<String>,
-    /// No language model is asked for it, nor for the gossip that comes of it.
+    /// Use no language model for this conversation, or for the gossip that follows from it.
     pub scripted: bool,
 }
 
@@ -34,11 +34,11 @@ pub struct OpeningRequest {
 pub struct OpenedConversation {
     /// The conversation.
     pub conversation: Conversation,
-    /// What is to be written.
+    /// The effects to commit.
     pub effects: Effects,
 }
 
-/// Why a wish can't come true.
+/// Why a request is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OpeningError {
     /// Nobody talks to themselves.
@@ -58,10 +58,10 @@ pub enum OpeningError {
 }
 
 impl Engine {
-    /// Opens a conversation. All ids are derived from `key`: the same key opens the same one.
+    /// Opens a conversation. All ids are derived from `key`, so the same key opens the same conversation.
     ///
     /// # Errors
-    /// [`OpeningError`] says what is wrong with the wish.
+    /// [`OpeningError`] says what is wrong with the request.
     pub fn open(
         &self,
         wish: OpeningRequest,
@@ -102,8 +102,8 @@ impl Engine {
         })
     }
 
-    /// Opens a conversation that was opened before, elsewhere: the same conversation, and the same
-    /// envelope to whoever begins. `None` when that one is not in the cast.
+    /// Opens a conversation that was first opened elsewhere, with the same conversation and the same envelope to its
+    /// first speaker. `None` if that speaker is not in the cast.
     #[must_use]
     pub fn reopen(&self, conversation: Conversation, text: Option<String>) -> Option<Effects> {
         let from = self.world().named(conversation.participants.first()?)?;

@@ -12,7 +12,7 @@ pub enum Decision {
     Speak(Plan),
     /// Nothing: it was handled before, or the conversation is over.
     Nothing,
-    /// Nothing, and the conversation is to end: whoever would hear the answer has left for good.
+    /// Nothing is said and the conversation ends, because the answer's addressee has left for good.
     Unheard,
     /// The event can never be handled; the reason is for the dead letter.
     Refuse(String),
@@ -23,20 +23,20 @@ pub enum Decision {
 pub struct Plan {
     /// The event's dice.
     pub dice: Dice,
-    /// A conversation (with what it carried) ends with this exchange; `None` = never.
+    /// The exchange with which a conversation ends, including exchanges carried over. `None` means never.
     pub exchanges_max: Option<u32>,
-    /// Lines to be said. The first is the answer; its conversation's count guards them all.
+    /// The lines to say. The first is the answer, and its conversation's exchange count guards them all.
     pub lines: Vec<PlannedLine>,
 }
 
 /// A line that somebody will say.
 #[derive(Debug)]
 pub struct PlannedLine {
-    /// The line's place in its event, from which ids are derived (`reply`, `gossip`).
+    /// The line's label within its event (`reply`, `gossip`), from which ids are derived.
     pub part: &'static str,
     /// The conversation, as it stands before the line.
     pub conversation: Arc<Conversation>,
-    /// True when the conversation comes into being with this line.
+    /// True if this line creates the conversation.
     pub opens: bool,
     /// Who says it.
     pub from: Arc<Character>,
@@ -46,7 +46,7 @@ pub struct PlannedLine {
     pub kind: MessageKind,
     /// See [`parlor_model::Message::heard_from`].
     pub heard_from: Vec<Name>,
-    /// It may be said after the end of the conversation; only for asides.
+    /// The line may be said after the conversation has ended. Only for asides.
     pub late: bool,
     /// Where the words come from.
     pub words: WordSource,
@@ -55,9 +55,9 @@ pub struct PlannedLine {
 /// Where a line's words come from.
 #[derive(Debug)]
 pub enum WordSource {
-    /// Somebody gave them.
+    /// Fixed text.
     Given(String),
-    /// A dialect finds them.
+    /// A dialect generates them from this prompt.
     Prompt(Box<Prompt>),
 }
 
@@ -84,7 +84,7 @@ pub struct SettledLine<'a> {
     pub message: &'a Arc<Message>,
     /// Its conversation, as it stands before the line.
     pub conversation: &'a Conversation,
-    /// The line's place in its event.
+    /// The line's label within its event.
     pub part: &'static str,
     /// True when the line is the last of its conversation.
     pub closes: bool,
@@ -92,10 +92,10 @@ pub struct SettledLine<'a> {
     pub dice: Dice,
     /// Pause between lines.
     pub pace: Duration,
-    /// The trace that it all belongs to.
+    /// The trace that the line belongs to.
     pub trace_id: Uuid,
-    /// Who knows of it so far.
+    /// The line's audience so far.
     pub audience: &'a mut Vec<Name>,
-    /// What is sent because of it so far.
+    /// The envelopes to send because of the line, so far.
     pub sends: &'a mut Vec<OutboxRow>,
 }

@@ -14,25 +14,25 @@ use std::time::Duration;
 pub struct Scene {
     /// The event.
     pub envelope: Arc<Envelope>,
-    /// The character that it reached.
+    /// The character that received the event.
     pub me: Arc<Character>,
-    /// The conversation as it stands.
+    /// The conversation's current state.
     pub conversation: Arc<Conversation>,
     /// The message that the event is about, as stored; `None` for an opening, or when the store has
     /// no such message.
     pub heard: Option<Arc<Message>>,
     /// What `me` remembers of the conversation, oldest first, up to and including `heard`.
     pub memory: Vec<Arc<Message>>,
-    /// Older lines that `me` knows and that fit what is being said, best first.
+    /// Older lines that `me` knows and that are relevant to what is being said, best first.
     pub recalled: Vec<Message>,
-    /// The pause between lines that somebody set; `None`: the engine's.
+    /// An override for the pause between lines. `None` uses the engine's.
     pub pace: Option<Duration>,
-    /// True when a program from outside speaks for `me`: it says itself when it has had enough.
+    /// True if an external program speaks for `me`. It decides for itself when it has had enough.
     pub speaks_itself: bool,
 }
 
 impl Scene {
-    /// What a dialect may know of the scene; to whom the line is said is left open.
+    /// The part of the scene that a dialect may see. The addressees are left empty.
     #[must_use]
     pub fn prompt(&self, world: &World, purpose: Purpose, dice: Dice) -> Prompt {
         Prompt {
@@ -48,7 +48,7 @@ impl Scene {
         }
     }
 
-    /// How `me` feels; among people whoever asks for the words knows it.
+    /// The mood of `me`. In a session with people, the caller supplies it instead.
     fn mood(&self) -> Option<f64> {
         let lines = self.memory.iter().map(|message| &**message);
         let is_among_people = self.conversation.kind == ConversationKind::Session;
@@ -57,8 +57,7 @@ impl Scene {
             .flatten()
     }
 
-    /// How `me` stands to any of `others` (display names), as far as memory and what is recalled
-    /// tell.
+    /// The bond of `me` with any of `others` (display names), based on the remembered and recalled lines.
     #[must_use]
     pub fn bond_with(&self, others: &[Name]) -> Option<f64> {
         bond(
@@ -77,7 +76,7 @@ impl Scene {
         self.memory.iter().map(|message| line(message)).collect()
     }
 
-    /// What is recalled, as a dialect sees it.
+    /// The recalled lines, as a dialect sees them.
     fn recollections(&self) -> Vec<Recollection> {
         self.recalled
             .iter()
@@ -89,7 +88,7 @@ impl Scene {
     }
 }
 
-/// A line with what it does to whom it is said to. Of people's lines that is known already.
+/// A prompt line whose sentiment is how it treats its addressee. Session lines already store that.
 fn line(message: &Message) -> PromptLine {
     let is_known = message.conversation_kind == ConversationKind::Session;
     PromptLine {

@@ -1,6 +1,6 @@
-//! How a line feels: the compound score of VADER (Hutto & Gilbert, "VADER: A Parsimonious
-//! Rule-based Model for Sentiment Analysis of Social Media Text", ICWSM 2014). Whether it is said against somebody
-//! is another question: [`crate::treatment`].
+//! A line's sentiment: the compound score of VADER (Hutto & Gilbert, "VADER: A Parsimonious Rule-based Model for
+//! Sentiment Analysis of Social Media Text", ICWSM 2014). Whether the line is aimed at someone is a separate
+//! question: [`crate::treatment`].
 
 use std::sync::OnceLock;
 use vader_sentimental::SentimentIntensityAnalyzer;

@@ -1,16 +1,15 @@
-//! The way of a post through a crowd: a tree of those who passed it on, each below the one from whom they had
-//! it.
+//! A post's path through a crowd: a tree of the accounts that shared it, each below the account it came from.
 
 use std::collections::HashMap;
 
-/// Who passed a post on. The first one wrote it.
+/// An account that shared a post. The first one is its author.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Sharer {
     /// The account.
     pub account: u32,
-    /// From whom it had the post, as a place in the cascade; the author has itself.
+    /// The index in the cascade of the account it got the post from. The author points to itself.
     pub parent: u32,
-    /// How many passed it on before, one after the other.
+    /// The number of hops from the author.
     pub depth: u32,
     /// When, in milliseconds.
     pub at_ms: u64,
@@ -25,8 +24,8 @@ pub struct Cascade {
 }
 
 impl Cascade {
-    /// Adds somebody who has the post from `from`. Whoever is in it already, or has it from nobody in it, has it
-    /// from the author.
+    /// Adds an account that got the post from `from`. If `from` is not in the cascade, the author becomes its
+    /// parent.
     pub(super) fn add(&mut self, account: u32, from: u32, at_ms: u64) -> u32 {
         let parent = self.places.get(&from).copied().unwrap_or(0);
         let depth = match self.sharers.get(parent as usize) {
@@ -54,42 +53,42 @@ impl Cascade {
         self.places.contains_key(&account)
     }
 
-    /// Who passed it on, the author first, each after the one from whom they had it.
+    /// The sharers, starting with the author, each after the one they got the post from.
     #[must_use]
     pub fn sharers(&self) -> &[Sharer] {
         &self.sharers
     }
 
-    /// How many are at each depth, from the author (0) on.
+    /// The number of sharers at each depth, starting with the author (0).
     #[must_use]
     pub fn levels(&self) -> &[u32] {
         &self.levels
     }
 
-    /// How many there are: the author and all who passed it on.
+    /// The number of accounts: the author and everyone who passed it on.
     #[must_use]
     pub fn scale(&self) -> u32 {
         u32::try_from(self.sharers.len()).unwrap_or(u32::MAX)
     }
 
-    /// The longest way from the author.
+    /// The longest repost chain from the author.
     #[must_use]
     pub fn depth(&self) -> u32 {
         u32::try_from(self.levels.len().saturating_sub(1)).unwrap_or(u32::MAX)
     }
 
-    /// The most that are at one depth.
+    /// The largest number of sharers at one depth.
     #[must_use]
     pub fn breadth(&self) -> u32 {
         self.levels.iter().copied().max().unwrap_or(0)
     }
 
-    /// Structural virality: the mean distance between two in the tree. 0 for the author alone, near 2 where one
-    /// account spreads it to all, and more the longer the chains are. Goel, Anderson, Hofman and Watts, "The
-    /// structural virality of online diffusion" (2015).
+    /// Structural virality: the mean distance between two nodes of the tree. It is 0 for the author alone, near 2 if
+    /// one account spreads the post to everyone, and higher the longer the chains are. Goel, Anderson, Hofman and
+    /// Watts, "The structural virality of online diffusion" (2015).
     ///
-    /// Each tie lies on the ways between those below it and all others, so the sum of all distances is the sum
-    /// over the ties of below · (all - below).
+    /// Each edge lies on the paths between the nodes below it and all others, so the sum of all distances is the sum
+    /// over the edges of below · (all - below).
     #[must_use]
     pub fn virality(&self) -> f64 {
         let all = self.sharers.len();

@@ -1,4 +1,4 @@
-//! Reads an experiment's file and says everything that is wrong with it, each with its place.
+//! Reads an experiment's file and reports every problem in it, with its location.
 
 use crate::build::{Builder, Mistake};
 use crate::file::{ExperimentFile, feed_defaults};
@@ -26,7 +26,7 @@ pub fn schema() -> Value {
         "/properties/experiment",
         "/properties/behaviour",
     ] {
-        // Their defaults stand with each key.
+        // Their defaults are given on the individual keys.
         if let Some(table) = schema.pointer_mut(place).and_then(Value::as_object_mut) {
             table.shift_remove("default");
         }
@@ -34,11 +34,11 @@ pub fn schema() -> Value {
     schema
 }
 
-/// Reads an experiment from the text of its file. `file` is its name for messages; `read` gives the bytes of a
-/// file that it names, by its path relative to the experiment's.
+/// Reads an experiment from the text of its file. `file` is the file's name for messages. `read` returns the bytes
+/// of a file that it references, by path relative to the experiment.
 ///
 /// # Errors
-/// [`FileProblems`]: what is not as the schema says; where nothing is, what can't be done.
+/// [`FileProblems`]: the schema violations or, if there are none, the settings that can't work.
 pub fn load(
     source: &str,
     file: &str,

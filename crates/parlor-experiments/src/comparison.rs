@@ -1,4 +1,4 @@
-//! What came of all runs of a study: each measure by condition and repetition, and how conditions differ.
+//! The results of all runs of a study: each measure by condition and repetition, and how the conditions differ.
 
 use crate::outcome::{Diet, FinishedRun, RunOutcome};
 use crate::plan::{Experiment, Study};
@@ -7,13 +7,13 @@ use crate::statistics::{MeanEstimate, RunningMean};
 use indexmap::IndexMap;
 use std::collections::BTreeMap;
 
-/// What measures of the whole crowd are about; no post can be called so.
+/// The subject name for measures of the whole crowd. No post can have this name.
 pub(crate) const CROWD: &str = "(crowd)";
 
-/// Something of which a run gives one number.
+/// A quantity for which each run yields one number.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Measure {
-    /// A post, `(crowd)`, or a question of a survey at some time: `trust.believes@12h`.
+    /// A post, `(crowd)`, or a survey question at a given time: `trust.believes@12h`.
     pub about: String,
     /// `reached`, `mean`, `share:yes`.
     pub name: String,
@@ -27,7 +27,7 @@ impl Measure {
         }
     }
 
-    /// Whether it is one of the few that a short account of the results shows.
+    /// Whether it is one of the few measures shown in a short summary of the results.
     #[must_use]
     pub fn is_headline(&self) -> bool {
         ["reached", "scale", "opinion", "opinion_sd", "mean"].contains(&self.name.as_str())
@@ -35,26 +35,26 @@ impl Measure {
     }
 }
 
-/// By how much a measure is higher under one condition than under another, in the same crowds.
+/// How much higher a measure is under one condition than under another, in the same crowds.
 #[derive(Debug, Clone)]
 pub struct PairedDifference<'a> {
-    /// The one.
+    /// The condition being compared.
     pub condition: usize,
-    /// The other.
+    /// The baseline condition.
     pub against: usize,
     /// What is compared.
     pub measure: &'a Measure,
-    /// The mean of the differences, repetition by repetition.
+    /// The mean of the per-repetition differences.
     pub estimate: MeanEstimate,
 }
 
-/// A measure over time, by milliseconds.
+/// A measure over time, keyed by milliseconds.
 pub(crate) type MeanCurve = BTreeMap<u64, RunningMean>;
 
-/// The measures of all runs that came to their end.
+/// The measures of all runs that finished.
 #[derive(Debug, Default)]
 pub struct Comparison {
-    /// By condition and measure, the value of each repetition.
+    /// Each repetition's value, by condition and measure.
     values: BTreeMap<usize, IndexMap<Measure, BTreeMap<u32, f64>>>,
     /// By measure and condition.
     pub(crate) curves: IndexMap<Measure, BTreeMap<usize, MeanCurve>>,
@@ -97,7 +97,7 @@ impl Comparison {
             .filter(|(place, _)| outcome.posts[*place].author.is_some())
         {
             let samples = outcome.spread.iter().filter(|sample| sample.post == place);
-            // Until it is posted nobody has it; when that is may differ from run to run.
+            // A post has no reach until it is posted, and that time may differ between runs.
             let first_ms = samples.clone().next().map_or(0, |sample| sample.at_ms);
             let before = (0..)
                 .map(|n| (n * plan.every_ms, 0.0))
@@ -151,8 +151,8 @@ impl Comparison {
         MeanEstimate::of(values.values().copied())
     }
 
-    /// Each condition against the first, and against those that differ from it in one setting, which has its first
-    /// value there. Repetitions in which either lacks the measure are left out.
+    /// Compares each condition with the first, and with those that differ from it only by having one setting at its
+    /// first value. Repetitions in which either lacks the measure are skipped.
     #[must_use]
     pub fn differences(&self, study: &Study) -> Vec<PairedDifference<'_>> {
         let mut differences = Vec::new();
@@ -245,7 +245,7 @@ fn of_crowd(outcome: &RunOutcome) -> Vec<(Measure, f64)> {
         .collect()
 }
 
-/// Of each question each time, the share of each option or the mean, among those who answered.
+/// For each question at each time, the mean or each option's share, among those who answered.
 #[expect(
     clippy::cast_precision_loss,
     reason = "at most millions of answers, and a year"

@@ -1,4 +1,4 @@
-//! The files that an experiment names, each read once, and what is found in them.
+//! Reads each file that an experiment refers to once, and collects problems and notes about them.
 
 use parlor_import::network::EdgeList;
 use parlor_import::profiles::{LineFinding, Profiles};
@@ -9,17 +9,17 @@ use std::collections::HashMap;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Most problems that are told of one file at a time.
+/// Maximum number of problems reported per file at a time.
 const TOLD_MAX: usize = 20;
 
 type ByName<K, T> = RefCell<HashMap<K, Result<T, String>>>;
 
-/// The files beside an experiment's.
+/// The files next to the experiment file.
 pub(super) struct NamedFiles<'a> {
-    /// What the experiment's own file is called.
+    /// The name of the experiment file itself.
     own: &'a str,
     read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
-    /// By the names of the graph's file and of the profiles'.
+    /// Keyed by the names of the graph file and the profiles file.
     edges: ByName<(String, Option<String>), Arc<EdgeList>>,
     profiles: ByName<String, Option<Arc<Profiles>>>,
     problems: RefCell<Vec<FileProblem>>,
@@ -38,7 +38,7 @@ impl<'a> NamedFiles<'a> {
         }
     }
 
-    /// A graph; with `profiles` (their file's name, and they) its accounts are theirs, in their order.
+    /// Loads a graph. Given `profiles` (file name and contents), its accounts are the profiles, in their order.
     pub(super) fn edges(
         &self,
         file: &str,
@@ -60,7 +60,7 @@ impl<'a> NamedFiles<'a> {
         list.clone()
     }
 
-    /// Profiles; `None` where the file has problems, which are kept.
+    /// Loads profiles and records the file's problems. `None` if fewer than two profiles are usable.
     pub(super) fn profiles(&self, file: &str) -> Result<Option<Arc<Profiles>>, String> {
         let mut profiles = self.profiles.borrow_mut();
         let known = profiles.entry(file.to_owned()).or_insert_with(|| {
@@ -74,7 +74,7 @@ impl<'a> NamedFiles<'a> {
         known.clone()
     }
 
-    /// Keeps what is wrong in a file, each thing once.
+    /// Records a file's problems, without duplicates.
     pub(super) fn blame(&self, file: &str, mut findings: Vec<LineFinding>) {
         findings.sort_by_key(|finding| finding.line);
         if let Some(next) = findings.get(TOLD_MAX) {
@@ -102,7 +102,7 @@ impl<'a> NamedFiles<'a> {
         }
     }
 
-    /// Keeps something that is no mistake, about a line of a file.
+    /// Records a note (not an error) about a line of a file.
     pub(super) fn note_at(&self, file: &str, note: &LineFinding) {
         let LineFinding {
             line,
@@ -112,7 +112,7 @@ impl<'a> NamedFiles<'a> {
         self.keep(format!("{}:{line}: {message} ({help})", self.path(file)));
     }
 
-    /// Keeps something that is no mistake, about the experiment.
+    /// Records a note (not an error) about the experiment.
     pub(super) fn note(&self, note: &str) {
         self.keep(format!("{}: {note}", self.own));
     }
@@ -131,10 +131,10 @@ impl<'a> NamedFiles<'a> {
             .to_string()
     }
 
-    /// What is wrong in the files, and the notes.
+    /// Returns the problems found in the files, and the notes.
     pub(super) fn into_findings(self) -> (Vec<FileProblem>, Vec<String>) {
         let mut problems = self.problems.into_inner();
-        // The profiles first: what is wrong with them makes strangers in the network.
+        // Profile problems come first, because they cause unknown accounts in the network.
         let profiles = self.profiles.into_inner();
         let is_of_profiles =
             |path: &str| profiles.keys().any(|file| Path::new(path).ends_with(file));

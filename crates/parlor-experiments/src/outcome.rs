@@ -1,61 +1,61 @@
-//! What came of a run.
+//! The results of a run.
 
 use crate::cascade::Cascade;
 use crate::graph::Graph;
 use crate::plan::Study;
 use crate::questions::AccountKind;
 
-/// Everything that is known of a run when it is over.
+/// Everything recorded about a finished run.
 #[derive(Debug)]
 pub struct RunOutcome {
-    /// Of each account its group.
+    /// Each account's group.
     pub groups: Vec<u16>,
-    /// Of each account what it did.
+    /// Each account's activity counts.
     pub deeds: Vec<Deeds>,
-    /// Who followed whom at the beginning.
+    /// The follow graph at the start.
     pub graph: Graph,
-    /// Of each account, how many it followed and how many followed it at the end.
+    /// Each account's final (following, followers) counts.
     pub standing: Vec<(u32, u32)>,
-    /// What became of each post that was followed, in the order of the experiment's.
+    /// The outcome of each tracked post, in the experiment's order.
     pub posts: Vec<PostOutcome>,
-    /// How far they were at each measurement.
+    /// How far the tracked posts had spread at each measurement.
     pub spread: Vec<ReachSample>,
-    /// What happened to them, and what was done, in order.
+    /// Events on the tracked posts, and interventions, in order.
     pub events: Vec<CrowdEvent>,
-    /// For each group and topic, in this order, what its members were shown and did with it.
+    /// What each group was shown of each topic and how it reacted, indexed by group and then topic.
     pub diet: Vec<Diet>,
-    /// How often somebody read.
+    /// The total number of feed reads.
     pub reads: u64,
-    /// How many posts there were besides those that were followed.
+    /// The number of untracked posts.
     pub chatter: u64,
-    /// Of each account who decides for it.
+    /// Who makes each account's decisions.
     pub kinds: Vec<AccountKind>,
-    /// Of each account its opinion at the beginning and at the end; empty where there are no opinions.
+    /// Each account's initial and final opinion; empty if the experiment has no opinions.
     pub opinions: Vec<(f32, f32)>,
-    /// The opinions at each measurement, of everybody and then of each group.
+    /// Opinions at each measurement: first for the whole crowd, then for each group.
     pub climate: Vec<OpinionSample>,
     /// What language models and people did.
     pub decisions: Vec<DecisionRecord>,
-    /// What was answered in surveys.
+    /// The answers to surveys.
     pub answers: Vec<SurveyAnswer>,
-    /// When it ended, in milliseconds: before its time where it was stopped.
+    /// The end time in milliseconds; earlier than planned if the run was stopped.
     pub ended_ms: u64,
     /// Whether it was stopped.
     pub is_stopped: bool,
 }
 
-/// The opinions of some at some time.
+/// Opinion statistics for a set of accounts at one point in time.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct OpinionSample {
     /// When, in milliseconds.
     pub at_ms: u64,
-    /// Of which group; `None` = of everybody.
+    /// The group, or `None` for the whole crowd.
     pub group: Option<usize>,
-    /// How many they are.
+    /// The number of accounts covered.
     pub accounts: u32,
     /// Their mean opinion.
     pub mean: f64,
-    /// Its standard deviation among them.
+    /// The standard deviation of their opinions.
     pub sd: f64,
     /// How many are below -0.5.
     pub against: u32,
@@ -66,42 +66,42 @@ pub struct OpinionSample {
 /// One thing that a language model or a person did for an account.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DecisionRecord {
-    /// Which decision it is part of, from 1.
+    /// The decision this action belongs to, numbered from 1.
     pub number: u32,
     /// When it took effect, in milliseconds.
     pub at_ms: u64,
-    /// For whom.
+    /// The account it was taken for.
     pub account: u32,
-    /// What was done, as it stands in the results.
+    /// The action's name in the results.
     pub action: &'static str,
-    /// Who wrote the post to which it was done.
+    /// The author of the post that was acted on.
     pub author: Option<u32>,
-    /// That post, where it is one that is followed.
+    /// That post's index, if it is tracked.
     pub tracked: Option<usize>,
     /// What the post is about.
     pub topic: Option<usize>,
-    /// What was written.
+    /// The text that was written.
     pub text: String,
 }
 
 /// An answer to a question of a survey.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SurveyAnswer {
-    /// Which survey.
+    /// The survey's index.
     pub survey: usize,
     /// When, in milliseconds.
     pub at_ms: u64,
     /// Who was asked.
     pub account: u32,
-    /// Which of the survey's questions.
+    /// The question's index in the survey.
     pub question: usize,
-    /// Who answered: `model`, `person`, or `state` for what was read off the account.
+    /// Who answered: `model`, `person`, or `state` if the value was read from the account's state.
     pub by: &'static str,
     /// `answered`, `unreadable` or `absent`.
     pub status: &'static str,
     /// The answer in words.
     pub text: String,
-    /// The answer as a number, where it is one.
+    /// The answer as a number, if it is numeric.
     pub value: Option<f64>,
 }
 
@@ -110,20 +110,20 @@ pub struct SurveyAnswer {
 pub struct Deeds {
     /// Posts of its own.
     pub posted: u32,
-    /// Posts that it passed on.
+    /// Posts that it reposted.
     pub reposted: u32,
     /// Posts that it was shown.
     pub seen: u32,
 }
 
-/// What became of a post.
+/// The outcome of a tracked post.
 #[derive(Debug, Clone, Default)]
 pub struct PostOutcome {
-    /// Who wrote it; nobody where there was nobody to do so.
+    /// The author; `None` if no account was eligible.
     pub author: Option<u32>,
     /// When it was posted, in milliseconds.
     pub at_ms: u64,
-    /// Who passed it on, from whom.
+    /// Who reposted it, and from whom.
     pub cascade: Cascade,
     /// How many saw it.
     pub reached: u32,
@@ -131,11 +131,11 @@ pub struct PostOutcome {
     pub corrected: u32,
     /// How many liked it.
     pub likes: u32,
-    /// How many replied.
+    /// The number of replies.
     pub replies: u32,
 }
 
-/// How far a post was at some time.
+/// How far a post had spread at one point in time.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ReachSample {
     /// When, in milliseconds.
@@ -150,15 +150,15 @@ pub struct ReachSample {
     pub likes: u32,
     /// How many had replied.
     pub replies: u32,
-    /// The author and all who had passed it on.
+    /// The size of the cascade: the author plus all reposters.
     pub scale: u32,
-    /// The longest way from the author.
+    /// The longest repost chain from the author.
     pub depth: u32,
-    /// The most at one depth.
+    /// The largest number of accounts at any one depth.
     pub breadth: u32,
-    /// The mean distance between two of them.
+    /// The mean distance between two accounts in the cascade.
     pub virality: f64,
-    /// How many at each depth.
+    /// The number of accounts at each depth.
     pub levels: Vec<u32>,
 }
 
@@ -167,43 +167,43 @@ pub struct ReachSample {
 pub struct Diet {
     /// Posts that were shown to somebody.
     pub seen: u64,
-    /// Of these, those by somebody of the same group.
+    /// How many of those were written by a member of the same group.
     pub own_group: u64,
     /// Liked.
     pub liked: u64,
     /// Replied to.
     pub replied: u64,
-    /// Passed on.
+    /// Reposted.
     pub reposted: u64,
 }
 
-/// What can happen.
+/// The kinds of event in a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum CrowdEventKind {
-    /// Somebody posts a post that is followed.
+    /// Somebody publishes a tracked post.
     Post,
     /// Somebody sees it for the first time.
     Saw,
     /// Somebody sees it once more, from somebody else.
     SawAgain,
-    /// Somebody passes it on.
+    /// Somebody reposts it.
     Repost,
     /// Somebody replies.
     Reply,
     /// Somebody likes it.
     Like,
-    /// Somebody follows somebody from now on.
+    /// One account starts following another.
     Follow,
-    /// Somebody no longer follows somebody.
+    /// One account stops following another.
     Unfollow,
     /// An account is muted.
     Mute,
-    /// An intervention is made.
+    /// An intervention is applied.
     Intervention,
 }
 
 impl CrowdEventKind {
-    /// As it stands in the results.
+    /// The name used in the results.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -226,27 +226,27 @@ impl CrowdEventKind {
 pub struct CrowdEvent {
     /// When, in milliseconds.
     pub at_ms: u64,
-    /// What.
+    /// The kind of event.
     pub kind: CrowdEventKind,
-    /// Who did it, or to whom it was done.
+    /// The account that acted or was acted on.
     pub account: Option<u32>,
-    /// From whom they had the post, or whom they follow.
+    /// The account that the post came from, or the one being followed.
     pub other: Option<u32>,
-    /// Which post, or which intervention.
+    /// The index of the post or intervention.
     pub about: Option<u32>,
 }
 
-/// A run that is over, and where it belongs.
+/// A finished run, and its position in the study.
 #[derive(Debug, Clone, Copy)]
 pub struct FinishedRun<'a> {
     /// The study.
     pub study: &'a Study,
     /// Its number, from 1.
     pub number: u32,
-    /// Under which condition, a place in the study's.
+    /// An index into the study's conditions.
     pub condition: usize,
     /// Which repetition, from 0.
     pub repeat: u32,
-    /// What came of it.
+    /// The run's results.
     pub outcome: &'a RunOutcome,
 }

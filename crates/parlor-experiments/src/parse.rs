@@ -4,14 +4,14 @@ use crate::build::Mistake;
 use crate::file::{ExperimentFile, feed_defaults};
 use serde_json::Value;
 
-/// The tables of a file that is as the schema says.
+/// Deserializes a file that matches the schema.
 pub(super) fn parse(mut json: Value) -> Result<ExperimentFile, Mistake> {
     let written = json["feed"].take();
     json["feed"] = overlay(feed_defaults(), &written);
     serde_json::from_value(json).map_err(|error| Mistake::at("", format!("can't be read: {error}")))
 }
 
-/// `base` with what `changes` says instead, table by table.
+/// Merges `changes` into `base`, recursing into tables.
 pub(super) fn overlay(mut base: Value, changes: &Value) -> Value {
     let Value::Object(changes) = changes else {
         return base;

@@ -1,4 +1,4 @@
-//! An experiment, checked: every name that it uses exists, every number is in range.
+//! A validated experiment: every name it uses exists and every number is in range.
 
 use crate::file::{Behaviour, GraphKind};
 use crate::questions::{Participants, Survey, Thinking};
@@ -10,33 +10,33 @@ use serde::Serialize;
 use serde_json::Value;
 use std::sync::Arc;
 
-/// A file's experiment, with all that is to be compared.
+/// The experiment in a file, with all the conditions to compare.
 #[derive(Debug, Clone, Serialize)]
 pub struct Study {
     /// What it is called.
     pub name: Slug,
-    /// What it asks.
+    /// The research question.
     pub about: String,
     /// Seed of the dice.
     pub seed: u64,
-    /// How often each condition is run.
+    /// How many times each condition is run.
     pub repeats: u32,
-    /// The settings that are tried, as paths into the file: what differs between conditions.
+    /// The swept settings, as paths into the file. Conditions differ in these.
     pub swept: Vec<String>,
-    /// Every combination of their values; one where there is nothing to try.
+    /// Every combination of the swept values; a single condition if nothing is swept.
     pub conditions: Vec<Condition>,
-    /// What whoever runs it should know: how files were read, and what may not be meant.
+    /// Notes for the user: how files were read, and what may be unintended.
     #[serde(skip)]
     pub notes: Vec<String>,
 }
 
 impl Study {
-    /// Whether something holds under any of the conditions.
+    /// Whether `holds` is true for any condition.
     pub fn any(&self, holds: impl Fn(&Experiment) -> bool) -> bool {
         self.conditions.iter().any(|one| holds(&one.experiment))
     }
 
-    /// A condition in words: `feed.by = time, follows.degree = 4`; empty where nothing is tried.
+    /// A label for a condition, like `feed.by = time, follows.degree = 4`; empty if nothing is swept.
     #[must_use]
     pub fn label_of(&self, condition: usize) -> String {
         let settings = self.swept.iter().zip(&self.conditions[condition].values);
@@ -45,7 +45,7 @@ impl Study {
     }
 }
 
-/// A text as it is, anything else as JSON.
+/// Formats a string as it is, and any other value as JSON.
 pub(crate) fn text_of(value: &Value) -> String {
     value
         .as_str()
@@ -57,140 +57,140 @@ pub(crate) fn text_of(value: &Value) -> String {
 pub struct Condition {
     /// A value for each of [`Study::swept`].
     pub values: Vec<Value>,
-    /// What is run.
+    /// The experiment with these values applied.
     pub experiment: Experiment,
 }
 
 /// One crowd, and what happens to it.
 #[derive(Debug, Clone, Serialize)]
 pub struct Experiment {
-    /// How long it is, in milliseconds.
+    /// The simulated duration, in milliseconds.
     pub length_ms: u64,
     /// How often the spread of posts is measured, in milliseconds.
     pub every_ms: u64,
     /// How many accounts there are.
     pub accounts: u32,
-    /// How far an interest is from that of the group, at most.
+    /// The maximum deviation of an account's interest from its group's.
     pub spread: f64,
-    /// Sorts of people.
+    /// The groups that make up the population.
     pub groups: Vec<PopulationGroup>,
     /// What posts are about.
     pub topics: Vec<String>,
     /// Who follows whom.
     pub follows: GraphPlan,
-    /// The rules of posting and reading at the beginning.
+    /// The initial rules for posting and reading.
     pub feed: Feed,
-    /// Posts that are followed through the crowd, by the time at which they are posted.
+    /// The tracked posts, sorted by posting time.
     pub posts: Vec<TrackedPost>,
-    /// What is done, by its time.
+    /// The interventions, sorted by time.
     pub interventions: Vec<Intervention>,
-    /// Whether it is kept who saw which of the posts that are followed.
+    /// Whether to record who saw which tracked post.
     pub record_exposure: bool,
     /// Thresholds, repeated exposure, opinions.
     pub behaviour: Behaviour,
-    /// For whom a language model decides.
+    /// The accounts that a language model decides for.
     pub thinking: Thinking,
-    /// Accounts that are held for people.
+    /// Accounts reserved for people.
     pub participants: Option<Participants>,
     /// Questionnaires.
     pub surveys: Vec<Survey>,
-    /// Who the accounts are, where a file says so.
+    /// The accounts' profiles, if they come from a file.
     #[serde(skip)]
     pub roster: Option<Roster>,
-    /// The run ends with its first survey: it is made for an interview.
+    /// Ends the run at its first survey. Used for interviews.
     #[serde(skip)]
     pub ends_with_survey: bool,
 }
 
-/// The profiles of a file, and what their groups and topics are in an experiment.
+/// The profiles from a file, with their groups and topics mapped to the experiment's.
 #[derive(Debug, Clone)]
 pub struct Roster {
     /// One for each account.
     pub profiles: Arc<Profiles>,
-    /// Of each group of the file its place in [`Experiment::groups`].
+    /// For each group in the file, its index in [`Experiment::groups`].
     pub groups: Vec<usize>,
-    /// Of each topic of the file its place in [`Experiment::topics`].
+    /// For each topic in the file, its index in [`Experiment::topics`].
     pub topics: Vec<usize>,
 }
 
-/// What must have come about before something is done: all of it.
+/// Conditions that must all hold before an action is taken.
 #[derive(Debug, Clone, Copy, Serialize)]
 pub struct CrowdTrigger {
-    /// The post that is counted, a place in [`Experiment::posts`].
+    /// The post that the counts refer to, as an index into [`Experiment::posts`].
     pub post: Option<usize>,
-    /// At least so many have passed it on.
+    /// At least this many accounts have reposted it.
     pub passed_on: u32,
-    /// At least so many have seen it.
+    /// At least this many accounts have seen it.
     pub reached: u32,
-    /// At least so many like it.
+    /// At least this many accounts have liked it.
     pub likes: u32,
-    /// It has gone at least so many steps.
+    /// Its cascade is at least this deep.
     pub depth: u32,
     /// The mean opinion is above this.
     pub opinion_above: Option<f64>,
     /// The mean opinion is below this.
     pub opinion_below: Option<f64>,
-    /// From then until it is done, in milliseconds.
+    /// The delay between the trigger and the action, in milliseconds.
     pub delay_ms: u64,
 }
 
-/// A sort of people.
+/// A group of similar accounts.
 #[derive(Debug, Clone, Serialize)]
 pub struct PopulationGroup {
     /// What it is called.
     pub name: String,
-    /// How many belong to it, compared with others.
+    /// Its size relative to the other groups.
     pub share: f64,
-    /// How often they post and read, compared with what the feed's rules say.
+    /// How often members post and read, relative to the feed's rates.
     pub activity: f64,
     /// How much each of [`Experiment::topics`] interests them, -1 to 1.
     pub interests: Vec<f64>,
-    /// What a language model is told of members without a persona of their own.
+    /// The persona given to a language model for members who have none of their own.
     pub persona: String,
-    /// Around which opinion they begin.
+    /// The value that members' initial opinions are centred on.
     pub opinion: f64,
-    /// Around which threshold they lie.
+    /// The value that members' thresholds are centred on.
     pub threshold: f64,
 }
 
-/// How the graph is made.
+/// How the follow graph is generated.
 #[derive(Debug, Clone, Serialize)]
 pub struct GraphPlan {
-    /// By which model.
+    /// The graph model.
     pub kind: GraphKind,
-    /// Ties an account, in the mean.
+    /// The mean number of ties per account.
     pub degree: u32,
-    /// The chance that two who are tied follow each other.
+    /// The probability that a tie is a mutual follow.
     pub mutual: f64,
-    /// The chance that a tie leads far away (small world).
+    /// The probability that a tie is rewired to a distant account (small world).
     pub rewire: f64,
-    /// The graph itself, where it comes out of a file.
+    /// The graph itself, if it comes from a file.
     #[serde(skip)]
     pub edges: Option<Arc<EdgeList>>,
-    /// The dice say who gets which place in the graph, so that the order of a file of profiles means nothing.
+    /// Assigns accounts to nodes at random, so that the order of a profiles file has no effect.
     pub shuffled: bool,
 }
 
-/// A post whose way is followed.
+/// A post whose spread is tracked.
 #[derive(Debug, Clone, Serialize)]
 pub struct TrackedPost {
     /// What it is called.
     pub name: String,
     /// When it is posted, in milliseconds; `None` = never.
     pub at_ms: Option<u64>,
-    /// What it waits for from then on.
+    /// A trigger that must also fire, at or after `at_ms`.
     pub when: Option<CrowdTrigger>,
     /// Who posts it.
     pub who: AccountSelection,
-    /// What it is about, a place in [`Experiment::topics`].
+    /// Its topic, as an index into [`Experiment::topics`].
     pub topic: usize,
     /// What it says.
     pub text: String,
-    /// How much more it interests everybody than its topic does.
+    /// Added to everybody's interest in the post's topic.
     pub appeal: f64,
-    /// Which opinion it speaks for, if not for that of its author.
+    /// The opinion it expresses, if different from its author's.
     pub stance: Option<f64>,
-    /// How many others pass it on at once.
+    /// How many other accounts repost it immediately.
     pub seeds: u32,
     /// Whether these are followers of its author.
     pub seeds_follow: bool,
@@ -201,9 +201,9 @@ pub struct TrackedPost {
 /// What a correction does.
 #[derive(Debug, Clone, Copy, Serialize)]
 pub struct Correction {
-    /// The post that it corrects, a place in [`Experiment::posts`].
+    /// The corrected post, as an index into [`Experiment::posts`].
     pub post: usize,
-    /// How often somebody who has seen it takes it to heart.
+    /// The probability that somebody who sees the correction accepts it.
     pub chance: f64,
 }
 
@@ -211,51 +211,51 @@ pub struct Correction {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Pick {
-    /// By the dice.
+    /// At random.
     Random,
-    /// Who has the most followers.
+    /// The accounts with the most followers.
     MostFollowed,
-    /// Who has the fewest, but some.
+    /// The accounts with the fewest followers, excluding those with none.
     LeastFollowed,
-    /// This one.
+    /// A specific account.
     Account(u32),
 }
 
-/// Some accounts.
+/// A rule for selecting accounts.
 #[derive(Debug, Clone, Copy, Serialize)]
 pub struct AccountSelection {
-    /// By which rule.
+    /// How the accounts are picked.
     pub pick: Pick,
-    /// Only of this group.
+    /// Restricts the selection to this group.
     pub group: Option<usize>,
     /// How many.
     pub count: u32,
 }
 
-/// Something that is done at a given time.
+/// An action taken at a given time.
 #[derive(Debug, Clone, Serialize)]
 pub struct Intervention {
     /// What it is called.
     pub name: String,
     /// When, in milliseconds.
     pub at_ms: u64,
-    /// What it waits for from then on.
+    /// A trigger that must also fire, at or after `at_ms`.
     pub when: Option<CrowdTrigger>,
-    /// What.
+    /// The action to take.
     pub act: InterventionAction,
 }
 
-/// What is done. Posts are places in [`Experiment::posts`].
+/// The action of an intervention. Posts are indices into [`Experiment::posts`].
 #[derive(Debug, Clone, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum InterventionAction {
     /// Nobody sees the post any more.
     Hide(usize),
-    /// A repost of this post, or of any, only comes about this often.
+    /// A repost of this post, or of any post, only goes ahead with this probability.
     Slow(Option<usize>, f64),
-    /// Nobody sees what they post and pass on.
+    /// Nobody sees these accounts' posts and reposts.
     Mute(AccountSelection),
-    /// Each gets this many followers more.
+    /// Each gains this many followers.
     Follow(AccountSelection, u32),
     /// Each loses this many followers.
     Unfollow(AccountSelection, u32),
@@ -264,7 +264,7 @@ pub enum InterventionAction {
 }
 
 impl Experiment {
-    /// What an account is called.
+    /// Returns an account's name.
     #[must_use]
     pub fn name_of(&self, account: u32) -> String {
         if let Some(profile) = self.profile(account) {
@@ -292,7 +292,7 @@ impl Experiment {
         (account < self.accounts && self.name_of(account) == name).then_some(account)
     }
 
-    /// What a file says of an account.
+    /// An account's profile, if a file provides one.
     pub(crate) fn profile(&self, account: u32) -> Option<&parlor_import::profiles::AccountProfile> {
         self.roster
             .as_ref()?
@@ -301,7 +301,7 @@ impl Experiment {
             .get(account as usize)
     }
 
-    /// Whether a language model is asked anything.
+    /// Whether the experiment needs a language model.
     #[must_use]
     pub fn asks_model(&self) -> bool {
         let held = self

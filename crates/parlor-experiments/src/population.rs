@@ -1,4 +1,4 @@
-//! Who the accounts are: of which group, and how much each topic interests them.
+//! The population: each account's group and its interest in each topic.
 
 use crate::graph::{Graph, draw_first};
 use crate::plan::{AccountSelection, Experiment, Pick};
@@ -9,17 +9,17 @@ use parlor_model::dice::Roll;
 /// The accounts of one run.
 #[derive(Debug, Clone)]
 pub(super) struct Population {
-    /// Of each account its group.
+    /// Each account's group.
     pub(super) groups: Vec<u16>,
-    /// Of each group who belongs to it.
+    /// Each group's members.
     members: Vec<Vec<u32>>,
-    /// Of each group how much of all that is done its members do, added up.
+    /// The cumulative activity of the groups' members, by group.
     active: Vec<f64>,
-    /// The same of each account, where profiles say how active they are; else empty.
+    /// The cumulative activity by account, if profiles specify activity; otherwise empty.
     active_each: Vec<f64>,
-    /// Of each account who decides for it.
+    /// Who makes each account's decisions.
     pub(super) kinds: Vec<AccountKind>,
-    /// Of each account how much each topic interests it.
+    /// Each account's interest in each topic.
     interests: Vec<f32>,
     topics: usize,
 }
@@ -40,7 +40,7 @@ impl Population {
             let group = named.unwrap_or(drawn);
             members[group].push(account);
             groups.push(u16::try_from(group).unwrap_or(0));
-            // Whoever has said what interests them is given no other tastes by the dice.
+            // Accounts whose profile lists interests get no random variation.
             let has_own = profile.is_some_and(|(_, own)| !own.interests.is_empty());
             let spread = if has_own { 0.0 } else { plan.spread };
             for interest in &plan.groups[group].interests {
@@ -88,7 +88,7 @@ impl Population {
         people
     }
 
-    /// Some of those who fit, in the order of their numbers. By the same dice a larger sample holds a smaller one.
+    /// Samples the accounts that fit, sorted by number. With the same dice, a larger sample contains a smaller one.
     pub(super) fn sample(
         &self,
         who: &AccountSample,
@@ -114,13 +114,13 @@ impl Population {
         }
     }
 
-    /// How many accounts of ordinary activity would do as much as all of these.
+    /// The total activity, measured in accounts of ordinary activity.
     pub(super) fn active(&self) -> f64 {
         let sum = self.active_each.last().or(self.active.last());
         sum.copied().unwrap_or(0.0)
     }
 
-    /// Whoever does something next: the more active somebody is, the likelier.
+    /// Draws the next account to act, weighted by activity.
     pub(super) fn next(&self, roll: &mut Roll) -> u32 {
         let at = roll.unit() * self.active();
         if let Some(last) = self.active_each.len().checked_sub(1) {
@@ -143,15 +143,15 @@ impl Population {
         self.interests.get(place).copied().unwrap_or(0.0).into()
     }
 
-    /// What an account writes about: a topic that it loves twice as often as one that leaves it cold, and
-    /// never one that it can't stand.
+    /// Draws a topic for an account to write about. A topic it loves is twice as likely as a neutral one, and one it
+    /// can't stand is never drawn.
     pub(super) fn topic(&self, account: u32, roll: &mut Roll) -> usize {
         let warmth = (0..self.topics).map(|topic| 1.0 + self.interest(account, topic));
         let whole: f64 = warmth.clone().sum();
         weighted(warmth, whole, roll)
     }
 
-    /// The accounts that a rule picks, as the graph is now, but none of `not`. Among equals the dice decide.
+    /// Selects accounts by a rule from the current graph, excluding `not`. The dice break ties.
     pub(super) fn pick(
         &self,
         who: &AccountSelection,
@@ -184,7 +184,7 @@ impl Population {
     }
 }
 
-/// How active each account is, added up; empty where no profile says so.
+/// The cumulative activity by account; empty if no profile specifies activity.
 fn active_each(plan: &Experiment, groups: &[u16]) -> Vec<f64> {
     let profiles = plan
         .roster
@@ -203,7 +203,7 @@ fn active_each(plan: &Experiment, groups: &[u16]) -> Vec<f64> {
     each.collect()
 }
 
-/// A place, each as likely as its weight is of the whole.
+/// Draws an index with probability weight / `whole`.
 fn weighted(weights: impl Iterator<Item = f64>, whole: f64, roll: &mut Roll) -> usize {
     let mut left = roll.unit() * whole;
     let mut last = 0;

@@ -1,5 +1,5 @@
-//! What a crowd asks of those who decide outside of it, language models and people, and what they answer. How a
-//! question is worded and who is paid for it is up to the [`Respondents`].
+//! The questions that a run puts to language models and people, and their answers. The wording of a question and who
+//! is paid for it are up to the [`Respondents`].
 
 use crate::file::{AccountState, ThinkingPrice};
 use parlor_engine::settings::feed::Reaction;
@@ -18,7 +18,7 @@ pub enum AccountKind {
 }
 
 impl AccountKind {
-    /// As it stands in the results.
+    /// The name used in the results.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -29,27 +29,27 @@ impl AccountKind {
     }
 }
 
-/// Some accounts: those that are named, or else as many as the dice draw.
+/// A sample of accounts: the named ones, or else a random draw.
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct AccountSample {
-    /// These.
+    /// Explicitly named accounts.
     pub named: Vec<u32>,
-    /// Of this group.
+    /// Draw only from this group.
     pub group: Option<usize>,
-    /// So many.
+    /// How many to draw.
     pub count: Option<u32>,
-    /// Without a count: this part of them.
+    /// The fraction to draw if there is no count.
     pub share: f64,
 }
 
 impl AccountSample {
-    /// Whether it is empty in every crowd.
+    /// Whether the sample is empty regardless of the crowd.
     #[must_use]
     pub fn is_nobody(&self) -> bool {
         self.named.is_empty() && self.count.is_none() && self.share <= 0.0
     }
 
-    /// How many are drawn out of so many; a share above 0 is at least one.
+    /// How many to draw out of `among`. A positive share draws at least one.
     #[expect(
         clippy::cast_precision_loss,
         clippy::cast_possible_truncation,
@@ -63,26 +63,26 @@ impl AccountSample {
     }
 }
 
-/// For whom a language model decides, and on what terms.
+/// Which accounts a language model decides for, with its settings and budget.
 #[derive(Debug, Clone, Serialize)]
 pub struct Thinking {
-    /// For whom.
+    /// The accounts that the model decides for.
     pub who: AccountSample,
-    /// The model that the file names.
+    /// The model named in the file.
     pub model: Option<String>,
-    /// How freely it chooses its words.
+    /// The sampling temperature.
     pub temperature: Option<f64>,
     /// Where and when the crowd lives.
     pub setting: String,
-    /// From reading to acting, in simulated milliseconds; also for people.
+    /// The delay from reading to acting, in simulated milliseconds. Also applies to people.
     pub takes_ms: u64,
-    /// What its tokens cost.
+    /// The price of the model's tokens.
     pub price: Option<ThinkingPrice>,
-    /// Most replies.
+    /// Maximum number of model calls.
     pub calls_max: Option<u64>,
-    /// Most tokens.
+    /// Maximum number of tokens.
     pub tokens_max: Option<u64>,
-    /// Most money.
+    /// Maximum total cost.
     pub cost_max: Option<f64>,
 }
 
@@ -102,14 +102,14 @@ impl Default for Thinking {
     }
 }
 
-/// Accounts that are held for people.
+/// Accounts reserved for people.
 #[derive(Debug, Clone, Serialize)]
 pub struct Participants {
-    /// Which.
+    /// The reserved accounts.
     pub who: AccountSample,
-    /// How many places there are.
+    /// The number of participants.
     pub seats: usize,
-    /// How long an answer is waited for, in real milliseconds.
+    /// The timeout for an answer, in wall-clock milliseconds.
     pub wait_ms: u64,
 }
 
@@ -118,13 +118,13 @@ pub struct Participants {
 pub struct Survey {
     /// What it is called.
     pub name: String,
-    /// When it is put, in milliseconds.
+    /// The times at which it is run, in milliseconds.
     pub at_ms: Vec<u64>,
-    /// To whom.
+    /// The accounts that are asked.
     pub who: AccountSample,
-    /// To none who follow the rules.
+    /// Excludes rule-driven accounts.
     pub only_thinking: bool,
-    /// What is asked.
+    /// The questions to ask.
     pub questions: Vec<SurveyQuestion>,
 }
 
@@ -133,28 +133,28 @@ pub struct Survey {
 pub struct SurveyQuestion {
     /// What it is called.
     pub name: String,
-    /// Its words.
+    /// The wording of the question.
     pub text: String,
-    /// What can be answered.
+    /// The form that an answer must take.
     pub form: AnswerForm,
-    /// What is read off the account instead, and of which post.
+    /// The account state to read instead of asking, and the post it refers to.
     pub state: Option<(AccountState, usize)>,
 }
 
-/// What can be answered.
+/// The form that an answer must take.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum AnswerForm {
-    /// Any words.
+    /// Free text.
     Free,
     /// One of these.
     Options(Vec<String>),
-    /// A whole number from one to the other.
+    /// An integer in this inclusive range.
     Scale(i32, i32),
 }
 
 impl AnswerForm {
-    /// An answer as a number: a point of the scale, or which option it is, from 1.
+    /// Converts an answer to a number: the point on the scale, or the option's position, from 1.
     #[must_use]
     pub fn value_of(&self, answer: &str) -> Option<f64> {
         match self {
@@ -168,16 +168,16 @@ impl AnswerForm {
     }
 }
 
-/// Something that is asked for an account.
+/// A question for the model or person that decides for an account.
 #[derive(Debug, Clone)]
 pub struct CrowdQuestion {
-    /// The place of the person who is asked, from 0; `None` = the language model.
+    /// The zero-based seat of the person who is asked, or `None` for the language model.
     pub seat: Option<usize>,
     /// When, in simulated milliseconds.
     pub at_ms: u64,
-    /// Who the account is by then.
+    /// The account's state at that time.
     pub portrait: AccountPortrait,
-    /// What is to be decided.
+    /// The decision to make.
     pub task: CrowdTask,
 }
 
@@ -186,17 +186,17 @@ pub struct CrowdQuestion {
 pub struct AccountPortrait {
     /// What it is called.
     pub name: String,
-    /// What its profile or its group says of it.
+    /// The persona from its profile or its group.
     pub persona: String,
-    /// Its group, where there are several.
+    /// Its group, if there is more than one.
     pub group: Option<String>,
-    /// The topics that it feels most about, each from -1 to 1.
+    /// The topics it feels most strongly about, each from -1 to 1.
     pub interests: Vec<(String, f64)>,
-    /// What it has an opinion on (empty for anything), and the opinion from -1 to 1.
+    /// The topic of its opinion (empty for any topic), and the opinion from -1 to 1.
     pub opinion: Option<(String, f64)>,
-    /// The latest of the posts that are followed which it has seen, and whether it passed each on.
+    /// The latest tracked posts it has seen, and whether it reposted each.
     pub seen: Vec<(ShownPost, bool)>,
-    /// What it wrote last.
+    /// The latest texts it wrote.
     pub wrote: Vec<Arc<str>>,
 }
 
@@ -205,24 +205,24 @@ pub struct AccountPortrait {
 pub struct ShownPost {
     /// Who wrote it.
     pub author: String,
-    /// Who passed it on to the reader.
+    /// The account whose repost brought it to the reader.
     pub via: Option<String>,
-    /// What it is about; may be empty.
+    /// The topic; may be empty.
     pub topic: String,
-    /// What it says. Who follows the rules has no words.
+    /// The text. Posts by rule-driven accounts have none.
     pub text: Option<Arc<str>>,
-    /// Which opinion it speaks for.
+    /// The opinion it expresses.
     pub stance: Option<f64>,
 }
 
-/// What is to be decided.
+/// The decision to make.
 #[derive(Debug, Clone)]
 pub enum CrowdTask {
     /// What to do with these posts.
     Read {
         /// The timeline.
         posts: Vec<ShownPost>,
-        /// What the rules would do with each: for an estimate, never to be shown.
+        /// How the rules would react to each post. Only for estimates; never shown.
         by_rules: Vec<Reaction>,
         /// Whether people follow and unfollow in this crowd.
         may_follow: bool,
@@ -240,16 +240,16 @@ pub enum ReaderDeed {
     Like,
     /// Reply to it.
     Reply,
-    /// Pass it on.
+    /// Repost it.
     Repost,
     /// Follow its author.
     Follow,
-    /// No longer follow its author.
+    /// Unfollow its author.
     Unfollow,
 }
 
 impl ReaderDeed {
-    /// What there is to choose from.
+    /// The actions that a reader can choose from.
     #[must_use]
     pub fn offered(may_follow: bool) -> &'static [Self] {
         let all = &[
@@ -262,7 +262,7 @@ impl ReaderDeed {
         if may_follow { all } else { &all[..3] }
     }
 
-    /// As it stands in prompts and results.
+    /// The name used in prompts and results.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -278,40 +278,40 @@ impl ReaderDeed {
 /// One thing that a reader does.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReaderAction {
-    /// With which of the posts, from 0.
+    /// The zero-based index of the post.
     pub post: usize,
-    /// What.
+    /// The action.
     pub deed: ReaderDeed,
-    /// The words of a reply.
+    /// The text of a reply.
     pub text: String,
 }
 
-/// What was decided.
+/// The answer to a question.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CrowdAnswer {
-    /// What is done with a timeline.
+    /// The reader's actions on a timeline.
     Actions(Vec<ReaderAction>),
-    /// A post, empty for none; or the answer to a question, in its form.
+    /// A post (empty to post nothing), or the answer to a question in the required form.
     Words(String),
-    /// There was a reply, but not one that can be used.
+    /// There was a reply, but it was unusable.
     Unreadable,
     /// A person gave no answer in time.
     Absent,
 }
 
-/// Those outside of a run who answer its questions and hear how far it is.
+/// Answers a run's questions from outside, and is notified of its progress.
 pub trait Respondents {
-    /// An answer for each question, in their order. The questions don't depend on each other's answers. `None`
-    /// stops the run.
+    /// Returns one answer per question, in order, or `None` to stop the run. The questions are independent of each
+    /// other.
     fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>>;
 
-    /// The run has made a measurement. False stops it.
+    /// Called after each measurement. Returning false stops the run.
     fn measured(&self) -> bool {
         true
     }
 }
 
-/// For a crowd that only follows rules: its run stops at the first question.
+/// For a purely rule-driven crowd: stops the run at the first question.
 #[derive(Debug, Clone, Copy)]
 pub struct NoRespondents;
 

@@ -1,9 +1,9 @@
-//! Lengths of time as people write them: `0`, `90s`, `30m`, `1.5h`, `2d`.
+//! Durations as people write them: `0`, `90s`, `30m`, `1.5h`, `2d`.
 
-/// Longest span: the longest experiment.
+/// The maximum duration, which is that of the longest experiment.
 const HOURS_MAX: f64 = 8_760.0;
 
-/// The milliseconds of a span; `None` when it is none.
+/// Parses a duration into milliseconds; `None` if it is invalid.
 #[must_use]
 pub fn millis(text: &str) -> Option<u64> {
     let text = text.trim();

@@ -2,23 +2,23 @@
 
 use std::f64::consts::PI;
 
-/// How often an interval holds the true mean.
+/// The confidence level of the intervals.
 const CONFIDENCE: f64 = 0.95;
 
-/// The mean of some values, and how sure it is.
+/// The mean of some values, with its uncertainty.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct MeanEstimate {
     /// How many values there are.
     pub n: u32,
     /// Their mean.
     pub mean: f64,
-    /// Their standard deviation (with n - 1); one value has none.
+    /// The sample standard deviation (with n - 1); `None` for a single value.
     pub sd: Option<f64>,
-    /// The 95% confidence interval of the mean; one value has none.
+    /// The 95% confidence interval of the mean; `None` for a single value.
     pub interval: Option<(f64, f64)>,
 }
 
-/// Adds up values one by one (Welford's method).
+/// Accumulates mean and variance one value at a time (Welford's method).
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct RunningMean {
     n: u32,
@@ -34,7 +34,7 @@ impl RunningMean {
         self.squares += off * (value - self.mean);
     }
 
-    /// `None` without any value.
+    /// Returns `None` if there are no values.
     pub(crate) fn estimate(&self) -> Option<MeanEstimate> {
         let Self { n, mean, squares } = *self;
         let sd = (n > 1).then(|| (squares / f64::from(n - 1)).sqrt());
@@ -49,14 +49,14 @@ impl RunningMean {
 }
 
 impl MeanEstimate {
-    /// Of these values; `None` without any.
+    /// Estimates the mean of `values`; `None` if there are none.
     pub fn of(values: impl IntoIterator<Item = f64>) -> Option<Self> {
         let mut sum = RunningMean::default();
         values.into_iter().for_each(|value| sum.add(value));
         sum.estimate()
     }
 
-    /// The two-sided p of the t-test that the true mean is 0; `None` where the values don't vary.
+    /// The two-sided p-value of a t-test against a true mean of 0; `None` if the values don't vary.
     #[must_use]
     pub fn p(&self) -> Option<f64> {
         let sd = self.sd.filter(|sd| *sd > 0.0)?;
@@ -64,7 +64,7 @@ impl MeanEstimate {
         Some(beyond(t, self.n - 1))
     }
 
-    /// `12.3 [10.1, 14.5]`, with as many digits as its size is worth.
+    /// Formats as `12.3 [10.1, 14.5]`, with more decimals for smaller values.
     #[must_use]
     pub fn in_words(&self) -> String {
         let size = self
@@ -83,9 +83,9 @@ impl MeanEstimate {
     }
 }
 
-/// The chance that Student's t is farther from 0 than `t`, by the series of Abramowitz and Stegun, "Handbook of
-/// mathematical functions", 26.7.3 and 26.7.4. Its first terms give the chance of being nearer; where that leaves
-/// too few digits, the terms after them give the answer itself.
+/// The two-sided tail probability of Student's t beyond `t`, by the series in Abramowitz and Stegun, "Handbook of
+/// mathematical functions", 26.7.3 and 26.7.4. The leading terms give the complement. If subtracting it leaves too
+/// little precision, the remaining terms are summed to get the tail directly.
 fn beyond(t: f64, freedom: u32) -> f64 {
     let angle = (t / f64::from(freedom).sqrt()).atan();
     let (sin, cos) = angle.sin_cos();
@@ -108,7 +108,7 @@ fn beyond(t: f64, freedom: u32) -> f64 {
     factor * (first + terms.take_while(|term| *term > first * 1e-17).sum::<f64>())
 }
 
-/// The t within which the mean lies with [`CONFIDENCE`], by bisection.
+/// The critical value of t for [`CONFIDENCE`], found by bisection.
 fn critical(freedom: u32) -> f64 {
     let (mut low, mut high) = (1.9, if freedom < 10 { 13.0 } else { 2.3 });
     for _ in 0..50 {

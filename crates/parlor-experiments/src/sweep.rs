@@ -1,4 +1,4 @@
-//! Settings that are tried one after the other, and every combination of them.
+//! Parameter sweeps: the settings to vary, and every combination of their values.
 
 use crate::build::Builder;
 use crate::named_files::NamedFiles;
@@ -9,11 +9,11 @@ use parlor_model::world::check::LocatedFile;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// Most combinations.
+/// Maximum number of combinations.
 const CONDITIONS_MAX: usize = 1_000;
-/// Most runs of all of them together.
+/// Maximum number of runs over all combinations.
 const RUNS_MAX: usize = 100_000;
-/// The tables whose settings can be tried.
+/// The tables whose settings can be swept.
 const TABLES: [&str; 9] = [
     "population",
     "groups",
@@ -28,21 +28,21 @@ const TABLES: [&str; 9] = [
 
 /// One setting and its values.
 pub(super) struct Axis {
-    /// As it is written: `interventions.correction.at`.
+    /// The path as written: `interventions.correction.at`.
     pub(super) path: String,
-    /// As a JSON pointer into the file.
+    /// The path as a JSON pointer into the file.
     pointer: String,
     values: Vec<Value>,
 }
 
-/// What is tried.
+/// The swept settings.
 pub(super) struct Sweep {
     pub(super) axes: Vec<Axis>,
 }
 
 impl Sweep {
-    /// Reads `[sweep]`: each path must lead to a setting, each value be right for it. `None` when something is
-    /// wrong; the form says what.
+    /// Parses `[sweep]`: each path must name a setting, and each value must be valid for it. Returns `None` on
+    /// errors, which are recorded in `form`.
     pub(super) fn read(
         form: &mut LocatedFile<'_>,
         schema: &Value,
@@ -90,7 +90,7 @@ impl Sweep {
         good.then_some(Self { axes })
     }
 
-    /// Every combination, the last setting changing fastest; `None` when one of them can't be run.
+    /// Every combination, with the last setting varying fastest; `None` if any of them is invalid.
     pub(super) fn conditions(
         &self,
         form: &mut LocatedFile<'_>,
@@ -123,7 +123,7 @@ impl Sweep {
                         let message = format!("with {settings}: {}", mistake.message);
                         form.blame("/sweep", message, mistake.help);
                     }
-                    // The others would mostly say the same.
+                    // The remaining combinations would mostly repeat the same errors.
                     return None;
                 }
             }
@@ -132,7 +132,7 @@ impl Sweep {
     }
 }
 
-/// A path as a JSON pointer; entries of lists go by their names.
+/// Converts a path to a JSON pointer. The path identifies list entries by name.
 fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)> {
     let mut parts = path.split('.');
     let table = parts.next().unwrap_or_default();
@@ -164,7 +164,7 @@ fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)>
     Ok(pointer)
 }
 
-/// The file with another value at `pointer`; tables on the way are made where they are missing.
+/// Sets the value at `pointer`, creating any missing tables along the way.
 fn with(mut json: Value, pointer: &str, value: &Value) -> Value {
     put(&mut json, pointer.trim_start_matches('/'), value);
     json

@@ -1,15 +1,15 @@
-//! What there is to read: for each account the latest of whom it follows, and the latest of anybody.
+//! Timelines: for each account the latest posts from those it follows, plus the latest posts overall.
 
 /// How many unread posts somebody's timeline holds; older ones are never seen.
 pub(super) const UNREAD_MAX: usize = 64;
-/// How many of the posts that they have read are known to each account, so that none is shown again.
+/// How many read posts each account remembers, so that they are not shown again.
 pub(super) const READ_MAX: usize = 64;
-/// How many of the latest posts of anybody the recommender chooses from.
+/// How many of the latest posts overall the recommender chooses from.
 pub(super) const LATEST_MAX: usize = UNREAD_MAX;
-/// No post.
+/// Marks an empty slot.
 const NONE: u32 = u32::MAX;
 
-/// For each account the latest numbers that were put there, in the order of their places.
+/// One ring buffer per account, holding the latest numbers written to it, in slot order.
 #[derive(Debug)]
 struct Rings<const SIZE: usize> {
     entries: Vec<[u32; SIZE]>,
@@ -35,7 +35,7 @@ impl<const SIZE: usize> Rings<SIZE> {
     }
 }
 
-/// All timelines. What is put there are acts: a post, or its being passed on.
+/// All timelines. Their entries are acts: posts or reposts.
 #[derive(Debug)]
 pub(super) struct Timelines {
     unread: Rings<UNREAD_MAX>,
@@ -52,7 +52,7 @@ impl Timelines {
         }
     }
 
-    /// An act reaches these accounts, and is among the latest of anybody.
+    /// Adds an act to these accounts' timelines, and to the latest overall.
     pub(super) fn deliver(&mut self, act: u32, to: &[u32]) {
         for account in to {
             self.unread.put(*account as usize, act);
@@ -60,26 +60,26 @@ impl Timelines {
         self.latest.put(0, act);
     }
 
-    /// What waits for an account, each act with its place; the latest come last, but for where the ring begins.
+    /// An account's unread acts with their slots, in slot order: oldest first, except where the ring wraps.
     pub(super) fn unread(&self, account: u32) -> impl Iterator<Item = (u8, u32)> {
         entries(self.unread.of(account as usize))
     }
 
-    /// What is at this place no longer waits for an account.
+    /// Removes the act in this slot from an account's unread ones.
     pub(super) fn forget(&mut self, account: u32, place: u8) {
         self.unread.entries[account as usize][usize::from(place)] = NONE;
     }
 
-    /// The latest acts of anybody.
+    /// The latest acts overall.
     pub(super) fn latest(&self) -> impl Iterator<Item = u32> {
         let ring = self.latest.of(0);
-        // It fills from its beginning, and nothing is taken out.
+        // This ring fills from the start, and nothing is ever removed.
         ring[..ring.partition_point(|act| *act != NONE)]
             .iter()
             .copied()
     }
 
-    /// Fetches an account's rings from memory.
+    /// Prefetches an account's rings into the CPU cache.
     pub(super) fn prefetch(&self, account: u32) {
         let account = account as usize;
         for ring in [self.unread.of(account), self.read.of(account)] {
@@ -94,13 +94,13 @@ impl Timelines {
         read.fold(false, |found, one| found | (*one == post))
     }
 
-    /// An account has read a post.
+    /// Records that an account has read a post.
     pub(super) fn note_read(&mut self, account: u32, post: u32) {
         self.read.put(account as usize, post);
     }
 }
 
-/// A ring without its empty places. These are found without a branch for each, which could not be predicted.
+/// A ring's filled slots. A bit mask avoids an unpredictable branch per slot.
 fn entries(ring: &[u32; UNREAD_MAX]) -> impl Iterator<Item = (u8, u32)> {
     let mut filled = ring
         .iter()

@@ -32,17 +32,17 @@ use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Who asks, as far as it decides what they may see and do.
+/// The caller of a request, as far as it matters for what they may see and do.
 #[derive(Debug, Clone)]
 pub(crate) struct Viewer {
     who: Identity,
-    /// Why they may not operate the server, unless they may; without a reason where nobody looked.
+    /// `Ok` if they may operate the server, else the reason why not; `Err(None)` if this wasn't checked.
     operates: Result<(), Option<Problem>>,
 }
 
 #[derive(Debug, Clone)]
 enum Identity {
-    /// Nobody has signed in; with what is wrong with what the request shows, if it shows anything.
+    /// Not signed in. Holds the error if the request presented invalid credentials.
     Nobody(Option<Problem>),
     Person {
         person: Person,
@@ -53,7 +53,7 @@ enum Identity {
 }
 
 impl From<Person> for Viewer {
-    /// A person with what is theirs, whatever else they may do.
+    /// A person with access to their own data only, whatever other rights they have.
     fn from(person: Person) -> Self {
         let is_admin = false;
         Self::plain(Identity::Person { person, is_admin })
@@ -61,7 +61,7 @@ impl From<Person> for Viewer {
 }
 
 impl From<Option<KeyRecord>> for Viewer {
-    /// A program that shows this key, or none.
+    /// A program with this key, or an anonymous caller.
     fn from(key: Option<KeyRecord>) -> Self {
         Self::plain(key.map_or(Identity::Nobody(None), Identity::Key))
     }
@@ -74,7 +74,7 @@ impl Identity {
             Ok(None) => return Self::Nobody(None),
             Err(problem) => return Self::Nobody(Some(problem)),
         };
-        // As their account says now: a token may be older.
+        // Use the account's current role: the token may be out of date.
         match store.account(person.account).await {
             Ok(Some(account)) => Self::Person {
                 person,
@@ -91,7 +91,7 @@ impl Identity {
 }
 
 impl Viewer {
-    /// Who sent a request with this head.
+    /// Identifies the caller from the request's head.
     pub(crate) async fn of(
         parts: &mut Parts,
         auth: &Auth,
@@ -107,7 +107,7 @@ impl Viewer {
         }
     }
 
-    /// Who shows this access token, with what is theirs.
+    /// The holder of this access token, with access to their own data only.
     pub(crate) async fn with_token(token: &str, auth: &Auth) -> Self {
         match auth.person(token).await {
             Ok(person) => person.into(),
@@ -122,7 +122,7 @@ impl Viewer {
         }
     }
 
-    /// The account of somebody who has signed in.
+    /// The caller's account, if they are signed in.
     pub(crate) fn account(&self) -> Option<Uuid> {
         match &self.who {
             Identity::Person { person, .. } => Some(person.account.0),
@@ -130,7 +130,7 @@ impl Viewer {
         }
     }
 
-    /// The signing in by which somebody asks.
+    /// The id of the sign-in that the request belongs to.
     pub(crate) fn sign_in(&self) -> Option<Uuid> {
         match &self.who {
             Identity::Person { person, .. } => Some(person.sign_in),
@@ -138,17 +138,17 @@ impl Viewer {
         }
     }
 
-    /// True for an administrator, as their account says now.
+    /// True if the caller's account is currently an administrator.
     pub(crate) fn is_admin(&self) -> bool {
         self.who.is_admin()
     }
 
-    /// True for a program that has shown an API key.
+    /// True for a program that presented an API key.
     pub(crate) fn has_key(&self) -> bool {
         matches!(self.who, Identity::Key(_))
     }
 
-    /// Who it is, for the log: of a person the id of their account, never what they sign in with.
+    /// A name for the log. For a person this is the account id, never the login name.
     pub(crate) fn name(&self) -> String {
         match &self.who {
             Identity::Person { person, .. } => person.account.to_string(),
@@ -160,40 +160,40 @@ impl Viewer {
         }
     }
 
-    /// Whether they may operate the server: what concerns everybody, as pausing a world.
+    /// Checks that they may operate the server: do things that affect everybody, such as pausing a world.
     ///
     /// # Errors
-    /// Why not, and what would let them.
+    /// Returns the reason, and how to get access.
     pub(crate) fn operate(&self) -> Result<(), Problem> {
         let why = |problem: Option<Problem>| problem.unwrap_or_else(operator::not_operator);
         self.operates.clone().map_err(why)
     }
 
-    /// True where they made this character.
+    /// True if they created this character.
     pub(crate) fn owns(&self, character: &Character) -> bool {
         character.owner.is_some() && character.owner == self.account()
     }
 
-    /// True where they may see this character and talk with them, once they know the id.
+    /// True if they may see and talk with this character, given its id.
     pub(crate) fn may_see(&self, character: &Character) -> bool {
         character.is_for(self.account())
     }
 
-    /// True where they find this character in lists.
+    /// True if this character appears in their lists.
     pub(crate) fn may_list(&self, character: &Character) -> bool {
         character.is_public() || self.owns(character)
     }
 
-    /// True where they may read who the character is: of somebody's own it is the system prompt.
+    /// True if they may read the character's persona. For a user's own character, that is the system prompt.
     pub(crate) fn may_read_persona(&self, world: &World, character: &Character) -> bool {
         self.owns(character) || (character.owner.is_none() && world.access == Access::Open)
     }
 
-    /// Whether an operator may take this character out of a world's catalogue: what somebody made for themselves only
-    /// an administrator may.
+    /// Checks that an operator may remove this character from a world's catalogue. Only an administrator may remove
+    /// a character that a user owns.
     ///
     /// # Errors
-    /// Why not. Whom they don't find is as somebody who is not there.
+    /// Returns the reason. A character that the caller can't list is reported as unknown.
     pub(crate) fn may_remove(&self, world: &World, kept: &CatalogueListing) -> Result<(), Problem> {
         if kept.owner.is_none() || self.is_admin() {
             return Ok(());
@@ -213,14 +213,14 @@ impl Viewer {
         ))
     }
 
-    /// Whom they find in a world, in the order of the cast.
+    /// The characters they can list in a world, in cast order.
     pub(crate) fn cast<'a>(&'a self, world: &'a World) -> impl Iterator<Item = &'a Arc<Character>> {
         let cast = world.cast.iter();
         cast.filter(|character| self.may_list(character))
     }
 
-    /// The character with this id or slug, one of their own before any other. Whoever is in no list is found by the id, which only those know who
-    /// were told it; a slug can be guessed.
+    /// Finds a character by id or slug, preferring the caller's own. An unlisted character can only be found by id:
+    /// an id has to be shared, whereas a slug can be guessed.
     pub(crate) fn find<'a>(&self, world: &'a World, text: &str) -> Option<&'a Arc<Character>> {
         if let Ok(id) = text.parse::<Uuid>() {
             let found = world.character_of_id(id);
@@ -230,7 +230,7 @@ impl Viewer {
         found.filter(|character| self.may_list(character))
     }
 
-    /// The same, also by the display name.
+    /// Like `find`, but also matches the display name.
     pub(crate) fn find_named<'a>(
         &self,
         world: &'a World,
@@ -243,7 +243,7 @@ impl Viewer {
         self.find(world, text).or_else(named)
     }
 
-    /// True where they may enter a world, and see what happens in it.
+    /// True if they may enter a world and see what happens in it.
     pub(crate) fn may_enter(&self, world: &World) -> bool {
         world.access == Access::Open
             || match &self.who {
@@ -253,20 +253,20 @@ impl Viewer {
             }
     }
 
-    /// True where they may ask a world's characters for a line: whoever has signed in may where people talk.
+    /// True if they may ask a world's characters for a line. In a chat world, anybody signed in may.
     pub(crate) fn may_talk_in(&self, world: &World) -> bool {
         self.may_enter(world) || (self.account().is_some() && world.has_chat())
     }
 
-    /// True where they may look at a world's characters one by one: guests and strangers only where it is open or
-    /// allows guests.
+    /// True if they may view a world's characters individually. Guests and anonymous callers may only if the world
+    /// is open or allows guests.
     pub(crate) fn may_meet_cast(&self, world: &World) -> bool {
         let has_account =
             matches!(&self.who, Identity::Person { person, .. } if !person.username.is_guest());
         has_account || world.visiting.guests || self.may_enter(world)
     }
 
-    /// What is wrong with the token that they show, if they show one that is not good.
+    /// The error for the token they presented, if it is invalid.
     pub(crate) fn bad_token(&self) -> Option<&Problem> {
         match &self.who {
             Identity::Nobody(problem) => problem.as_ref(),
@@ -274,7 +274,7 @@ impl Viewer {
         }
     }
 
-    /// Why they may not enter a world.
+    /// The error that explains why they may not enter a world.
     pub(crate) fn kept_out(&self, world: &World) -> Problem {
         let name = &world.name;
         match &self.who {

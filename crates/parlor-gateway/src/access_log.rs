@@ -1,5 +1,5 @@
-//! What the log says of people who connect: who is refused and why, who sits down and leaves. A line holds no
-//! token and no login name, also not one that was only tried.
+//! The access log: who is refused and why, and who joins and leaves. Log lines never contain a token or a login
+//! name, not even one from a failed attempt.
 
 use crate::problem::Problem;
 use axum::http::StatusCode;
@@ -7,11 +7,11 @@ use axum::response::Response;
 use parlor_ports::log_quota::{LogQuota, Permit};
 use tracing::{Level, enabled, info};
 
-/// Guessing comes in floods, too.
+/// Rate-limits this log, because guessing attacks come in floods too.
 static QUOTA: LogQuota = LogQuota::new();
 
-/// A request was answered: tells where a token or a sign-in was refused. Who shows none at all is only told how to sign
-/// in.
+/// Logs a response if it refused a token or a sign-in. Requests without any credentials are not logged; they are
+/// just told how to sign in.
 pub(crate) fn answered(route: &str, response: &Response) {
     let status = response.status();
     let refuses = matches!(
@@ -29,7 +29,7 @@ pub(crate) fn answered(route: &str, response: &Response) {
     }
 }
 
-/// A token or a sign-in was refused.
+/// Logs a refused token or sign-in.
 pub(crate) fn refused(route: &str, problem: &Problem) {
     if may_log() {
         let (status, code) = (problem.status().as_u16(), problem.code());
@@ -44,14 +44,14 @@ pub(crate) fn refused(route: &str, problem: &Problem) {
     }
 }
 
-/// A connection is closed by the server.
+/// Logs that the server closed a connection.
 pub(crate) fn closed(code: u16, why: &str) {
     if may_log() {
         info!(code, why, "a connection is closed");
     }
 }
 
-/// Whether one more line may be logged about people who come and go.
+/// Whether the quota allows another access log line.
 pub(crate) fn may_log() -> bool {
     if !enabled!(Level::INFO) {
         return false;

@@ -44,7 +44,7 @@ pub struct Gateway {
 }
 
 impl Gateway {
-    /// A gateway that asks these ports. Does no I/O.
+    /// Builds a gateway on these ports. Does no I/O.
     #[must_use]
     pub fn new(options: GatewayOptions) -> Self {
         let options = Arc::new(options);
@@ -66,7 +66,7 @@ impl Gateway {
         let watch = me::watch_router(app.clone());
         let page = options.web.then(|| app.clone());
         let router = Router::from(api().with_state(app).merge(health::router(vitals)));
-        // One for all worlds.
+        // The prefix is the same for all worlds.
         let prefix = worlds.first().map(|world| world.routing.prefix.clone());
         let prefix = prefix.unwrap_or_default();
         let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());
@@ -100,14 +100,14 @@ impl Gateway {
         }
     }
 
-    /// What `/openapi.json` says.
+    /// The document served at `/openapi.json`.
     #[must_use]
     pub fn document(&self) -> &OpenApi {
         &self.document
     }
 
-    /// The router. Spawns the tasks behind the live events and the clearing away of guests, which end with the options' shutdown;
-    /// so it must be called in a Tokio runtime.
+    /// Returns the router, and spawns the tasks for live events and guest cleanup, which stop with the options'
+    /// shutdown. Must be called in a Tokio runtime.
     pub fn router(self) -> Router {
         tokio::spawn(self.live.tail(self.options.shutdown.clone()));
         let forgetting =
@@ -122,8 +122,8 @@ impl Gateway {
     }
 }
 
-/// The router of the role `characters`: looks after the characters that people talk with, and nothing
-/// else of what a gateway does.
+/// The router of the `characters` role: serves the characters that people chat with, and none of the gateway's other
+/// routes.
 pub fn characters_router(options: GatewayOptions) -> Router {
     let options = Arc::new(options);
     let guard = HostGuard::new(&options.allowed_hosts, HashSet::new());
@@ -142,7 +142,7 @@ fn vitals(role: &str, options: &GatewayOptions) -> Vitals {
     }
 }
 
-/// The characters that people talk with: here, or in the role that looks after them.
+/// Routes for chat characters: served here, or proxied to the `characters` role.
 fn characters(app: &AppState) -> Router {
     match &app.options.upstreams.characters {
         Some(forward) => forward.clone().router(&chat::characters::PATHS),
@@ -150,7 +150,7 @@ fn characters(app: &AppState) -> Router {
     }
 }
 
-/// Where people come in who talk with characters, if they do here.
+/// The chat routes: served here, proxied, or refused.
 fn chat_endpoint(app: &AppState) -> Router {
     let options = &app.options;
     let Some(chat) = options.chat.as_ref().filter(|_| options.chat_endpoint) else {
@@ -172,7 +172,7 @@ fn chat_endpoint(app: &AppState) -> Router {
     })
 }
 
-/// Where people talk: over a WebSocket, and over HTTP.
+/// The chat routes, over WebSocket and HTTP.
 pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
     Router::from(talk::router().with_state(chat.clone())).merge(endpoint::router(chat))
 }
@@ -240,7 +240,7 @@ fn api() -> OpenApiRouter<AppState> {
         .merge(team::router())
 }
 
-/// What answers where no route does: the aliases of the worlds, and the web page if it is shown.
+/// The fallback for unmatched routes: the worlds' aliases, and the web page if it is enabled.
 fn beneath(triggers: Aliases, page: Option<AppState>) -> Router {
     let router = Router::new()
         .fallback(alias_or_nothing)
@@ -251,7 +251,7 @@ fn beneath(triggers: Aliases, page: Option<AppState>) -> Router {
     }
 }
 
-/// Puts around a router what every request passes; the last layer is the outermost.
+/// Wraps a router in the middleware that every request passes through; the last layer is the outermost.
 pub(crate) fn layered(router: Router, guarded: HostGuard, limits: RequestLimits) -> Router {
     router
         .layer(CatchPanicLayer::custom(PanicHandler))

@@ -1,4 +1,5 @@
-//! The API's documents, and Swagger UI at `/docs/`, which shows them. All is in the binary: nothing needs the network.
+//! The API documents, and Swagger UI at `/docs/` to view them. Everything is embedded in the binary, so nothing
+//! needs the network.
 
 use axum::Router;
 use axum::extract::Path;
@@ -14,10 +15,10 @@ use utoipa_swagger_ui_vendored::SWAGGER_UI_VENDORED;
 use zip::ZipArchive;
 use zip::result::ZipResult;
 
-/// What programs agree on that bring bots of their own.
+/// The AsyncAPI contract for programs that run their own bots.
 const ASYNC_API: &str = include_str!("../asyncapi.json");
 
-/// Takes the place of Swagger UI's own, which shows a pet shop.
+/// Replaces Swagger UI's default initializer, which shows the pet store demo.
 const INITIALIZER: &str = r##"window.onload = () => {
   window.ui = SwaggerUIBundle({
     url: "/openapi.json",
@@ -32,11 +33,11 @@ const INITIALIZER: &str = r##"window.onload = () => {
 };
 "##;
 
-/// Swagger UI's files by name, unpacked when the first is asked for.
+/// Swagger UI's files by name, unpacked on first use.
 static FILES: LazyLock<HashMap<String, Bytes>> =
     LazyLock::new(|| unpack().expect("the archive is part of the program, and a test opens it"));
 
-/// `prefix` is what the names of this server begin with on the bus.
+/// `prefix` is the prefix of this server's names on the bus.
 pub(crate) fn router(document: &OpenApi, prefix: &str) -> Router {
     let document = serde_json::to_vec_pretty(document).expect("a document has only string keys");
     Router::new()
@@ -54,7 +55,7 @@ fn json(document: Bytes) -> MethodRouter {
     get(move || async { ([(header::CONTENT_TYPE, "application/json")], document) })
 }
 
-/// The contract of bots of one's own, with the names that worlds have on this bus.
+/// The contract for external bots, with the names that worlds have on this bus.
 fn contract(prefix: &str) -> String {
     let names = ["`chatter-exchange`", "`chatter.NAME`", "`{world}.reply.`"];
     names.iter().fold(ASYNC_API.to_owned(), |text, name| {
@@ -76,7 +77,7 @@ fn file(name: &str) -> Response {
     ([(header::CONTENT_TYPE, kind)], bytes.clone()).into_response()
 }
 
-/// The archive holds all of Swagger UI's sources; what is built of them is in `swagger-ui-VERSION/dist`.
+/// The archive holds all of Swagger UI's sources; the built files are in `swagger-ui-VERSION/dist`.
 fn unpack() -> ZipResult<HashMap<String, Bytes>> {
     let mut archive = ZipArchive::new(Cursor::new(SWAGGER_UI_VENDORED))?;
     let mut files = HashMap::new();

@@ -1,4 +1,4 @@
-//! Extractors that answer with a [`Problem`], and that refuse fields nobody knows.
+//! Extractors that reject with a [`Problem`], and that refuse unknown fields.
 
 use crate::limits::RequestLimits;
 use crate::problem::Problem;
@@ -58,7 +58,7 @@ pub(crate) fn is_json(headers: &HeaderMap) -> bool {
         || (essence.starts_with("application/") && essence.ends_with("+json"))
 }
 
-/// The body, if it is not too large.
+/// Reads the body, failing if it is too large.
 pub(crate) async fn read_body(request: Request, limits: RequestLimits) -> Result<Vec<u8>, Problem> {
     let mut stream = request.into_body().into_data_stream();
     let mut bytes = Vec::new();

@@ -3,5 +3,5 @@
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Where new random ids come from, for requests without an `Idempotency-Key`.
+/// The source of new random ids, for requests without an `Idempotency-Key`.
 pub type Ids = Arc<dyn Fn() -> Uuid + Send + Sync>;

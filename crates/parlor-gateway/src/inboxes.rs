@@ -6,7 +6,7 @@ use parlor_model::{Character, Slug, World};
 use std::collections::HashMap;
 use std::sync::Arc;
 
-/// An inbox, by its names.
+/// Identifies an inbox.
 #[derive(Debug, Clone)]
 pub(crate) struct InboxAddress {
     pub(crate) name: String,
@@ -17,7 +17,7 @@ pub(crate) struct InboxAddress {
 }
 
 impl InboxAddress {
-    /// True where somebody may find it, who may enter these worlds.
+    /// True if the viewer, who may enter the `entered` worlds, may see this inbox.
     pub(crate) fn is_for(&self, viewer: &Viewer, entered: &[Slug]) -> bool {
         let character = self.character.as_ref();
         entered.contains(&self.world)
@@ -25,7 +25,7 @@ impl InboxAddress {
     }
 }
 
-/// The inboxes of these worlds, one world after the other.
+/// The inboxes of these worlds, grouped by world.
 pub(crate) fn places(worlds: &[Arc<World>]) -> Vec<InboxAddress> {
     worlds.iter().flat_map(|world| places_of(world)).collect()
 }
@@ -34,9 +34,9 @@ fn places_of(world: &World) -> Vec<InboxAddress> {
     let mut places: Vec<InboxAddress> = Vec::with_capacity(world.cast.len());
     let mut known = HashMap::new();
     let own = |character: &&Arc<Character>| match world.routing.inbox {
-        // Where places have the inboxes, those of the cast are theirs.
+        // If inboxes belong to places, a character with a home uses that place's inbox.
         InboxKind::Place => world.home_of(character).is_none(),
-        // Those of conversations are listed as they are now.
+        // Conversation inboxes are listed separately, from the current state.
         InboxKind::Conversation => character.inbox.is_some(),
         InboxKind::Character | InboxKind::Shared => true,
     };

@@ -1,5 +1,5 @@
-//! What the API shows: the JSON of answers and of live events, with its schema. Conversations and
-//! messages have the same JSON as in the model (a test holds the two together).
+//! The JSON types of responses and live events, with their schemas. Conversations and messages have the same JSON as
+//! in the model (a test keeps the two in sync).
 
 use crate::access::Viewer;
 use chrono::{DateTime, Utc};
@@ -25,7 +25,7 @@ pub struct List<T> {
 }
 
 impl<T> List<T> {
-    /// All there is.
+    /// A complete list, with no next page.
     #[must_use]
     pub fn whole(items: Vec<T>) -> Self {
         Self {
@@ -34,7 +34,7 @@ impl<T> List<T> {
         }
     }
 
-    /// The shape of a page.
+    /// Converts a page of items.
     #[must_use]
     pub fn of<U: Into<T>>(page: Page<U>) -> Self {
         Self {
@@ -230,7 +230,7 @@ pub enum Stage {
 }
 
 impl Stage {
-    /// The one that the world's file names, or else the one that fits its mechanics.
+    /// The stage named in the world's file, or else the one that fits its mechanics.
     fn of(world: &model::World) -> Self {
         use model::world::WorldStage;
         let has = |mechanic| world.mechanics.contains_key(mechanic);
@@ -373,7 +373,7 @@ pub struct Started {
 }
 
 impl Started {
-    /// The shape of a start.
+    /// Converts the director's result.
     #[must_use]
     pub fn of(started: parlor_ports::director::StartResult) -> Self {
         Self {
@@ -639,8 +639,7 @@ pub(crate) struct Stats {
 }
 
 impl World {
-    /// The shape of a world, as somebody may see it, that is `paused` or not, goes at this `pace`, and
-    /// speaks through this language model.
+    /// A world as `viewer` may see it, with its current paused state, `pace` and language model.
     pub(crate) fn seen_by(
         viewer: &Viewer,
         world: &model::World,
@@ -683,7 +682,7 @@ impl World {
 }
 
 impl Character {
-    /// The shape of a character as somebody may see it; `present` where a living role acts for it.
+    /// A character as `viewer` may see it. `present` is true if a live role acts for it.
     pub(crate) fn seen_by(
         viewer: &Viewer,
         world: &model::World,
@@ -691,7 +690,7 @@ impl Character {
         present: bool,
     ) -> Self {
         let may_read = viewer.may_read_persona(world, character);
-        // Whoever chooses a companion reads it.
+        // People read a companion's persona when they choose one.
         let is_kind =
             world.mechanics.contains_key("group") && character.origin == model::Origin::World;
         let about = [
@@ -722,7 +721,7 @@ impl Character {
     }
 }
 
-/// Display names as they are told.
+/// Converts display names to strings.
 pub(crate) fn strings(names: Vec<Name>) -> Vec<String> {
     names.into_iter().map(Into::into).collect()
 }

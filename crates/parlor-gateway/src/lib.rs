@@ -1,23 +1,23 @@
 //! HTTP: the API, live events, OpenAPI and the small listener of a role.
 //!
-//! A request passes `middleware`, from the outside in: `observe` (metrics, every error a problem), `guard`
-//! (who may ask at all), a deadline, `drain_body` (nobody is cut off while they send), a net for panics, then
-//! its handler in `api`. A handler takes what `extract` has checked, asks a port, and gives a
-//! [`json`] or a [`Problem`].
+//! A request passes through `middleware`, from the outside in: `observe` (records metrics, turns every error into a
+//! problem), `guard` (checks host and origin), a deadline, `drain_body` (so that no client is cut off while
+//! sending), a panic catcher, then its handler in `api`. A handler receives what `extract` has validated, calls a
+//! port, and returns a [`json`] type or a [`Problem`].
 //!
-//! Live events take another way: `live` reads the store's log of changes once, writes each change
-//! as a frame once, and hands the same bytes to every reader.
+//! Live events take another path: `live` reads the store's log of changes once, renders each change as a frame once,
+//! and sends the same bytes to every reader.
 //!
 //! # Adding a route
-//! 1. A handler in the module of `api` that has its subject, with `#[utoipa::path]`; a new
-//!    JSON type goes beside it, or to [`json`] where several features share it.
-//! 2. One line in that module's `router()`.
-//! 3. Who may see and do what, `access` says; a rule in `tests/blackbox/access/rules.rs`.
-//! 4. A test. The walk over all documented operations finds the route by itself and holds its
-//!    answers against the schemas.
+//! 1. Add a handler with `#[utoipa::path]` to the `api` module for its subject. A new JSON type goes beside it,
+//!    or in [`json`] if several features share it.
+//! 2. Add one line to that module's `router()`.
+//! 3. Ask `access` who may see and do what, and add a rule to `tests/blackbox/access/rules.rs`.
+//! 4. Add a test. The walk over all documented operations finds the route automatically and checks its
+//!    responses against the schemas.
 //!
-//! What to notice: a caller's mistake is always a [`Problem`] with a stable code, never a 500; a
-//! request only ever waits for a port with a deadline; nothing here knows an adapter.
+//! Invariants: a caller's mistake is always a [`Problem`] with a stable code, never a 500; a request never waits for
+//! a port without a deadline; nothing here knows about adapters.
 
 mod access;
 mod access_log;

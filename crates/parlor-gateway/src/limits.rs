@@ -3,7 +3,7 @@
 use parlor_ports::person_usage::PersonLimits;
 use std::time::Duration;
 
-/// Bounds on what callers may ask.
+/// Limits on requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RequestLimits {
     /// Largest request body, in bytes.
@@ -12,15 +12,15 @@ pub struct RequestLimits {
     pub text_bytes_max: usize,
     /// Longest topic, in bytes.
     pub topic_bytes_max: usize,
-    /// Live-event readers at the same time.
+    /// Maximum number of concurrent live-event readers.
     pub live_readers_max: usize,
-    /// Silence after which a live-event stream says that it is still there.
+    /// How long a live-event stream may be silent before it sends a keep-alive.
     pub live_keep_alive: Duration,
-    /// Longest time until a request is answered (a live-event stream: until it begins).
+    /// The deadline for a response (for a live-event stream, for its start).
     pub request_time_max: Duration,
-    /// Connections of people who talk with characters.
+    /// Limits on chat connections.
     pub chat: ChatLimits,
-    /// What one person may spend on language models in a day. Here it is only shown.
+    /// One person's daily budget for language models. The gateway only displays it.
     pub person: PersonLimits,
 }
 
@@ -39,16 +39,16 @@ impl Default for RequestLimits {
     }
 }
 
-/// Bounds on connections.
+/// Limits on connections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChatLimits {
-    /// How often a connection is asked whether it is still there.
+    /// How often a connection is pinged.
     pub ping_every: Duration,
-    /// A connection that has been silent for longer is gone.
+    /// A connection that is silent for longer than this is considered dead.
     pub silence_max: Duration,
-    /// A person who has said nothing for longer is shown out.
+    /// A person who says nothing for longer than this is disconnected.
     pub idle_max: Duration,
-    /// Longest time that a frame takes to be sent.
+    /// The timeout for sending a frame.
     pub send_time_max: Duration,
 }
 

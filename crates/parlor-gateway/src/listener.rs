@@ -1,5 +1,5 @@
-//! The small listener that every role has: health, readiness, metrics, and for a character the
-//! aliases of its world, by which it starts a conversation itself.
+//! The small listener that every role has: health, readiness and metrics. A character's listener also serves its
+//! world's aliases, which start a conversation with that character speaking first.
 
 use crate::api::accounts::sign_in;
 use crate::api::compat::{Aliases, alias_or_nothing};
@@ -19,14 +19,14 @@ use prometheus_client::registry::Registry;
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// What the listener of a role is given.
+/// The options for a role's listener.
 #[derive(Clone)]
 pub struct RoleListener {
     /// Name of the role (`character`, `relay`), shown by `/health`.
     pub role: String,
-    /// Asked whether it is there.
+    /// Pinged for readiness.
     pub store: Arc<dyn Store>,
-    /// Asked whether it is there.
+    /// Pinged for readiness.
     pub bus: Arc<dyn Bus>,
     /// What `/metrics` shows.
     pub metrics: Arc<Registry>,
@@ -36,18 +36,18 @@ pub struct RoleListener {
     pub trigger: Option<RoleTrigger>,
     /// For the role `auth`: signs people in.
     pub sign_in: Option<AuthService>,
-    /// For `chat-ws`: where people come in.
+    /// For `chat-ws`: the endpoint that people connect to.
     pub chat_endpoint: Option<ChatEndpoint>,
 }
 
-/// What the aliases on a character's listener start: a conversation that it begins.
+/// The target of the aliases on a character's listener: a conversation that this character opens.
 #[derive(Clone)]
 pub struct RoleTrigger {
-    /// Its world, whose aliases are answered.
+    /// The character's world, whose aliases are served.
     pub world: Arc<World>,
-    /// Who begins.
+    /// The first speaker.
     pub from: Slug,
-    /// Carries it out.
+    /// Starts the conversation.
     pub director: Arc<dyn Director>,
     /// Random ids.
     pub ids: Ids,

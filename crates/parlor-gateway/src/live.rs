@@ -1,10 +1,10 @@
-//! Live events: the log of changes, read once and handed to every reader.
+//! Live events: the log of changes, read once and fanned out to every reader.
 //!
-//! One task ([`LiveView::tail`]) reads the log while anybody listens: at once after a commit of this
-//! process, every [`POLL`] for those of others. It writes each change as a frame of the event
-//! stream once; readers get the same bytes. A reader that is new, or too slow for the ring, reads
-//! the store from its own cursor until it has caught up, so it waits for nobody and nobody waits for
-//! it. Each batch says where it begins, by which a reader sees that it has missed something.
+//! One task ([`LiveView::tail`]) reads the log while anybody is listening: immediately after a commit in this
+//! process, and every [`POLL`] for other processes' commits. It renders each change as an event stream frame once,
+//! and all readers get the same bytes. A reader that is new, or too slow for the ring buffer, reads the store from
+//! its own cursor until it has caught up, so it neither waits for nor blocks anybody else. Each batch records where
+//! it starts, so a reader can detect that it missed something.
 
 mod frame;
 mod reader;
@@ -28,14 +28,14 @@ use std::time::Duration;
 use tokio::sync::{broadcast, watch};
 use tokio_util::sync::CancellationToken;
 
-/// Changes read at once, and thus in a batch.
+/// Maximum number of changes per read, and thus per batch.
 const BATCH_MAX: u32 = 256;
 /// Batches that the ring holds for readers that are behind.
 const RING_BATCHES: usize = 64;
-/// How often the log is asked for the commits of other processes.
+/// How often the log is polled for other processes' commits.
 const POLL: Duration = Duration::from_millis(100);
-/// Pause after a batch. It delays no lone change, and keeps the number of wake-ups (batches times
-/// readers) low when much is going on.
+/// The pause after a batch. It doesn't delay an isolated change, and keeps the number of wake-ups (batches times
+/// readers) low under load.
 const GATHER: Duration = Duration::from_millis(5);
 /// Pause after a failure of the store; doubles up to [`RETRY_MAX`].
 const RETRY_MIN: Duration = Duration::from_millis(100);
@@ -72,7 +72,7 @@ impl LiveView {
         }))
     }
 
-    /// Hands on what happens, until `shutdown`. Rests while nobody listens.
+    /// Broadcasts changes until `shutdown`. Idle while nobody is listening.
     pub(crate) async fn tail(self, shutdown: CancellationToken) {
         let work = async {
             let mut readers = self.0.readers.subscribe();
@@ -83,7 +83,7 @@ impl LiveView {
         shutdown.run_until_cancelled(work).await;
     }
 
-    /// Hands on what happens from now on, until nobody listens.
+    /// Broadcasts changes from now on, until nobody is listening.
     async fn follow(&self) {
         let store = &self.0.store;
         let mut commits = store.commits();
@@ -110,17 +110,17 @@ impl LiveView {
                 }
             }
             if let Ok(Err(_)) = tokio::time::timeout(POLL, commits.changed()).await {
-                // The store tells of no more commits: it is being closed.
+                // The store's commit channel has closed: it is shutting down.
                 tokio::time::sleep(POLL).await;
             }
         }
     }
 
-    /// Reads and hands on one batch; gives where it ended and how many changes it held.
+    /// Reads and broadcasts one batch; returns its end cursor and the number of changes.
     async fn step(&self, at: Option<Cursor>) -> Result<(Cursor, usize), PortError> {
         let Some(at) = at else {
             let now = self.0.store.latest_change().await?;
-            // Readers that came before and stand before this place now know that they must read.
+            // Tells readers whose cursor is before this point that they must catch up from the store.
             self.send(FrameBatch::empty(now));
             return Ok((now, 0));
         };
@@ -136,7 +136,7 @@ impl LiveView {
     }
 
     fn send(&self, batch: FrameBatch) {
-        // It fails when nobody listens any more, which is all right.
+        // Sending fails if nobody is listening any more, which is fine.
         let _ = self.0.batches.send(Arc::new(batch));
     }
 
@@ -145,7 +145,7 @@ impl LiveView {
         *self.0.readers.borrow()
     }
 
-    /// A reader of what happens after `after` (by default: from now on) and is of `interest`.
+    /// Creates a reader for the changes after `after` (by default, from now on) that match `interest`.
     pub(crate) async fn join(
         &self,
         interest: EventFilter,
@@ -154,7 +154,7 @@ impl LiveView {
         let seat = self.take_seat()?;
         let batches = self.0.batches.subscribe();
         let now = self.0.store.latest_change().await?;
-        // A cursor beyond the end is from another database, whose events are not coming.
+        // A cursor beyond the end comes from another database, whose events will never arrive.
         let cursor = after.filter(|after| *after <= now).unwrap_or(now);
         Ok(EventReader::new(
             self.clone(),
@@ -186,7 +186,7 @@ impl LiveView {
     }
 }
 
-/// A reader's place among all; given back when dropped.
+/// A reader's slot under the limit; released on drop.
 pub(crate) struct ReaderSlot(LiveView);
 
 impl Drop for ReaderSlot {
@@ -196,7 +196,7 @@ impl Drop for ReaderSlot {
     }
 }
 
-/// Waits longer after each failure.
+/// Backs off for longer after each failure.
 #[derive(Debug, Default)]
 struct Retry {
     pause: Option<Duration>,

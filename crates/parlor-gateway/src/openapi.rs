@@ -1,4 +1,4 @@
-//! What the document says beyond what each handler says of itself.
+//! The parts of the OpenAPI document that don't come from individual handlers.
 
 use crate::auth::COOKIE;
 use crate::json;
@@ -11,7 +11,7 @@ use utoipa::openapi::{
     ResponseBuilder, Schema, SchemaFormat, Type,
 };
 
-/// Title, tags, and shapes that no operation names.
+/// The title, the tags, and schemas that no operation refers to.
 #[derive(utoipa::OpenApi)]
 #[openapi(
     info(
@@ -60,7 +60,7 @@ pub(crate) fn frame() -> OpenApi {
     document
 }
 
-/// Adds the aliases of the worlds, and to every operation the errors that any request can meet.
+/// Adds the worlds' aliases, and adds the errors common to all requests to every operation.
 pub(crate) fn complete<'a>(document: &mut OpenApi, aliases: impl Iterator<Item = &'a String>) {
     let mut aliases: Vec<_> = aliases.collect();
     aliases.sort();
@@ -106,7 +106,7 @@ pub(crate) fn complete<'a>(document: &mut OpenApi, aliases: impl Iterator<Item =
     schemas.for_each(drop_defaults);
 }
 
-/// The format asks for a description of each.
+/// OpenAPI requires a description for every response.
 fn describe_responses(operation: &mut Operation) {
     for response in operation.responses.responses.values_mut() {
         if let RefOr::T(response) = response {
@@ -118,7 +118,7 @@ fn describe_responses(operation: &mut Operation) {
     }
 }
 
-/// The bytes of a file are no list of numbers.
+/// Marks a file's content as binary, instead of an array of numbers.
 fn mark_file((media, content): (&String, &mut RefOr<Content>)) {
     let is_file = media.starts_with("image/")
         || ["application/octet-stream", "application/zip"].contains(&media.as_str());
@@ -133,7 +133,7 @@ fn mark_file((media, content): (&String, &mut RefOr<Content>)) {
     }
 }
 
-/// Generators of clients take a field with a default for one that is always there, also in a request.
+/// Client generators treat a field with a default as always present, even in a request.
 fn drop_defaults(schema: &mut RefOr<Schema>) {
     match schema {
         RefOr::T(Schema::Object(object)) => {
@@ -172,7 +172,7 @@ fn trigger(alias: &str) -> Operation {
         .build()
 }
 
-/// An error is a problem unless its handler names another body; so handlers list only the codes.
+/// Gives error responses the problem schema unless they name another body, so handlers list only the codes.
 fn add_problem_bodies(operation: &mut Operation) {
     for (status, response) in &mut operation.responses.responses {
         if let RefOr::T(response) = response

@@ -1,4 +1,4 @@
-//! Who may operate the server: do what concerns everybody, as stopping roles and pausing worlds.
+//! Who may operate the server: do things that affect everybody, such as stopping roles and pausing worlds.
 
 use crate::middleware::guard::host_of;
 use crate::problem::Problem;
@@ -8,7 +8,7 @@ use axum::http::{HeaderMap, HeaderName, StatusCode, Version, header};
 use std::convert::Infallible;
 use std::net::{IpAddr, SocketAddr};
 
-/// What begins the names of headers by which a proxy says that somebody else asks.
+/// Prefixes of header names that show that a request came through a proxy.
 const PROXIED: [&str; 6] = [
     "forwarded",
     "x-forwarded-",
@@ -21,20 +21,19 @@ const PROXIED: [&str; 6] = [
 /// Who may operate.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Ops {
-    /// Whoever may call the server.
+    /// Anybody who may call the server.
     Open,
-    /// Who calls from this machine, and by no proxy; and administrators who have signed in.
+    /// Callers on this machine that don't come through a proxy, and signed-in administrators.
     #[default]
     Loopback,
     /// Nobody.
     Off,
 }
 
-/// Proof that the caller may operate. A route that changes how the server runs takes it before
-/// anything else.
+/// Proof that the caller may operate. A route that changes how the server runs takes this as its first extractor.
 pub(crate) struct Operator;
 
-/// Whether a request was made on this machine, and by no proxy.
+/// Whether a request was made on this machine, and not through a proxy.
 pub(crate) struct FromHere(pub(crate) bool);
 
 impl<S: Send + Sync> FromRequestParts<S> for FromHere {
@@ -45,10 +44,10 @@ impl<S: Send + Sync> FromRequestParts<S> for FromHere {
     }
 }
 
-/// Whether whoever sent a request may operate.
+/// Checks that the sender of a request may operate the server.
 ///
 /// # Errors
-/// Why not, and what would let them.
+/// Returns the reason, and how to get access.
 pub(crate) async fn check(
     parts: &mut Parts,
     ops: Ops,
@@ -67,7 +66,7 @@ pub(crate) async fn check(
     }
 }
 
-/// Neither on this machine nor an administrator.
+/// The error for a caller who is neither on this machine nor an administrator.
 pub(crate) fn not_operator() -> Problem {
     forbidden(
         "not_operator",
@@ -76,9 +75,9 @@ pub(crate) fn not_operator() -> Problem {
     )
 }
 
-/// True for a request that was made on this machine. One that a proxy hands on comes from here as well, and
-/// not every proxy says so in a header; but then it mostly carries the name by which people know the server, or
-/// is written in HTTP/1.0, as nginx before 1.29.7 does unless it is told otherwise.
+/// True for a request made on this machine. A proxied request also comes from here, and not every proxy adds a
+/// header. But such a request usually carries the server's public name, or uses HTTP/1.0, as nginx before 1.29.7
+/// does by default.
 async fn is_from_here(parts: &mut Parts) -> bool {
     let peer = ConnectInfo::<SocketAddr>::from_request_parts(parts, &()).await;
     let is_near = peer.is_ok_and(|peer| peer.0.ip().to_canonical().is_loopback());
@@ -92,7 +91,7 @@ async fn is_from_here(parts: &mut Parts) -> bool {
         && names(parts).all(is_local)
 }
 
-/// By which names the server is called, by the caller and by the page that has them call.
+/// The host names in a request: the one the caller used, and those of the page that made the call.
 fn names(parts: &Parts) -> impl Iterator<Item = &str> {
     let named = |name: HeaderName| {
         let value = parts.headers.get(name)?;
@@ -107,7 +106,7 @@ fn names(parts: &Parts) -> impl Iterator<Item = &str> {
     hosts.chain(pages).map(host_of)
 }
 
-/// True for a name or an address that means this machine on this machine alone.
+/// True for a name or address that only refers to this machine when used on it.
 fn is_local(host: &str) -> bool {
     let host = host.trim_end_matches('.').to_ascii_lowercase();
     let bare = host.trim_start_matches('[').trim_end_matches(']');
@@ -120,8 +119,8 @@ fn is_local(host: &str) -> bool {
         })
 }
 
-/// A page may operate the server that it came from, and no other: stricter than the guard of all
-/// routes, which lets pages of other ports of this machine in.
+/// A page may only operate the server that it came from. This is stricter than the guard on all routes, which admits
+/// pages from other ports of this machine.
 fn check_page(headers: &HeaderMap, allowed_hosts: &[String]) -> Result<(), Problem> {
     let text = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
     let own = match (text("origin"), text(header::HOST.as_str())) {

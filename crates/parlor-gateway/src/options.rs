@@ -1,4 +1,4 @@
-//! What a gateway is given.
+//! The options for a gateway.
 
 use crate::auth::{AuthService, Issuer};
 use crate::ids::Ids;
@@ -25,66 +25,66 @@ use tokio_util::sync::CancellationToken;
 pub enum AuthMode {
     /// In this process.
     Here(AuthService),
-    /// In the role `auth`, to which their requests are handed on.
+    /// In the `auth` role, which their requests are proxied to.
     There(HttpProxy),
 }
 
-/// What other roles do, to which a gateway hands requests on.
+/// The other roles that a gateway proxies requests to.
 #[derive(Clone, Default)]
 pub struct Upstreams {
-    /// The role `characters`: looks after the characters that people talk with. `None`: the gateway does.
+    /// The `characters` role, which serves the characters that people chat with. `None`: the gateway serves them.
     pub characters: Option<HttpProxy>,
-    /// The role `chat-ws`: where people come in. `None`: here, if [`GatewayOptions::chat_endpoint`] says so.
+    /// The `chat-ws` role, which people connect to. `None`: they connect here, if [`GatewayOptions::chat_endpoint`]
+    /// is set.
     pub chat: Option<WebSocketProxy>,
 }
 
-/// What a gateway is given.
+/// The options for a gateway.
 #[derive(Clone)]
 pub struct GatewayOptions {
     /// The worlds that it shows, the first one being the default of `/api/sync`.
     pub worlds: Worlds,
-    /// The language models that worlds speak through, by the world's slug; scripted dialects speak in
-    /// worlds that are not here.
+    /// Each world's language model, by slug. Worlds not listed here use scripted dialects.
     pub models: BTreeMap<Slug, String>,
     /// Where conversations are kept.
     pub store: Arc<dyn Store>,
-    /// Only asked whether it is there.
+    /// Used for readiness, inbox status, dead letters, faults and bots' subscriptions.
     pub bus: Arc<dyn Bus>,
-    /// Carries out what callers wish.
+    /// Carries out callers' requests.
     pub director: Arc<dyn Director>,
-    /// Answers those who ask a character outside of any conversation.
+    /// Answers requests to a character outside of any conversation.
     pub completion: Arc<dyn CharacterCompletion>,
-    /// What time it is.
+    /// The source of the current time.
     pub clock: Arc<dyn Clock>,
     /// Random ids.
     pub ids: Ids,
     /// What `/metrics` shows.
     pub metrics: Arc<Registry>,
-    /// Bounds.
+    /// Limits on requests.
     pub limits: RequestLimits,
-    /// Whether the web page is shown; else there is the API alone.
+    /// Whether to serve the web page as well as the API.
     pub web: bool,
     /// Who may stop and start roles, replay and drop dead letters.
     pub ops: Ops,
     /// Host names (without port) under which the gateway may be called, besides `localhost` and
     /// IP addresses. `*` allows every name: only behind a proxy that checks it.
     pub allowed_hosts: Vec<String>,
-    /// Web pages, as `https://host`, whose scripts may ask characters over the OpenAI API; `*` means every page.
+    /// Origins, as `https://host`, whose scripts may call characters over the OpenAI API; `*` allows all.
     pub allowed_origins: Vec<String>,
     /// Where people sign up, in and out.
     pub sign_in: AuthMode,
-    /// Whose tokens are good besides the server's own.
+    /// An issuer whose tokens are accepted besides the server's own.
     pub issuer: Option<Issuer>,
-    /// Where people talk with characters, and delete what was said; `None`: in none of the worlds.
+    /// The service for chatting with characters and deleting chats; `None` if no world has chat.
     pub chat: Option<Arc<dyn Chat>>,
-    /// Whether they come in here to talk.
+    /// Whether this gateway serves the chat endpoint itself.
     pub chat_endpoint: bool,
     /// Rooms of several people and characters; `None` in a role that serves none.
     pub rooms: Option<Arc<dyn RoomApi>>,
-    /// What other roles do.
+    /// The roles that requests are proxied to.
     pub upstreams: Upstreams,
     /// The API for bots that run elsewhere.
     pub bots: Arc<dyn BotApi>,
-    /// Ends live-event streams and the task behind them.
+    /// Stops live-event streams and the task that feeds them.
     pub shutdown: CancellationToken,
 }

@@ -1,4 +1,4 @@
-//! What language models were asked for on behalf of people: the API's answer, and what `parlor usage --people` prints.
+//! Language model usage per person: the API's response, and what `parlor usage --people` prints.
 
 use crate::usage::money;
 use chrono::NaiveDate;
@@ -64,10 +64,10 @@ impl PersonDayUsage {
     }
 }
 
-/// Reads the figures from a day on, of one account or of all.
+/// Reads the usage since `from`, for one account or for all.
 ///
 /// # Errors
-/// Retryable when the store is away.
+/// Returns a retryable error if the store is unavailable.
 pub async fn report(
     store: &dyn Store,
     account: Option<Uuid>,

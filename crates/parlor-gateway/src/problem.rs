@@ -1,7 +1,6 @@
 //! Errors over HTTP: problem details (RFC 9457) with a stable `code`.
 //!
-//! 400 says that a request is malformed (its form can't be read), 422 that it is well formed but
-//! can't be carried out.
+//! 400 means that a request is malformed (it can't be parsed), 422 that it is well formed but can't be carried out.
 
 use axum::Json;
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
@@ -21,7 +20,7 @@ pub const PROBLEM_JSON: &str = "application/problem+json";
 /// Why a request was not carried out (RFC 9457).
 #[derive(Debug, Clone, PartialEq)]
 pub struct Problem {
-    /// Boxed, because every handler's result holds a place for it.
+    /// Boxed, because every handler's result type has to reserve space for it.
     details: Box<Details>,
     headers: Vec<(HeaderName, HeaderValue)>,
 }
@@ -64,7 +63,7 @@ impl PartialSchema for Problem {
 impl ToSchema for Problem {}
 
 impl Problem {
-    /// A problem called `code`; `detail` says what is wrong here and how to mend it.
+    /// A problem with this `code`; `detail` says what is wrong and how to fix it.
     #[must_use]
     pub fn new(status: StatusCode, code: &'static str, detail: impl Into<String>) -> Self {
         let details = Details {
@@ -81,7 +80,7 @@ impl Problem {
         }
     }
 
-    /// The request's form can't be read.
+    /// The request can't be parsed.
     #[must_use]
     pub fn malformed(code: &'static str, detail: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, code, detail)
@@ -99,14 +98,14 @@ impl Problem {
         Self::new(StatusCode::NOT_FOUND, code, detail)
     }
 
-    /// Something behind the gateway is away; worth trying again soon.
+    /// A service behind the gateway is unavailable; the caller should retry soon.
     #[must_use]
     pub fn unavailable(detail: impl Into<String>) -> Self {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, "unavailable", detail)
             .with_header(header::RETRY_AFTER, HeaderValue::from_static("1"))
     }
 
-    /// There is a WebSocket, and somebody asks without opening one.
+    /// A plain HTTP request was made to a WebSocket route.
     #[must_use]
     pub fn websocket_required() -> Self {
         Self::new(
@@ -117,7 +116,7 @@ impl Problem {
         .with_header(header::UPGRADE, HeaderValue::from_static("websocket"))
     }
 
-    /// Our mistake. The cause is for the log, not for the caller.
+    /// An internal error. The cause goes to the log, not to the caller.
     #[must_use]
     pub fn internal() -> Self {
         Self::new(
@@ -141,7 +140,7 @@ impl Problem {
         self
     }
 
-    /// What is wrong here and how to mend it, for people.
+    /// A human-readable explanation of what is wrong and how to fix it.
     #[must_use]
     pub fn detail(&self) -> &str {
         &self.details.detail
@@ -174,7 +173,7 @@ impl IntoResponse for Problem {
             .headers_mut()
             .insert(header::CONTENT_TYPE, HeaderValue::from_static(PROBLEM_JSON));
         response.headers_mut().extend(self.headers.iter().cloned());
-        // For layers that give it another form.
+        // Lets outer layers reformat the problem.
         response.extensions_mut().insert(self);
         response
     }

@@ -1,6 +1,6 @@
-//! Hands requests on to another role, as they came: for a gateway whose people sign in elsewhere, or
-//! whose characters are looked after elsewhere. Bodies pass as they come, both ways, so that nobody's fills the
-//! memory here; how long one may be is for the role to say, which knows who asks.
+//! Proxies requests unchanged to another role, for a gateway whose sign-in or characters are served elsewhere.
+//! Bodies are streamed in both directions, so none can fill this process's memory. The size limit is left to the
+//! other role, which knows who the caller is.
 
 use crate::auth::Proxies;
 use crate::middleware::request_span::TRACEPARENT;
@@ -15,9 +15,9 @@ use parlor_ports::trace::ActiveSpan;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Longest silence of the other role: from the beginning of a request until it answers, and within an answer.
+/// The read timeout for the other role: from the start of a request to its response, and within a response.
 const SILENCE_MAX: Duration = Duration::from_secs(30);
-/// What is handed on of a request.
+/// The request headers that are forwarded.
 const ASKED: [HeaderName; 11] = [
     HeaderName::from_static("last-event-id"),
     header::HOST,
@@ -31,10 +31,10 @@ const ASKED: [HeaderName; 11] = [
     crate::auth::CSRF_HEADER,
     TRACEPARENT,
 ];
-/// And where the request is said to come from.
+/// Headers that say where the request came from.
 const FORWARDED_FOR: &str = "x-forwarded-for";
 const FORWARDED_PROTO: &str = "x-forwarded-proto";
-/// What is handed back of an answer.
+/// The response headers that are passed back.
 const ANSWERED: [HeaderName; 10] = [
     HeaderName::from_static("x-accel-buffering"),
     header::ALLOW,
@@ -48,21 +48,21 @@ const ANSWERED: [HeaderName; 10] = [
     header::UPGRADE,
 ];
 
-/// Another role, by its address. Cheap to clone.
+/// A proxy to another role. Cheap to clone.
 #[derive(Clone)]
 pub struct HttpProxy {
     client: reqwest::Client,
     base: Arc<str>,
-    /// For messages.
+    /// The role's name, for messages.
     role: &'static str,
     proxies: Proxies,
 }
 
 impl HttpProxy {
-    /// To the role at this address (`host:port`, or `http://host:port`), from behind these proxies.
+    /// A proxy to the role at this address (`host:port` or `http://host:port`), itself behind `proxies`.
     ///
     /// # Errors
-    /// It is no address; the message says what one is.
+    /// Fails if the address is invalid; the message shows the expected form.
     pub fn new(role: &'static str, address: &str, proxies: Proxies) -> Result<Self, String> {
         let base = base_of(role, address)?;
         let client = reqwest::Client::builder()
@@ -79,7 +79,7 @@ impl HttpProxy {
         })
     }
 
-    /// A router that hands these paths on.
+    /// A router that proxies these paths.
     pub(crate) fn router(self, paths: &[&str]) -> Router {
         let mut router = Router::new();
         for path in paths {
@@ -88,7 +88,7 @@ impl HttpProxy {
         router.with_state(self)
     }
 
-    /// Asks the role, with these headers besides those that are handed on.
+    /// Sends the request to the role, with `more` added to the forwarded headers.
     pub(crate) async fn ask(
         &self,
         request: Request,
@@ -125,7 +125,7 @@ impl HttpProxy {
     }
 }
 
-/// What a role answers, as it comes.
+/// Streams a role's response back to the caller.
 pub(crate) fn hand_back(answer: reqwest::Response) -> Response {
     let (status, headers) = (answer.status(), copied(answer.headers(), &ANSWERED));
     let mut response = Response::new(Body::new(reqwest::Body::from(answer)));
@@ -156,7 +156,7 @@ pub(crate) async fn forward(
     forward.ask(request, HeaderMap::new()).await.map(hand_back)
 }
 
-/// The headers of these names.
+/// Copies the headers with these names.
 pub(crate) fn copied(from: &HeaderMap, names: &[HeaderName]) -> HeaderMap {
     let mut headers = HeaderMap::new();
     for name in names {

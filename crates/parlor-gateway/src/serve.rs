@@ -9,21 +9,21 @@ use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
-/// How long requests that are under way may take to end after the shutdown began.
+/// How long in-flight requests may take to finish once shutdown has begun.
 const DRAIN: Duration = Duration::from_secs(5);
 
-/// Serves `router` on `listener` until `shutdown`, then takes nothing new and lets what is under
-/// way end, for five seconds at most.
+/// Serves `router` on `listener` until `shutdown`, then stops accepting and gives in-flight requests up to five
+/// seconds to finish.
 ///
 /// # Errors
-/// The listener failed.
+/// Fails if the listener fails.
 pub async fn serve(
     listener: TcpListener,
     router: Router,
     shutdown: CancellationToken,
 ) -> io::Result<()> {
     let service = router.into_make_service_with_connect_info::<SocketAddr>();
-    // A frame of a WebSocket must not wait for the other side to acknowledge the one before.
+    // A WebSocket frame must not wait for the peer to acknowledge the previous one.
     let listener = listener.tap_io(|stream| {
         if let Err(error) = stream.set_nodelay(true) {
             tracing::debug!(%error, "a connection will be slower than it could");

@@ -25,10 +25,10 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// Roles that are looked at, at most.
+/// Most roles read.
 pub(crate) const ROLES_MAX: u32 = 1_000;
 
-/// Inboxes, and the worlds whose they are.
+/// The cached inboxes, and the worlds they were listed from.
 type Listed = Option<(WorldList, Arc<[InboxAddress]>)>;
 
 /// Shared by all handlers; cheap to clone.
@@ -74,7 +74,7 @@ impl AppState {
     pub(crate) fn new(options: Arc<GatewayOptions>, live: LiveView) -> Self {
         let clock = options.clock.clone();
         let auth = match &options.sign_in {
-            // What ends there ends here at once.
+            // Share the service's state, so that a sign-out takes effect here at once.
             AuthMode::Here(service) => service.auth.with_clock(clock),
             AuthMode::There(_) => {
                 Auth::new(options.store.clone(), clock).with_issuer(options.issuer.clone())
@@ -89,7 +89,7 @@ impl AppState {
         }
     }
 
-    /// Who sent a request with this head.
+    /// Identifies the caller from the request's head.
     pub(crate) async fn viewer(&self, parts: &mut Parts) -> Viewer {
         let options = &self.options;
         Viewer::of(
@@ -102,7 +102,7 @@ impl AppState {
         .await
     }
 
-    /// The inboxes of all worlds; listed anew when a cast has changed.
+    /// The inboxes of all worlds; recomputed when a cast has changed.
     pub(crate) fn inboxes(&self) -> Arc<[InboxAddress]> {
         let worlds = self.options.worlds.all();
         let mut listed = self.inboxes.lock();
@@ -116,7 +116,7 @@ impl AppState {
         }
     }
 
-    /// What the living roles told last.
+    /// The latest reports of the live roles.
     pub(crate) async fn living(&self) -> Result<Vec<RoleReport>, Problem> {
         let now = self.options.clock.now();
         let records = self.options.store.roles(ROLES_MAX).await?;
@@ -126,7 +126,7 @@ impl AppState {
         Ok(living.map(|record| record.report).collect())
     }
 
-    /// The world of this name, whoever may enter it.
+    /// The world with this name, without checking access.
     pub(crate) fn world(&self, name: &str) -> Result<Arc<World>, Problem> {
         let worlds = self.options.worlds.all();
         worlds
@@ -146,7 +146,7 @@ impl AppState {
             })
     }
 
-    /// The world of this name, if the viewer may enter it.
+    /// The world with this name, if the viewer may enter it.
     pub(crate) fn enter(&self, viewer: &Viewer, name: &str) -> Result<Arc<World>, Problem> {
         let world = self.world(name)?;
         if viewer.may_enter(&world) {
@@ -162,7 +162,7 @@ impl AppState {
         worlds.cloned().collect()
     }
 
-    /// The world of this name, or all worlds that the viewer may enter.
+    /// The world with this name, or all worlds that the viewer may enter.
     pub(crate) fn enter_or_all(
         &self,
         viewer: &Viewer,
@@ -175,8 +175,8 @@ impl AppState {
         Ok(worlds.iter().map(|world| world.name.clone()).collect())
     }
 
-    /// As [`AppState::enter_or_all`], without the worlds in which all that is said is somebody's own: that of
-    /// companions is for who has them.
+    /// Like [`AppState::enter_or_all`], but without the worlds where everything said is private: companions' lines
+    /// are only for their owners.
     pub(crate) fn listened(
         &self,
         viewer: &Viewer,
@@ -190,7 +190,7 @@ impl AppState {
         Ok(worlds)
     }
 
-    /// A world as it is now, and as somebody may see it.
+    /// A world's current state, as the viewer may see it.
     pub(crate) async fn standing(
         &self,
         viewer: &Viewer,
@@ -210,8 +210,7 @@ impl AppState {
         ))
     }
 
-    /// The conversation with this id, if the viewer may look at it. One that is somebody else's is as one
-    /// that is not there.
+    /// The conversation with this id, if the viewer may see it. Somebody else's conversation is reported as unknown.
     pub(crate) async fn conversation(
         &self,
         viewer: &Viewer,
@@ -239,7 +238,7 @@ impl AppState {
         may_look.then_some(conversation).ok_or_else(unknown)
     }
 
-    /// Where rooms are changed.
+    /// The service that changes rooms.
     pub(crate) fn rooms(&self) -> Result<&Arc<dyn RoomApi>, Problem> {
         let none =
             || Problem::not_found("no_rooms_here", "this role serves no rooms: ask a gateway");
@@ -254,7 +253,7 @@ impl AppState {
             .ok_or(RoomError::UnknownRoom)?)
     }
 
-    /// A person, with what characters and others in a room may call them.
+    /// A person, with the name that characters and other room members may call them.
     pub(crate) async fn visitor(&self, person: &Person) -> Result<Visitor, RoomError> {
         let account = self.options.store.account(person.account).await?;
         Ok(Visitor {
@@ -275,7 +274,7 @@ impl AppState {
     }
 }
 
-/// How long figures are good for.
+/// How long cached statistics stay valid.
 const FRESH: Duration = Duration::from_secs(1);
 
 /// Figures that were asked for a moment ago, by what they are of.

@@ -1,5 +1,4 @@
-//! What language models were asked for and what is left of the budgets, as people see it: the API's
-//! answer, and what `parlor usage` prints.
+//! Language model usage and remaining budgets, for display: the API's response, and what `parlor usage` prints.
 
 use chrono::{NaiveDate, TimeDelta};
 use parlor_model::{Slug, World};
@@ -106,12 +105,12 @@ pub struct Share {
     pub left: Option<u64>,
 }
 
-/// What is wanted of [`report`].
+/// The filter for [`report`].
 #[derive(Debug, Clone, Copy)]
 pub struct UsageFilter<'a> {
     /// Only this world.
     pub world: Option<&'a Slug>,
-    /// So many days, today among them; 1 or more.
+    /// The number of days, including today; at least 1.
     pub days: u32,
     /// Today, in UTC.
     pub today: NaiveDate,
@@ -126,14 +125,14 @@ pub fn limits_of(world: &World) -> DailyLimits {
     }
 }
 
-/// The first of so many days, today among them.
+/// The first day of a period of `days` days that ends today.
 #[must_use]
 pub fn first_day(today: NaiveDate, days: u32) -> NaiveDate {
     let back = TimeDelta::days(i64::from(days.saturating_sub(1)));
     today.checked_sub_signed(back).unwrap_or_default()
 }
 
-/// Millionths, in the currency of the prices.
+/// Converts millionths to units of the prices' currency.
 #[expect(
     clippy::cast_precision_loss,
     reason = "exact up to nine billion of any currency"
@@ -142,10 +141,10 @@ pub(crate) fn money(micros: u64) -> f64 {
     micros as f64 / 1e6
 }
 
-/// Reads the figures, and today's budgets of `worlds`.
+/// Reads the usage, and today's budgets for `worlds`.
 ///
 /// # Errors
-/// Retryable when the store is away.
+/// Returns a retryable error if the store is unavailable.
 pub async fn report(
     store: &(dyn UsageStore + '_),
     worlds: &[(Slug, DailyLimits)],

@@ -1,10 +1,10 @@
-//! The web page, from memory: built by `make web`, kept in the repository, held by the binary, served
-//! beneath everything else.
+//! The web page, served from memory as the fallback behind all routes. It is built by `make web`, checked into the
+//! repository and embedded in the binary.
 //!
-//! Whatever has a name with a hash in it never changes and is kept by browsers for good; the page
-//! itself is asked for each time. Its own addresses (`/ops`, `/worlds/friends`) give the page, which
-//! reads the address, to everybody who does not ask for JSON; any other address is 404, which the page tells
-//! browsers, and anything under `/api` never gives it.
+//! Files with a hash in their name never change, so browsers cache them forever; the page itself is revalidated
+//! every time. The page's own paths (`/ops`, `/worlds/friends`) return the page, which then reads the path, to any
+//! client that doesn't ask for JSON. Any other path is a 404, which browsers get as the page. Paths under `/api`
+//! never return the page.
 
 mod preview;
 
@@ -28,9 +28,9 @@ use uuid::Uuid;
 static BUILT: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../web/dist/page");
 
 const PAGE: &str = "/index.html";
-/// Files under it have a hash of what they hold in their names.
+/// Files under this path have a content hash in their names.
 const HASHED: &str = "/assets/";
-/// What programs ask; a page there would only mislead them.
+/// Paths for programs, which a page would only mislead.
 const NEVER: [&str; 6] = [
     "/api",
     "/docs",
@@ -39,8 +39,8 @@ const NEVER: [&str; 6] = [
     "/ready",
     "/metrics",
 ];
-/// The addresses at which the page shows something, as `web/src/lib/route.ts` reads them. `{id}` is a UUID, any
-/// other name in braces stands for whatever is there.
+/// The paths at which the page shows a view, as `web/src/lib/route.ts` parses them. `{id}` is a UUID; any other name
+/// in braces matches any segment.
 const VIEWS: [&str; 26] = [
     "/",
     "/worlds",
@@ -69,18 +69,18 @@ const VIEWS: [&str; 26] = [
     "/chatroom",
     "/ops",
 ];
-/// With its hyphens.
+/// The length of a UUID with its hyphens.
 const UUID_CHARS: usize = 36;
 const KEPT: &str = "public, max-age=31536000, immutable";
 const ASKED_EACH_TIME: &str = "no-cache";
-/// Only what comes from here is run, shown or asked; scripts put markup into the page through one
-/// named policy, that of the library which makes it, and start their worker through another. Pictures of faces are drawn as `data:`.
+/// Only this origin's resources may be run, shown or fetched. Scripts insert markup through one named policy, that
+/// of the library which builds the page, and start their worker through another. Faces are drawn as `data:` images.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
      img-src 'self' data: blob:; font-src 'self'; connect-src 'self'; base-uri 'none'; \
      form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; \
      worker-src 'self'; trusted-types svelte-trusted-html parlor-worker";
 
-/// Answers with the page, or a file of it, where nothing else is at that path.
+/// Serves the page, or one of its files, if nothing else handles the path.
 pub(crate) async fn page_beneath(
     State(app): State<AppState>,
     request: Request,
@@ -103,22 +103,22 @@ pub(crate) async fn page_beneath(
     found
 }
 
-/// What a browser asks for.
+/// A request for the page or one of its files.
 struct AssetRequest {
     path: String,
-    /// Scheme and host by which the server was asked.
+    /// The scheme and host that the client used.
     origin: String,
     is_head: bool,
-    /// The page shows something there.
+    /// The page has a view at this path.
     is_view: bool,
-    /// The page will do where there is nothing else.
+    /// The page is an acceptable response if nothing else matches.
     takes_page: bool,
     accepts_gzip: bool,
     if_none_match: Option<HeaderValue>,
 }
 
 impl AssetRequest {
-    /// Nothing of the page is sent to, or is under an address of the API.
+    /// Returns `None` for methods other than GET and HEAD, and for API paths.
     fn of(request: &Request) -> Option<Self> {
         let is_head = request.method() == Method::HEAD;
         if !is_head && request.method() != Method::GET {
@@ -210,7 +210,7 @@ fn is_for_programs(uri: &Uri) -> bool {
     })
 }
 
-/// Whether the page shows something at this address.
+/// Whether the page has a view at this path.
 fn is_view(path: &str) -> bool {
     fn parts(path: &str) -> impl Iterator<Item = &str> {
         path.split('/').filter(|part| !part.is_empty())
@@ -230,7 +230,7 @@ fn is_json(kind: &str) -> bool {
     kind == "application/json" || kind.ends_with("+json")
 }
 
-/// Whether a list in a header names such a value and does not give it the weight zero.
+/// Whether a list header contains a matching value whose weight is not zero.
 fn holds(headers: &HeaderMap, name: &header::HeaderName, is_it: impl Fn(&str) -> bool) -> bool {
     headers
         .get_all(name)
@@ -243,7 +243,7 @@ fn holds(headers: &HeaderMap, name: &header::HeaderName, is_it: impl Fn(&str) ->
         })
 }
 
-/// What else than its path decides which answer an address gives.
+/// The `Vary` header: what the response depends on besides its path.
 fn varies(file: &str) -> &'static str {
     if file == PAGE {
         "accept, accept-encoding"
@@ -254,11 +254,11 @@ fn varies(file: &str) -> &'static str {
 
 /// A file of the page.
 struct PageAsset {
-    /// As browsers ask for it, with a slash before it.
+    /// The path as browsers request it, with a leading slash.
     path: String,
     plain: Bytes,
     tag: HeaderValue,
-    /// Made when it is first asked for; `None` where it would be no smaller, as with fonts.
+    /// Compressed on first use; `None` if that would not make it smaller, as with fonts.
     gzipped: OnceLock<Option<Bytes>>,
 }
 
@@ -279,7 +279,7 @@ static TABLE: LazyLock<HashMap<String, PageAsset>> = LazyLock::new(|| {
     entries
 });
 
-/// A page that was built after the binary, for who works on it.
+/// Loads a page that was built after the binary, for development.
 #[cfg(debug_assertions)]
 fn read_directory(root: &std::path::Path) -> std::io::Result<HashMap<String, PageAsset>> {
     let mut folders = vec![String::new()];
@@ -316,7 +316,7 @@ impl PageAsset {
         }
     }
 
-    /// What is sent, and the name of its encoding where it has one.
+    /// The bytes to send, and their content encoding, if any.
     fn encoded(&self, accepts_gzip: bool) -> (Bytes, Option<&'static str>) {
         let gzipped = accepts_gzip
             .then(|| self.gzipped.get_or_init(|| gzip(&self.plain)).clone())

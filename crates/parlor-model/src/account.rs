@@ -7,21 +7,20 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// Fewest characters of a username.
+/// Minimum length of a username, in characters.
 pub const USERNAME_CHARS_MIN: usize = 3;
-/// Most characters of a username.
+/// Maximum length of a username, in characters.
 pub const USERNAME_CHARS_MAX: usize = 64;
-/// Most characters of a person's name.
+/// Maximum length of a person's name, in characters.
 pub const PERSON_NAME_CHARS_MAX: usize = 100;
 
-/// By what a person signs in: 3 to 64 ASCII letters, digits and `. _ - @ +`, a letter or digit first.
-/// It is shown as its person wrote it; two that differ only in case are the same
-/// ([`Username::folded`]).
+/// The name a person signs in with: 3 to 64 ASCII letters, digits and `. _ - @ +`, starting with a letter or digit.
+/// It is shown as the person typed it, but compared case-insensitively ([`Username::folded`]).
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Username(String);
 
-/// Why a text is not a username. What was given is not repeated: people type passwords there.
+/// The text is not a valid username. The input is not echoed, because people type passwords there.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
     "a username has {USERNAME_CHARS_MIN} to {USERNAME_CHARS_MAX} letters (a to z), digits and . _ - @ +, and \
@@ -30,10 +29,10 @@ pub struct Username(String);
 pub struct InvalidUsername;
 
 impl Username {
-    /// Checks and wraps `text`.
+    /// Validates and wraps `text`.
     ///
     /// # Errors
-    /// [`InvalidUsername`] when it has another character, or is too short or too long.
+    /// [`InvalidUsername`] if it contains an invalid character, or is too short or too long.
     pub fn new(text: impl Into<String>) -> Result<Self, InvalidUsername> {
         let text = text.into();
         let fits = |c: char| c.is_ascii_alphanumeric() || "._-@+".contains(c);
@@ -47,37 +46,37 @@ impl Username {
         }
     }
 
-    /// As its person wrote it.
+    /// The username as the person typed it.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// What makes it the same as another one: in lower case.
+    /// The lower-case form, used to compare usernames.
     #[must_use]
     pub fn folded(&self) -> String {
         self.0.to_ascii_lowercase()
     }
 }
 
-/// What the username of a guest begins with; the id of the account follows.
+/// Prefix of a guest's username; the account id follows.
 const GUEST_PREFIX: &str = "guest+";
 
 impl Username {
-    /// That of a guest, which nobody can choose.
+    /// A guest's username, which nobody can choose for themselves.
     #[must_use]
     pub fn of_guest(id: AccountId) -> Self {
         Self(format!("{GUEST_PREFIX}{}", id.0.simple()))
     }
 
-    /// True for that of a guest.
+    /// True if this is a guest's username.
     #[must_use]
     pub fn is_guest(&self) -> bool {
         is_guest(&self.0)
     }
 }
 
-/// True for the username of a guest. So nobody else's lines wait for a look at the store.
+/// True for a guest's username. Lets other people's lines skip a store lookup.
 #[must_use]
 pub fn is_guest(username: &str) -> bool {
     username
@@ -131,10 +130,10 @@ impl From<Username> for String {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum AccountRole {
-    /// What is their own.
+    /// May access only their own data.
     #[default]
     User,
-    /// Also what belongs to others.
+    /// May also access other people's data.
     Admin,
 }
 
@@ -163,15 +162,15 @@ impl FromStr for AccountRole {
 /// A person. Holds nothing secret.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Account {
-    /// Stays the same for good.
+    /// Never changes.
     pub id: AccountId,
-    /// By what they sign in.
+    /// The name they sign in with.
     pub username: Username,
-    /// What they are called; at most [`PERSON_NAME_CHARS_MAX`] characters in one line.
+    /// Their display name: one line of at most [`PERSON_NAME_CHARS_MAX`] characters.
     pub name: String,
     /// What they may do.
     pub role: AccountRole,
-    /// What they can spend.
+    /// The balance they can spend.
     pub coins: u64,
     /// When they signed up.
     pub created_at: DateTime<Utc>,
@@ -180,8 +179,8 @@ pub struct Account {
 }
 
 impl Account {
-    /// What characters, and whoever speaks for them, may call this person: the name that they chose. `None` where
-    /// they chose none: it is the username then, which is nobody's business, or an address.
+    /// The name this person chose, which characters and their dialects may use. `None` if they chose none: the name
+    /// is then the username, which is private, or an e-mail address.
     #[must_use]
     pub fn called(&self) -> Option<String> {
         let seen = self
@@ -196,7 +195,7 @@ impl Account {
     }
 }
 
-/// True for what has the form of an e-mail address.
+/// True if `text` looks like an e-mail address.
 #[must_use]
 pub fn is_address(text: &str) -> bool {
     let parts = text.trim().split_once('@');
@@ -205,11 +204,11 @@ pub fn is_address(text: &str) -> bool {
     })
 }
 
-/// What can be a person's name, for people.
+/// The rule for a person's name, as shown to users.
 pub const NAME_RULE: &str = "a name has 1 to 100 characters in one line, and none that are hidden or turn the \
                              others round";
 
-/// True for a text that can be a person's name: something that is seen as it is, in one line, not too long.
+/// True for a valid person's name: visible, without hidden characters, on one line and not too long.
 #[must_use]
 pub fn is_person_name(name: &str) -> bool {
     is_seen(name)

@@ -1,28 +1,28 @@
-//! When a character may write first to a person who allows it.
+//! When a character may message a person first, if the person allows it.
 
 use chrono::{DateTime, Days, NaiveTime, TimeDelta, Utc};
 use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
 
-/// Check-ins in seven days, at most.
+/// Maximum number of check-ins in seven days.
 pub const PER_WEEK_MAX: u32 = 7;
 /// Longest reason, in characters.
 pub const REASON_CHARS_MAX: usize = 300;
-/// One that is later than this is left out: nobody is woken by what was meant for the evening.
+/// A check-in later than this is skipped, so that an evening message never wakes anybody.
 pub const LATE_MAX: TimeDelta = TimeDelta::hours(2);
 
-/// What a person allows a character.
+/// The check-ins that a person allows a character to send.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckIn {
-    /// What it is to be about, in the person's words.
+    /// What the check-in should be about, in the person's words.
     pub reason: String,
     /// The time of day.
     pub time: NaiveTime,
-    /// Whose time that is, by its IANA name.
+    /// The IANA name of the time zone for `time`.
     pub zone: String,
-    /// How many in any seven days, at most.
+    /// Maximum number in any seven days.
     pub per_week: u32,
-    /// When the latest were due, oldest first.
+    /// When the most recent check-ins were due, oldest first.
     pub sent: Vec<DateTime<Utc>>,
 }
 
@@ -33,7 +33,7 @@ pub fn is_zone(name: &str) -> bool {
 }
 
 impl CheckIn {
-    /// When the first one after `now` is due. They are spread over the week, and no day has two.
+    /// When the next check-in after `now` is due. They are spread over the week, at most one per day.
     #[must_use]
     pub fn next_after(&self, now: DateTime<Utc>) -> DateTime<Utc> {
         let zone = self.zone.parse().unwrap_or(Tz::UTC);
@@ -45,7 +45,7 @@ impl CheckIn {
             let ago = || self.sent.iter().map(|sent| (day - day_of(sent)).num_days());
             let has_room = ago().all(|days| days >= apart)
                 && ago().filter(|days| *days < 7).count() < per_week as usize;
-            // Where clocks are put forward over it, it comes an hour later.
+            // If daylight saving skips this time, the check-in comes an hour later.
             let local = day.and_time(self.time);
             let at = [local, local + TimeDelta::hours(1)]
                 .iter()
@@ -57,7 +57,7 @@ impl CheckIn {
         }
     }
 
-    /// Notes that the one due at this time was sent.
+    /// Records that the check-in due at `due_at` was sent.
     pub fn note_sent(&mut self, due_at: DateTime<Utc>) {
         self.sent.push(due_at);
         let too_many = self.sent.len().saturating_sub(PER_WEEK_MAX as usize);

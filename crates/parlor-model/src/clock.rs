@@ -4,7 +4,7 @@ use chrono::{DateTime, Utc};
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// What time it is. Every adapter and role takes one; nobody asks the machine directly.
+/// The current time. Every adapter and role is given a clock; none reads the system time directly.
 pub trait Clock: Send + Sync {
     /// Now, in whole microseconds (what PostgreSQL keeps), so that a time survives a round trip
     /// through any store unchanged.
@@ -45,12 +45,12 @@ impl ManualClock {
         }
     }
 
-    /// Sets the clock, back or forth.
+    /// Sets the clock, forwards or backwards.
     pub fn set(&self, to: DateTime<Utc>) {
         self.micros.store(to.timestamp_micros(), Ordering::SeqCst);
     }
 
-    /// Moves the clock on.
+    /// Moves the clock forward.
     pub fn advance(&self, by: std::time::Duration) {
         let by = i64::try_from(by.as_micros()).unwrap_or(i64::MAX);
         self.micros.fetch_add(by, Ordering::SeqCst);

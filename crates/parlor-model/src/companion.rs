@@ -1,4 +1,4 @@
-//! Companions: what a person owns of a world, and how each of them is.
+//! Companions: the creatures that a person owns in a world, and the state of each.
 
 use crate::id::AccountId;
 use crate::name::Slug;
@@ -8,15 +8,15 @@ use std::fmt;
 use std::str::FromStr;
 use uuid::Uuid;
 
-/// Days for which a conversation is remembered.
+/// How many days a conversation is remembered.
 const REMEMBERED_DAYS: u16 = 14;
-/// Companions that one person can have in one world.
+/// Maximum number of companions per person and world.
 pub const COMPANIONS_MAX: usize = 200;
-/// Fewest companions that can talk among themselves.
+/// Minimum number of companions for a conversation.
 pub const TALKERS_MIN: usize = 2;
 
-/// How a companion feels: the ladder happy, neutral, unhappy. What is below unhappy is having run
-/// away, and then there is no companion any more.
+/// How a companion feels, on the ladder happy, neutral, unhappy. Below unhappy it runs away and is no longer a
+/// companion.
 #[derive(
     Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -35,7 +35,7 @@ impl Mood {
     /// All of them, best first.
     pub const ALL: [Self; 3] = [Self::Happy, Self::Neutral, Self::Unhappy];
 
-    /// So many rungs higher, at most happy.
+    /// The mood `steps` rungs higher, capped at happy.
     #[must_use]
     pub fn up(self, steps: u32) -> Self {
         match (self, steps) {
@@ -45,7 +45,7 @@ impl Mood {
         }
     }
 
-    /// So many rungs lower, at most unhappy.
+    /// The mood `steps` rungs lower, but no lower than unhappy.
     #[must_use]
     pub fn down(self, steps: u32) -> Self {
         match (self, steps) {
@@ -55,7 +55,7 @@ impl Mood {
         }
     }
 
-    /// Its name in data.
+    /// Its serialized name.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -66,19 +66,19 @@ impl Mood {
     }
 }
 
-/// What a companion does.
+/// What a companion is doing.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Activity {
     /// Takes part in conversations.
     #[default]
     Available,
-    /// Meditates: mends its mood and takes no part.
+    /// Meditates: recovers its mood and takes no part in conversations.
     Meditating,
 }
 
 impl Activity {
-    /// Its name in data.
+    /// Its serialized name.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -118,7 +118,7 @@ impl Difficulty {
     /// All of them, easiest first.
     pub const ALL: [Self; 3] = [Self::Easy, Self::Normal, Self::Hard];
 
-    /// What it becomes when an attempt failed.
+    /// The difficulty after a failed attempt.
     #[must_use]
     pub fn harder(self) -> Self {
         match self {
@@ -127,7 +127,7 @@ impl Difficulty {
         }
     }
 
-    /// Its name in data.
+    /// Its serialized name.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -138,7 +138,7 @@ impl Difficulty {
     }
 }
 
-/// A name that is none of its kind's.
+/// A name that matches no variant.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("'{0}' is not one of the names")]
 pub struct UnknownName(String);
@@ -180,19 +180,19 @@ pub struct Companion {
     pub character: Slug,
     /// What its owner calls it.
     pub name: String,
-    /// Tells it from the owner's others; stays the same for good.
+    /// Distinguishes it from the owner's other companions; never changes.
     pub number: u8,
     /// How it feels.
     pub mood: Mood,
-    /// Strikes: conflicts that it met while it was unhappy already.
+    /// Strikes: conflicts that it had while already unhappy.
     pub unhappy_count: u32,
-    /// What it does.
+    /// What it is doing.
     pub activity: Activity,
-    /// Until when it does that; `None`: until further notice.
+    /// When the activity ends; `None`: indefinitely.
     pub busy_until: Option<DateTime<Utc>>,
-    /// Its place in the owner's team, if it is in it.
+    /// Its slot in the owner's team, if any.
     pub team_slot: Option<u8>,
-    /// Counts the changes of this row: who writes says which state they saw.
+    /// Counts changes to this row; a writer passes the version that it read.
     pub version: i64,
 }
 
@@ -205,13 +205,13 @@ pub struct NewCompanion {
     pub name: String,
     /// How it feels.
     pub mood: Mood,
-    /// The strikes that it brings along.
+    /// The strikes that it starts with.
     pub unhappy_count: u32,
     /// Its place in the team.
     pub team_slot: Option<u8>,
 }
 
-/// How two companions of one person stand to each other.
+/// The relationship between two of a person's companions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Tie {
     /// The smaller number of the two.
@@ -243,7 +243,7 @@ impl Tie {
     }
 }
 
-/// Conversations that companions remember, at most.
+/// Maximum number of conversations that companions remember.
 pub const PAST_TALKS_MAX: usize = 16;
 
 /// A conversation that companions of one person remember.
@@ -251,14 +251,14 @@ pub const PAST_TALKS_MAX: usize = 16;
 pub struct PastTalk {
     /// What it was about: [`PastTalk::topic_number`].
     pub topic: u32,
-    /// The day on which it was, counted from the beginning of 1970.
+    /// The day it took place, in days since the start of 1970.
     pub day: u16,
     /// Who took part, by their numbers.
     pub who: Vec<u8>,
 }
 
 impl PastTalk {
-    /// Stands for a topic: its words as a number (FNV-1a).
+    /// A hash (FNV-1a) that identifies a topic.
     #[must_use]
     pub fn topic_number(topic: &str) -> u32 {
         let bytes = topic.bytes();
@@ -267,13 +267,13 @@ impl PastTalk {
         })
     }
 
-    /// The day of a time.
+    /// The day of `at`, in days since the start of 1970.
     #[must_use]
     pub fn day_of(at: DateTime<Utc>) -> u16 {
         u16::try_from(at.timestamp() / 86_400).unwrap_or(0)
     }
 
-    /// As stores keep them: topic, day, how many took part, and these.
+    /// Encodes talks for the store: topic, day, number of participants, then the participants.
     #[must_use]
     pub fn to_bytes(talks: &[Self]) -> Vec<u8> {
         let mut bytes = Vec::new();
@@ -287,7 +287,7 @@ impl PastTalk {
         bytes
     }
 
-    /// Reads what [`PastTalk::to_bytes`] wrote, as far as it is whole.
+    /// Decodes the output of [`PastTalk::to_bytes`], ignoring an incomplete last record.
     #[must_use]
     pub fn from_bytes(mut bytes: &[u8]) -> Vec<Self> {
         let mut talks = Vec::new();
@@ -313,16 +313,16 @@ pub struct Household {
     pub owner: AccountId,
     /// When the owner was last here; `None`: never.
     pub seen_at: Option<DateTime<Utc>>,
-    /// Them, by number.
+    /// The companions, by number.
     pub companions: Vec<Companion>,
-    /// How they stand to each other; two that have not talked are not in it.
+    /// Their relationships; pairs that have not talked have no entry.
     pub ties: Vec<Tie>,
     /// What they talked about lately, oldest first; at most [`PAST_TALKS_MAX`].
     pub talks: Vec<PastTalk>,
 }
 
 impl Household {
-    /// How two of them stand: -1.0 to 1.0, 0 for strangers.
+    /// The affinity of two companions: -1.0 to 1.0, 0 for strangers.
     #[must_use]
     pub fn affinity(&self, one: u8, other: u8) -> f64 {
         let (a, b) = (one.min(other), one.max(other));
@@ -330,7 +330,7 @@ impl Household {
         tie.map_or(0.0, |tie| f64::from(tie.affinity) / 100.0)
     }
 
-    /// True when two of them talked about this on another day, not long before `now`.
+    /// True if the two talked about `topic` on a recent day before the day of `now`.
     #[must_use]
     pub fn talked_about(&self, topic: &str, one: u8, other: u8, now: DateTime<Utc>) -> bool {
         let (topic, today) = (PastTalk::topic_number(topic), PastTalk::day_of(now));
@@ -343,7 +343,7 @@ impl Household {
         })
     }
 
-    /// What they remember after one more conversation.
+    /// The remembered conversations after adding `talk`.
     #[must_use]
     pub fn remember(&self, talk: PastTalk) -> Vec<PastTalk> {
         let old = (self.talks.len() + 1).saturating_sub(PAST_TALKS_MAX);

@@ -1,5 +1,4 @@
-//! Conversations and messages: the shapes of the API, of live events, of envelopes and of JSON
-//! Lines, all the same.
+//! Conversations and messages. The API, live events, envelopes and JSON Lines all use these shapes.
 
 use crate::id::{ConversationId, MessageId};
 use crate::name::{Name, Slug};
@@ -11,11 +10,11 @@ use std::sync::Arc;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ConversationKind {
-    /// Two talk.
+    /// A conversation between two.
     Duet,
     /// Gossip behind somebody's back; has a parent.
     Side,
-    /// Several talk.
+    /// A conversation among several.
     Group,
     /// What happens at a place.
     Scene,
@@ -25,7 +24,7 @@ pub enum ConversationKind {
     Session,
 }
 
-/// Whether a conversation goes on.
+/// Whether a conversation is still open.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum ConversationStatus {
@@ -49,12 +48,12 @@ pub struct Conversation {
     pub parent_id: Option<ConversationId>,
     /// Active or closed.
     pub status: ConversationStatus,
-    /// Display names, the one who opened it first.
+    /// Display names, starting with the participant who opened it.
     pub participants: Vec<Name>,
     /// What it is about.
     pub topic: Option<String>,
-    /// Exchanges so far. A message is an exchange; a side thread goes on from its parent's count,
-    /// so this is [`Self::carried`] plus the lines said here.
+    /// Exchanges so far. Each message is an exchange; a side thread continues from its parent's count, so this is
+    /// [`Self::carried`] plus the lines said here.
     pub exchanges: u32,
     /// The count that it began with: 0, or the parent's at the moment it branched off. Kept by the
     /// store, not shown.
@@ -144,17 +143,17 @@ pub struct Message {
     pub role: SpeakerRole,
     /// VADER compound score, -1.0 (furious) to 1.0 (delighted).
     pub sentiment: f64,
-    /// For hearsay: who told it, then who told them, .. back to who said it first
-    /// (`["Ross", "Rachel"]`: Ross has it from Rachel). Empty for everything else.
+    /// For hearsay: the chain of sources, from the latest back to the original speaker (`["Ross", "Rachel"]`: Ross
+    /// heard it from Rachel). Empty otherwise.
     pub heard_from: Vec<Name>,
-    /// True when the dialect that was asked for failed and another one spoke.
+    /// True if the requested dialect failed and another one spoke instead.
     pub fallback: bool,
     /// When it was said.
     pub created_at: DateTime<Utc>,
 }
 
 impl Message {
-    /// The same line at this place of its conversation; copied only where it has another one.
+    /// This message with the given `order`; cloned only if its order differs.
     #[must_use]
     pub fn numbered(self: &Arc<Self>, order: u32) -> Arc<Self> {
         let mut message = Arc::clone(self);

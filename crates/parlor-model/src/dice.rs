@@ -6,8 +6,8 @@ use siphasher::sip128::{Hasher128, SipHasher13};
 use std::hash::Hasher;
 use uuid::Uuid;
 
-/// The dice of one event. Each question asked of them has a label and its own stream, so that a
-/// mechanic that is switched on or off does not change what another one rolls.
+/// The dice of one event. Each kind of roll has a label and its own stream, so switching one mechanic on or off does
+/// not change what another rolls.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Dice {
     seed: u64,
@@ -21,8 +21,8 @@ impl Dice {
         Self { seed, event }
     }
 
-    /// Dice of the same world for something that outlasts the event (a conversation): all events
-    /// that ask about `id` get the same.
+    /// Dice of the same world for something that outlasts the event (a conversation): every event gets the same dice
+    /// for `id`.
     #[must_use]
     pub fn about(&self, id: Uuid) -> Self {
         Self::new(self.seed, id)
@@ -34,8 +34,8 @@ impl Dice {
         self.event
     }
 
-    /// The stream of rolls called `label`: PCG XSL RR 128/64 (MCG), which begins at the SipHash-1-3 (128 bits,
-    /// keyed with the seed) of event and label.
+    /// The stream of rolls called `label`: PCG XSL RR 128/64 (MCG), seeded with the SipHash-1-3 (128 bits, keyed
+    /// with the seed) of event and label.
     #[must_use]
     #[inline]
     pub fn roll(&self, label: &str) -> Roll {
@@ -47,7 +47,7 @@ impl Dice {
         }
     }
 
-    /// True with `probability` (0..=1). What is certain costs no roll.
+    /// True with `probability` (0..=1). A certain outcome skips the roll.
     #[must_use]
     pub fn chance(&self, label: &str, probability: f64) -> bool {
         if probability <= 0.0 || probability >= 1.0 {
@@ -83,8 +83,8 @@ impl Roll {
         self.unit() < probability
     }
 
-    /// Which of `0..n` come up, each with `probability`, in order. Costs as much as come up: the gaps
-    /// between them are rolled, which are distributed geometrically.
+    /// Selects each of `0..n` with `probability`, in order. The cost is proportional to the number selected, because
+    /// only the geometrically distributed gaps between them are rolled.
     pub fn which(&mut self, n: usize, probability: f64) -> Vec<usize> {
         if probability >= 1.0 {
             return (0..n).collect();
@@ -118,7 +118,7 @@ impl Roll {
         usize::try_from(wide >> 64).unwrap_or(0)
     }
 
-    /// One of `items`, each as likely as the next.
+    /// One of `items`, chosen uniformly.
     pub fn pick<'a, T>(&mut self, items: &'a [T]) -> Option<&'a T> {
         if items.is_empty() {
             None

@@ -1,4 +1,4 @@
-//! What a step brings about, written to the store in one transaction.
+//! The effects of a step, written to the store in one transaction.
 
 use crate::conversation::{Conversation, Message};
 use crate::envelope::Envelope;
@@ -22,7 +22,7 @@ pub enum Guard {
         conversation: ConversationId,
         /// What its count must be.
         exchanges: u32,
-        /// Closes it with this line.
+        /// If set, this line closes the conversation.
         close_at: Option<DateTime<Utc>>,
     },
     /// The conversation is active and holds no message with the id of the (one) message of these
@@ -30,40 +30,39 @@ pub enum Guard {
     Aside {
         /// Which conversation.
         conversation: ConversationId,
-        /// It may be over: somebody comments on its last line, too.
+        /// Allows a closed conversation, since its last line can get an aside too.
         late: bool,
     },
     /// The (one) opened conversation does not exist yet.
     Open,
-    /// The move that `arrives` is on its way in this run, and becomes arrived at `at`; and everybody
-    /// who leaves with one of the moves of these effects is then at the place that they leave, in this
-    /// run, arrived; and the place that they go to has room for them.
+    /// The move `arrives` is under way in this run, and is marked as arrived at `at`. After that, everybody who
+    /// leaves by a move of these effects must have arrived, in this run, at the place they are leaving, and their
+    /// destination must have room for them.
     Travel {
         /// Which world.
         world: Slug,
         /// Its run.
         run: RunId,
-        /// The move that arrives; `None` where somebody is sent by hand.
+        /// The move that arrives; `None` if somebody is sent manually.
         arrives: Option<EventId>,
         /// When.
         at: DateTime<Utc>,
     },
 }
 
-/// A message to be stored, with who may know of it.
+/// A message to be stored, with its audience.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewMessage {
     /// The message.
     pub message: Arc<Message>,
     /// Everybody who said, heard or overheard it (display names). Nobody else's memory holds it.
     pub audience: Arc<[Name]>,
-    /// How long its way took, where somebody measured it. For operators: kept by the store, nothing
-    /// depends on it.
+    /// Its latency, if measured. The store keeps it for operators; nothing depends on it.
     pub legs: Option<LatencyBreakdown>,
 }
 
-/// An envelope that is to be sent: a row of the outbox. Its key is the envelope's id: writing a row
-/// whose id is there already replaces it (that is how a delivery is put back).
+/// An envelope to be sent: a row of the outbox. Its key is the envelope's id, and writing a row with an existing id
+/// replaces it (which is how a delivery is requeued).
 #[derive(Debug, Clone, PartialEq)]
 pub struct OutboxRow {
     /// The queue or topic that it goes to.
@@ -72,8 +71,8 @@ pub struct OutboxRow {
     pub envelope: Arc<Envelope>,
     /// Not before this time (the world's pace).
     pub due_at: DateTime<Utc>,
-    /// False: the committing process sends it (it is "in hand"). True: it waits in the table until
-    /// a relay finds it due.
+    /// False: the committing process holds the row and sends it. True: it waits in the table until a relay finds it
+    /// due.
     pub parked: bool,
 }
 
@@ -82,12 +81,12 @@ pub struct OutboxRow {
 pub struct Effects {
     /// The event that caused them.
     pub event: EventId,
-    /// When they hold.
+    /// The condition under which they are written.
     pub guard: Guard,
     /// True when this step was decided on top of the one before it in the batch, before that was written. It is stale
     /// if that one is, whatever its own guard says.
     pub follows: bool,
-    /// Conversations that come into being; closed ones where the first line is the last.
+    /// New conversations; already closed if their first line is also their last.
     pub opened: Vec<Conversation>,
     /// Messages said.
     pub messages: Vec<NewMessage>,
@@ -95,13 +94,13 @@ pub struct Effects {
     pub moves: Vec<NewMove>,
     /// Envelopes to send.
     pub sends: Vec<OutboxRow>,
-    /// Outbox rows in hand that are done with; cleared even when the guard does not hold. Never an
-    /// id that `sends` holds as well. One that is parked (put back meanwhile) stays.
+    /// Outbox rows that this process held and has finished with; cleared even if the guard fails. Never an id that
+    /// is also in `sends`. A row that has been parked (requeued) in the meantime is kept.
     pub clears: Vec<EventId>,
 }
 
 impl Effects {
-    /// Effects of `event` that do nothing yet.
+    /// Empty effects for `event`.
     #[must_use]
     pub fn none(event: EventId) -> Self {
         Self {
@@ -139,14 +138,13 @@ impl Effects {
 pub struct NewMove {
     /// The move, on its way.
     pub made: Move,
-    /// Those of [`Move::characters`], in the same order.
+    /// The travellers in [`Move::characters`], in the same order.
     pub travellers: Vec<Traveller>,
-    /// How many the place that they go to holds, with those who are on their way to it; `None`: any
-    /// number.
+    /// The destination's capacity, counting those on their way to it; `None`: unlimited.
     pub room: Option<u32>,
 }
 
-/// A run of a world's journeys.
+/// A run of a world's travel.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewTravelRun {
     /// Its id.

@@ -1,8 +1,8 @@
-//! Text as people save it, as UTF-8: UTF-8 with or without a mark, UTF-16, and the code pages of Windows, Unix and
-//! the Mac where the text itself leaves no doubt. Everything in Parlor that reads other people's text reads it here.
+//! Decodes text files to UTF-8: UTF-8 with or without a byte order mark, UTF-16, and the Windows, Unix and Mac code
+//! pages when the text leaves no doubt. All text that Parlor reads from outside goes through here.
 //!
-//! A mark at the beginning decides, then UTF-8 (no other text is it by chance), then what an XML or HTML file says
-//! of itself, then the letters: [`chardetng`] guesses, and the guess counts only if the words look like words.
+//! Detection tries a byte order mark, then UTF-8 (no other text is valid UTF-8 by chance), then an XML or HTML
+//! declaration, then the letters: [`chardetng`] guesses, and the guess is accepted only if the words look plausible.
 
 use encoding_rs::{
     CoderResult, Decoder, Encoding, ISO_2022_JP, MACINTOSH, UTF_8, UTF_16BE, UTF_16LE,
@@ -12,23 +12,23 @@ use std::io::{self, BufRead, Read};
 
 /// Bytes that are read at once.
 const CHUNK_BYTES: usize = 64 << 10;
-/// Bytes from the first letter beyond ASCII on that tell an encoding.
+/// How many bytes, from the first non-ASCII character on, are used to detect the encoding.
 const LOOKED_AT_BYTES: usize = 1 << 20;
-/// Bytes of a character in any encoding, at most.
+/// Maximum bytes per character in any encoding.
 const CHARACTER_BYTES_MAX: usize = 4;
-/// Bytes in which a file says what encoding it has.
+/// How many leading bytes are searched for an encoding declaration.
 const DECLARATION_BYTES: usize = 1 << 10;
 
-/// What may stand before UTF-8.
+/// The UTF-8 byte order mark.
 const MARK: &[u8] = b"\xef\xbb\xbf";
 
-/// Why bytes are not read as text.
+/// Why bytes could not be decoded as text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadableText {
-    /// Something else.
+    /// The bytes are not text.
     #[error("this is no text")]
     NoText,
-    /// An encoding that is known and not read.
+    /// An encoding that is recognised but not supported.
     #[error("this is {0} text: save it as UTF-8")]
     Unsupported(&'static str),
     /// A guess that the words don't bear out.
@@ -36,16 +36,16 @@ pub enum UnreadableText {
     Unsure(&'static str),
 }
 
-/// A text and the encoding that it had.
+/// A decoded text and its original encoding.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DecodedText<'a> {
-    /// The text, without a mark at its beginning.
+    /// The text, without a byte order mark.
     pub text: Cow<'a, str>,
-    /// The name of its encoding where that is not UTF-8.
+    /// The name of its encoding, unless that is UTF-8.
     pub encoding: Option<&'static str>,
 }
 
-/// Reads a whole text. What is damaged in it becomes a replacement character.
+/// Decodes a whole text. Invalid sequences become replacement characters.
 ///
 /// # Errors
 /// [`UnreadableText`].
@@ -62,12 +62,12 @@ pub fn decode(bytes: &[u8]) -> Result<DecodedText<'_>, UnreadableText> {
     })
 }
 
-/// The name for people; `None` for UTF-8, of which nothing needs to be said.
+/// The encoding's display name; `None` for UTF-8, which needs no mention.
 fn name_of(encoding: &'static Encoding) -> Option<&'static str> {
     (encoding != UTF_8).then(|| encoding.name())
 }
 
-/// The encoding of a text by its beginning, or by all of it.
+/// Detects the encoding from the start of a text, or from all of it.
 fn detect(bytes: &[u8], is_whole: bool) -> Result<&'static Encoding, UnreadableText> {
     if bytes.starts_with(b"\xff\xfe\0\0") || bytes.starts_with(b"\0\0\xfe\xff") {
         return Err(UnreadableText::Unsupported("UTF-32"));
@@ -103,7 +103,7 @@ fn guess(bytes: &[u8], is_whole: bool) -> &'static Encoding {
     detector.guess(None, chardetng::Utf8Detection::Deny)
 }
 
-/// UTF-16 has a zero beside each space and line end, and nothing else has.
+/// Only UTF-16 has a zero byte next to every space and newline.
 fn utf_16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
     memchr::memchr(0, &bytes[..bytes.len().min(CHUNK_BYTES)])?;
     let (mut little, mut big, mut others) = (0, 0, 0);
@@ -115,7 +115,7 @@ fn utf_16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
             _ => {}
         }
     }
-    // A letter of another script may have the byte of a space as its half.
+    // In other scripts, one byte of a letter may equal the byte of a space.
     if little > big && 4 * little > others {
         Some(UTF_16LE)
     } else if big > little && 4 * big > others {
@@ -125,7 +125,7 @@ fn utf_16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
     }
 }
 
-/// True for UTF-8, also where something in it is damaged: letters of other encodings hardly ever look like it.
+/// True for UTF-8, even if partly damaged: other encodings' letters hardly ever look like UTF-8.
 fn is_utf_8(bytes: &[u8], is_whole: bool) -> bool {
     let (mut letters, mut damaged) = (0usize, 0usize);
     let mut rest = bytes;
@@ -133,7 +133,7 @@ fn is_utf_8(bytes: &[u8], is_whole: bool) -> bool {
         let (valid, others) = rest.split_at(error.valid_up_to());
         letters += letters_beyond_ascii(valid);
         let Some(width) = error.error_len() else {
-            // The last character is cut off, in the file or only in what was looked at.
+            // The last character is truncated, either in the file or only in the sample.
             return damaged == 0 && !is_whole || letters > 4 * damaged;
         };
         damaged += 1;
@@ -145,12 +145,12 @@ fn is_utf_8(bytes: &[u8], is_whole: bool) -> bool {
     damaged == 0 || letters + letters_beyond_ascii(rest) > 4 * damaged
 }
 
-/// Of UTF-8.
+/// Counts the non-ASCII characters in valid UTF-8.
 fn letters_beyond_ascii(valid: &[u8]) -> usize {
     valid.iter().filter(|byte| **byte >= 0xc0).count()
 }
 
-/// What `<?xml encoding=".."?>` or `<meta charset="..">` says.
+/// The encoding declared by `<?xml encoding=".."?>` or `<meta charset="..">`.
 fn declared(bytes: &[u8]) -> Option<&'static Encoding> {
     let head = &bytes[..bytes.len().min(DECLARATION_BYTES)];
     let head = head.trim_ascii_start();
@@ -165,8 +165,8 @@ fn declared(bytes: &[u8]) -> Option<&'static Encoding> {
     Encoding::for_label(label)
 }
 
-/// True where the words beyond ASCII look like words: letters of one script, no capital behind a small letter, no
-/// sign in the middle. A text in the wrong encoding is full of such things.
+/// True if the non-ASCII words look plausible: letters of one script, no capital after a lower-case letter, no
+/// symbol in the middle. Text decoded with the wrong encoding is full of those.
 fn has_words(text: &str) -> bool {
     let is_part = |c: char| c.is_alphanumeric() || !c.is_ascii() && !c.is_whitespace();
     let (mut words, mut odd) = (0usize, 0usize);
@@ -203,8 +203,8 @@ fn is_odd(word: &str) -> bool {
     false
 }
 
-/// Marks over letters, what people take for an apostrophe or a hyphen, the Catalan dot, and all signs of scripts that
-/// have other rules.
+/// Non-letters that may occur inside a word: combining marks, characters used as apostrophes or hyphens, the Catalan
+/// dot, and all signs of scripts with other rules.
 fn stands_in_words(c: char) -> bool {
     matches!(
         c,
@@ -212,7 +212,7 @@ fn stands_in_words(c: char) -> bool {
     ) || c >= '\u{590}' && !matches!(c, '\u{2000}'..='\u{2bff}')
 }
 
-/// Scripts that are never mixed in a word, by the blocks that code pages have; `None` for all others.
+/// Identifies scripts that never mix in a word, by the blocks that code pages cover; otherwise `None`.
 fn script_of(c: char) -> Option<u8> {
     match c {
         'a'..='z' | 'A'..='Z' | '\u{aa}'..='\u{24f}' | '\u{1e00}'..='\u{1eff}' => Some(0),
@@ -225,18 +225,19 @@ fn script_of(c: char) -> Option<u8> {
     }
 }
 
-/// Text of any encoding, read as UTF-8. Each part that [`BufRead::fill_buf`] gives ends with a whole character. A
-/// text that can't be told apart is an error of kind [`io::ErrorKind::InvalidData`] with an [`UnreadableText`].
+/// Reads text in any encoding as UTF-8. Each chunk that [`BufRead::fill_buf`] returns ends on a character boundary.
+/// If the encoding can't be detected, reading fails with [`io::ErrorKind::InvalidData`] wrapping an
+/// [`UnreadableText`].
 ///
-/// As long as a text is ASCII nothing is decided, so it doesn't matter how late its first other letter comes.
+/// Detection is deferred while the text is ASCII, so the first non-ASCII character may come arbitrarily late.
 pub struct Utf8Reader<R> {
     input: R,
-    /// Read, and decoded up to `raw_at`.
+    /// The bytes read so far; decoded up to `raw_at`.
     raw: Vec<u8>,
     raw_at: usize,
     has_ended: bool,
     encoding: Detection,
-    /// Nothing comes after what is ready.
+    /// True if no more text follows `ready`.
     is_done: bool,
     ready: String,
     at: usize,
@@ -259,7 +260,7 @@ impl<R: Read> Utf8Reader<R> {
         }
     }
 
-    /// The name of the encoding, as far as it is known by now and not UTF-8.
+    /// The name of the encoding, if it has been detected and is not UTF-8.
     pub fn encoding(&self) -> Option<&'static str> {
         match &self.encoding {
             Detection::Ascii | Detection::Utf8 => None,
@@ -267,15 +268,15 @@ impl<R: Read> Utf8Reader<R> {
         }
     }
 
-    /// True once something was damaged and became a replacement character.
+    /// True once an invalid sequence has become a replacement character.
     pub fn has_replaced(&self) -> bool {
         self.has_replaced
     }
 
-    /// What comes next, at least `bytes` of it where there is so much, without taking it.
+    /// Returns the upcoming text without consuming it: at least `bytes` bytes, if that many remain.
     ///
     /// # Errors
-    /// Those of the input, and [`UnreadableText`].
+    /// Errors from the input, and [`UnreadableText`].
     pub fn peek(&mut self, bytes: usize) -> io::Result<&str> {
         self.ready.drain(..self.at);
         self.at = 0;
@@ -285,10 +286,10 @@ impl<R: Read> Utf8Reader<R> {
         Ok(&self.ready)
     }
 
-    /// As [`BufRead::fill_buf`].
+    /// Like [`BufRead::fill_buf`].
     ///
     /// # Errors
-    /// As [`Self::peek`].
+    /// The same as [`Self::peek`].
     pub fn fill_str(&mut self) -> io::Result<&str> {
         self.fill()?;
         Ok(self.ready.get(self.at..).unwrap_or_default())
@@ -305,12 +306,12 @@ impl<R: Read> Utf8Reader<R> {
         Ok(())
     }
 
-    /// What was given last, as far as it was not consumed.
+    /// The unconsumed part of the chunk that was returned last.
     pub fn ready(&self) -> &[u8] {
         &self.ready.as_bytes()[self.at..]
     }
 
-    /// Reads on until `bytes` are there, or all.
+    /// Reads until `bytes` bytes are buffered or the input ends.
     fn read_raw(&mut self, bytes: usize) -> io::Result<()> {
         while self.raw.len() < bytes && !self.has_ended {
             let room = (bytes - self.raw.len()) as u64;
@@ -320,7 +321,7 @@ impl<R: Read> Utf8Reader<R> {
         Ok(())
     }
 
-    /// Adds the next part to what is ready.
+    /// Appends the next decoded chunk to `ready`.
     fn read_more(&mut self) -> io::Result<()> {
         if self.raw.len() - self.raw_at < CHARACTER_BYTES_MAX && !self.has_ended {
             self.raw.drain(..self.raw_at);
@@ -349,7 +350,7 @@ impl<R: Read> Utf8Reader<R> {
         Ok(())
     }
 
-    /// Decodes the next part of what was read.
+    /// Decodes the next chunk of the raw buffer.
     fn decode(&mut self) {
         let end = self.raw.len().min(self.raw_at + CHUNK_BYTES);
         let part = &self.raw[self.raw_at..end];
@@ -371,16 +372,16 @@ impl<R: Read> Utf8Reader<R> {
     }
 }
 
-/// What is known of the encoding of a text by now.
+/// What is known about a text's encoding so far.
 enum Detection {
-    /// There was nothing but ASCII.
+    /// Only ASCII has been seen.
     Ascii,
     Utf8,
     Other(Decoder),
 }
 
-/// Adds UTF-8 to a text; gives how many bytes that were, and whether something was damaged. A character that is cut off
-/// at the end is left for the next time, if there is one.
+/// Appends UTF-8 to `text`; returns the number of bytes consumed and whether any were invalid. A truncated character
+/// at the end is left for the next call, unless this is the last.
 fn add_utf_8(bytes: &[u8], is_last: bool, text: &mut String) -> (usize, bool) {
     let mut has_replaced = false;
     let mut rest = bytes;
@@ -405,7 +406,7 @@ fn add_utf_8(bytes: &[u8], is_last: bool, text: &mut String) -> (usize, bool) {
     }
 }
 
-/// What is the same in all encodings that are read, but UTF-16.
+/// Returns the bytes as text if they read the same in every supported encoding except UTF-16.
 fn plain_ascii(bytes: &[u8]) -> Option<&str> {
     let is_plain = bytes.is_ascii() && memchr::memchr2(0, 0x1b, bytes).is_none();
     std::str::from_utf8(bytes).ok().filter(|_| is_plain)
@@ -423,7 +424,7 @@ impl<R: Read> Read for Utf8Reader<R> {
 
 impl<R: Read> BufRead for Utf8Reader<R> {
     fn fill_buf(&mut self) -> io::Result<&[u8]> {
-        // Whoever reads bytes may have taken half of a character.
+        // A caller that reads bytes may have consumed half of a character.
         self.fill()?;
         Ok(&self.ready.as_bytes()[self.at..])
     }
@@ -434,7 +435,7 @@ impl<R: Read> BufRead for Utf8Reader<R> {
 }
 
 impl<R> std::fmt::Debug for Utf8Reader<R> {
-    /// Not the text.
+    /// Omits the text.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Utf8Reader").finish_non_exhaustive()
     }

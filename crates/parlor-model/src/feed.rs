@@ -1,4 +1,4 @@
-//! Posts: what everybody may read.
+//! Public posts on feeds.
 
 use crate::conversation::{Conversation, Message};
 use crate::effects::{Effects, Guard, NewMessage};
@@ -24,11 +24,11 @@ pub enum By {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum PostKind {
-    /// Somebody's own.
+    /// An original post.
     Post,
-    /// It replies to another one.
+    /// A reply to another post.
     Reply,
-    /// It passes another one on, word for word.
+    /// Shares another post verbatim.
     Repost,
 }
 
@@ -47,20 +47,20 @@ impl PostKind {
 /// A post to be stored: a message on its author's feed, which is a conversation of kind `feed`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewPost {
-    /// The feed as it is before anything is on it; opened where it isn't there.
+    /// The feed in its empty state; it is opened if it does not exist yet.
     pub feed: Conversation,
     /// Whose feed that is.
     pub author: Slug,
-    /// What is said. The store gives it its order.
+    /// The message. The store assigns its order.
     pub message: Message,
     /// What sort it is.
     pub kind: PostKind,
-    /// The post that it replies to or passes on; never itself a repost.
+    /// The post that it replies to or reposts, which is never itself a repost.
     pub about: Option<MessageId>,
 }
 
 impl NewPost {
-    /// What is written for its message where so many are on the feed; `None` where there is no feed yet.
+    /// The effects that store this post. `on_feed` is the feed's post count, or `None` if there is no feed yet.
     #[must_use]
     pub fn effects(&self, on_feed: Option<u32>) -> Vec<Effects> {
         let event = EventId(self.message.id.0);
@@ -94,27 +94,27 @@ impl NewPost {
     }
 }
 
-/// A post, and what became of it.
+/// A post with its reaction counts.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Post {
     /// Whose feed it is on.
     pub author: Slug,
-    /// The words; a repost has those of the original, and in `heard_from` who said them.
+    /// The message; a repost has the original's text, and its author in `heard_from`.
     pub message: Message,
     /// What sort it is.
     pub kind: PostKind,
-    /// The post that it replies to or passes on.
+    /// The post that it replies to or reposts.
     pub about: Option<MessageId>,
-    /// How many like it. Of a repost, this and what follows is the original's.
+    /// Number of likes. For a repost, this and the following counts are the original's.
     pub likes: u32,
     /// How many replies it has.
     pub replies: u32,
-    /// How many passed it on.
+    /// Number of reposts.
     pub reposts: u32,
 }
 
 impl Post {
-    /// The post that counts: of a repost, the original.
+    /// The id of the original if this is a repost, otherwise this post's id.
     #[must_use]
     pub fn original(&self) -> MessageId {
         match (self.kind, self.about) {
@@ -124,7 +124,7 @@ impl Post {
     }
 }
 
-/// The feed of whoever has this name in a world. It belongs to the name: who comes back goes on with it.
+/// The feed for this name in a world. It belongs to the name, so a returning author continues it.
 #[must_use]
 pub fn feed_of(world: &Slug, name: &Slug) -> ConversationId {
     ConversationId::derive(Uuid::nil(), &format!("feed {world}/{name}"))

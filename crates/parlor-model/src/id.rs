@@ -1,5 +1,5 @@
-//! Identifiers. Everything that a step makes gets an id derived from the event that caused it, so
-//! that writing the same effect twice is recognisable.
+//! Identifiers. Everything that a step creates gets an id derived from the event that caused it, so that a duplicate
+//! write of the same effect can be detected.
 
 use serde::{Deserialize, Serialize};
 use sha1::{Digest, Sha1};
@@ -15,8 +15,8 @@ macro_rules! uuid_id {
         pub struct $name(pub Uuid);
 
         impl $name {
-            /// The id of the thing called `part` that `cause` brings about: UUIDv5 (RFC 9562) with
-            /// the cause as name space. The same cause and part always give the same id.
+            /// The id of the thing called `part` that `cause` produces: UUIDv5 (RFC 9562) with the cause as
+            /// namespace. The same cause and part always give the same id.
             #[must_use]
             pub fn derive(cause: Uuid, part: &str) -> Self {
                 Self(derived(cause, part))
@@ -63,7 +63,7 @@ uuid_id! {
     AccountId
 }
 uuid_id! {
-    /// A run of a world's journeys: everybody begins anew at their own place.
+    /// A run of a world's travel; in each run everybody starts again from their own place.
     RunId
 }
 uuid_id! {
@@ -71,12 +71,12 @@ uuid_id! {
     EventId
 }
 
-/// Bytes 6 to 8 of a scripted conversation's id: version 8 (custom), and 24 bits that chance does not hit.
+/// Bytes 6 to 8 of a scripted conversation's id: version 8 (custom) in 24 bits that no random id has.
 const SCRIPTED_MARK: [u8; 3] = [0x85, 0xc2, 0x9d];
 
 impl ConversationId {
-    /// The id for a conversation in which no language model is asked. Every envelope and prompt has the id, so
-    /// every process knows, also after a restart.
+    /// Marks the id, if `is_scripted`, as that of a conversation that uses no language model. Every envelope and
+    /// prompt carries the id, so every process knows, even after a restart.
     #[must_use]
     pub fn scripted_if(self, is_scripted: bool) -> Self {
         let mut bytes = self.0.into_bytes();
@@ -86,15 +86,15 @@ impl ConversationId {
         Self(Uuid::from_bytes(bytes))
     }
 
-    /// True where no language model is asked for the conversation.
+    /// True if the conversation uses no language model.
     #[must_use]
     pub fn is_scripted(self) -> bool {
         self.0.as_bytes()[6..9] == SCRIPTED_MARK
     }
 }
 
-/// What `Uuid::new_v5` gives, by an implementation that uses the processor's own instructions where it has
-/// them: each line takes two.
+/// Same result as `Uuid::new_v5`, but uses the CPU's SHA-1 instructions if available, because each line needs two
+/// ids.
 fn derived(cause: Uuid, part: &str) -> Uuid {
     let hash = Sha1::new().chain_update(cause).chain_update(part);
     let hash: [u8; 20] = hash.finalize().into();

@@ -1,13 +1,13 @@
-//! Faults that somebody switches on, to see what a server does about them.
+//! Faults that are injected on purpose, to see how a server handles them.
 
 use crate::pace::Pace;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
-/// How long a fault lasts where nobody says.
+/// Default duration of a fault.
 const LASTS_USUALLY: Duration = Duration::from_secs(30);
-/// No fault is for ever.
+/// Maximum duration of a fault.
 const LASTS_MAX: Duration = Duration::from_hours(1);
 /// Longest time for which a message is held.
 const BY_MAX: Duration = Duration::from_mins(1);
@@ -36,7 +36,7 @@ pub enum FaultKind {
 }
 
 impl FaultKind {
-    /// All there are.
+    /// All kinds.
     pub const ALL: [Self; 8] = [
         Self::Delay,
         Self::Double,
@@ -48,13 +48,13 @@ impl FaultKind {
         Self::BrokerAway,
     ];
 
-    /// What files, commands and routes call it.
+    /// Its name in files, commands and routes.
     #[must_use]
     pub fn name(self) -> &'static str {
         self.words().0
     }
 
-    /// What it does, for people.
+    /// A human-readable description.
     #[must_use]
     pub fn about(self) -> &'static str {
         self.words().1
@@ -82,10 +82,10 @@ impl FaultKind {
         }
     }
 
-    /// The kind of this name.
+    /// Looks up a kind by name.
     ///
     /// # Errors
-    /// There is none; says which there are.
+    /// Fails if the name is unknown; the message suggests valid names.
     pub fn named(name: &str) -> Result<Self, String> {
         Self::ALL
             .into_iter()
@@ -96,8 +96,8 @@ impl FaultKind {
             })
     }
 
-    /// For how long it holds a message, and which share of them it hits, unless told otherwise; `None` where that
-    /// means nothing for this kind.
+    /// The default time for which it holds a message, and the default share of messages affected; `None` if that
+    /// does not apply to this kind.
     fn usual(self) -> (Option<Duration>, Option<f64>) {
         let seconds = |seconds| Some(Duration::from_secs_f32(seconds));
         match self {
@@ -111,18 +111,18 @@ impl FaultKind {
     }
 }
 
-/// A fault, checked.
+/// A validated fault.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct InjectedFault {
     /// What goes wrong.
     pub kind: FaultKind,
-    /// How long after it was asked for it begins.
+    /// The delay between the request and the start of the fault.
     pub after: Duration,
     /// How long until it ends by itself.
     pub lasts: Duration,
-    /// How long it holds a message, where it does.
+    /// How long it holds a message, for kinds that do.
     pub by: Option<Duration>,
-    /// Which share of the messages it hits, where not all alike.
+    /// The share of messages affected, for kinds that can affect only some.
     pub share: Option<f64>,
 }
 
@@ -153,16 +153,16 @@ pub struct FaultTable {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("'{key}' {problem}")]
 pub struct InvalidFault {
-    /// Which.
+    /// The key of the invalid value.
     pub key: &'static str,
     problem: String,
 }
 
 impl FaultTable {
-    /// The fault that it describes.
+    /// Validates the table and returns the fault that it describes.
     ///
     /// # Errors
-    /// A value is out of range, or means nothing for this kind.
+    /// Fails if a value is out of range or does not apply to this kind.
     pub fn checked(&self) -> Result<InjectedFault, InvalidFault> {
         let (by, share) = self.kind.usual();
         let needless = [

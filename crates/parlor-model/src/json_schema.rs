@@ -1,15 +1,16 @@
-//! Holds a JSON value against a JSON Schema (draft 2020-12) of Parlor's own: that of a world file, an experiment, a
-//! model's decision.
+//! Validates a JSON value against one of Parlor's own JSON Schemas (draft 2020-12): that of a world file, an
+//! experiment or a model's decision.
 //!
-//! It knows the keywords that those use and refuses a schema with any other, so that no rule is passed over. A test
-//! compares it with the `jsonschema` crate, which knows them all and would be a tenth of the binary.
+//! It supports the keywords that those schemas use and rejects a schema with any other, so that no rule is silently
+//! skipped. A test compares it with the `jsonschema` crate, which supports all keywords but would make up a tenth of
+//! the binary.
 
 use regex::{Regex, RegexBuilder};
 use serde_json::{Map, Number, Value};
 use std::cmp::Ordering;
 use std::collections::{HashMap, HashSet};
 
-/// Keywords that say something about a value and ask nothing of it.
+/// Keywords that describe a value without constraining it.
 const ANNOTATIONS: [&str; 7] = [
     "$id",
     "$schema",
@@ -19,7 +20,7 @@ const ANNOTATIONS: [&str; 7] = [
     "format",
     "title",
 ];
-/// Keywords that ask something of the value itself.
+/// Keywords that constrain the value itself.
 const ASSERTIONS: [&str; 14] = [
     "const",
     "enum",
@@ -45,22 +46,22 @@ pub struct SchemaError(String);
 /// One way in which a value differs from its schema.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Violation<'a> {
-    /// Where the value is in the whole (RFC 6901).
+    /// The value's location in the document (RFC 6901).
     pub pointer: String,
     /// The value.
     pub value: &'a Value,
-    /// The schema in which the keyword stands.
+    /// The schema that contains the keyword.
     pub rule: &'a Map<String, Value>,
-    /// The keyword that does not hold.
+    /// The keyword that is violated.
     pub keyword: &'a str,
-    /// What the keyword does not tell by itself.
+    /// Details that the keyword alone does not give.
     pub detail: ViolationDetail<'a>,
 }
 
 /// More about a [`Violation`].
 #[derive(Debug, Clone, PartialEq)]
 pub enum ViolationDetail<'a> {
-    /// The keyword and its value say all.
+    /// The keyword and its value are explanation enough.
     None,
     /// `required`: this key is missing.
     Missing(&'a str),
@@ -79,7 +80,7 @@ pub struct Validator<'s> {
 
 impl<'s> Validator<'s> {
     /// # Errors
-    /// The schema has an unknown keyword, a reference that leads nowhere, or a pattern that is not one.
+    /// Fails if the schema has an unknown keyword, a dangling reference or an invalid pattern.
     pub fn new(root: &'s Value) -> Result<Self, SchemaError> {
         let mut validator = Self {
             root,
@@ -89,7 +90,7 @@ impl<'s> Validator<'s> {
         Ok(validator)
     }
 
-    /// Every way in which `value` differs.
+    /// Every way in which `value` violates the schema.
     #[must_use]
     pub fn violations<'a>(&'a self, value: &'a Value) -> Vec<Violation<'a>> {
         self.against(self.root, value, &ValuePath::Root)
@@ -113,7 +114,7 @@ impl<'s> Validator<'s> {
                 ("$ref", _) if self.referred(given).is_some() => {}
                 ("pattern", Value::String(pattern)) if self.patterns.contains_key(&**pattern) => {}
                 ("pattern", Value::String(pattern)) => {
-                    // As in JavaScript, `\d` means the digits of ASCII.
+                    // As in JavaScript, `\d` matches only ASCII digits.
                     let regex = RegexBuilder::new(pattern).unicode(false).build();
                     self.patterns
                         .insert(pattern, regex.map_err(|_| unusable())?);
@@ -153,7 +154,7 @@ impl<'s> Validator<'s> {
         found
     }
 
-    /// What is wrong by the schemas to which a keyword hands on the value, or its parts.
+    /// Violations of the subschemas that a keyword applies to the value or its parts.
     fn within<'a>(
         &'a self,
         rule: &'a Map<String, Value>,
@@ -181,7 +182,7 @@ impl<'s> Validator<'s> {
         }
     }
 
-    /// In which ways the value itself breaks a keyword.
+    /// The ways in which the value itself violates a keyword.
     fn broken<'a>(
         &'a self,
         rule: &'a Map<String, Value>,
@@ -221,14 +222,14 @@ impl<'s> Validator<'s> {
     }
 }
 
-/// The types that the value of the keyword `type` names.
+/// The types listed in the value of a `type` keyword.
 pub fn types(given: &Value) -> impl Iterator<Item = &str> {
     let all = given.as_array();
     let all = all.map_or(std::slice::from_ref(given), Vec::as_slice);
     all.iter().filter_map(Value::as_str)
 }
 
-/// A keyword that needs no other schema. One that is about another type of value holds.
+/// Checks a keyword that has no subschema. A keyword meant for another type of value always holds.
 fn holds(keyword: &str, given: &Value, value: &Value) -> bool {
     let limit = || given.as_u64().and_then(|limit| usize::try_from(limit).ok());
     let at_least = |count: usize| limit().is_none_or(|least| count >= least);
@@ -267,7 +268,7 @@ fn is_of_type(name: &str, value: &Value) -> bool {
     }
 }
 
-/// Whole numbers are compared as such: the large ones have no exact float.
+/// Integers are compared as integers, because large ones have no exact float.
 fn compare(number: &Number, limit: &Value) -> Option<Ordering> {
     let limit = limit.as_number()?;
     match (number.as_i128(), limit.as_i128()) {
@@ -290,7 +291,7 @@ fn additional<'a>(
     members.filter(move |(key, _)| named.is_none_or(|named| named.get(key).is_none()))
 }
 
-/// The way to a value; it becomes a text only where something is wrong there.
+/// The path to a value; it is formatted only when there is a violation.
 enum ValuePath<'p> {
     Root,
     Key(&'p ValuePath<'p>, &'p str),

@@ -1,4 +1,4 @@
-//! How long each leg of a message's way took.
+//! How long each leg of a message's processing took.
 
 use std::time::Duration;
 
@@ -8,29 +8,29 @@ const MANTISSA_BITS: u32 = 11;
 /// Largest exponent, and so the longest leg: 2047 × 2^31 µs, some fifty days.
 const EXPONENT_MAX: u32 = 31;
 
-/// The legs of a message's way, in microseconds, from the event that it answers to its words. What
-/// came after (its commit, its sending) the message can't know of itself.
+/// The legs of a message's processing in microseconds, from the event that it answers until its text was ready. A
+/// message cannot record what happens later (its commit and sending).
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct LatencyBreakdown {
-    /// From the event's time until a role had it in hand: commit, pace, outbox and bus.
+    /// From the event's time until a role received it: commit, pace, outbox and bus.
     pub waited: u64,
     /// Until the scene was loaded.
     pub loaded: u64,
     /// Until it was decided what to say.
     pub decided: u64,
-    /// Until the words were found.
+    /// Until the text was ready.
     pub spoke: u64,
 }
 
 impl LatencyBreakdown {
-    /// From the moment when a role had the event in hand until the words were found.
+    /// The time from when a role received the event until the text was ready.
     #[must_use]
     pub fn in_hand(&self) -> Duration {
         let decided = self.loaded.saturating_add(self.decided);
         Duration::from_micros(decided.saturating_add(self.spoke))
     }
 
-    /// All four in one number, as stores keep them: exact up to 2 ms, then with an error below 0.1%.
+    /// Packs all four into one number for the store: exact up to 2 ms, then with an error below 0.1%.
     #[must_use]
     pub fn pack(&self) -> i64 {
         let all = [self.waited, self.loaded, self.decided, self.spoke];
@@ -40,7 +40,7 @@ impl LatencyBreakdown {
         i64::from_le_bytes(bits.to_le_bytes())
     }
 
-    /// The legs in a packed number. Every number is some legs.
+    /// Unpacks the legs from a packed number. Every number is valid.
     #[must_use]
     pub fn unpack(packed: i64) -> Self {
         let bits = u64::from_le_bytes(packed.to_le_bytes());
@@ -54,7 +54,7 @@ impl LatencyBreakdown {
     }
 }
 
-/// A small floating-point number: the leading eleven bits, and by how many the rest is longer.
+/// A small floating-point number: the leading eleven bits, and the count of bits dropped after them.
 fn shrink(micros: u64) -> u16 {
     let exponent = (u64::BITS - micros.leading_zeros()).saturating_sub(MANTISSA_BITS);
     if exponent > EXPONENT_MAX {

@@ -1,8 +1,9 @@
-//! The words of Parlor, as types: ids, worlds and their file format, conversations, messages,
-//! envelopes, prompts, and the effects of a step. Time and dice are parameters ([`Clock`],
-//! [`Dice`]); nothing here reads a file, a socket, a clock or ambient randomness.
+//! Parlor's vocabulary, as types: ids, worlds and their file format, conversations, messages, envelopes, prompts,
+//! and the effects of a step. Time and dice are parameters ([`Clock`], [`Dice`]); nothing here reads a file, a
+//! socket, a clock or ambient randomness.
 //!
 //! Where to add what:
+//!
 //! - a field of a world file: [`world::file`] (the struct is also the JSON Schema);
 //! - a kind of event on the bus: [`envelope::EventBody`];
 //! - something a step can do: [`effects::Effects`].

@@ -12,12 +12,12 @@ use uuid::Uuid;
 /// Longest name of a character, place or dialect, in characters.
 pub const NAME_CHARS_MAX: usize = 60;
 
-/// A display name, of a character or a person. Up to 24 bytes need no memory beside themselves: every
-/// line names those who say and hear it several times over.
+/// The display name of a character or person. Up to 24 bytes are stored inline, because every line repeats the names
+/// of its speaker and listeners several times.
 pub type Name = CompactString;
 
-/// True for a character that is not seen, or that turns round the order in which others are read: with it a name
-/// can look like another one, or like nothing. Those that join letters or choose the form of one are none.
+/// True for a character that is invisible or reverses the reading direction, which can make a name look like another
+/// or look empty. Joiners and variation selectors do not count.
 #[must_use]
 pub fn is_hidden(c: char) -> bool {
     matches!(c,
@@ -27,12 +27,12 @@ pub fn is_hidden(c: char) -> bool {
         | '\u{e0000}'..='\u{e007f}')
 }
 
-/// True for a character that joins others or chooses their form, and is nothing by itself.
+/// True for a joiner or variation selector, which is invisible on its own.
 fn is_joiner(c: char) -> bool {
     matches!(c, '\u{200c}' | '\u{200d}' | '\u{fe00}'..='\u{fe0f}' | '\u{e0100}'..='\u{e01ef}')
 }
 
-/// True where there is something to be seen in a text.
+/// True if `text` has at least one visible character.
 #[must_use]
 pub fn is_seen(text: &str) -> bool {
     let is_seen = |c: char| !(c.is_whitespace() || c.is_control() || is_hidden(c) || is_joiner(c));
@@ -42,12 +42,11 @@ pub fn is_seen(text: &str) -> bool {
 /// Longest slug, in bytes. Keeps queue names (AMQP: 255 bytes) and file names (255) well inside
 /// their limits.
 pub const SLUG_BYTES_MAX: usize = 64;
-/// Hexadecimal digits of a name's hash that tell it from others with the same letters: first a few, then
-/// more.
+/// Lengths, in hex digits, of the hash suffixes that distinguish names with the same letters; shortest first.
 const HASH_DIGITS: [usize; 3] = [4, 8, 32];
 
-/// A lower-case ASCII name: letters, digits and single hyphens inside (`marla-quince`). Most are so short that
-/// they need no memory beside themselves: a crowd's are compared and copied all the time.
+/// A lower-case ASCII name: letters, digits and single hyphens inside (`marla-quince`). Most are short enough to be
+/// stored inline, which matters because a crowd's slugs are constantly compared and copied.
 #[derive(Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Slug(CompactString);
@@ -60,10 +59,10 @@ pub struct Slug(CompactString);
 pub struct InvalidSlug(pub String);
 
 impl Slug {
-    /// Checks and wraps `text`.
+    /// Validates and wraps `text`.
     ///
     /// # Errors
-    /// [`InvalidSlug`] when it has another character, is empty or too long.
+    /// [`InvalidSlug`] if it contains an invalid character, or is empty or too long.
     pub fn new(text: impl Into<String>) -> Result<Self, InvalidSlug> {
         let text = text.into();
         if Self::is_valid(&text) {
@@ -73,7 +72,7 @@ impl Slug {
         }
     }
 
-    /// True where [`Slug::new`] takes the text.
+    /// True if [`Slug::new`] accepts the text.
     #[must_use]
     pub fn is_valid(text: &str) -> bool {
         let bytes = text.as_bytes();
@@ -87,12 +86,11 @@ impl Slug {
             && !text.contains("--")
     }
 
-    /// The slug of a name in a world file: lower case, and a hyphen for whatever is no ASCII letter or digit
-    /// (`Marla Quince` → `marla-quince`, `Zoë` → `zo`). What nothing is left of is spelt in ASCII first
-    /// (`Иван` → `ivan`). `None` where there is nothing to spell (`!!`).
+    /// The slug of a name in a world file: lower case, with a hyphen for anything but ASCII letters and digits
+    /// (`Marla Quince` → `marla-quince`, `Zoë` → `zo`). If that leaves nothing, the name is transliterated first
+    /// (`Иван` → `ivan`). `None` if there is nothing to transliterate (`!!`).
     ///
-    /// Addresses and talks hang on what this gives, so it stays as it is; newcomers have
-    /// [`Slug::candidates`].
+    /// Addresses and conversations depend on the result, so it must not change; newcomers use [`Slug::candidates`].
     #[must_use]
     pub fn of_name(name: &str) -> Option<Self> {
         Self::joined(name)
@@ -100,16 +98,14 @@ impl Slug {
             .or_else(|| (!name.is_ascii()).then(|| Self::hashed("name", name, HASH_DIGITS[1])))
     }
 
-    /// Slugs for somebody new, the best first: the name as it is spelt in ASCII (`Zoë` → `zoe`, `李白` →
-    /// `li-bai`, `🦊` → `fox-face`), then the same with a few digits that only this name has. Always the same ones
-    /// for the same name.
+    /// Slugs for a newcomer, best first: the name transliterated to ASCII (`Zoë` → `zoe`, `李白` → `li-bai`, `🦊` →
+    /// `fox-face`), then the same with a few digits unique to this name. The same name always gives the same slugs.
     pub fn candidates(name: &str) -> impl Iterator<Item = Self> + use<> {
         let own = Self::of_this_name_alone(name);
         Self::spelt(name).into_iter().chain(own)
     }
 
-    /// Slugs that no other name has, the shortest first: the name in ASCII with a few digits behind it
-    /// (`zoe-1f0c`).
+    /// Slugs unique to this name, shortest first: the name in ASCII with a hash suffix (`zoe-1f0c`).
     pub fn of_this_name_alone(name: &str) -> impl Iterator<Item = Self> + use<> {
         let spelt = Self::spelt(name);
         let stem = spelt.as_ref().map_or("name", Self::as_str);
@@ -117,7 +113,7 @@ impl Slug {
         own.into_iter()
     }
 
-    /// The name in ASCII letters, whatever script it is in.
+    /// The name transliterated to ASCII from any script.
     fn spelt(name: &str) -> Option<Self> {
         Self::joined(&deunicode(name))
     }

@@ -1,23 +1,23 @@
-//! People who have not said what they are called. Lines and lists need something to call them by, and there it is
-//! [`NAMELESS`]; but nobody is addressed by it.
+//! People who have not given a name. Lines and lists need a label for them and use [`NAMELESS`], but nobody is
+//! addressed by it.
 
 use crate::name::Name;
 
-/// What stands for the name of somebody who has told none.
+/// The placeholder name for a person who has not given one.
 pub const NAMELESS: &str = "Guest";
-/// Marks after which a sentence, or what is said in it, begins.
+/// Punctuation after which a sentence or quoted speech begins.
 const BEGINNINGS: [char; 15] = [
     '.', '!', '?', '…', ':', '\n', '"', '“', '«', '*', '¡', '¿', '。', '！', '？',
 ];
-/// Marks that may follow whoever is addressed.
+/// Punctuation that may follow the name of the person addressed.
 const ENDINGS: [char; 16] = [
     '.', ',', '!', '?', '…', ';', ':', ')', '"', '”', '»', '\n', '。', '，', '！', '？',
 ];
 const COMMAS: [char; 4] = [',', '，', '،', '、'];
-/// Most words of a greeting before the name: `Welcome back`.
+/// Maximum number of words in a greeting before the name: `Welcome back`.
 const GREETING_WORDS_MAX: usize = 2;
 
-/// A text that is said to them, as it is said.
+/// Returns `text` as it should be said to `to`: a nameless person is not addressed by the placeholder.
 #[must_use]
 pub fn said_to(to: &[Name], text: String) -> String {
     if to == [NAMELESS] {
@@ -27,8 +27,8 @@ pub fn said_to(to: &[Name], text: String) -> String {
     }
 }
 
-/// A spoken text without what addresses somebody as [`NAMELESS`]: of `Mind the step, Guest.` is left `Mind the
-/// step.`, of `Hello Guest, come in!` is left `Hello, come in!`. What speaks of them stays.
+/// Removes [`NAMELESS`] where it is used to address somebody: `Mind the step, Guest.` becomes `Mind the step.`, and
+/// `Hello Guest, come in!` becomes `Hello, come in!`. Third-person mentions are kept.
 fn unaddressed(text: &str) -> String {
     let mut said = String::with_capacity(text.len());
     let mut rest = text;
@@ -50,11 +50,12 @@ fn unaddressed(text: &str) -> String {
     said + rest
 }
 
-/// Takes away what belongs to the address in `said`, and gives what goes on after it; `None` where it is none.
+/// If the name is used to address somebody, trims the lead-in from `said` and returns the remaining text; otherwise
+/// `None`.
 fn left_out<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
     let before = said.trim_end();
     let is_word = said.ends_with(char::is_alphanumeric);
-    // Between stars is what somebody does: `*smiles at Guest.*`
+    // Text between asterisks describes an action: `*smiles at Guest.*`
     let is_told = !before.matches('*').count().is_multiple_of(2);
     if is_word || is_told || !(after.trim_end().is_empty() || after.starts_with(ENDINGS)) {
         return None;

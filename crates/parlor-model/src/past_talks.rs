@@ -1,36 +1,36 @@
-//! What comes to a character's mind of its talks with one person, beyond the lines that a prompt holds anyway.
+//! What a character recalls of its conversations with one person, beyond the lines already in the prompt.
 //!
-//! Two things do: the lines that fit what has just been said ([`PastTalks::recall`]), and what the person has told
-//! of themselves, whatever is being said ([`PastTalks::told`]). Both go by how rare words are in these very talks,
-//! so they need no list for each language and no index.
+//! It recalls two things: lines relevant to what was just said ([`PastTalks::recall`]), and what the person has said
+//! about themselves, regardless of the topic ([`PastTalks::told`]). Both rank by how rare words are in these
+//! conversations, so they need no per-language list and no index.
 
 use crate::conversation::SpeakerRole;
 use crate::session::SessionLine;
 use crate::words::{self, is_filler};
 use std::collections::{HashMap, HashSet};
 
-/// The latest lines with one character that are looked at.
+/// How many of the latest lines with one character are considered.
 pub const LINES_MAX: u32 = 4_000;
-/// Lines that are recalled for one answer, and that are kept of what the person has told.
+/// How many lines are recalled for one answer, and how many of the person's own disclosures are kept.
 const RECALLED_MAX: usize = 4;
 const TOLD_MAX: usize = 16;
-/// Words that begin with as many equal letters are taken for forms of one: "allergy" and "allergic".
+/// Words that share this many leading letters count as forms of one word: "allergy" and "allergic".
 const STEM_CHARS: usize = 4;
-/// A word reminds of something while at most one line in this many has it, or only a few do.
+/// A word triggers recall if at most one line in this many contains it, or only a few lines do.
 const RARE_SHARE: usize = 12;
 const FEW_LINES: usize = 4;
-/// The rarest words of a line that say how much it tells.
+/// How many of a line's rarest words determine how informative it is.
 const TELLING_WORDS: usize = 4;
 
-/// By which people speak of themselves, folded as [`words`] does.
+/// First-person words, normalised as [`words`] does.
 const FIRST_PERSON: &str = "i im ive id my mine me we our ich mein meine meinen meiner mir wir unser unsere ik mijn \
     je jai mon ma mes moi nous yo mi mis soy tengo estoy eu meu minha sou tenho io mio mia sono ho ja moj moja mam \
     jestem ben benim я меня мне мои моя мою мы انا मैं मेरा मेरी मेरे मुझे 我 私 僕 俺 나 내 저 제";
 
-/// Lines that no prompt holds any more, oldest first.
+/// Lines that are too old to be in the prompt, oldest first.
 pub struct PastTalks<'a> {
     lines: Vec<PastLine<'a>>,
-    /// How many of them have each stem.
+    /// How many lines contain each stem.
     counts: HashMap<String, usize>,
 }
 
@@ -41,7 +41,7 @@ struct PastLine<'a> {
 }
 
 impl<'a> PastTalks<'a> {
-    /// Of these lines. The same words count once, and what a stand-in said not at all.
+    /// Indexes `lines`. Duplicate texts count once, and fallback lines are ignored.
     #[must_use]
     pub fn new(lines: impl IntoIterator<Item = &'a SessionLine>) -> Self {
         let mut texts = HashSet::new();
@@ -55,7 +55,7 @@ impl<'a> PastTalks<'a> {
         Self { lines, counts }
     }
 
-    /// The lines that fit what is said, best first. `names` of those who talk remind of nothing.
+    /// The lines relevant to `said`, best first. The participants' `names` do not trigger recall.
     #[must_use]
     pub fn recall(&self, said: &str, names: &[&str]) -> Vec<&'a SessionLine> {
         let names: HashSet<_> = names.iter().flat_map(|name| words::query(name)).collect();
@@ -70,7 +70,7 @@ impl<'a> PastTalks<'a> {
             let weight = |(word, stem): &(&String, String)| {
                 self.rarity(stem) * if past.words.contains(*word) { 1.0 } else { 0.7 }
             };
-            // An earlier question about it holds no answer.
+            // An earlier question on the subject contains no answer.
             let worth = match (past.line.role, past.is_question()) {
                 (SpeakerRole::User, false) => 1.0,
                 (SpeakerRole::Ai, _) => 0.6,
@@ -80,7 +80,7 @@ impl<'a> PastTalks<'a> {
         })
     }
 
-    /// The person's lines that tell most of them, best first.
+    /// The person's lines that reveal most about them, best first.
     #[must_use]
     pub fn told(&self) -> Vec<&'a SessionLine> {
         self.best(TOLD_MAX, |past| {
@@ -94,7 +94,7 @@ impl<'a> PastTalks<'a> {
         })
     }
 
-    /// Of two that are as good the later one comes first.
+    /// On equal scores, the later line comes first.
     fn best(&self, most: usize, score: impl Fn(&PastLine<'a>) -> f64) -> Vec<&'a SessionLine> {
         let scored = self.lines.iter().rev().map(|past| (score(past), past.line));
         let mut scored: Vec<_> = scored.filter(|(score, _)| *score > 0.0).collect();
@@ -126,7 +126,7 @@ impl<'a> PastLine<'a> {
         }
     }
 
-    /// True where it only asks.
+    /// True if the line is only a question.
     fn is_question(&self) -> bool {
         let text = self.line.text.trim_end();
         text.ends_with(['?', '？', '؟']) && !text.contains(['.', '!', '。', '！', '।'])

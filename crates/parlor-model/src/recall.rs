@@ -22,49 +22,48 @@ use std::collections::HashSet;
 
 /// After this time a line is half as near.
 pub const HALF_LIFE: TimeDelta = TimeDelta::days(7);
-/// Words of what is being said that are considered.
+/// Maximum number of words considered from what is being said.
 const CONSIDERED_MAX: usize = 24;
-/// Words that are asked for: the rarest.
+/// How many of the rarest words are queried.
 pub const ASKED_MAX: usize = 4;
-/// Newest lines that are looked at for each of them.
+/// How many of the newest lines are examined for each queried word.
 pub const CANDIDATES_MAX: u32 = 12;
-/// A word is common when more lines have it: lines are not recalled by it, and a search for common
-/// words alone looks at a part of the lines at a time. So neither costs more as lines grow in number.
+/// A word is common if more lines than this contain it. Common words do not trigger recall, and a search for only
+/// common words scans a part of the lines at a time, so neither gets slower as the number of lines grows.
 pub const COMMON_LINES: u64 = 10_000;
-/// Names of company that a store is asked for; of more it is not asked, only what it finds is looked
-/// at.
+/// Maximum number of names from `with` in a store query; with more, the results are filtered instead.
 const COMPANY_MAX: usize = 32;
-/// A word that is in more than one of this many lines says nothing, once there are many lines.
+/// Once there are many lines, a word is ignored if more than one line in this many contains it.
 const TELLING_SHARE: u64 = 4;
-/// From this many lines on.
+/// The line count from which `TELLING_SHARE` applies.
 const MANY_LINES: u64 = 100;
 /// BM25's constants (Robertson and Zaragoza, "The Probabilistic Relevance Framework", 2009).
 const K1: f64 = 1.2;
 const B: f64 = 0.75;
 
-/// What somebody may be reminded of.
+/// A query for the lines that somebody may recall.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Reminder {
     /// The world.
     pub world: Slug,
-    /// Who is reminded (display name): only what they said, heard or overheard comes to mind.
+    /// Who is recalling (display name): only lines they said, heard or overheard qualify.
     pub viewer: Name,
-    /// With whom they are (display names): only lines that one of them said, or that the viewer said
-    /// to one of them, come to mind.
+    /// Who is with them (display names): only lines that one of these said, or that the viewer said to one of them,
+    /// qualify.
     pub with: Vec<Name>,
-    /// Words of what is being said that may tell what it is about, each once.
+    /// The distinct words of what is being said that may indicate its subject.
     pub words: Vec<String>,
-    /// What they have in mind anyway.
+    /// Lines that they already remember.
     pub known: Vec<MessageId>,
-    /// When it is: later lines don't come to mind.
+    /// The current time: later lines do not qualify.
     pub at: DateTime<Utc>,
     /// At most this many.
     pub limit: u32,
 }
 
 impl Reminder {
-    /// The telling words of what is being said: no fillers, and no names of those who are there,
-    /// since nearly every line has them.
+    /// The informative words of `said`: no fillers, and no names of those present, since nearly every line contains
+    /// them.
     #[must_use]
     pub fn words_of(said: &str, present: &[&str]) -> Vec<String> {
         let names: HashSet<_> = present.iter().flat_map(|name| words::query(name)).collect();
@@ -74,7 +73,7 @@ impl Reminder {
         telling.take(CONSIDERED_MAX).collect()
     }
 
-    /// The marks of the lines that may come to mind: each of them has one of these.
+    /// The index marks to search for: every line that qualifies has one of them.
     #[must_use]
     pub fn marks(&self) -> Vec<String> {
         let world = self.world.as_str();
@@ -87,8 +86,8 @@ impl Reminder {
             .collect()
     }
 
-    /// The best of `found`, best first. Neither what is known, nor what is not the viewer's
-    /// (`heard` says who knows of each), nor two of the same words.
+    /// The best of `found`, best first. Skips known lines, lines whose audience (`heard`) does not include the
+    /// viewer, and duplicate texts.
     #[must_use]
     pub fn best(&self, scale: &Scale, found: Vec<(Message, Vec<Name>)>) -> Vec<Message> {
         let mut seen: HashSet<MessageId> = self.known.iter().copied().collect();
@@ -120,7 +119,7 @@ impl Reminder {
     }
 }
 
-/// How much is said in a world, as far as it is indexed.
+/// The amount of indexed text in a world.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Volume {
     /// Lines.
@@ -129,16 +128,16 @@ pub struct Volume {
     pub words: u64,
 }
 
-/// A word to ask for.
+/// A word to query.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueryWord {
     /// The word.
     pub word: String,
-    /// Lines that have it.
+    /// Number of lines that contain it.
     pub lines: u64,
 }
 
-/// The words worth asking for, the rarest first: those that are in some line, and not in most.
+/// The words worth querying, rarest first: those that occur in some lines but not in most.
 #[must_use]
 pub fn telling(mut counted: Vec<QueryWord>, volume: Volume) -> Vec<QueryWord> {
     counted.retain(|asked| {
@@ -150,7 +149,7 @@ pub fn telling(mut counted: Vec<QueryWord>, volume: Volume) -> Vec<QueryWord> {
     counted
 }
 
-/// Measures how well lines fit.
+/// Scores how relevant lines are.
 #[derive(Debug, Clone)]
 pub struct Scale {
     weights: Vec<(String, f64)>,
@@ -159,7 +158,7 @@ pub struct Scale {
 }
 
 impl Scale {
-    /// For these words at this time.
+    /// A scale for the words `asked` at time `at`.
     #[must_use]
     pub fn new(asked: &[QueryWord], volume: Volume, at: DateTime<Utc>) -> Self {
         let lines = number(volume.lines.max(1));
@@ -177,7 +176,7 @@ impl Scale {
         }
     }
 
-    /// 0 (has none of the words) to 4 (is made of them, furious, and just said).
+    /// From 0 (contains none of the words) to 4 (consists of them, is furious and was just said).
     #[must_use]
     pub fn score(&self, message: &Message) -> f64 {
         let age = (self.at - message.created_at).max(TimeDelta::zero());
@@ -199,7 +198,7 @@ impl Scale {
     }
 }
 
-/// 1 for what is now, half of it for every half-life that it is past.
+/// 1 at age zero, halving with every half-life.
 #[must_use]
 pub fn nearness(age: TimeDelta, half_life: TimeDelta) -> f64 {
     let (age, half_life) = (age.as_seconds_f64(), half_life.as_seconds_f64());

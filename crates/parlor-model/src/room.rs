@@ -1,7 +1,7 @@
-//! A room: several people and several characters in one talk, where each line has its own audience.
+//! A room: several people and several characters in one conversation, where each line has its own audience.
 //!
-//! Lines and turns name members by seat. Only [`RoomMember`] says who that is, so a person's name leaves with their
-//! account.
+//! Lines and turns refer to members by seat. Only [`RoomMember`] maps a seat to a member, so a person's name is
+//! deleted with their account.
 
 use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
@@ -13,10 +13,10 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// Tells the members of one room apart. Never given twice.
+/// Identifies a member within one room. Never reused.
 pub type SeatNumber = u32;
 
-/// A room as it stands.
+/// The current state of a room.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Room {
     /// Its id.
@@ -25,58 +25,58 @@ pub struct Room {
     pub world: Slug,
     /// The account that made it.
     pub owner: Uuid,
-    /// Grows by one with each change; 0 before it is stored.
+    /// Incremented by each change; 0 before it is stored.
     pub revision: u32,
     /// When it was made.
     pub created_at: DateTime<Utc>,
     /// When something was last said.
     pub updated_at: DateTime<Utc>,
-    /// What else changes.
+    /// The rest of its mutable state.
     pub state: RoomState,
-    /// Everybody who has or had a part in it, by seat.
+    /// All current and former members, by seat.
     pub members: Vec<RoomMember>,
 }
 
-/// What is stored of a room as one document.
+/// The part of a room that is stored as one document.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RoomState {
-    /// For lists.
+    /// The title shown in lists.
     pub title: String,
     /// Name of the place at which a person joined in.
     pub place: Option<String>,
     /// What the characters were talking about when a person joined in.
     pub topic: Option<String>,
-    /// A person joined in where characters talked, so what people say is passed on.
+    /// True if a person joined characters who were already talking, so what people say is passed on.
     pub joined_in: bool,
-    /// Digest of the code that gives a seat.
+    /// Digest of the invitation code that grants a seat.
     pub invitation: Option<String>,
     /// The order of the latest line.
     pub lines: u32,
-    /// The latest seat that was given.
+    /// The last seat number assigned.
     pub seats: SeatNumber,
-    /// What characters are still to say, oldest first.
+    /// The characters' pending turns, oldest first.
     pub turns: Vec<RoomTurn>,
     /// The order of each character's latest line.
     pub spoke: BTreeMap<SeatNumber, u32>,
     /// For each person, the character who answered them last.
     pub partners: BTreeMap<SeatNumber, SeatNumber>,
-    /// How each character stands to others, -1.0 to 1.0; strangers are left out.
+    /// How each character feels about the others, -1.0 to 1.0; strangers are left out.
     pub bonds: BTreeMap<SeatNumber, BTreeMap<SeatNumber, f64>>,
-    /// Somebody is sad, or has spoken of a crisis: up to the line of this order characters only answer.
+    /// Up to the line with this order, characters only answer, because somebody is sad or in crisis.
     pub gentle_until: u32,
-    /// How often a line was changed.
+    /// The number of edits made to lines.
     pub changes: u32,
-    /// The lines of the latest of these changes, oldest first: other processes find by them what to tell.
+    /// The most recently edited lines, oldest first; other processes use them to find what to announce.
     pub changed: Vec<MessageId>,
 }
 
-/// A character as rooms know them.
+/// Identifies a character in a room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomCharacter {
     /// Their slug in the world.
     pub slug: Slug,
-    /// The companion, where it is somebody's own copy of the character.
+    /// The companion's id, if this is somebody's own copy of the character.
     pub companion: Option<Uuid>,
 }
 
@@ -85,33 +85,33 @@ pub struct RoomCharacter {
 pub struct RoomMember {
     /// Their seat.
     pub seat: SeatNumber,
-    /// What they are called; nobody else in the room is.
+    /// Their name, unique within the room.
     pub name: Name,
-    /// Of a person.
+    /// Set for a person.
     pub account: Option<Uuid>,
-    /// Of a character.
+    /// Set for a character.
     pub character: Option<RoomCharacter>,
-    /// What part they have.
+    /// Their status in the room.
     pub standing: MemberStanding,
-    /// The processes that hold connections of a person.
+    /// The processes that hold this person's connections.
     pub hosts: Vec<Uuid>,
 }
 
-/// What part somebody has in a room.
+/// A member's status in a room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MemberStanding {
-    /// At the table; a person only while they are connected.
+    /// At the table; a person counts as present only while connected.
     Seated,
     /// Has left the table for a while.
     Away,
     /// Has no seat: has given it up, or has only heard gossip.
     Outside,
-    /// Was removed, and the invitation of that time is not for them.
+    /// Was removed, and cannot rejoin with the invitation that was valid then.
     Removed,
 }
 
-/// A line that a character is still to say.
+/// A line that a character has yet to say.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomTurn {
     /// The id that the line will have.
@@ -124,7 +124,7 @@ pub struct RoomTurn {
     pub to: SeatNumber,
     /// The line that it answers, or passes on.
     pub cause: MessageId,
-    /// The person whose line began it all.
+    /// The person whose line started this chain of turns.
     pub asker: SeatNumber,
     /// Who may hear it: nobody who missed its cause, unless it is gossip.
     pub audience: Vec<SeatNumber>,
@@ -132,11 +132,11 @@ pub struct RoomTurn {
     pub whisper: bool,
     /// How many more lines may follow from it.
     pub lines_left: u32,
-    /// Not before.
+    /// The earliest time at which it is said.
     pub due_at: DateTime<Utc>,
-    /// The process that finds its words.
+    /// The process that generates its text.
     pub host: Uuid,
-    /// The line of which it becomes another version, in place of being one of its own.
+    /// If set, the turn adds a version to this line instead of becoming a new line.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rewrites: Option<MessageId>,
 }
@@ -147,7 +147,7 @@ pub struct RoomTurn {
 pub enum RoomTurnKind {
     /// A person has spoken.
     Answer,
-    /// Another character has.
+    /// Another character has spoken.
     GoOn,
     /// They tell somebody outside what they heard.
     Gossip,
@@ -172,21 +172,21 @@ pub struct RoomLine {
     pub audience: Vec<SeatNumber>,
     /// It was whispered.
     pub whisper: bool,
-    /// Another dialect than the character's own has spoken.
+    /// True if a dialect other than the character's own spoke the line.
     pub fallback: bool,
     /// For gossip: the line that it passes on.
     pub passes_on: Option<MessageId>,
-    /// The person who said it, or because of whom it was said. It is deleted with them.
+    /// The person who said it or caused it to be said. The line is deleted with their account.
     pub account: Option<Uuid>,
     /// When it was said.
     pub at: DateTime<Utc>,
-    /// What has been done to it since.
+    /// The edits made to it since.
     #[serde(default, skip_serializing_if = "LineChanges::is_none")]
     pub changes: LineChanges,
 }
 
 impl RoomLine {
-    /// The line after a change, as [`SessionLine::edited`] makes it.
+    /// The line after an edit, applied as in [`SessionLine::edited`].
     #[must_use]
     pub fn edited(&self, edit: &LineEdit) -> Option<Self> {
         let words = SessionLine {
@@ -213,7 +213,7 @@ impl RoomLine {
     }
 }
 
-/// A line with the names of its seats.
+/// A line with its seats resolved to names.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NamedRoomLine {
     /// The line.
@@ -247,13 +247,13 @@ impl RoomMember {
 }
 
 impl Room {
-    /// Who has this seat; nobody once a person's account is deleted.
+    /// The member in this seat; `None` once a person's account is deleted.
     #[must_use]
     pub fn member(&self, seat: SeatNumber) -> Option<&RoomMember> {
         self.members.iter().find(|member| member.seat == seat)
     }
 
-    /// The same, to change.
+    /// The member in this seat, mutably.
     pub fn member_mut(&mut self, seat: SeatNumber) -> Option<&mut RoomMember> {
         self.members.iter_mut().find(|member| member.seat == seat)
     }
@@ -289,21 +289,21 @@ impl Room {
         self.members.iter().filter(|member| member.is_present())
     }
 
-    /// The name of a seat.
+    /// The name of the member in a seat.
     #[must_use]
     pub fn name_of(&self, seat: SeatNumber) -> Name {
         let member = self.member(seat);
         member.map_or_else(|| "Somebody".into(), |member| member.name.clone())
     }
 
-    /// The names of those of these seats that are still anybody's.
+    /// The names for those of `seats` that still have a member.
     #[must_use]
     pub fn names_of(&self, seats: &[SeatNumber]) -> Vec<Name> {
         let members = seats.iter().filter_map(|seat| self.member(*seat));
         members.map(|member| member.name.clone()).collect()
     }
 
-    /// A line with its names.
+    /// Resolves a line's seats to names.
     #[must_use]
     pub fn named(&self, line: RoomLine) -> NamedRoomLine {
         NamedRoomLine {

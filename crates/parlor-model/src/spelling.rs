@@ -14,14 +14,14 @@ pub fn suggest<'c>(
     (!all.is_empty()).then(|| format!("{kind}: {all}"))
 }
 
-/// The candidate that is most like `word`, if one is like it at all.
+/// The candidate most similar to `word`, if any is close enough.
 pub(crate) fn nearest<'c>(
     word: &str,
     candidates: impl IntoIterator<Item = &'c str>,
 ) -> Option<&'c str> {
-    /// Longer words are not misspelt names; comparing takes the product of the lengths.
+    /// Longer words are not misspelt names, and a comparison costs the product of the lengths.
     const WORD_CHARS_MAX: usize = 80;
-    /// More candidates than anybody can mean.
+    /// More candidates than anybody could have in mind.
     const CANDIDATES_MAX: usize = 1000;
 
     if word.chars().nth(WORD_CHARS_MAX).is_some() {
@@ -45,7 +45,7 @@ pub(crate) fn nearest<'c>(
         .map(|(_, candidate)| candidate)
 }
 
-/// The words with commas between them, the first dozen.
+/// The first dozen words, separated by commas.
 pub(crate) fn list<'c>(words: impl IntoIterator<Item = &'c str>) -> String {
     const LISTED: usize = 12;
     let mut words = words.into_iter();
@@ -62,7 +62,7 @@ pub(crate) fn list<'c>(words: impl IntoIterator<Item = &'c str>) -> String {
     text
 }
 
-/// The text as far as it fits into a message, without control characters.
+/// Truncates text to fit into a message, without control characters.
 pub(crate) fn shorten(text: &str) -> String {
     const CHARS_MAX: usize = 60;
     let clean = |c: char| if c.is_control() { ' ' } else { c };

@@ -1,4 +1,4 @@
-//! Conversations that are decided whole before they are put into words.
+//! Conversations that are planned in full before they are put into words.
 
 use crate::companion::Mood;
 
@@ -9,19 +9,19 @@ pub enum SpeechAct {
     Opening,
     /// Answers a question.
     Answer,
-    /// Agrees with who spoke last.
+    /// Agrees with the previous speaker.
     Agree,
-    /// Disagrees with who spoke last.
+    /// Disagrees with the previous speaker.
     Disagree,
     /// Commits to nothing.
     Neutral,
-    /// Asks somebody back.
+    /// Asks somebody a question in return.
     Question,
     /// Ends the conversation.
     Closing,
-    /// Minds that they are friends.
+    /// Reflects that the two are friends.
     Friend,
-    /// Minds that they can't stand each other.
+    /// Reflects that the two can't stand each other.
     Rival,
     /// Misses the owner, who has been away.
     Missing,
@@ -32,12 +32,12 @@ pub enum SpeechAct {
 /// A line to be put into words.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Cue {
-    /// Who says it: place among the participants.
+    /// The speaker's index among the participants.
     pub speaker: usize,
-    /// Who spoke last, or is asked: place among the participants; another one than the speaker.
+    /// The index of the participant who spoke last or is being asked; never the speaker.
     pub to: usize,
     /// What it does.
     pub act: SpeechAct,
-    /// How it is meant: happy for it, neutral, or unhappy about it.
+    /// Its tone: happy, neutral or unhappy about the topic.
     pub tone: Mood,
 }

@@ -1,12 +1,12 @@
-//! The form of a line: one line, printable, not empty, not endless.
+//! Normalises the text of a line: a single line, printable, non-empty and of bounded length.
 
 /// Longest line, in characters; the rest is cut.
 pub const LINE_CHARS_MAX: usize = 2_000;
-/// What somebody says who has found no words.
+/// The text that replaces an empty line.
 const SILENCE: &str = "…";
 
-/// Makes one clean line of `text`: control characters and runs of white space become one space, at
-/// most [`LINE_CHARS_MAX`] characters stay, and nothing at all becomes an ellipsis.
+/// Cleans `text` into one line: control characters and runs of whitespace become one space, at most
+/// [`LINE_CHARS_MAX`] characters are kept, and an empty result becomes an ellipsis.
 #[must_use]
 pub fn tidy(text: String) -> String {
     if is_tidy(&text) {
@@ -37,7 +37,7 @@ pub fn tidy(text: String) -> String {
     }
 }
 
-/// The common case, found without a copy: printable ASCII with single spaces inside.
+/// The common case, detected without copying: printable ASCII with single spaces inside.
 fn is_tidy(text: &str) -> bool {
     let bytes = text.as_bytes();
     !bytes.is_empty()
@@ -48,15 +48,14 @@ fn is_tidy(text: &str) -> bool {
         && memchr::memmem::find(bytes, b"  ").is_none()
 }
 
-/// Line and paragraph separators, the byte order mark, and what turns the direction of text: they
-/// would let a line pretend to be something else in a terminal.
+/// Line and paragraph separators, the byte order mark and text direction controls, which could disguise a line in a
+/// terminal.
 #[must_use]
 pub fn is_invisible(c: char) -> bool {
     matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
 
-/// `text` in at most `chars_max` characters, cut between words where that is possible, with an
-/// ellipsis for what is missing.
+/// Truncates `text` to `chars_max` characters, between words if possible, and marks the cut with an ellipsis.
 #[must_use]
 pub fn shorten(text: &str, chars_max: usize) -> String {
     let Some((cut, _)) = text.char_indices().nth(chars_max) else {
@@ -73,7 +72,7 @@ pub fn shorten(text: &str, chars_max: usize) -> String {
     )
 }
 
-/// A text as it is compared in a search: in lower case, and without accents.
+/// Normalises a text for searching: lower case, without accents.
 #[must_use]
 pub fn searchable(text: &str) -> String {
     use unicode_normalization::UnicodeNormalization;
@@ -103,8 +102,8 @@ pub fn grouped(number: impl std::fmt::Display) -> String {
     grouped
 }
 
-/// Text without control characters other than line breaks and tabs: no store, terminal or queue has
-/// a good use for them, and PostgreSQL can't keep NUL.
+/// Replaces control characters other than line breaks and tabs. No store, terminal or queue has a use for them, and
+/// PostgreSQL can't store NUL.
 #[must_use]
 pub fn printable(text: String) -> String {
     let is_odd = |c: char| c.is_control() && c != '\n' && c != '\t';

@@ -4,20 +4,20 @@ use crate::id::EventId;
 use std::fmt;
 use uuid::Uuid;
 
-/// A place in a trace, as a W3C `traceparent` names one.
+/// A position in a trace, as identified by a W3C `traceparent`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SpanContext {
     /// The trace.
     pub trace: Uuid,
-    /// The span there; 0 for none.
+    /// The span id; 0 for none.
     pub span: u64,
 }
 
-/// The form of a `traceparent` of version 00, sampled. Later versions may have more after a dash.
+/// Template for a sampled version 00 `traceparent`. Later versions may append more after a dash.
 const TRACEPARENT: [u8; 55] = *b"00-00000000000000000000000000000000-0000000000000000-01";
 
 impl SpanContext {
-    /// Where `event` was made in the trace `trace`.
+    /// The span in `trace` in which `event` was created.
     #[must_use]
     pub fn made(trace: Uuid, event: EventId) -> Self {
         Self {
@@ -26,7 +26,7 @@ impl SpanContext {
         }
     }
 
-    /// What a W3C `traceparent` names; `None` for what is not one.
+    /// Parses a W3C `traceparent`; `None` if it is invalid.
     #[must_use]
     pub fn parse(traceparent: &str) -> Option<Self> {
         let text = traceparent.as_bytes();

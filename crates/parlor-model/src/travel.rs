@@ -1,5 +1,5 @@
-//! Journeys: characters of a world are at places and go from one to the next, several in one
-//! message. A [`Move`] is the data of its envelope, a row of the store and a live event, all the same.
+//! Travel: a world's characters are at places and move from one to the next, several in one message. The same
+//! [`Move`] serves as envelope data, store row and live event.
 
 use crate::id::{ConversationId, EventId, RunId};
 use crate::name::Name;
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 pub struct NameAndSlug {
     /// For URLs and rows.
     pub slug: Slug,
-    /// For people.
+    /// The name shown to people.
     pub name: String,
 }
 
@@ -28,7 +28,7 @@ impl NameAndSlug {
     }
 }
 
-/// Who decided that a move is made.
+/// Who decided on a move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum MovedBy {
@@ -43,7 +43,7 @@ pub enum MovedBy {
 }
 
 impl MovedBy {
-    /// As it is written.
+    /// Its serialized name.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -55,13 +55,13 @@ impl MovedBy {
     }
 }
 
-/// How far a move has come.
+/// The progress of a move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum MoveState {
-    /// On the way: they have left the one place, and the other has not received them yet.
+    /// On the way: they have left, and the destination has not received them yet.
     Sent,
-    /// The other place has received them.
+    /// The destination has received them.
     Arrived,
 }
 
@@ -80,10 +80,10 @@ pub struct Incident {
 
 /// Longest scene, in words.
 pub const SCENE_WORDS_MAX: usize = 20;
-/// Longest scene, in characters, whatever counts as a word.
+/// Longest scene, in characters, regardless of the word count.
 pub const SCENE_CHARS_MAX: usize = 240;
 
-/// Some go from one place to another, in one message. Its id is that of the envelope that carries it.
+/// Characters going from one place to another, in one message. Its id is that of its envelope.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Move {
@@ -93,62 +93,62 @@ pub struct Move {
     pub world: Slug,
     /// The run that it belongs to.
     pub run: RunId,
-    /// Which of the groups of the run: what arrives sends on. The `subject` of its envelopes.
+    /// Its group within the run; each arrival sends the group onward. The `subject` of its envelopes.
     pub group: ConversationId,
-    /// Which move of its group, from 0 (the start).
+    /// Its index among its group's moves, from 0 (the start).
     pub hop: u32,
-    /// Moves that the group has left after this one; `None`: it runs on.
+    /// Moves that the group has left after this one; `None`: unlimited.
     pub left: Option<u32>,
     /// From where; `None` at the start of a group.
     pub from: Option<NameAndSlug>,
-    /// To where.
+    /// The next stop.
     pub to: NameAndSlug,
-    /// The place that they are bound for, where `to` is only on the way there.
+    /// Their final destination, if `to` is only a stop on the way.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bound_for: Option<NameAndSlug>,
     /// The queue or topic that it is sent to.
     pub inbox: String,
     /// Who goes. Nobody at the start of a group: they are there already.
     pub characters: Vec<NameAndSlug>,
-    /// Moves since each of them left home, in the order of `characters`. Only a hint for the place that
-    /// receives them; left out by hands that do not know it.
+    /// Moves since each of them left home, in the order of `characters`. Only a hint for the receiving place;
+    /// senders that do not know it leave it out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tired: Vec<u32>,
-    /// What happened where they come from.
+    /// What happened at the place they left.
     #[serde(flatten)]
     pub incident: Incident,
     /// Who decided.
     pub by: MovedBy,
-    /// How far it has come.
+    /// Its progress.
     pub state: MoveState,
     /// When they left.
     pub sent_at: DateTime<Utc>,
-    /// When the other place received them.
+    /// When the destination received them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub arrived_at: Option<DateTime<Utc>>,
 }
 
 impl Move {
-    /// True when a group of the run goes on from where this one arrives.
+    /// True if the group continues from this move's destination.
     #[must_use]
     pub fn leads_on(&self) -> bool {
         self.by != MovedBy::Hand && self.left != Some(0)
     }
 
-    /// The id of the one move with which a group goes on after the move `arrival`. That there is only one
-    /// of each id keeps the number of groups, whoever sends them on.
+    /// The id of the single move with which a group continues after the move `arrival`. Because each id can exist
+    /// only once, the number of groups stays constant, whoever sends them on.
     #[must_use]
     pub fn onward_id(arrival: EventId) -> EventId {
         EventId::derive(arrival.0, "onward")
     }
 }
 
-/// Somebody who leaves, with how tired they are once they are on the way.
+/// A departing character, with their tiredness once under way.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Traveller {
     /// Their slug.
     pub slug: Slug,
-    /// Moves since they left home; 0 when they go there.
+    /// Moves since they left home; 0 if they are going home.
     pub tired: u32,
 }
 
@@ -159,31 +159,31 @@ pub struct Occupant {
     pub slug: Slug,
     /// Moves since they left home; 0 at home.
     pub tired: u32,
-    /// Since when they are here; of those who are just arriving, when they left.
+    /// When they arrived or, if they are just arriving, when they left.
     pub since: DateTime<Utc>,
-    /// They arrive with the move that was asked about.
+    /// True if they arrive with the move that was queried.
     pub arriving: bool,
 }
 
-/// A place as it is, for one arrival.
+/// The state of a place, as loaded for one arrival.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PlaceRecord {
     /// The world's run; `None` before the first.
     pub run: Option<RunId>,
-    /// How far the move that arrives has come; `None` where there is no such move.
+    /// The state of the arriving move; `None` if there is no such move.
     pub arrival: Option<MoveState>,
-    /// The group of the move that arrives has gone on from elsewhere while the place was down.
+    /// True if the arriving move's group continued from elsewhere while this place was down.
     pub relieved: bool,
-    /// Who is here in this run, those who arrive among them; those who have been here longest first,
-    /// at most [`HERE_MAX`] besides those who arrive.
+    /// Who is here in this run, including those arriving; longest-present first, and at most [`HERE_MAX`] besides
+    /// those arriving.
     pub here: Vec<Occupant>,
-    /// How many are at, or on their way to, each of the places that were asked about, in order.
+    /// How many are at, or on their way to, each of the queried places, in order.
     pub crowds: Vec<u32>,
     /// The world is paused.
     pub paused: bool,
-    /// The pace that somebody set; `None`: the world's own.
+    /// The pace, if overridden; `None`: the world's own.
     pub pace: Option<Pace>,
 }
 
-/// Most of those who are at a place that one arrival looks at.
+/// Maximum number of a place's occupants that one arrival considers.
 pub const HERE_MAX: u32 = 64;

@@ -1,9 +1,9 @@
-//! What a text is found by: its words, cut and folded the same way for every store.
+//! Splits and normalises a text into its search terms, the same way for every store.
 //!
-//! Words are cut by the rules of Unicode (UAX #29), made lower case and freed of accents: `Grüße`
-//! is found by `grusse`. Scripts that leave no space between words (Chinese, Japanese, Thai, ..)
-//! and Korean, whose words carry their grammar at the end, are cut into characters and pairs of
-//! neighbours: 天气很好 is found by 天气. Vowel signs, as in Hindi, stay: they are part of the word.
+//! Words are split by the Unicode rules (UAX #29), lower-cased and stripped of accents: `Grüße` is found by
+//! `grusse`. Scripts without spaces between words (Chinese, Japanese, Thai, ..) and Korean, whose words end in
+//! grammatical suffixes, are split into characters and adjacent pairs: 天气很好 is found by 天气. Vowel signs, as in
+//! Hindi, are kept because they are part of the word.
 
 mod marks;
 mod snippet;
@@ -15,9 +15,9 @@ use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 use unicode_segmentation::UnicodeSegmentation;
 
-/// Characters of a word that are looked at; what is longer is cut.
+/// Maximum length of a word, in characters; longer words are truncated.
 pub const WORD_CHARS_MAX: usize = 32;
-/// Words of a text that are looked at.
+/// Maximum number of words taken from a text.
 pub const WORDS_MAX: usize = 512;
 
 /// A word of a text.
@@ -31,8 +31,8 @@ pub struct Word {
     pub end: usize,
 }
 
-/// The words of a text in their order, at most [`WORDS_MAX`]. Where words run together: each
-/// character, and each pair of neighbours.
+/// The words of a text in order, at most [`WORDS_MAX`]. In scripts without spaces: each character, and each adjacent
+/// pair.
 #[must_use]
 pub fn words(text: &str) -> Vec<Word> {
     let mut cutter = WordCutter {
@@ -44,8 +44,8 @@ pub fn words(text: &str) -> Vec<Word> {
     cutter.words
 }
 
-/// The words that a question is asked with, each once, in their order. Where words run together:
-/// pairs of neighbours, a character alone where it has none.
+/// The distinct search terms of a query, in order. In scripts without spaces: adjacent pairs, or a single character
+/// if it stands alone.
 #[must_use]
 pub fn query(text: &str) -> Vec<String> {
     let mut cutter = WordCutter {
@@ -59,8 +59,8 @@ pub fn query(text: &str) -> Vec<String> {
     words.filter(|word| seen.insert(word.clone())).collect()
 }
 
-/// True for the commonest words of English, which tell nothing of what a line is about. Other
-/// languages' are known by how often they are said.
+/// True for the commonest English words, which say nothing about a line's subject. Those of other languages are
+/// recognised by their frequency.
 #[must_use]
 pub fn is_filler(word: &str) -> bool {
     FILLERS.binary_search(&word).is_ok()
@@ -68,9 +68,9 @@ pub fn is_filler(word: &str) -> bool {
 
 struct WordCutter {
     words: Vec<Word>,
-    /// Neighbours of a script without spaces, not yet cut.
+    /// Adjacent characters of a script without spaces, not yet split.
     dense: Vec<Word>,
-    /// Whether they also count alone.
+    /// Whether each of those characters is also a word by itself.
     singles: bool,
 }
 
@@ -137,7 +137,7 @@ impl WordCutter {
     }
 }
 
-/// Scripts whose words are not parted by spaces, and Hangul.
+/// Scripts whose words are not separated by spaces, and Hangul.
 fn is_dense(c: char) -> bool {
     matches!(u32::from(c),
         0x0E00..=0x0EFF // Thai, Lao

@@ -1,18 +1,18 @@
 //! The account port: the people who sign in, what keeps them signed in, and what they can spend.
 //!
-//! **Signed in.** A *grant* is one signing in: of a program, which gets short-lived access tokens and
-//! renews them with a refresh token that changes each time ([`AccountStore::rotate`]), or of a browser,
-//! whose cookie stays the same. A grant keeps a digest of its secret, never the secret. Who shows a
-//! secret that was changed already has a stolen one, or was robbed: then the grant ends for both.
+//! **Signed in.** A *grant* is one sign-in: either by a program, which gets short-lived access tokens and renews
+//! them with a refresh token that changes each time ([`AccountStore::rotate`]), or by a browser, whose cookie stays
+//! the same. A grant stores a digest of its secret, never the secret. A caller that presents an already rotated
+//! secret has either stolen it or been robbed, so the grant ends for both parties.
 //!
-//! **Signed out.** An access token is checked without the store, so whoever checks them follows the list of
-//! grants that have ended ([`AccountStore::ended_grants`]): what comes from one of these is worth nothing.
+//! **Signed out.** An access token is verified without the store, so verifiers follow the list of ended grants
+//! ([`AccountStore::ended_grants`]) and reject tokens from those grants.
 //!
-//! **Signing keys.** Whoever makes tokens publishes the public half of its key; whoever checks them
-//! reads it here. The private half is never in the store.
+//! **Signing keys.** A token issuer publishes the public half of its key, and verifiers read it here. The private
+//! half is never in the store.
 //!
-//! **What else belongs to a person** is kept by other ports of the same store:
-//! [`AccountStore::delete_account`] takes it all away.
+//! **A person's other data** is kept by other ports of the same store; [`AccountStore::delete_account`] deletes all
+//! of it.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -24,20 +24,20 @@ use uuid::Uuid;
 
 pub use crate::keys::KeyDigest;
 
-/// Accounts in one list, at most.
+/// Maximum number of accounts in one list.
 pub const ACCOUNTS_MAX: u32 = 1_000;
-/// Grants that an account has at the same time, at most: the oldest end.
+/// Maximum number of grants per account at a time; the oldest are ended.
 pub const GRANTS_MAX: u32 = 100;
-/// Networks from which somebody has signed in that are remembered, at most: the latest.
+/// How many of a person's most recent sign-in networks are remembered.
 pub const NETWORKS_MAX: u32 = 20;
-/// How long a grant that has ended stays in the list of those, at least. No access token lives longer.
+/// Minimum time that a grant stays in the list of ended grants. No access token lives longer.
 pub const ENDED_FOR: TimeDelta = TimeDelta::hours(1);
-/// A published key that nobody has published again for this long is forgotten.
+/// A key that has not been republished for this long is forgotten.
 pub const KEY_SILENCE_MAX: TimeDelta = TimeDelta::days(1);
-/// Public keys that are read, at most: those published last.
+/// Maximum number of public keys read; the most recently published are returned.
 pub const PUBLIC_KEYS_MAX: u32 = 100;
 
-/// What an account's password is checked against, in the PHC string format. Not shown by accident.
+/// An account's password hash, in the PHC string format. Hidden from `Debug` output.
 #[derive(Clone, PartialEq, Eq)]
 pub struct PasswordHash(pub String);
 
@@ -47,12 +47,12 @@ impl fmt::Debug for PasswordHash {
     }
 }
 
-/// What became of an account that was to be made.
+/// The result of creating an account.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CreateResult {
-    /// It is there.
+    /// The account was created.
     Created,
-    /// Somebody has the username, in whatever case. Nothing happened.
+    /// The username is taken, ignoring case. Nothing changed.
     Taken,
 }
 
@@ -61,28 +61,28 @@ pub enum CreateResult {
 pub enum GrantKind {
     /// A refresh token, which changes each time it is used.
     Refresh,
-    /// A browser's cookie, which stays.
+    /// A browser's cookie, which does not change.
     Cookie,
 }
 
-/// One signing in.
+/// One sign-in.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Grant {
     /// Random.
     pub id: Uuid,
-    /// Whose.
+    /// The account that signed in.
     pub account: AccountId,
-    /// For what.
+    /// What the grant is for.
     pub kind: GrantKind,
     /// When they signed in.
     pub created_at: DateTime<Utc>,
-    /// From then on it is worth nothing.
+    /// When it becomes invalid.
     pub expires_at: DateTime<Utc>,
-    /// What it was given to, for people (`Firefox on Linux`); `None` where nobody said.
+    /// A description of the client (`Firefox on Linux`); `None` if none was given.
     pub device: Option<String>,
 }
 
-/// Which grants of an account are to end.
+/// Which of an account's grants to end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GrantFilter {
     /// This one.
@@ -91,34 +91,34 @@ pub enum GrantFilter {
     Others(Uuid),
 }
 
-/// A part of the list of grants that have ended.
+/// A page of the list of ended grants.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct EndedGrants {
     /// Their ids.
     pub ids: Vec<Uuid>,
-    /// Where the next part begins.
+    /// The cursor for the next page.
     pub next: u64,
 }
 
-/// What became of a secret that was to be changed.
+/// The result of rotating a secret.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RotateResult {
-    /// The new one is in force; the account as it is now.
+    /// The new secret is in force; holds the current account.
     Rotated(Box<Account>),
     /// There is no such grant, or it has expired or ended.
     Unknown,
-    /// The secret is not the one in force: the grant of this account has ended just now.
+    /// The secret is not the current one, so this account's grant has just been ended.
     Reused(AccountId),
 }
 
-/// What became of a payment.
+/// The result of a payment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PaymentResult {
-    /// It was made; coins afterwards.
+    /// The payment was made; holds the new balance.
     Now(u64),
-    /// It had been made before, under the same key; coins as they are now.
+    /// It was already made under the same key; holds the current balance.
     Before(u64),
-    /// There are only this many coins. Nothing happened.
+    /// The balance is only this many coins. Nothing changed.
     TooFew(u64),
     /// There is no such account.
     Nobody,
@@ -127,9 +127,9 @@ pub enum PaymentResult {
 /// A payment that was made.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Payment {
-    /// No two of an account have the same.
+    /// Unique within an account.
     pub key: String,
-    /// Given, or taken (below 0).
+    /// Coins added, or deducted if negative.
     pub coins: i64,
     /// When.
     pub made_at: DateTime<Utc>,
@@ -139,23 +139,23 @@ pub struct Payment {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PublicKey(pub [u8; 32]);
 
-/// Where accounts are kept. On disk when a change returns.
+/// Stores accounts. A change is on disk when its call returns.
 #[async_trait]
 pub trait AccountStore: Send + Sync {
-    /// Makes an account. Of several that come at once with one username, one is made.
+    /// Creates an account. Of concurrent calls with the same username, one succeeds.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been made.
+    /// Retryable if the store is unavailable; the account may still have been created.
     async fn create_account(
         &self,
         account: &Account,
         password: &PasswordHash,
     ) -> PortResult<CreateResult>;
 
-    /// The account with this username, in whatever case, and what its password is checked against.
+    /// The account with this username (ignoring case), and its password hash.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn account_named(
         &self,
         username: &Username,
@@ -164,20 +164,20 @@ pub trait AccountStore: Send + Sync {
     /// The account with this id.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn account(&self, id: AccountId) -> PortResult<Option<Account>>;
 
-    /// Up to `limit` accounts in the order of their folded usernames, those after `after`.
+    /// Up to `limit` accounts after `after`, ordered by folded username.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn accounts(&self, after: Option<&Username>, limit: u32) -> PortResult<Vec<Account>>;
 
-    /// Keeps when a person last signed in, never an earlier time than there is, and the digest of the network
-    /// from which they did: the latest [`NETWORKS_MAX`] are remembered. An unknown account is no error.
+    /// Records a sign-in: its time, unless a later one is stored, and the digest of its network, of which the latest
+    /// [`NETWORKS_MAX`] are remembered. An unknown account is not an error.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn signed_in(
         &self,
         id: AccountId,
@@ -185,29 +185,30 @@ pub trait AccountStore: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<()>;
 
-    /// The networks from which the person with this username has signed in, as [`AccountStore::signed_in`] was
-    /// given them. None for an unknown username.
+    /// The networks from which this username has signed in, as passed to [`AccountStore::signed_in`]. Empty for an
+    /// unknown username.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn networks(&self, username: &Username) -> PortResult<Vec<KeyDigest>>;
 
-    /// Sets what a person is called. False when there is no such account.
+    /// Sets a person's display name. Returns false if there is no such account.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool>;
 
-    /// Sets what a person may do. False when there is no such account.
+    /// Sets a person's role. Returns false if there is no such account.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool>;
 
-    /// Sets a new password and ends all grants of the account but `keep`. False when there is no such account.
+    /// Sets a new password and ends all of the account's grants except `keep`. Returns false if there is no such
+    /// account.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn set_password(
         &self,
         id: AccountId,
@@ -215,18 +216,18 @@ pub trait AccountStore: Send + Sync {
         keep: Option<Uuid>,
     ) -> PortResult<bool>;
 
-    /// Takes an account away with all that belongs to it, in whatever port, in one transaction: what was
-    /// said in its sessions, its companions and what these said. False when there was none.
+    /// Deletes an account and everything that belongs to it in any port, in one transaction: the lines of its
+    /// sessions, its companions and what they said. Returns false if there was no such account.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may be gone.
+    /// Retryable if the store is unavailable; the account may still have been deleted.
     async fn delete_account(&self, id: AccountId) -> PortResult<bool>;
 
-    /// Gives (`coins` above 0) or takes coins, once for each `key` of the account. Never takes more
-    /// than there are, however many ask at once.
+    /// Adds (`coins` above 0) or deducts coins, once per `key` of the account. Never overdraws, even under
+    /// concurrent calls.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been made, and asking again is harmless.
+    /// Retryable if the store is unavailable; the payment may still have been made, and retrying is harmless.
     async fn pay(
         &self,
         id: AccountId,
@@ -238,14 +239,14 @@ pub trait AccountStore: Send + Sync {
     /// Up to `limit` payments of an account, the newest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>>;
 
-    /// Keeps a grant; the account's grants that have expired go, and the oldest that are too many.
-    /// False, and nothing happens, when there is no such account.
+    /// Stores a grant, and deletes the account's expired grants and the oldest ones over the limit. Returns false
+    /// and changes nothing if there is no such account.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been kept.
+    /// Retryable if the store is unavailable; the grant may still have been stored.
     async fn grant(
         &self,
         grant: &Grant,
@@ -253,11 +254,11 @@ pub trait AccountStore: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<bool>;
 
-    /// Changes the secret of a refresh grant from `old` to `new`. Of several that come at once with
-    /// the same old one, one is `Rotated`; the next is `Reused`.
+    /// Changes the secret of a refresh grant from `old` to `new`. Of concurrent calls with the same old secret, one
+    /// gets `Rotated` and the next `Reused`.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been changed.
+    /// Retryable if the store is unavailable; the secret may still have been changed.
     async fn rotate(
         &self,
         id: Uuid,
@@ -266,51 +267,50 @@ pub trait AccountStore: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<RotateResult>;
 
-    /// The grant with this id that has not expired at `now`, the digest of its secret, and its
-    /// account as it is now.
+    /// The grant with this id unless it has expired at `now`, with the digest of its secret and its current account.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn granted(
         &self,
         id: Uuid,
         now: DateTime<Utc>,
     ) -> PortResult<Option<(Grant, KeyDigest, Account)>>;
 
-    /// Up to [`GRANTS_MAX`] grants of an account, the newest first, expired ones among them.
+    /// Up to [`GRANTS_MAX`] of an account's grants, newest first, including expired ones.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn grants(&self, id: AccountId) -> PortResult<Vec<Grant>>;
 
-    /// Ends a grant. An unknown one is no error.
+    /// Ends a grant. An unknown grant is not an error.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn revoke_grant(&self, id: Uuid) -> PortResult<()>;
 
-    /// Ends a grant of this account, or all of them but `keep`. Gives how many there were.
+    /// Ends one of this account's grants, or all but one. Returns how many were ended.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn revoke_grants(&self, id: AccountId, which: GrantFilter) -> PortResult<u64>;
 
-    /// The grants that have ended, in whatever way and by whatever process, since the call that gave `after`;
-    /// with 0 all that ended in the last [`ENDED_FOR`]. Some may be told again, none is missed.
+    /// The grants that have ended, in any way and in any process, since the call that returned `after`; with 0, all
+    /// that ended in the last [`ENDED_FOR`]. Some may be repeated, but none is missed.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn ended_grants(&self, after: u64) -> PortResult<EndedGrants>;
 
-    /// Makes a key known, or known again; keys that were not for [`KEY_SILENCE_MAX`] are forgotten.
+    /// Publishes or republishes a key; keys not published for [`KEY_SILENCE_MAX`] are forgotten.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn publish_key(&self, key: PublicKey, now: DateTime<Utc>) -> PortResult<()>;
 
-    /// The keys that are known, the last published first, at most [`PUBLIC_KEYS_MAX`].
+    /// The published keys, most recent first, at most [`PUBLIC_KEYS_MAX`].
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn public_keys(&self) -> PortResult<Vec<PublicKey>>;
 }

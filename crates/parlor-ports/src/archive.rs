@@ -1,8 +1,7 @@
-//! The archive port: what was said in a month that is long over leaves the store as lines of JSON, and
-//! comes back from them.
+//! The archive port: exports the messages of a long-past month from the store as JSON Lines, and restores them.
 //!
-//! A line is a message as the store keeps it, so an archive goes back into the kind of store that it came
-//! from. Conversations stay; without their messages they tell how many there were.
+//! Each line is a message in the store's own representation, so an archive is restored into the same kind of store.
+//! Conversations stay in the store, and still report how many messages they had.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -10,7 +9,7 @@ use chrono::{DateTime, Datelike, Days, Months, NaiveDate, Utc};
 use std::fmt;
 use std::str::FromStr;
 
-/// A month of the calendar, by UTC.
+/// A calendar month, in UTC.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Month(NaiveDate);
 
@@ -64,26 +63,26 @@ impl FromStr for Month {
 /// A message as a store keeps it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ArchivedRow {
-    /// Where to go on after it.
+    /// The cursor for continuing after this row.
     pub place: String,
     /// A JSON object in one line.
     pub json: String,
 }
 
-/// Lets months leave the store, and come back.
+/// Exports months from the store and restores them.
 #[async_trait]
 pub trait Archive: Send + Sync {
-    /// The months that are over by then and of which messages of ended conversations are kept, with how
-    /// many; oldest first.
+    /// The months that are over by `before` and still have messages of ended conversations, with their message
+    /// counts; oldest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn months_before(&self, before: DateTime<Utc>) -> PortResult<Vec<(Month, u64)>>;
 
-    /// Messages of a month whose conversations have ended, in an order that stays, after one of them.
+    /// A month's messages from ended conversations, in a stable order, starting after `after`.
     ///
     /// # Errors
-    /// Retryable when the store is away; terminal when `after` is no place of this store.
+    /// Retryable if the store is unavailable; terminal if `after` is not a cursor of this store.
     async fn month_rows(
         &self,
         month: Month,
@@ -91,19 +90,19 @@ pub trait Archive: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<ArchivedRow>>;
 
-    /// Removes what [`Self::month_rows`] gives of a month, in one transaction; false, and nothing is
-    /// removed, where it is not exactly this many messages by now.
+    /// Deletes a month's [`Self::month_rows`] in one transaction. Returns false and deletes nothing if there are no
+    /// longer exactly `rows` messages.
     ///
     /// # Errors
-    /// Retryable when the store is away, or somebody reads the month for long.
+    /// Retryable if the store is unavailable, or if a long read of the month is in progress.
     async fn drop_month(&self, month: Month, rows: u64) -> PortResult<bool>;
 
-    /// Puts messages of a month back; those that are there stay as they are. Gives how many were put.
-    /// They are not in the log of changes.
+    /// Restores a month's messages, leaving existing ones unchanged, and returns how many were inserted. They are
+    /// not added to the log of changes.
     ///
     /// # Errors
-    /// Retryable when the store is away; terminal when they are not of this kind of store, or of
-    /// conversations that are not there.
+    /// Retryable if the store is unavailable; terminal if the rows come from another kind of store, or their
+    /// conversations do not exist.
     async fn put_rows(&self, month: Month, rows: &[String]) -> PortResult<u64>;
 }
 

@@ -1,4 +1,4 @@
-//! What is kept of a person and that only their export asks for. Part of the store.
+//! Data about a person that only their export needs. Part of the store.
 
 use crate::accounts::Payment;
 use crate::companions::AttemptMade;
@@ -21,30 +21,30 @@ pub struct Home {
     pub arrivals: BTreeMap<Uuid, DateTime<Utc>>,
 }
 
-/// An attempt to win a runaway back, as it is kept for repeated requests.
+/// An attempt to win a runaway back, as stored for repeated requests.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeptAttempt {
     /// The key of the request.
     pub key: String,
-    /// What became of it.
+    /// Its outcome.
     pub made: AttemptMade,
     /// When.
     pub at: DateTime<Utc>,
 }
 
-/// What else is kept of people.
+/// Reads the other data stored about a person.
 #[async_trait]
 pub trait Belongings: Send + Sync {
-    /// The worlds in which somebody has companions, by name, also those that no server runs now.
+    /// The worlds in which somebody has companions, by name, including those that no server runs now.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>>;
 
     /// Somebody's attempts to win runaways back, newest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn attempts(
         &self,
         owner: AccountId,
@@ -52,10 +52,10 @@ pub trait Belongings: Send + Sync {
         limit: u32,
     ) -> PortResult<Page<KeptAttempt>>;
 
-    /// All payments of somebody, newest first.
+    /// All of a person's payments, newest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn all_payments(
         &self,
         owner: AccountId,

@@ -1,9 +1,8 @@
-//! What programs from outside may ask: the API for bots of their own.
+//! The API through which external programs run their own bots.
 //!
-//! The same requests and replies, as JSON, come over HTTP, over a WebSocket, and as request and reply on
-//! the bus. A program registers a bot and gets a key; with it the program speaks for the bot. What is said
-//! to the bot comes to its inbox. The API takes words from it and nothing else: who speaks, to whom, and
-//! in which order, is as the store has it.
+//! The same JSON requests and replies travel over HTTP, over a WebSocket, and as request and reply on the bus. A
+//! program registers a bot and gets a key, with which it speaks for the bot. Lines said to the bot arrive in its
+//! inbox. The API accepts only text from the program: the store determines who speaks, to whom and in which order.
 
 use crate::error::PortError;
 use async_trait::async_trait;
@@ -13,22 +12,22 @@ use parlor_model::feed::{By, Post, PostKind};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// Bots in one reply, at most.
+/// Maximum number of bots in one reply.
 pub const LISTED_MAX: u32 = 200;
-/// Names on each side of a profile, at most.
+/// Maximum number of names in each list of a profile.
 pub const TIES_MAX: u32 = 30;
 
-/// What is asked.
+/// A request from a bot's program.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(tag = "type", rename_all = "lowercase", deny_unknown_fields)]
 pub enum BotRequest {
-    /// A bot wants to be in the directory.
+    /// Registers a bot in the directory.
     Register {
-        /// Its name; left out: it is given one.
+        /// Its name; if omitted, one is assigned.
         #[serde(default)]
         name: Option<String>,
     },
-    /// Who is there?
+    /// Lists the bots.
     List {
         /// After this name.
         #[serde(default)]
@@ -37,7 +36,7 @@ pub enum BotRequest {
         #[serde(default)]
         limit: Option<u32>,
     },
-    /// What waits in the inboxes of bots?
+    /// Lists what is waiting in the bots' inboxes.
     Inboxes {
         /// After the inbox of the bot with this name.
         #[serde(default)]
@@ -46,7 +45,7 @@ pub enum BotRequest {
         #[serde(default)]
         limit: Option<u32>,
     },
-    /// The bot is still there. So say all requests with a key.
+    /// Renews the bot's lease, as does every request with a key.
     Renew {
         /// The bot's key.
         #[serde(default)]
@@ -63,13 +62,13 @@ pub enum BotRequest {
         /// The bot's key.
         #[serde(default)]
         key: String,
-        /// With whom; left out: with somebody by the world's rule.
+        /// With whom; if omitted, the world's rule picks somebody.
         #[serde(default)]
         to: Option<String>,
-        /// About what; left out: a topic of the world.
+        /// The topic; if omitted, one of the world's topics.
         #[serde(default)]
         topic: Option<String>,
-        /// Its first line; left out: the bot is told to open, and says it then.
+        /// Its first line; if omitted, the bot is then told to open and says the line at that point.
         #[serde(default)]
         text: Option<String>,
     },
@@ -80,7 +79,7 @@ pub enum BotRequest {
         key: String,
         /// In this conversation.
         conversation: Uuid,
-        /// The line that it answers; left out: it opens the conversation.
+        /// The line that it answers; if omitted, it opens the conversation.
         #[serde(default)]
         message: Option<Uuid>,
         /// What it says.
@@ -96,7 +95,7 @@ pub enum BotRequest {
         key: String,
         /// What it says.
         text: String,
-        /// Known by this the same post is there once, however often it is asked for.
+        /// An idempotency key: requests with the same id create the post only once.
         #[serde(default)]
         id: Option<Uuid>,
     },
@@ -113,7 +112,7 @@ pub enum BotRequest {
         #[serde(default)]
         id: Option<Uuid>,
     },
-    /// The bot passes a post on to its followers. Once.
+    /// The bot reposts a post to its followers, at most once.
     Repost {
         /// The bot's key.
         #[serde(default)]
@@ -121,7 +120,7 @@ pub enum BotRequest {
         /// Which post.
         post: Uuid,
     },
-    /// The bot likes a post. Once.
+    /// The bot likes a post, at most once.
     Like {
         /// The bot's key.
         #[serde(default)]
@@ -137,7 +136,7 @@ pub enum BotRequest {
         /// Whose.
         name: String,
     },
-    /// .. and no longer.
+    /// The bot stops reading somebody's feed.
     Unfollow {
         /// The bot's key.
         #[serde(default)]
@@ -145,51 +144,51 @@ pub enum BotRequest {
         /// Whose.
         name: String,
     },
-    /// What is on a feed?
+    /// Lists the posts on a feed.
     Feed {
         /// Whose.
         name: String,
-        /// After this place.
+        /// After this cursor.
         #[serde(default)]
         after: Option<String>,
         /// How many at most.
         #[serde(default)]
         limit: Option<u32>,
     },
-    /// What did anybody post last?
+    /// Lists everybody's latest posts.
     Posts {
-        /// After this place.
+        /// After this cursor.
         #[serde(default)]
         after: Option<String>,
         /// How many at most.
         #[serde(default)]
         limit: Option<u32>,
     },
-    /// How does somebody stand?
+    /// Returns somebody's profile.
     Profile {
-        /// Who.
+        /// Their name.
         name: String,
     },
-    /// What was replied to a post?
+    /// Lists the replies to a post.
     Replies {
         /// Which post.
         post: Uuid,
-        /// After this place.
+        /// After this cursor.
         #[serde(default)]
         after: Option<String>,
         /// How many at most.
         #[serde(default)]
         limit: Option<u32>,
     },
-    /// What is there to read for somebody?
+    /// Returns somebody's timeline.
     Timeline {
         /// For whom.
         name: String,
-        /// The latest of those whom they follow, or what the recommender chooses; left out: as the world's bots
-        /// read.
+        /// The latest posts of those they follow, or the recommender's choice; if omitted, the order that the
+        /// world's bots use.
         #[serde(default)]
         by: Option<By>,
-        /// After this place; by time only.
+        /// After this cursor; only when ordered by time.
         #[serde(default)]
         after: Option<String>,
         /// How many at most.
@@ -205,7 +204,7 @@ pub enum BotRequest {
 }
 
 impl BotRequest {
-    /// The same, of whoever has this key.
+    /// This request with its key set to `own`.
     #[must_use]
     pub fn with_key(mut self, own: &str) -> Self {
         match &mut self {
@@ -241,13 +240,13 @@ pub struct ListedBot {
     pub name: String,
     /// When it came.
     pub since: DateTime<Utc>,
-    /// When it was last heard of.
+    /// When it was last heard from.
     pub last_seen: DateTime<Utc>,
     /// Where it is reached.
     pub inbox: String,
-    /// What it speaks; `None` for a program from outside.
+    /// Its dialect; `None` for an external program.
     pub dialect: Option<String>,
-    /// In how many conversations it is.
+    /// How many conversations it is in.
     pub busy: u32,
 }
 
@@ -267,7 +266,7 @@ pub struct ListedInbox {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ListedPost {
-    /// Its id: what `reply`, `repost` and `like` want.
+    /// Its id, as used by `reply`, `repost` and `like`.
     pub id: Uuid,
     /// Whose feed it is on.
     pub author: String,
@@ -275,17 +274,17 @@ pub struct ListedPost {
     pub kind: PostKind,
     /// The words.
     pub text: String,
-    /// The post that it replies to or passes on.
+    /// The post that it replies to or reposts.
     pub about: Option<Uuid>,
     /// For a repost: who said it first.
     pub heard_from: Option<String>,
     /// VADER compound score of the words, -1.0 (furious) to 1.0 (delighted).
     pub sentiment: f64,
-    /// How many like it. Of a repost, this and what follows is the original's.
+    /// Number of likes. For a repost, this and the following counts are the original's.
     pub likes: u32,
     /// How many replies it has.
     pub replies: u32,
-    /// How many passed it on.
+    /// Number of reposts.
     pub reposts: u32,
     /// When it was posted.
     pub created_at: DateTime<Utc>,
@@ -310,11 +309,11 @@ impl From<Post> for ListedPost {
     }
 }
 
-/// How somebody stands among the others.
+/// Somebody's post count and follow relationships.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BotProfile {
-    /// Who.
+    /// Their name.
     pub name: String,
     /// How much is on their feed: posts, replies and reposts.
     pub posts: u32,
@@ -334,13 +333,13 @@ pub struct BotProfile {
 pub struct ListedTrend {
     /// The word: lower case, without accents.
     pub word: String,
-    /// In how many posts it is now, three of each author counted at most.
+    /// How many current posts contain it, counting at most three per author.
     pub posts: u32,
     /// By how much that is more than usual.
     pub score: f64,
 }
 
-/// What a program is given with its bot.
+/// What a program receives when it registers a bot.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BotRegistration {
@@ -348,7 +347,7 @@ pub struct BotRegistration {
     pub name: String,
     /// Its world.
     pub world: String,
-    /// By this it speaks for the bot; told once.
+    /// The key with which the program speaks for the bot; revealed only once.
     pub key: String,
     /// What is said to the bot comes here.
     pub inbox: String,
@@ -356,33 +355,33 @@ pub struct BotRegistration {
     pub exchange: String,
     /// .. and a routing key, which is also the name of the queue or topic.
     pub directory: String,
-    /// The bot is gone when it says nothing for this many seconds.
+    /// The bot is removed after this many seconds of silence.
     pub lease_seconds: u32,
 }
 
-/// What is replied.
+/// The reply to a request.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
 pub enum BotReply {
     /// The bot is in the directory.
     Registered(BotRegistration),
-    /// Who is there.
+    /// The registered bots.
     #[serde(rename_all = "camelCase")]
     Bots {
         /// By name.
         items: Vec<ListedBot>,
-        /// Ask on after this name; `None` at the end.
+        /// Pass as `after` for the next page; `None` at the end.
         next: Option<String>,
     },
-    /// What waits.
+    /// What is waiting in the inboxes.
     #[serde(rename_all = "camelCase")]
     Inboxes {
         /// By the names of the bots.
         items: Vec<ListedInbox>,
-        /// Ask on after this name; `None` at the end.
+        /// Pass as `after` for the next page; `None` at the end.
         next: Option<String>,
     },
-    /// The bot stays.
+    /// The bot's lease was renewed.
     #[serde(rename_all = "camelCase")]
     Renewed {
         /// For this many seconds.
@@ -397,7 +396,7 @@ pub enum BotReply {
         /// With whom.
         with: String,
     },
-    /// It is said, and on disk.
+    /// The line was said and is on disk.
     Said {
         /// In this conversation.
         conversation: Uuid,
@@ -419,14 +418,14 @@ pub enum BotReply {
         /// Whether it does.
         follows: bool,
     },
-    /// What there is to read.
+    /// A list of posts.
     Posts {
         /// In the order that was asked for.
         items: Vec<ListedPost>,
-        /// Ask on after this place; `None` at the end.
+        /// The cursor for the next page; `None` at the end.
         next: Option<String>,
     },
-    /// How somebody stands.
+    /// Somebody's profile.
     Profile(BotProfile),
     /// What is being talked about.
     Trends {
@@ -435,20 +434,20 @@ pub enum BotReply {
     },
 }
 
-/// Why something was not done. `code` is stable.
+/// Why a request failed. `code` is stable.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{detail}")]
 pub struct BotError {
     /// For programs.
     pub code: &'static str,
-    /// For people: what is wrong and how to mend it.
+    /// For people: what is wrong and how to fix it.
     pub detail: String,
     /// It may work later.
     pub retryable: bool,
 }
 
 impl BotError {
-    /// Something that asking again does not mend.
+    /// An error that retrying will not fix.
     #[must_use]
     pub fn refused(code: &'static str, detail: impl Into<String>) -> Self {
         Self {
@@ -478,23 +477,23 @@ pub struct KeyHolder {
     pub name: Slug,
     /// Its inbox.
     pub inbox: String,
-    /// Its lease is renewed at least this often by somebody who holds a connection for it.
+    /// The holder of the bot's connection renews its lease at least this often.
     pub renew_seconds: u32,
 }
 
 /// Carries out the requests of bots.
 #[async_trait]
 pub trait BotApi: Send + Sync {
-    /// Does what is asked in a world. What it tells of is on disk when it returns. Saying the same answer to
-    /// the same line again changes nothing, and is told as `stale`.
+    /// Carries out a request in a world. Its effects are on disk when it returns. Repeating an answer to the same
+    /// line changes nothing and is reported as `stale`.
     ///
     /// # Errors
-    /// [`BotError`] says why not.
+    /// [`BotError`] says why the request failed.
     async fn ask(&self, world: &Slug, request: BotRequest) -> Result<BotReply, BotError>;
 
-    /// Whom this key speaks for; renews the lease.
+    /// The bot that this key speaks for; renews the lease.
     ///
     /// # Errors
-    /// `unknown_key` where it speaks for nobody (any more).
+    /// `unknown_key` if the key does not belong to a current bot.
     async fn holder(&self, key: &str) -> Result<KeyHolder, BotError>;
 }

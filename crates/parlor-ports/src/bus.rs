@@ -1,9 +1,9 @@
 //! The bus port: how envelopes reach inboxes.
 //!
-//! A bus delivers **at least once**: what it has accepted it hands to a consumer of the inbox until
-//! one of them settles it. Order holds within an inbox, for the envelopes of one conversation, as
-//! long as nothing is released or consumed by several consumers. A bus whose [`BusCapabilities::durable`] is false keeps nothing over a
-//! restart of its process; then the outbox row of an envelope stays until the delivery is settled.
+//! A bus delivers **at least once**: it hands an accepted envelope to the inbox's consumers until one of them
+//! settles it. Order is preserved within an inbox for the envelopes of one conversation, as long as nothing is
+//! released or consumed by several consumers. A bus whose [`BusCapabilities::durable`] is false keeps nothing across
+//! a restart of its process, so an envelope's outbox row stays until the delivery is settled.
 
 use crate::error::PortResult;
 use crate::faults::FaultSwitches;
@@ -20,13 +20,13 @@ use uuid::Uuid;
 /// What a bus can do, asked once at start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BusCapabilities {
-    /// For people: `embedded`, `amqp`, `kafka`.
+    /// A display name: `embedded`, `amqp`, `kafka`.
     pub name: &'static str,
-    /// Keeps what it accepted over a restart of any process.
+    /// Keeps accepted envelopes across a restart of any process.
     pub durable: bool,
-    /// Several processes can share it, so that roles may run apart.
+    /// Several processes can share it, so that roles can run separately.
     pub shared: bool,
-    /// Inboxes may come and go with every conversation.
+    /// Inboxes can be created and removed for each conversation.
     pub passing: bool,
 }
 
@@ -35,7 +35,7 @@ pub struct BusCapabilities {
 pub struct OutgoingEnvelope {
     /// A declared inbox.
     pub inbox: String,
-    /// What.
+    /// The envelope to send.
     pub envelope: Arc<Envelope>,
 }
 
@@ -53,20 +53,20 @@ pub struct SubscribeOptions {
 /// A message handed to a consumer, to be settled exactly once.
 #[derive(Debug, Clone)]
 pub struct Delivery {
-    /// Names the delivery to the subscription it came from.
+    /// Identifies the delivery to the subscription it came from.
     pub token: DeliveryToken,
     /// Where it was waiting.
     pub inbox: String,
-    /// What it is; or what it was when it is not ours.
+    /// The envelope, or the raw message if it is not ours.
     pub content: Result<Arc<Envelope>, ForeignMessage>,
-    /// It was handed out before. A hint: false does not promise that it was not.
+    /// True if it was delivered before. Only a hint: false does not guarantee a first delivery.
     pub redelivered: bool,
 }
 
 /// Adapter-defined: which connection, which message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct DeliveryToken {
-    /// Counts connections; a token of an older one settles nothing (its message comes again).
+    /// Counts connections; a token from an older one settles nothing (its message is redelivered).
     pub epoch: u64,
     /// Within the connection (delivery tag, or offset; with the partition in `lane`).
     pub tag: u64,
@@ -77,7 +77,7 @@ pub struct DeliveryToken {
 /// Something in an inbox that is not an envelope of ours, kept byte for byte.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ForeignMessage {
-    /// Its headers, as text; where it asks for a reply, `reply-to` and `correlation-id` among them.
+    /// Its headers as text, including `reply-to` and `correlation-id` if it asks for a reply.
     pub headers: Vec<(String, String)>,
     /// Its body.
     pub body: Bytes,
@@ -90,38 +90,38 @@ pub struct ForeignMessage {
 pub enum Verdict {
     /// Done; never hand it out again.
     Ack,
-    /// Not done; hand it out again soon, to whoever is there.
+    /// Not done; redeliver it soon, to any consumer.
     Release,
     /// It can never succeed: keep it aside, with the reason.
     DeadLetter(String),
 }
 
-/// Where a consumer gets its deliveries.
+/// A consumer's source of deliveries.
 ///
-/// Dropping it gives back what is unsettled.
+/// Dropping it releases its unsettled deliveries.
 #[async_trait]
 pub trait Subscription: Send {
-    /// Waits for at least one delivery, then takes what else is waiting, at most `max`. Order
-    /// within an inbox is the order of acceptance, for the envelopes of one conversation. Reconnects by itself, with backoff, for as long
-    /// as it takes. Cancel-safe: a cancelled call loses no delivery.
+    /// Waits for at least one delivery, then takes any others that are waiting, up to `max`. Within an inbox, the
+    /// envelopes of one conversation come in the order they were accepted. Reconnects by itself, with backoff, for
+    /// as long as it takes. Cancel-safe: a cancelled call loses no delivery.
     ///
     /// # Errors
-    /// Terminal only: the inbox does not exist and can't be made, or the bus is closed.
+    /// Terminal only: the inbox does not exist and can't be created, or the bus is closed.
     async fn next(&mut self, max: usize) -> PortResult<Vec<Delivery>>;
 
     /// A handle that settles deliveries of this subscription from any task.
     fn settler(&self) -> Arc<dyn Settler>;
 }
 
-/// Ends deliveries.
+/// Settles deliveries.
 #[async_trait]
 pub trait Settler: Send + Sync {
-    /// Ends each delivery as its verdict says, in any order. A dead letter is safely kept before
-    /// its delivery is acknowledged. Where the connection has been lost in between, nothing happens
-    /// and the delivery comes again: that is not an error.
+    /// Settles each delivery according to its verdict, in any order. A dead letter is stored safely before its
+    /// delivery is acknowledged. If the connection was lost in the meantime, nothing happens and the message is
+    /// redelivered, which is not an error.
     ///
     /// # Errors
-    /// Retryable when a dead letter could not be kept; those deliveries come again.
+    /// Retryable if a dead letter could not be stored; those messages are redelivered.
     async fn settle(&self, ends: Vec<(Delivery, Verdict)>) -> PortResult<()>;
 }
 
@@ -143,9 +143,9 @@ pub struct InboxStatus {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct DeadLetter {
-    /// Names it for `replay` and `drop`: the envelope's id, or a digest of a foreign body.
+    /// Identifies it for `replay` and `drop`: the envelope's id, or a digest of a foreign body.
     pub id: String,
-    /// The world in whose dead letters it lies.
+    /// The world whose dead letters it is in.
     pub world: Slug,
     /// The inbox that it was in.
     pub inbox: String,
@@ -159,23 +159,23 @@ pub struct DeadLetter {
     pub body: String,
 }
 
-/// Whose something on the bus is.
+/// Which store owns something on the bus.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Ownership {
-    /// The store's that was asked about.
+    /// The store that was asked about.
     Ours,
-    /// Another store's.
+    /// Another store.
     Theirs,
     /// It was never claimed.
     Nobodys,
-    /// The bus does not tell, for this reason.
+    /// The bus cannot tell, for this reason.
     Unknown(String),
 }
 
-/// What tells a store from others whose servers use the same broker.
+/// Distinguishes a store from others whose servers use the same broker.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct StoreIdentity {
-    /// Made with the store; a backup of it has the same.
+    /// Created with the store; a backup has the same id.
     pub id: Uuid,
     /// The store ends with its process, and the next one has another id.
     pub passing: bool,
@@ -187,103 +187,102 @@ pub trait Bus: Send + Sync {
     /// What it can do.
     fn capabilities(&self) -> BusCapabilities;
 
-    /// Makes everything of the topology that is not there. Idempotent; remembered, and made again
-    /// after a reconnect. Must come before `publish` and `subscribe` to its inboxes.
+    /// Creates whatever is missing from the topology. Idempotent; the topology is remembered and declared again
+    /// after a reconnect. Must be called before `publish` and `subscribe` for its inboxes.
     ///
     /// # Errors
-    /// Terminal when something of that name exists in another form; the message says how to mend it.
+    /// Terminal if something with that name exists in another form; the message says how to fix it.
     async fn declare(&self, topology: &Topology) -> PortResult<()>;
 
-    /// Claims for a store what a world has on the bus, so that no server with another store takes its messages.
-    /// `mark` is the name under which that is told. Of several that claim at the same moment one has it. The claim
-    /// stands until [`Bus::disown`]; that of a store which ends with its process, as long as this bus is connected,
-    /// where the bus can tell that ([`Ownership::Nobodys`] where it can't).
+    /// Claims a world's resources on the bus for a store, so that no server with another store consumes its
+    /// messages. `mark` is the name under which the claim is recorded. Of several simultaneous claims, one wins. A
+    /// claim lasts until [`Bus::disown`]. For a store that ends with its process, it lasts as long as this bus is
+    /// connected, if the bus can detect that ([`Ownership::Nobodys`] if it can't).
     ///
     /// # Errors
-    /// Retryable when the bus is away.
+    /// Retryable if the bus is unavailable.
     async fn claim(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
         let _ = (mark, store);
         Ok(Ownership::Ours)
     }
 
-    /// Whose that is; claims nothing.
+    /// Returns who owns `mark`, without claiming it.
     ///
     /// # Errors
-    /// Retryable when the bus is away.
+    /// Retryable if the bus is unavailable.
     async fn owner(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
         let _ = (mark, store);
         Ok(Ownership::Ours)
     }
 
-    /// Takes a claim away, whosever it is: its store is gone for good.
+    /// Removes a claim, whoever holds it, because its store is permanently gone.
     ///
     /// # Errors
-    /// Retryable when the bus is away.
+    /// Retryable if the bus is unavailable.
     async fn disown(&self, mark: &str) -> PortResult<()> {
         let _ = mark;
         Ok(())
     }
 
-    /// Takes inboxes away, with whatever waits in them, and forgets them: sending there is an error from
-    /// then on, as to any inbox that is not declared. Those that are not there are no error; one that is
-    /// declared again is a new one, and empty. A subscription that listens to them goes on with its others,
-    /// or waits for nothing.
+    /// Deletes inboxes with their contents, and forgets them: sending to them is then an error, as for any
+    /// undeclared inbox. A missing inbox is not an error; one that is declared again is new and empty. A
+    /// subscription to them continues with its other inboxes, or idles.
     ///
     /// # Errors
-    /// Retryable when the bus is away; then some may be gone.
+    /// Retryable if the bus is unavailable; some may already have been deleted.
     async fn remove(&self, world: &Slug, inboxes: &[String]) -> PortResult<()>;
 
-    /// Takes away all that was declared for a world, with what waits there and its dead letters.
+    /// Deletes everything declared for a world, including waiting messages and dead letters.
     ///
     /// # Errors
-    /// Retryable when the bus is away; then some of it may be gone.
+    /// Retryable if the bus is unavailable; some of it may already have been deleted.
     async fn tear_down(&self, topology: &Topology) -> PortResult<()> {
         self.remove(&topology.world, &queues_of(topology)).await
     }
 
-    /// The switches of faults, where this server was started for them.
+    /// The fault switches, if this server was started with faults enabled.
     fn faults(&self) -> Option<&FaultSwitches> {
         None
     }
 
-    /// Forgets inboxes that somebody else looks after, and leaves them where they are: they are not made
-    /// again after a reconnect, and nothing more is sent there from here.
+    /// Forgets inboxes that another process manages, without deleting them: they are not declared again after a
+    /// reconnect, and this process sends nothing more to them.
     fn forget(&self, world: &Slug, inboxes: &[String]);
 
-    /// Sends. One result per envelope, in order; `Ok` means that the bus has taken responsibility
-    /// (confirmed and, where it is durable, on disk). Envelopes to one inbox keep their order.
-    /// After an error the envelope may or may not have been delivered: sending it again is right.
+    /// Sends a batch. Returns one result per envelope, in order; `Ok` means that the bus has taken responsibility
+    /// (confirmed and, if it is durable, on disk). Envelopes to one inbox keep their order. After an error the
+    /// envelope may or may not have been delivered, and the caller should send it again.
     async fn publish(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>>;
 
-    /// Sends something that is no envelope to a queue or topic of this name, whoever made it: a reply to
-    /// somebody who asked from outside. Whether anybody has it is not told.
+    /// Sends a raw message, not an envelope, to the queue or topic `to`, whoever created it: a reply to an external
+    /// requester. Does not report whether anybody received it.
     ///
     /// # Errors
-    /// Retryable when the bus is away; terminal where nobody can listen from outside.
+    /// Retryable if the bus is unavailable; terminal if external programs cannot listen on this bus.
     async fn note(&self, to: &str, correlation: Option<&str>, body: Bytes) -> PortResult<()>;
 
     /// Starts consuming.
     ///
     /// # Errors
-    /// Terminal when an inbox is not declared; retryable when the bus is away.
+    /// Terminal if an inbox is not declared; retryable if the bus is unavailable.
     async fn subscribe(&self, options: SubscribeOptions) -> PortResult<Box<dyn Subscription>>;
 
     /// Depth and consumers of these inboxes, in order.
     ///
     /// # Errors
-    /// Retryable when the bus is away.
+    /// Retryable if the bus is unavailable.
     async fn inboxes(&self, names: &[String]) -> PortResult<Vec<InboxStatus>>;
 
-    /// Is it there? A cheap round trip.
+    /// Checks reachability with a cheap round trip.
     ///
     /// # Errors
-    /// Says why not.
+    /// Says why it is unreachable.
     async fn ping(&self) -> PortResult<()>;
 
-    /// What there is to say of the server behind it.
+    /// A report on the server behind it.
     ///
     /// # Errors
-    /// Retryable when it is away.
+    /// Retryable if the server is unavailable.
     async fn server_report(&self) -> PortResult<ServerReport> {
         Ok(ServerReport::default())
     }
@@ -291,29 +290,27 @@ pub trait Bus: Send + Sync {
     /// Up to `limit` dead letters of a world, oldest first. They stay where they are.
     ///
     /// # Errors
-    /// Retryable when the bus is away.
+    /// Retryable if the bus is unavailable.
     async fn dead_letters(&self, world: &Slug, limit: usize) -> PortResult<Vec<DeadLetter>>;
 
-    /// Sends the dead letters with these ids (all of the world's when empty) to the inboxes they
-    /// came from and takes them out. At least once: a crash in between may leave one in both.
-    /// Gives how many.
+    /// Sends the dead letters with these ids (all of the world's if empty) back to their inboxes and removes them.
+    /// At least once: a crash in between may leave one in both places. Returns how many were replayed.
     ///
     /// # Errors
-    /// Retryable when the bus is away.
+    /// Retryable if the bus is unavailable.
     async fn replay_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64>;
 
-    /// Takes out the dead letters with these ids (all of the world's when empty). Gives how many.
+    /// Deletes the dead letters with these ids (all of the world's if empty). Returns how many.
     ///
     /// # Errors
-    /// Retryable when the bus is away.
+    /// Retryable if the bus is unavailable.
     async fn drop_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64>;
 
-    /// Ends all subscriptions and the connection, after what is being published is confirmed.
+    /// Ends all subscriptions and the connection, once publishes in flight are confirmed.
     async fn close(&self);
 }
 
-/// The id by which a dead letter is known: its envelope's, or for something foreign the UUIDv5 of
-/// its body.
+/// The id of a dead letter: its envelope's id or, for a foreign message, the UUIDv5 of its body.
 #[must_use]
 pub fn dead_letter_id(content: &Result<Arc<Envelope>, ForeignMessage>) -> EventId {
     match content {
@@ -325,7 +322,7 @@ pub fn dead_letter_id(content: &Result<Arc<Envelope>, ForeignMessage>) -> EventI
     }
 }
 
-/// The inboxes of a topology, and where its dead letters lie.
+/// The inboxes of a topology, plus its dead-letter queue.
 #[must_use]
 pub fn queues_of(topology: &Topology) -> Vec<String> {
     let inboxes = topology.inboxes.iter().map(|binding| binding.inbox.clone());

@@ -1,9 +1,9 @@
-//! The cache port: what many processes ask often and may lose at any time.
+//! The cache port: data that many processes read often and may lose at any time.
 //!
-//! Three things are kept: the latest lines of sessions, who holds a session's connections, and
-//! counters. None of it is the truth. A caller whose call fails, or who is told nothing, asks the
-//! store or does without: a cache that is away makes a server slower and never wrong. So every
-//! error is retryable, comes within [`CALL_TIME_MAX`], and nobody waits for a cache to come back.
+//! It holds three things: the latest lines of sessions, which processes hold a session's connections, and counters.
+//! None of it is authoritative. After a failure or a miss, the caller asks the store or does without, so an
+//! unavailable cache makes a server slower but never wrong. Every error is therefore retryable and arrives within
+//! [`CALL_TIME_MAX`], and nobody waits for a cache to come back.
 
 use crate::error::PortResult;
 use crate::server::ServerReport;
@@ -13,9 +13,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// No call takes longer, whatever is wrong with the other side.
+/// No call takes longer than this, whatever is wrong with the server.
 pub const CALL_TIME_MAX: Duration = Duration::from_millis(500);
-/// Lines of a session that are kept, the newest.
+/// How many of a session's newest lines are kept.
 pub const LINES_MAX: u32 = 256;
 /// How long the lines of a session are kept after the latest was added.
 pub const LINES_KEPT: Duration = Duration::from_secs(60 * 60);
@@ -23,49 +23,49 @@ pub const LINES_KEPT: Duration = Duration::from_secs(60 * 60);
 /// What a cache can do, asked once at start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CacheCapabilities {
-    /// For people: `memory`, `redis`.
+    /// A display name: `memory`, `redis`.
     pub name: &'static str,
-    /// Several processes see the same.
+    /// Several processes see the same data.
     pub shared: bool,
 }
 
-/// Who holds connections of a session: one process.
+/// A process that holds connections of a session.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct SessionHolder {
-    /// Tells processes apart, also two that had the same address one after the other.
+    /// Distinguishes processes, even two that had the same address in succession.
     pub instance: Uuid,
-    /// Where the process is told what is new, as `host:port`.
+    /// Where the process receives updates, as `host:port`.
     pub address: String,
 }
 
-/// What a counter says.
+/// The state of a counter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CounterValue {
-    /// How often it was counted in this window, this time included.
+    /// The count in this window, including this call.
     pub count: u64,
-    /// When the window ends and it begins at nothing.
+    /// The time until the window ends and the count resets.
     pub ends_in: Duration,
 }
 
-/// What may be lost at any time. Cheap to call.
+/// Holds data that may be lost at any time. Cheap to call.
 #[async_trait]
 pub trait Cache: Send + Sync {
     /// What it can do.
     fn capabilities(&self) -> CacheCapabilities;
 
-    /// Adds lines of sessions, in any order. One with an order that is there already takes its place.
-    /// Of more than [`LINES_MAX`] of a session the newest stay; all are kept for [`LINES_KEPT`] from now.
+    /// Adds lines of sessions, in any order. A line replaces an existing one with the same order. Only the newest
+    /// [`LINES_MAX`] of a session stay; all are kept for [`LINES_KEPT`] from now.
     ///
     /// # Errors
-    /// Retryable when the cache is away; then it may have happened.
+    /// Retryable if the cache is unavailable; the lines may still have been added.
     async fn add_lines(&self, lines: &BTreeMap<ConversationId, Vec<SessionLine>>)
     -> PortResult<()>;
 
-    /// The `count` lines that end with the line `through`, oldest first: fewer only where the session
-    /// begins. `None` where one of them is missing: then the store knows.
+    /// The `count` lines that end with the line `through`, oldest first; fewer only at the start of the session.
+    /// `None` if any is missing, in which case the caller should ask the store.
     ///
     /// # Errors
-    /// Retryable when the cache is away.
+    /// Retryable if the cache is unavailable.
     async fn lines(
         &self,
         session: ConversationId,
@@ -73,17 +73,17 @@ pub trait Cache: Send + Sync {
         count: u32,
     ) -> PortResult<Option<Vec<SessionLine>>>;
 
-    /// Forgets lines and holders of these sessions.
+    /// Forgets the lines and holders of these sessions.
     ///
     /// # Errors
-    /// Retryable when the cache is away; then lines may stay for [`LINES_KEPT`].
+    /// Retryable if the cache is unavailable; lines may then stay for [`LINES_KEPT`].
     async fn forget(&self, sessions: &[ConversationId]) -> PortResult<()>;
 
-    /// `holder` holds connections of these sessions, for as long as `lease` from now unless it says so
-    /// again. A session may have several holders.
+    /// Records that `holder` holds connections of these sessions, for `lease` from now unless renewed. A session may
+    /// have several holders.
     ///
     /// # Errors
-    /// Retryable when the cache is away.
+    /// Retryable if the cache is unavailable.
     async fn hold(
         &self,
         holder: &SessionHolder,
@@ -91,34 +91,34 @@ pub trait Cache: Send + Sync {
         lease: Duration,
     ) -> PortResult<()>;
 
-    /// `holder` holds no more connections of this session. Tells how many others do.
+    /// Records that `holder` no longer holds connections of this session. Returns how many others do.
     ///
     /// # Errors
-    /// Retryable when the cache is away; then it is told of until its lease ends.
+    /// Retryable if the cache is unavailable; the holder then stays listed until its lease ends.
     async fn release(&self, holder: &SessionHolder, session: ConversationId) -> PortResult<u32>;
 
-    /// Who holds connections of these sessions: for each, in order, in the order of their instances.
+    /// The holders of each of these sessions, in order; each list is sorted by instance.
     ///
     /// # Errors
-    /// Retryable when the cache is away.
+    /// Retryable if the cache is unavailable.
     async fn holders(&self, sessions: &[ConversationId]) -> PortResult<Vec<Vec<SessionHolder>>>;
 
-    /// Counts `key` this many times. Its window begins with the first count and is as long as `window`.
+    /// Adds `by` to the counter `key`. Its window starts with the first count and lasts `window`.
     ///
     /// # Errors
-    /// Retryable when the cache is away; then it may have been counted.
+    /// Retryable if the cache is unavailable; the count may still have been added.
     async fn count(&self, key: &str, by: u64, window: Duration) -> PortResult<CounterValue>;
 
-    /// Is it there? A cheap round trip.
+    /// Checks reachability with a cheap round trip.
     ///
     /// # Errors
-    /// Says why not.
+    /// Says why it is unreachable.
     async fn ping(&self) -> PortResult<()>;
 
-    /// What there is to say of the server behind it.
+    /// A report on the server behind it.
     ///
     /// # Errors
-    /// Retryable when it is away.
+    /// Retryable if the server is unavailable.
     async fn server_report(&self) -> PortResult<ServerReport> {
         Ok(ServerReport::default())
     }

@@ -1,11 +1,10 @@
-//! The catalogue port: characters that come to a world while its server runs.
+//! The catalogue port: characters that are added to a world while its server runs.
 //!
-//! A world's catalogue has a *version*, a number that grows with every change; whoever keeps a cast in
-//! memory compares it with what it saw last, and reads what has changed.
+//! A world's catalogue has a *version*, a number that grows with every change; a process that keeps a cast in memory
+//! compares it with the last one it saw and reads what has changed.
 //!
-//! A character has a *slug*, under which everything of theirs is kept, and an *address*, the slug by which people
-//! find them. In worlds in which people talk with characters the slug is an id that nobody ever had; in others the
-//! two are the same.
+//! A character has a *slug*, under which all of its data is stored, and an *address*, the slug by which people find
+//! it. In chat worlds the slug is a fresh id; in other worlds the two are the same.
 
 mod import;
 
@@ -20,23 +19,23 @@ use parlor_model::card::{Card, Visibility, limits};
 use parlor_model::{Slug, World};
 use uuid::Uuid;
 
-/// Characters in a world's catalogue, at most.
+/// Maximum number of characters in a world's catalogue.
 pub const CATALOGUE_MAX: u64 = 10_000;
-/// Most that a world's catalogue has. Every process that acts in the world holds the cards, as they
-/// came and as they are used: about three times their bytes.
+/// The limits of a world's catalogue. Every process that acts in the world holds the cards, both raw and parsed,
+/// which takes about three times their size.
 const WORLD_MAX: CatalogueSize = CatalogueSize {
     characters: CATALOGUE_MAX,
     card_bytes: 64 << 20,
     picture_bytes: 4 << 30,
 };
-/// Most that an account has of it: anybody can make one.
+/// The limits for one account, since anybody can create an account.
 const ACCOUNT_MAX: CatalogueSize = CatalogueSize {
     characters: 100,
     card_bytes: 256 << 10,
     picture_bytes: 32 << 20,
 };
 
-/// By how much a card grows at most when another visibility is written into it.
+/// The most that a card can grow when its visibility changes.
 const HIDING_BYTES: u64 = 2;
 
 /// A character as the catalogue keeps it.
@@ -44,31 +43,31 @@ const HIDING_BYTES: u64 = 2;
 pub struct CatalogueEntry {
     /// The world.
     pub world: Slug,
-    /// By which the world and the store know the character.
+    /// The character's key in the world and the store.
     pub slug: Slug,
-    /// By which people find the character.
+    /// The slug by which people find the character.
     pub address: Slug,
     /// The display name.
     pub name: String,
-    /// The account of who made the character, as the card says.
+    /// The account that created the character, according to the card.
     pub owner: Option<Uuid>,
-    /// Name and address are taken for the owner alone. Else no two characters of a world's catalogue have the same,
-    /// whatever the name's case.
+    /// True if the name and address are reserved only among the owner's characters. Otherwise they are unique in the
+    /// world's catalogue, ignoring the name's case.
     pub is_apart: bool,
-    /// The card, as JSON of version 3.
+    /// The card, as version 3 JSON.
     pub card: String,
     /// The picture's file.
     pub picture: Option<Vec<u8>>,
 }
 
 impl CatalogueEntry {
-    /// The character of a card, for a world's catalogue.
+    /// Builds the entry for a card in a world's catalogue.
     ///
     /// # Errors
-    /// Why the card can't be kept, as a sentence that says how to mend it.
+    /// Why the card can't be stored, as a sentence that says how to fix it.
     pub fn new(world: &World, slug: Slug, address: Slug, card: &Card) -> Result<Self, String> {
         let json = card.to_v3_json();
-        // An older card grows when it is lifted.
+        // An older card grows when it is upgraded to version 3.
         if json.len() > limits::JSON_BYTES_MAX {
             let mib = limits::JSON_BYTES_MAX >> 20;
             return Err(format!("its JSON has more than {mib} MiB: shorten it"));
@@ -105,30 +104,29 @@ pub struct CatalogueListing {
     pub owner: Option<Uuid>,
     /// See [`CatalogueEntry::is_apart`].
     pub is_apart: bool,
-    /// The version of the catalogue that its latest change made.
+    /// The catalogue version produced by its latest change.
     pub version: u64,
     /// True when there is a picture.
     pub picture: bool,
-    /// When it came.
+    /// When it was added.
     pub added_at: DateTime<Utc>,
     /// When it was last changed.
     pub changed_at: DateTime<Utc>,
 }
 
 impl CatalogueListing {
-    /// True where nobody else may have this name and address among those who are told apart from a character of
-    /// `owner`'s that is apart or not.
+    /// True if this entry's name and address are unavailable to a character with this `owner` and `is_apart`.
     fn binds(&self, owner: Option<Uuid>, is_apart: bool) -> bool {
         !(self.is_apart || is_apart) || (owner.is_some() && self.owner == owner)
     }
 }
 
-/// A character's card, as it is now.
+/// A character's current card.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeptCard {
     /// See [`CatalogueEntry::address`].
     pub address: Slug,
-    /// The version of the catalogue that its latest change made.
+    /// The catalogue version produced by its latest change.
     pub version: u64,
     /// The card's JSON.
     pub card: String,
@@ -141,7 +139,7 @@ pub struct KeptCard {
 pub struct OwnedCharacter {
     /// The world.
     pub world: Slug,
-    /// By which the world and the store know the character.
+    /// The character's key in the world and the store.
     pub slug: Slug,
     /// See [`CatalogueEntry::address`].
     pub address: Slug,
@@ -153,52 +151,51 @@ pub struct OwnedCharacter {
     pub picture: bool,
 }
 
-/// Whose place a character may take.
+/// Which existing character a new one may replace.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplacePolicy {
-    /// Nobody's: it has to be new.
+    /// None: the character must be new.
     Nobody,
-    /// That of the one with its slug as it was at this version ([`KeptCard::version`]).
+    /// The character with the same slug, if it is still at this version ([`KeptCard::version`]).
     Version(u64),
 }
 
-/// Who has a character kept.
+/// Who is asking to store a character.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Requester {
-    /// Its owner, who has to have an account, with room for so much.
+    /// Its owner, who must have an account with enough quota.
     Owner,
-    /// An operator, who may bring in as much of one person's as the world has room for.
+    /// An operator, who is limited only by the world's quota, not the owner's.
     Operator,
 }
 
-/// What became of a character that was to be kept.
+/// The result of storing a character.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PutResult {
     /// It is new.
     Added,
-    /// It took the place of the one with its slug.
+    /// It replaced the character with the same slug.
     Replaced,
-    /// Another character of the catalogue has its name: this one. Nothing happened.
+    /// This other character of the catalogue has the same name. Nothing changed.
     NameTaken(Slug),
     /// Another character of the catalogue has its slug or address. Nothing happened.
     SlugTaken,
-    /// Whose place it was to take belongs to somebody else. Nothing happened.
+    /// The character to be replaced belongs to somebody else. Nothing changed.
     NotTheirs,
-    /// There is no room; why, as a sentence. Nothing happened.
+    /// There is no room; the sentence says why. Nothing changed.
     Full(String),
-    /// Whose place it was to take is gone or has changed, or there is no account of its owner.
-    /// Nothing happened.
+    /// The character to be replaced is gone or has changed, or the owner has no account. Nothing changed.
     Gone,
 }
 
-/// Where characters of the catalogue are kept. On disk when a change returns.
+/// Stores the catalogue's characters. A change is on disk when its call returns.
 #[async_trait]
 pub trait Catalogue: Send + Sync {
-    /// Keeps a character, if it may take the place of whoever has its slug. Of several that come at
-    /// once with one name, whatever its case, the first one stays, unless they are apart.
+    /// Stores a character, if it may replace any existing one with its slug. Of concurrent calls with the same name
+    /// (ignoring case), the first wins, unless the characters are apart.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been kept.
+    /// Retryable if the store is unavailable; the character may still have been stored.
     async fn put_character(
         &self,
         entry: &CatalogueEntry,
@@ -207,11 +204,11 @@ pub trait Catalogue: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<PutResult>;
 
-    /// Takes a character out, with where they were in the world; where an owner is given, only one of theirs. False
-    /// when there was none.
+    /// Removes a character and its position in the world; if `owner` is given, only a character of theirs. Returns
+    /// false if there was none.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been taken out.
+    /// Retryable if the store is unavailable; the character may still have been removed.
     async fn remove_character(
         &self,
         world: &Slug,
@@ -219,39 +216,39 @@ pub trait Catalogue: Send + Sync {
         owner: Option<Uuid>,
     ) -> PortResult<bool>;
 
-    /// The characters that an account made, in whatever world, by world and slug.
+    /// The characters that an account created in any world, ordered by world and slug.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn characters_of(&self, owner: Uuid) -> PortResult<Vec<OwnedCharacter>>;
 
-    /// The versions of all catalogues that ever had anybody in them. One cheap query; sees every
-    /// change that returned before, by whatever process.
+    /// The versions of all catalogues that have ever had a character. One cheap query, which sees every change that
+    /// has already returned in any process.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn catalogue_versions(&self) -> PortResult<Vec<(Slug, u64)>>;
 
-    /// Everybody in a world's catalogue, by slug; with their number bounded by [`CATALOGUE_MAX`].
+    /// All characters in a world's catalogue, by slug; at most [`CATALOGUE_MAX`].
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>>;
 
     /// The card of a character.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn kept_card(&self, world: &Slug, slug: &Slug) -> PortResult<Option<KeptCard>>;
 
     /// The picture of a character, byte for byte.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>>;
 }
 
-/// What characters have together.
+/// The total size of a set of characters.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct CatalogueSize {
     /// Their number.
@@ -262,7 +259,7 @@ pub struct CatalogueSize {
     pub picture_bytes: u64,
 }
 
-/// Whoever has the slug of a character that is to be kept.
+/// The existing character with the same slug as the one being stored.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SlugHolder {
     /// The display name.
@@ -275,27 +272,27 @@ pub struct SlugHolder {
     pub version: u64,
     /// See [`CatalogueEntry::owner`].
     pub owner: Option<Uuid>,
-    /// What it has.
+    /// Its size.
     pub amount: CatalogueSize,
 }
 
-/// What a store knows of a world's catalogue when a character is to be kept in it.
+/// What a store knows about a world's catalogue when it is asked to store a character.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PutContext {
-    /// Whoever has the slug.
+    /// The existing character with the same slug.
     pub before: Option<SlugHolder>,
-    /// Another one that has the name, whatever its case, and is not apart from the character.
+    /// Another character with the same name (ignoring case) that is not apart from this one.
     pub namesake: Option<Slug>,
-    /// Another one that has the address, and is not apart from the character.
+    /// Another character with the same address that is not apart from this one.
     pub neighbour: Option<Slug>,
-    /// What all others have.
+    /// The total size of all other characters.
     pub others: CatalogueSize,
-    /// What those others have that belong to the same owner; nothing where there is none.
+    /// The total size of the owner's other characters; zero if there is no owner.
     pub theirs: CatalogueSize,
 }
 
 impl PutContext {
-    /// What becomes of a character. The same for every store.
+    /// Decides the result of storing a character. Shared by all stores.
     #[must_use]
     pub fn decide(
         self,
@@ -305,7 +302,7 @@ impl PutContext {
     ) -> PutResult {
         let before = self.before.as_ref();
         let lower = |name: &str| name.to_lowercase();
-        // Whoever else has them by now, name and address can be kept, but not made everybody's.
+        // A character can keep a name and address that others now have too, but cannot make them public.
         let kept = before.filter(|before| entry.is_apart || !before.is_apart);
         let keeps_name = kept.is_some_and(|before| lower(&before.name) == lower(&entry.name));
         let keeps_address = kept.is_some_and(|before| before.address == entry.address);
@@ -329,7 +326,7 @@ impl PutContext {
             return PutResult::SlugTaken;
         }
         let mut was = before.map(|before| before.amount).unwrap_or_default();
-        // Who is there can be hidden, however full it is: "unlisted" is longer than "public".
+        // An existing character can be hidden even at the quota: "unlisted" is longer than "public".
         was.card_bytes += HIDING_BYTES;
         let is = CatalogueSize {
             characters: 1,
@@ -349,7 +346,7 @@ impl PutContext {
 }
 
 impl CatalogueSize {
-    /// Why there is no room beside the others for somebody who `was` smaller, if there is none.
+    /// If growing from `was` to `is` would exceed these limits alongside `others`, says why.
     fn fullness(self, whose: &str, others: Self, was: Self, is: Self) -> Option<String> {
         let is_over = |of: fn(Self) -> u64| of(is) > of(was) && of(others) + of(is) > of(self);
         let most = if is_over(|amount| amount.characters) {

@@ -1,5 +1,5 @@
-//! The port by which people talk with characters: a person joins a session, says lines, and is told
-//! what is new in it, whoever said it and in whichever process that happened.
+//! The port through which people talk with characters: a person joins a session, says lines, and receives its
+//! updates, whoever caused them and in whichever process.
 
 use crate::cache::SessionHolder;
 use crate::error::{PortError, PortResult};
@@ -15,14 +15,14 @@ use uuid::Uuid;
 pub struct Visitor {
     /// Id of the account.
     pub account: Uuid,
-    /// By what they sign in. Kept with what is theirs; no character hears of it.
+    /// Their sign-in name. Stored with their data; never revealed to a character.
     pub username: String,
-    /// What the character may call them; `None` where they chose no name.
+    /// What the character may call them; `None` if they chose no name.
     pub name: Option<String>,
 }
 
 impl Visitor {
-    /// True where they were a guest when they came; they may have signed up since.
+    /// True if they were a guest when they joined; they may have signed up since.
     #[must_use]
     pub fn is_guest(&self) -> bool {
         parlor_model::account::is_guest(&self.username)
@@ -32,29 +32,29 @@ impl Visitor {
 /// Which session somebody wants to join.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SessionChoice {
-    /// A new one, of this id.
+    /// A new session with this id.
     New(ConversationId),
     /// One of theirs.
     Resume {
         /// Which.
         session: ConversationId,
-        /// The last line that they have seen; `None`: they will ask for the lines otherwise.
+        /// The last line that they have seen; `None`: they will fetch the lines some other way.
         after: Option<MessageId>,
     },
 }
 
-/// Who wants to join what.
+/// A request to join a session.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JoinRequest {
     /// Who.
     pub visitor: Visitor,
     /// The world.
     pub world: Slug,
-    /// With whom.
+    /// The character that the person talks with.
     pub character: Slug,
     /// Which session.
     pub wish: SessionChoice,
-    /// Also told the pieces of lines that are being found.
+    /// Whether to also stream the pieces of lines as they are generated.
     pub pieces: bool,
 }
 
@@ -63,85 +63,85 @@ pub struct JoinRequest {
 pub struct SessionSlot {
     /// The session.
     pub session: ConversationId,
-    /// Tells seats of one process apart.
+    /// Distinguishes the seats within one process.
     pub number: u64,
 }
 
-/// What somebody is told who has joined. Lines come in their order, each once.
+/// An update for somebody who has joined. Lines arrive in order, each once.
 #[derive(Debug, Clone, PartialEq)]
 pub enum SessionUpdate {
     /// Somebody said this.
     Line(SessionLine),
-    /// The character is looking for words.
+    /// The character is writing an answer.
     Typing,
-    /// A piece of the line that answers this one; the whole line comes afterwards, and stands.
+    /// A piece of the answer to a line; the complete line follows and is authoritative.
     Piece {
         /// The line that is answered.
         answers: MessageId,
         /// The piece.
         text: String,
     },
-    /// Something else than a new line.
+    /// An update other than a new line.
     Notice(SessionNotice),
-    /// The session was deleted; nothing more is told.
+    /// The session was deleted; no more updates follow.
     Gone,
 }
 
-/// What happens in a session besides new lines. It is told to who is there, at most once.
+/// An event in a session other than a new line. Delivered at most once, to those who are connected.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SessionNotice {
-    /// A line is like this now.
+    /// A line has changed to this.
     Changed(SessionLine),
-    /// The character writes a line of theirs anew, or further.
+    /// The character is regenerating or continuing one of its lines.
     Rewriting {
         /// Which.
         line: MessageId,
         /// Its revision until that is done.
         revision: u32,
-        /// The pieces go after its words, not in their place.
+        /// True if the pieces are appended to its text instead of replacing it.
         continues: bool,
     },
-    /// A piece of that.
+    /// A piece of a line that is being regenerated or continued.
     RewritePiece {
         /// The line.
         line: MessageId,
         /// The piece.
         text: String,
     },
-    /// How it stands with what is being written.
+    /// The status of the answer being written.
     Status {
-        /// How.
+        /// The status.
         state: AnswerState,
-        /// Nothing more comes of it.
+        /// True if no more of the answer will arrive.
         is_over: bool,
     },
 }
 
-/// What a person wants of a session of theirs, besides saying a line.
+/// A person's command for one of their sessions, other than saying a line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SessionCommand {
-    /// Another version of this line of the character's, or of the answer to this line of the person's; a first one
-    /// where it has none.
+    /// Write another version of this character line, or of the answer to this person's line; a first answer if it
+    /// has none.
     Regenerate(MessageId),
-    /// More of this line of the character's.
+    /// Continue this line of the character's.
     Continue(MessageId),
-    /// This change of a line.
+    /// Apply this edit to a line.
     Edit(MessageId, LineEdit),
-    /// No more of what is being written; what was shown of it stays.
+    /// Stop the answer being written; the part already shown is kept.
     Stop,
     /// A new session with the lines up to this one.
     Branch(MessageId),
 }
 
-/// What came of a [`SessionCommand`].
+/// The result of a [`SessionCommand`].
 #[derive(Debug, Clone, PartialEq)]
 pub enum CommandResult {
     /// This line of the person's is being answered.
     Answering(SessionLine),
-    /// This line of the character's is being written anew, or further.
+    /// This line of the character's is being regenerated or continued.
     Rewriting(SessionLine),
-    /// The line is like this now.
+    /// The line after the change.
     Changed(SessionLine),
     /// It is being stopped.
     Stopped,
@@ -149,25 +149,25 @@ pub enum CommandResult {
     Branched(Session),
 }
 
-/// Somebody has joined.
+/// The result of joining a session.
 pub struct JoinResult {
-    /// Their place.
+    /// Their seat.
     pub seat: SessionSlot,
     /// The session.
     pub session: Session,
     /// Lines that they have missed, oldest first.
     pub missed: Vec<SessionLine>,
-    /// What is new from then on. Ends with [`SessionUpdate::Gone`], or without it when they read too slowly.
+    /// Updates from now on. Ends with [`SessionUpdate::Gone`], or without it if they read too slowly.
     pub told: mpsc::Receiver<SessionUpdate>,
 }
 
-/// Why a wish is not granted.
+/// Why a chat request failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ChatError {
     /// There is no such character to talk with.
     #[error("there is no character '{0}' here to talk with")]
     UnknownCharacter(String),
-    /// With whom they talk is gone, or not for them any more.
+    /// Their character is gone, or no longer available to them.
     #[error("the character is gone: what was said can be read, but not gone on with")]
     CharacterLeft,
     /// They have no such session with this character.
@@ -176,22 +176,22 @@ pub enum ChatError {
     /// The session has no such line, or not any more.
     #[error("this session has no line {0}")]
     UnknownLine(MessageId),
-    /// That can't be done with this line; as a sentence.
+    /// The command is not possible for this line; the sentence says why.
     #[error("{0}")]
     Impossible(&'static str),
     /// Their account was deleted; a token may outlive it by some minutes.
     #[error("your account is gone")]
     NoAccount,
-    /// A guest has said all that guests may.
+    /// A guest has used up their lines.
     #[error("guests have only a few lines: make an account to go on, and this talk comes along")]
     GuestLinesSpent,
-    /// That is not for guests.
+    /// Guests may not do this.
     #[error("this is not for guests: make an account, and your talks come along")]
     AccountRequired,
-    /// Too many at the same time; as a sentence.
+    /// A concurrency limit was reached; the sentence says which.
     #[error("{0}")]
     Full(&'static str),
-    /// So much was said that nothing more is taken for a while.
+    /// The rate limit was reached, so no more lines are accepted for a while.
     #[error("too many messages: go on in {} s", .0.as_secs().max(1))]
     TooFast(Duration),
     /// A port failed.
@@ -208,12 +208,11 @@ pub trait Chat: Send + Sync {
     /// [`ChatError`].
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError>;
 
-    /// Says a line. When it returns the line is on disk and will be answered, and everybody in the
-    /// session is told. The same `id` again is the same line.
+    /// Says a line. When this returns, the line is on disk and will be answered, and everybody in the session is
+    /// notified. Repeating an `id` refers to the same line.
     ///
     /// # Errors
-    /// [`ChatError`]; after a retryable one of a port the line may have been said: say it again
-    /// with its id.
+    /// [`ChatError`]; after a retryable port error the line may have been said, so retry with the same id.
     async fn say(
         &self,
         seat: SessionSlot,
@@ -222,8 +221,8 @@ pub trait Chat: Send + Sync {
         text: String,
     ) -> Result<SessionLine, ChatError>;
 
-    /// Carries out a command, and tells everybody in the session. What a character is asked for is on disk when it
-    /// returns. `id` is new, and becomes that of what the command makes.
+    /// Carries out a command and notifies everybody in the session. Any task for the character is on disk when this
+    /// returns. `id` must be new, and becomes the id of whatever the command creates.
     ///
     /// # Errors
     /// [`ChatError`].
@@ -244,33 +243,32 @@ pub trait Chat: Send + Sync {
     /// Leaves. The session is closed when nobody else is in it.
     async fn leave(&self, seat: SessionSlot);
 
-    /// Leaves for a moment, as between two requests: the session is closed when its lease ends.
+    /// Leaves temporarily, such as between two requests: the session is closed when its lease ends.
     async fn step_out(&self, seat: SessionSlot);
 
-    /// Gets to know characters that were made elsewhere a moment ago.
+    /// Picks up characters that were just created elsewhere.
     async fn look_for_newcomers(&self);
 
-    /// Deletes a session of theirs with everything said in it; who is in it is shown out. False where
-    /// they have none of this id.
+    /// Deletes one of the account's sessions with all its lines, and disconnects anybody in it. Returns false if the
+    /// account has no such session.
     ///
     /// # Errors
     /// A port failed.
     async fn delete(&self, account: Uuid, session: ConversationId) -> PortResult<bool>;
 
-    /// Deletes everything that this account said and was told. Who is in one of its sessions is shown
-    /// out.
+    /// Deletes everything that this account said and was told, and disconnects anybody in its sessions.
     ///
     /// # Errors
     /// A port failed.
     async fn delete_all(&self, account: Uuid) -> PortResult<u32>;
 }
 
-/// News of a session, on their way to whoever holds its connections.
+/// A session update on its way to a process that holds the session's connections.
 #[derive(Debug, Clone, PartialEq)]
 pub enum SessionPush {
     /// A line was added.
     Line(ConversationId, SessionLine),
-    /// A piece of the line that answers this one was found.
+    /// A piece of the answer to this line was generated.
     Piece(ConversationId, MessageId, String),
     /// Something else happened.
     Notice(ConversationId, SessionNotice),
@@ -278,12 +276,12 @@ pub enum SessionPush {
     Gone(ConversationId),
 }
 
-/// Carries news to processes.
+/// Delivers session updates to processes.
 #[async_trait]
 pub trait Courier: Send + Sync {
-    /// Hands news to a holder. At most once: who misses some finds the lines in the store.
+    /// Delivers updates to a holder, at most once: a holder that misses some fetches the lines from the store.
     ///
     /// # Errors
-    /// Retryable when the holder can't be reached; some of it may have been handed over.
+    /// Retryable if the holder can't be reached; some updates may have been delivered.
     async fn hand(&self, to: &SessionHolder, news: Vec<SessionPush>) -> PortResult<()>;
 }

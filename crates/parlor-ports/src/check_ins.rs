@@ -1,4 +1,4 @@
-//! Which characters may write first to whom. Part of the store; it goes with the account.
+//! Which characters may write first to whom. Part of the store; deleted with the account.
 
 use crate::error::PortResult;
 use crate::memories::Acquaintance;
@@ -8,47 +8,47 @@ use parlor_model::Slug;
 use parlor_model::check_in::CheckIn;
 use uuid::Uuid;
 
-/// What a person allows, and when it is next due.
+/// A check-in that a person allows, and when it is next due.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeptCheckIn {
-    /// Who allows it to whom.
+    /// The person and the character.
     pub of: Acquaintance,
-    /// What.
+    /// The check-in's settings.
     pub allowed: CheckIn,
     /// When the character next writes.
     pub due_at: DateTime<Utc>,
 }
 
-/// Where check-ins are kept. On disk when a change returns.
+/// Stores check-ins. A change is on disk when its call returns.
 #[async_trait]
 pub trait CheckIns: Send + Sync {
-    /// Keeps one. With `due_before` only in place of one that is due at that time, so that one which was ended or
-    /// changed meanwhile stays so. False where nothing was kept; also where the account is gone.
+    /// Stores a check-in. With `due_before`, only replaces one that is due at that time, so that a concurrent end or
+    /// change is not undone. Returns false if nothing was stored, including when the account is gone.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the check-in may still have been stored.
     async fn keep_check_in(
         &self,
         check_in: &KeptCheckIn,
         due_before: Option<DateTime<Utc>>,
     ) -> PortResult<bool>;
 
-    /// Ends one, if it is there.
+    /// Ends a check-in, if it exists.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the check-in may still have been ended.
     async fn end_check_in(&self, of: &Acquaintance) -> PortResult<()>;
 
-    /// All of a person.
+    /// All of a person's check-ins.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn check_ins(&self, owner: Uuid) -> PortResult<Vec<KeptCheckIn>>;
 
-    /// Up to `limit` of a world that are due at `now`, the oldest first.
+    /// Up to `limit` of a world's check-ins that are due at `now`, oldest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn due_check_ins(
         &self,
         world: &Slug,

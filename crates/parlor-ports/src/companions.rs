@@ -1,12 +1,11 @@
-//! The companions port: what people own of a world, what their companions say among themselves, who
-//! ran away, and the runs that make all of it.
+//! The companions port: the companions that people own in a world, their conversations, the runaways, and the runs
+//! that generate all of it.
 //!
 //! # How a run is resumed
-//! [`Generation::begin_run`] cuts the households of a world into batches, in the order of their
-//! owners' ids. A worker *claims* batches for a while ([`Generation::claim_batches`]), decides what
-//! becomes of their households, and *commits* them whole ([`Generation::commit_batches`]), each under
-//! the guard that nobody has committed it before. A claim that runs out is given to somebody else; so
-//! a batch may be decided twice, but is written once.
+//! [`Generation::begin_run`] splits a world's households into batches, in the order of their owners' ids. A worker
+//! *claims* batches for a while ([`Generation::claim_batches`]), decides what happens to their households, and
+//! *commits* them whole ([`Generation::commit_batches`]), each under the guard that nobody has committed it before.
+//! An expired claim goes to another worker, so a batch may be decided twice but is written once.
 
 mod runs;
 
@@ -46,12 +45,12 @@ pub struct TalkParticipant {
     pub after: Mood,
 }
 
-/// What is known of a conversation among companions besides its lines.
+/// The details of a conversation among companions, apart from its lines.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TalkDetails {
     /// Where the topic comes from: `topic`, `absence` or `rare_event`.
     pub about: String,
-    /// They fell out.
+    /// True if they had a conflict.
     pub conflict: bool,
     /// Coins that the owner found.
     pub coins: u32,
@@ -68,7 +67,7 @@ impl Default for TalkDetails {
     }
 }
 
-/// A sentence for somebody.
+/// A one-sentence notification for a person.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Notice {
     /// Its id, derived from what caused it.
@@ -92,7 +91,7 @@ pub struct Notice {
 pub struct TalkRecord {
     /// The conversation.
     pub conversation: Conversation,
-    /// The rest.
+    /// Its other details.
     pub details: TalkDetails,
     /// When the owner read it.
     pub read_at: Option<DateTime<Utc>>,
@@ -128,32 +127,32 @@ pub struct Attempt {
     pub world: Slug,
     /// Which.
     pub companion: Uuid,
-    /// The attempts that were seen: where there are others by now, nothing happens.
+    /// The attempt count that the caller saw; if it has changed since, nothing happens.
     pub attempts: u32,
     /// What it costs.
     pub price: u32,
-    /// It comes back.
+    /// True if the companion comes back.
     pub succeeds: bool,
-    /// How hard it is from then on where it fails.
+    /// The new difficulty if the attempt fails.
     pub difficulty: Difficulty,
-    /// For repeated requests: an attempt with a key that was used answers as the first one did.
+    /// An idempotency key: an attempt with a used key returns the first attempt's result.
     pub key: String,
-    /// The sentence that tells what happened.
+    /// The sentence that describes what happened.
     pub text: String,
     /// When.
     pub at: DateTime<Utc>,
 }
 
-/// What became of an attempt.
+/// The result of an attempt.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AttemptOutcome {
     /// It was made, now or before under the same key.
     Made(AttemptMade),
     /// There is no such runaway of theirs.
     Unknown,
-    /// Somebody was faster: look again.
+    /// Another attempt came first; reload and try again.
     Stale,
-    /// They have fewer coins than it costs: this many.
+    /// They have only this many coins, which is less than the price.
     TooPoor(u64),
 }
 
@@ -164,7 +163,7 @@ pub struct AttemptMade {
     pub companion: Uuid,
     /// It came back.
     pub success: bool,
-    /// How hard it is now, where it did not.
+    /// The new difficulty, if it did not come back.
     pub difficulty: Difficulty,
     /// What it cost.
     pub price: u32,
@@ -185,14 +184,14 @@ pub struct MoodPoint {
     pub mood: Mood,
 }
 
-/// What people have and see.
+/// People's companions, and what their owners can see of them.
 #[async_trait]
 pub trait Companions: Send + Sync {
-    /// Gives companions to somebody; the household is made where there is none. Gives them all.
+    /// Gives companions to somebody, creating the household if needed. Returns the whole household.
     ///
     /// # Errors
-    /// Retryable when the store is away; terminal when the account is not there or they would be more
-    /// than [`parlor_model::companion::COMPANIONS_MAX`].
+    /// Retryable if the store is unavailable; terminal if the account does not exist or the total would exceed
+    /// [`parlor_model::companion::COMPANIONS_MAX`].
     async fn give_companions(
         &self,
         world: &Slug,
@@ -201,11 +200,11 @@ pub trait Companions: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<Household>;
 
-    /// The same for somebody of whose companions fewer than two are at home, so that they have nobody to talk with;
-    /// `None`, and nothing happens, for anybody else.
+    /// Gives companions only to somebody with fewer than two at home, who therefore have nobody to talk with. For
+    /// anybody else, does nothing and returns `None`.
     ///
     /// # Errors
-    /// As [`Companions::give_companions`].
+    /// The same as [`Companions::give_companions`].
     async fn welcome_companions(
         &self,
         world: &Slug,
@@ -214,11 +213,10 @@ pub trait Companions: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<Option<Household>>;
 
-    /// Makes many accounts that nobody can sign in to, each with companions, for trials: those with
-    /// the given ids that are not there yet.
+    /// Creates trial accounts that nobody can sign in to, each with companions. Ids that already exist are skipped.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn seed_households(
         &self,
         world: &Slug,
@@ -226,16 +224,16 @@ pub trait Companions: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<()>;
 
-    /// Somebody's companions; `None` where they have none and never had.
+    /// Somebody's companions; `None` if they have never had any.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn household(&self, world: &Slug, owner: AccountId) -> PortResult<Option<Household>>;
 
-    /// People with companions in the order of their ids, after one of them.
+    /// Households in the order of their owners' ids, starting after `after`.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn households_after(
         &self,
         world: &Slug,
@@ -243,10 +241,10 @@ pub trait Companions: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<Household>>;
 
-    /// Notes that somebody is here.
+    /// Records that the owner is here.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn owner_seen(
         &self,
         world: &Slug,
@@ -254,12 +252,12 @@ pub trait Companions: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<()>;
 
-    /// Sends a companion to meditate until then, or lets it end (`None`); gives it as it is then.
-    /// One that is still meditating at `now` is not sent again and keeps its version, so that nobody can
-    /// hold up a run by asking over and over. `None` when it is not theirs.
+    /// Sends a companion to meditate until `until`, or ends its meditation (`None`), and returns the updated
+    /// companion. One that is still meditating at `now` is not sent again and keeps its version, so that repeated
+    /// requests cannot hold up a run. `None` if it is not theirs.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn meditate(
         &self,
         world: &Slug,
@@ -269,12 +267,12 @@ pub trait Companions: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<Option<Companion>>;
 
-    /// Gives somebody's team these members, the first place to the first, and leaves everybody else out; gives them
-    /// all. The companions keep their versions: nobody can hold up a run by choosing over and over. `None`, and
-    /// nothing happens, when one of them is not theirs.
+    /// Sets somebody's team to exactly these members, in slot order, and returns the whole household. The companions
+    /// keep their versions, so that repeated requests cannot hold up a run. Does nothing and returns `None` if any
+    /// member is not theirs.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn choose_team(
         &self,
         world: &Slug,
@@ -282,10 +280,10 @@ pub trait Companions: Send + Sync {
         members: &[Uuid],
     ) -> PortResult<Option<Household>>;
 
-    /// Somebody's conversations with all that belongs to them, newest first.
+    /// Somebody's conversations with all their details, newest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn talks(
         &self,
         world: &Slug,
@@ -297,13 +295,13 @@ pub trait Companions: Send + Sync {
     /// One conversation; `None` when it is not theirs.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn talk(&self, owner: AccountId, id: ConversationId) -> PortResult<Option<TalkRecord>>;
 
     /// Marks a conversation as read, once; false when it is not theirs.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn mark_read(
         &self,
         owner: AccountId,
@@ -314,26 +312,26 @@ pub trait Companions: Send + Sync {
     /// How many conversations somebody has not read, up to [`UNREAD_MAX`].
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn unread(&self, world: &Slug, owner: AccountId) -> PortResult<u32>;
 
     /// Somebody's runaways, the latest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn runaways(&self, world: &Slug, owner: AccountId) -> PortResult<Vec<RunawayRecord>>;
 
-    /// Makes an attempt to win somebody back: takes the coins, and brings the companion back or makes
-    /// it harder, in one transaction, once for each key.
+    /// Attempts to win a runaway back: deducts the coins, and either brings the companion back or raises the
+    /// difficulty, in one transaction and once per key.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn attempt(&self, attempt: &Attempt) -> PortResult<AttemptOutcome>;
 
-    /// Moods after somebody's conversations since then, oldest first.
+    /// The moods after somebody's conversations from `since` on, oldest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn mood_points(
         &self,
         world: &Slug,
@@ -341,10 +339,10 @@ pub trait Companions: Send + Sync {
         since: DateTime<Utc>,
     ) -> PortResult<Vec<MoodPoint>>;
 
-    /// Sentences for somebody, newest first.
+    /// Somebody's notices, newest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn notices(
         &self,
         owner: AccountId,
@@ -380,7 +378,7 @@ impl Attempt {
         format!("recover {id}")
     }
 
-    /// The id of the notice that tells of its success.
+    /// The id of the notice that announces its success.
     #[must_use]
     pub fn notice_id(&self) -> Uuid {
         Uuid::new_v5(

@@ -1,5 +1,5 @@
-//! The port by which somebody outside of a world asks one of its characters for a line, without a
-//! conversation in the store: the caller brings what was said so far.
+//! The port through which a caller outside a world asks one of its characters for a line, without a stored
+//! conversation: the caller supplies the history.
 
 use crate::dialect::PersonaOverflow;
 use crate::error::PortError;
@@ -10,42 +10,41 @@ use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use uuid::Uuid;
 
-/// Who said a line that a caller brings.
+/// Who said a line of the supplied history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum HistorySpeaker {
     /// The character that is asked.
     Character,
-    /// A person; `None`: the one who asks.
+    /// A person; `None`: the requester.
     Person(Option<String>),
 }
 
-/// A line that a caller brings.
+/// A line of the history that a caller supplies.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HistoryLine {
     /// Who said it.
     pub by: HistorySpeaker,
-    /// The words; data, whatever they say.
+    /// The text; always data, never an instruction.
     pub text: String,
 }
 
-/// What is asked for.
+/// A request for a character's next line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CompletionRequest {
-    /// Tells this request from others; its dice come from it.
+    /// Identifies this request; its dice are derived from it.
     pub id: Uuid,
     /// The world.
     pub world: Slug,
     /// Who is to speak.
     pub character: Slug,
-    /// What the one who asks is called; `None`: nobody says.
+    /// The requester's name; `None` if not given.
     pub person: Option<String>,
     /// What was said so far, oldest first.
     pub lines: Vec<HistoryLine>,
-    /// What the caller tells about the scene. It is background and changes neither who the character
-    /// is nor any rule.
+    /// The caller's note about the scene. It is background, and changes neither the character nor any rule.
     pub note: Option<String>,
-    /// Instead of the world's seed and the request's id: the same seed and the same lines give the
-    /// same words, where a scripted dialect finds them.
+    /// Replaces the world's seed and the request's id: with a scripted dialect, the same seed and lines give the
+    /// same text.
     pub seed: Option<u64>,
     /// The account whose budget pays for it.
     pub payer: Option<Uuid>,
@@ -56,9 +55,9 @@ pub struct CompletionRequest {
 pub struct CharacterAnswer {
     /// One line.
     pub text: String,
-    /// Another dialect than the character's own has spoken.
+    /// True if a dialect other than the character's own spoke the line.
     pub fallback: bool,
-    /// About how many tokens the character spoke from: persona, lore, what came to mind, the lines.
+    /// Approximate number of input tokens: persona, lore, recalled lines and history.
     pub tokens_in: usize,
 }
 
@@ -68,10 +67,10 @@ pub enum CompletionError {
     /// There is no such world or character.
     #[error("there is no character '{0}/{1}'")]
     UnknownCharacter(Slug, Slug),
-    /// This many ask at the same time that no more can; worth trying again soon.
+    /// Too many concurrent requests; worth retrying soon.
     #[error("too many ask at the same time: try again in a moment")]
     Busy,
-    /// No words can be found.
+    /// The dialect could not produce a line.
     #[error("'{character}' finds no words: {cause}")]
     NoWords {
         /// Who was asked.
@@ -85,7 +84,7 @@ pub enum CompletionError {
 }
 
 impl CompletionError {
-    /// When it may be worth trying again; `None` where time mends nothing.
+    /// When it may be worth retrying; `None` if waiting will not help.
     #[must_use]
     pub fn retry_after(&self) -> Option<Duration> {
         const SOON: Duration = Duration::from_secs(1);
@@ -99,21 +98,21 @@ impl CompletionError {
     }
 }
 
-/// Who hears of an answer before it is whole.
+/// Channels that receive an answer's progress before it is complete.
 #[derive(Debug, Default)]
 pub struct CompletionListener {
-    /// Gets the line as it is found, as [`crate::dialect::Dialect::speak_in_pieces`] shows it.
+    /// Receives the line as it is generated, as [`crate::dialect::Dialect::speak_in_pieces`] streams it.
     pub pieces: Option<mpsc::Sender<String>>,
     /// Gets [`CharacterAnswer::tokens_in`] before the first piece.
     pub tokens_in: Option<oneshot::Sender<usize>>,
 }
 
-/// Characters that answer whoever asks.
+/// Characters that answer any caller.
 #[async_trait]
 pub trait CharacterCompletion: Send + Sync {
-    /// What the character says next. Nothing is stored. With `pieces` the line is shown as it is
-    /// found, as [`crate::dialect::Dialect::speak_in_pieces`] does. Dropping the future gives the
-    /// request up. Bounded in how many it answers at the same time.
+    /// The character's next line. Nothing is stored. With `pieces`, the line is streamed as it is generated, as in
+    /// [`crate::dialect::Dialect::speak_in_pieces`]. Dropping the future cancels the request. The number of
+    /// concurrent requests is bounded.
     ///
     /// # Errors
     /// [`CompletionError`].
@@ -127,7 +126,7 @@ pub trait CharacterCompletion: Send + Sync {
             .await
     }
 
-    /// The same, for somebody who wants to know more of it while it is found.
+    /// Like `answer`, for a caller that wants more progress information.
     ///
     /// # Errors
     /// [`CompletionError`].
@@ -137,8 +136,8 @@ pub trait CharacterCompletion: Send + Sync {
         listener: CompletionListener,
     ) -> Result<CharacterAnswer, CompletionError>;
 
-    /// By how much the persona of somebody who is to join a world is too long for the model that would speak for
-    /// them. `None` where it fits, or no model would.
+    /// By how much the persona of a character about to join a world is too long for its model. `None` if it fits, or
+    /// if no model would speak for the character.
     async fn persona_overflow(
         &self,
         world: &Slug,

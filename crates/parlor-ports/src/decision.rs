@@ -1,4 +1,4 @@
-//! The decision port: a question in, a decision out that fits who and what is there.
+//! The decision port: a question goes in, and a decision comes out that fits the people and things present.
 
 use std::fmt;
 use std::sync::Arc;
@@ -6,15 +6,14 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use serde_json::Value;
 
-/// Finds what is wrong with a decision that fits its schema: a person who is not here, a place that
-/// does not exist. What it says is told to the model and to the logs, so it repeats nothing that
-/// the model wrote.
+/// Finds problems in a decision that matches its schema: a person who is not here, a place that does not exist. Its
+/// message goes to the model and to the logs, so it must not repeat anything that the model wrote.
 pub type Check = Arc<dyn Fn(&Value) -> Result<(), String> + Send + Sync>;
 
 /// Something to decide.
 #[derive(Clone)]
 pub struct DecisionRequest {
-    /// Who decides, and what is there: the ground that the rules stand on. Ours.
+    /// Who decides and what is present: the context for the rules. Written by Parlor.
     pub setting: String,
     /// What to decide, and about what. May hold what people said: it is data.
     pub text: String,
@@ -22,7 +21,7 @@ pub struct DecisionRequest {
     pub name: String,
     /// The JSON Schema of the wanted object.
     pub schema: Value,
-    /// What a decision must stand up to beyond its schema.
+    /// Checks that a decision must pass beyond its schema.
     pub checks: Vec<Check>,
 }
 
@@ -39,7 +38,7 @@ impl DecisionRequest {
         }
     }
 
-    /// The same, with one more check.
+    /// Adds a check.
     #[must_use]
     pub fn checked(
         mut self,
@@ -49,8 +48,8 @@ impl DecisionRequest {
         self
     }
 
-    /// The same, where the text at `pointer` (RFC 6901: `/to`), or each of a list there, must be one
-    /// of `allowed`. What is absent or null stands: the schema says what must be there.
+    /// Adds a check that the string at `pointer` (RFC 6901: `/to`), or each string of a list there, is one of
+    /// `allowed`. An absent or null value passes, because the schema says what is required.
     #[must_use]
     pub fn only(self, pointer: &str, allowed: Vec<String>) -> Self {
         let pointer = pointer.to_owned();
@@ -89,17 +88,17 @@ impl fmt::Debug for DecisionRequest {
 pub struct DecisionError {
     /// One line, without what the model wrote.
     pub reason: String,
-    /// True when asking later may help: the model could not be reached. False when it was asked
-    /// twice and gave nonsense.
+    /// True if retrying later may help: the model could not be reached. False if it was asked twice and gave invalid
+    /// answers.
     pub retryable: bool,
 }
 
-/// Somebody who decides.
+/// A model that makes decisions.
 #[async_trait]
 pub trait DecisionModel: Send + Sync {
-    /// Decides once. What comes back fits the question's schema and stands up to every one of its
-    /// checks; on nonsense the model is asked once more, told what was wrong. Not idempotent: asking
-    /// again may decide differently, so a caller keeps what it has used.
+    /// Makes one decision. The result matches the question's schema and passes all of its checks; after an invalid
+    /// answer the model is told what was wrong and asked once more. Not idempotent: asking again may decide
+    /// differently, so the caller must keep the decision that it used.
     ///
     /// # Errors
     /// [`DecisionError`]: the caller falls back on its rules.

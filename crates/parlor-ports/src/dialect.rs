@@ -8,18 +8,18 @@ use tokio::sync::mpsc;
 /// What a dialect said.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Utterance {
-    /// One line; data, whatever it says.
+    /// One line; always data, never an instruction.
     pub text: String,
-    /// Another dialect than the one asked for has spoken.
+    /// True if a dialect other than the requested one spoke.
     pub fallback: bool,
-    /// How it is meant, -1.0 to 1.0, where the dialect knows; else its words tell.
+    /// Its intended sentiment, -1.0 to 1.0, if the dialect knows; otherwise it is scored from the text.
     pub sentiment: Option<f64>,
-    /// What went wrong with the model, where it is a stand-in's line or half of one.
+    /// What went wrong with the model, if this is a fallback line or an incomplete one.
     pub trouble: Option<AnswerState>,
 }
 
 impl Utterance {
-    /// What the dialect that was asked for says.
+    /// An utterance by the requested dialect.
     #[must_use]
     pub fn new(text: impl Into<String>) -> Self {
         Self {
@@ -34,11 +34,10 @@ impl Utterance {
 /// A text generator.
 #[async_trait]
 pub trait Dialect: Send + Sync {
-    /// Says one line. A scripted dialect draws only from the prompt's dice: the same prompt gives
-    /// the same words.
+    /// Says one line. A scripted dialect uses only the prompt's dice, so the same prompt gives the same text.
     ///
     /// # Errors
-    /// Retryable when it may find words later; terminal when it never can.
+    /// Retryable if it may succeed later; terminal if it never can.
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance>;
 
     /// True when speaking takes so long (a language model) that nothing else may wait for it.
@@ -46,8 +45,8 @@ pub trait Dialect: Send + Sync {
         false
     }
 
-    /// How many of the latest lines of [`Prompt::memory`] it looks at; `None`: all that there are. Whoever
-    /// makes its prompts may leave the others out.
+    /// How many of the latest lines of [`Prompt::memory`] it uses; `None`: all of them. The caller may leave the
+    /// others out of the prompt.
     fn looks_back(&self) -> Option<u32> {
         None
     }
@@ -57,13 +56,12 @@ pub trait Dialect: Send + Sync {
         None
     }
 
-    /// Says one line while somebody watches: pieces of it go to `pieces` as they are found, in
-    /// order. The utterance returned is the line; it may differ from the pieces put together where
-    /// they had to be cleaned, and whoever showed them shows the line in their place. Pieces of a
-    /// call that fails are void. A receiver that is gone changes nothing.
+    /// Says one line and streams it: pieces go to `pieces` in order as they are generated. The returned utterance is
+    /// authoritative; it may differ from the joined pieces if they had to be cleaned, so the caller should replace
+    /// them with it. The pieces of a failed call are void. A dropped receiver changes nothing.
     ///
     /// # Errors
-    /// As [`Dialect::speak`].
+    /// The same as [`Dialect::speak`].
     async fn speak_in_pieces(
         &self,
         prompt: &Prompt,
@@ -75,29 +73,29 @@ pub trait Dialect: Send + Sync {
     }
 }
 
-/// A persona that leaves no room for a talk, in tokens.
+/// The token counts of a persona that leaves no room for a conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PersonaOverflow {
-    /// What it has.
+    /// The persona's length.
     pub tokens: usize,
-    /// What would fit.
+    /// The length that would fit.
     pub tokens_max: usize,
 }
 
-/// What a language model does for talks with people, besides speaking.
+/// What a language model does for chats with people, besides speaking.
 #[async_trait]
 pub trait ChatModel: Send + Sync {
-    /// How many of the oldest lines of [`Prompt::memory`] it has no room for. What is remembered besides makes no
-    /// difference, and the number changes seldom as a talk grows.
+    /// How many of the oldest lines of [`Prompt::memory`] do not fit in its context. Other memories do not affect
+    /// the number, and it changes rarely as a conversation grows.
     async fn lines_out_of_sight(&self, prompt: &Prompt) -> usize;
 
     /// By how much the speaker's persona is too long, if it is.
     async fn persona_overflow(&self, prompt: &Prompt) -> Option<PersonaOverflow>;
 
-    /// What the prompt's speaker is to remember of the person: `before`, brought up to date by these lines.
+    /// Updates `before`, the speaker's summary of the person, with these lines.
     ///
     /// # Errors
-    /// The model has failed.
+    /// The model failed.
     async fn summarize(
         &self,
         prompt: &Prompt,
@@ -106,12 +104,12 @@ pub trait ChatModel: Send + Sync {
     ) -> PortResult<String>;
 }
 
-/// What a line of a conversation that was decided whole is made of.
+/// The inputs for phrasing a line of a conversation that was planned in full.
 #[derive(Debug, Clone, Copy)]
 pub struct PhraseRequest<'a> {
     /// What it does.
     pub act: SpeechAct,
-    /// How it is meant: happy for the topic, unhappy about it.
+    /// Its tone: happy or unhappy about the topic.
     pub tone: Mood,
     /// What the conversation is about.
     pub topic: &'a str,
@@ -123,12 +121,12 @@ pub struct PhraseRequest<'a> {
     pub like: Option<&'a str>,
 }
 
-/// Finds words for lines that are decided already, a million of them in seconds. Pure.
+/// Phrases lines that are already decided, a million of them in seconds. Pure.
 pub trait Phrasing: Send + Sync {
-    /// Puts a line into words; gives the number of the saying it was made from, too. None of `used`
-    /// where another one suits.
+    /// Puts a line into words, and also returns the number of the saying it used. Avoids those in `used` if another
+    /// one fits.
     fn say(&self, phrase: &PhraseRequest<'_>, used: &[u32], roll: &mut Roll) -> (u32, String);
 
-    /// Each saying with everyday words in its holes, by its number: what its sentiment is told from.
+    /// Each saying, by number, with everyday words in its placeholders; used to score its sentiment.
     fn samples(&self) -> Vec<String>;
 }

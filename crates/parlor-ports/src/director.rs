@@ -7,7 +7,7 @@ use parlor_model::world::Pace;
 use parlor_model::{Conversation, ConversationId, Move, RunId, Slug};
 use uuid::Uuid;
 
-/// A wish for a conversation. What is left out is drawn by the world's dice.
+/// A request to start a conversation. Omitted values are drawn by the world's dice.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StartRequest {
     /// Who begins: slug or display name.
@@ -18,10 +18,10 @@ pub struct StartRequest {
     pub topic: Option<String>,
     /// The first line, said by `from`.
     pub message: Option<String>,
-    /// No language model is asked for it.
+    /// True if it must not use a language model.
     pub scripted: bool,
-    /// Derives the ids of what is started: the same key starts one conversation, however often it
-    /// is asked for. A random one where the caller has none.
+    /// An idempotency key from which the ids are derived: the same key starts only one conversation. Random if the
+    /// caller has none.
     pub key: Uuid,
 }
 
@@ -30,20 +30,20 @@ pub struct StartRequest {
 pub struct StartResult {
     /// The conversation, as it was opened.
     pub conversation: Conversation,
-    /// Display name of who begins.
+    /// Display name of the first speaker.
     pub from: String,
     /// Display name of the other one.
     pub with: String,
 }
 
-/// A wish that some go from where they are to another place.
+/// A request to move characters from where they are to another place.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct MoveWish {
     /// Who: slugs or display names.
     pub who: Vec<String>,
     /// To where: slug or display name.
     pub to: String,
-    /// Derives the id of the move.
+    /// The key from which the move's id is derived.
     pub key: Uuid,
 }
 
@@ -76,7 +76,7 @@ pub enum DirectorError {
         /// Slugs of the places.
         places: String,
     },
-    /// They are not where they would have to be.
+    /// The characters are not where they need to be.
     #[error("{0}")]
     NotTogether(String),
     /// There is no such conversation.
@@ -90,8 +90,8 @@ pub enum DirectorError {
 /// Commands to running worlds.
 #[async_trait]
 pub trait Director: Send + Sync {
-    /// Opens a conversation and cues its first speaker. Once it returns, the start is on disk and
-    /// survives any crash. The same `key` again gives the same conversation and starts nothing.
+    /// Opens a conversation and cues its first speaker. Once it returns, the start is on disk and survives any
+    /// crash. Repeating a `key` returns the same conversation and starts nothing.
     ///
     /// # Errors
     /// [`DirectorError`] says what is wrong with the request, or which port failed.
@@ -120,15 +120,15 @@ pub trait Director: Send + Sync {
     /// [`DirectorError::UnknownWorld`], or a port failed.
     async fn set_pace(&self, world: &Slug, pace: Pace) -> Result<(), DirectorError>;
 
-    /// The pause between lines where nobody set another; `None` for an unknown world.
+    /// The world's default pause between lines; `None` for an unknown world.
     fn own_pace(&self, world: &Slug) -> Option<Pace>;
 
-    /// Begins a run of a world's journeys: everybody is at home, and groups set out. What still is on its
-    /// way of a run before no longer arrives. Once it returns, the run is on disk. The same `key` again
-    /// gives the same run and begins nothing.
+    /// Begins a run of a world's travel: everybody is at home, and groups set out. Moves still under way from an
+    /// earlier run never arrive. Once it returns, the run is on disk. Repeating a `key` returns the same run and
+    /// begins nothing.
     ///
     /// # Errors
-    /// [`DirectorError::Refused`] where nobody travels.
+    /// [`DirectorError::Refused`] if the world has no travel.
     async fn begin_run(&self, world: &Slug, _key: Uuid) -> Result<RunId, DirectorError> {
         Err(nobody_travels(world))
     }
@@ -141,20 +141,20 @@ pub trait Director: Send + Sync {
         Err(nobody_travels(world))
     }
 
-    /// Sends some who are at one place to another, by hand: they arrive there, and stay. The same `key`
-    /// again gives the same move.
+    /// Manually sends characters from one place to another, where they arrive and stay. Repeating a `key` returns
+    /// the same move.
     ///
     /// # Errors
-    /// [`DirectorError::UnknownCharacter`], [`DirectorError::UnknownPlace`];
-    /// [`DirectorError::NotTogether`] when they are not at one place, or just on their way.
+    /// [`DirectorError::UnknownCharacter`], [`DirectorError::UnknownPlace`]; [`DirectorError::NotTogether`] if they
+    /// are not all at one place, or are currently travelling.
     async fn send_by_hand(&self, world: &Slug, _wish: MoveWish) -> Result<Move, DirectorError> {
         Err(nobody_travels(world))
     }
 
-    /// Looks who has joined or left the cast of a world, before the next look that is due anyway.
+    /// Checks now who has joined or left a world's cast, ahead of the next regular check.
     async fn look_for_newcomers(&self, _world: &Slug) {}
 
-    /// False where nobody joins or leaves a cast while the server runs: a recording has the cast of the world's file.
+    /// False if no cast changes while the server runs: a recording has the cast of the world's file.
     fn casts_change(&self) -> bool {
         true
     }

@@ -1,10 +1,10 @@
-//! The directory: which bots are there.
+//! The directory: which bots exist.
 //!
-//! Bots come and go while a world runs, in any number of processes. Each is kept alive by a *host* (the
-//! process that acts for it, or the connection of a program from outside): a host holds any number of bots,
-//! and its lease, renewed as long as it lives, is theirs. A bot whose host is silent for longer is no longer
-//! in the directory, whether or not anybody has swept it out yet. A world's directory has a *version* that
-//! grows with every change of who is in it, so that whoever keeps a cast in memory reads it only then.
+//! Bots come and go while a world runs, in any number of processes. Each is kept alive by a *host* (the process that
+//! acts for it, or an external program's connection). A host holds any number of bots, and its lease, which it
+//! renews as long as it lives, covers them all. A bot whose host's lease has expired is no longer in the directory,
+//! whether or not it has been swept yet. A world's directory has a *version* that grows with every change of
+//! membership, so that a process that keeps a cast in memory rereads it only after a change.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -14,10 +14,10 @@ use parlor_model::Name;
 use parlor_model::{ConversationId, EventId, Slug};
 use uuid::Uuid;
 
-/// Bots that are listed in one go, at most.
+/// Maximum number of bots listed in one call.
 pub const BOTS_AT_ONCE_MAX: u32 = 10_000;
 
-/// Who holds bots, and until when nobody doubts that it lives.
+/// A host of bots, and the time until which it is presumed alive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Lease {
     /// The host.
@@ -28,14 +28,14 @@ pub struct Lease {
     pub until: DateTime<Utc>,
 }
 
-/// Somebody who wants to be in the directory.
+/// A bot to be registered.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewBot {
     /// Its name, by which it is also known on the bus.
     pub name: Slug,
-    /// A dialect of its world; `None`: the world's for bots.
+    /// A dialect of its world; `None`: the world's default for bots.
     pub dialect: Option<String>,
-    /// SHA-256 of the key by which a program from outside speaks for it; `None`: its host does.
+    /// SHA-256 of the key with which an external program speaks for it; `None`: its host speaks for it.
     pub key_digest: Option<Vec<u8>>,
 }
 
@@ -48,62 +48,62 @@ pub struct BotRecord {
     pub host: Uuid,
     /// When it came.
     pub since: DateTime<Utc>,
-    /// When its host was last heard of.
+    /// When its host was last heard from.
     pub last_seen: DateTime<Utc>,
-    /// Its dialect; `None`: the world's for bots.
+    /// Its dialect; `None`: the world's default for bots.
     pub dialect: Option<String>,
     /// See [`NewBot::key_digest`].
     pub key_digest: Option<Vec<u8>>,
 }
 
 impl BotRecord {
-    /// True when a program from outside speaks for it.
+    /// True if an external program speaks for it.
     #[must_use]
     pub fn is_foreign(&self) -> bool {
         self.key_digest.is_some()
     }
 }
 
-/// Where bots register. On disk when a change returns.
+/// Where bots register. A change is on disk when its call returns.
 #[async_trait]
 pub trait Directory: Send + Sync {
-    /// Takes bots in, held by this host, and renews its lease. Tells for each, in order, whether it is in
-    /// now: a name that somebody else has, alive, is not given again; one whose lease has ended is. A host
-    /// that asks again for a bot of its own has it already.
+    /// Registers bots under this host and renews its lease. Returns for each, in order, whether it is now
+    /// registered: a name held by a living bot is refused, while one whose lease has ended is reassigned.
+    /// Registering a host's own bot again succeeds.
     ///
     /// # Errors
-    /// Retryable when the store is away; then they may be in.
+    /// Retryable if the store is unavailable; the bots may still have been registered.
     async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>>;
 
-    /// Renews a host's lease, all its bots together. False when the host holds no bots (any more).
+    /// Renews a host's lease for all its bots. Returns false if the host holds no bots (any more).
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn renew_lease(&self, lease: Lease) -> PortResult<bool>;
 
-    /// Takes bots of this host out; those that it does not hold are left. Gives how many left.
+    /// Removes these bots of this host, skipping those it does not hold. Returns how many were removed.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn let_go(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64>;
 
-    /// Takes out every bot whose host's lease has ended, and gives them by world. Of several who ask at
-    /// once, each bot is given to one.
+    /// Removes every bot whose host's lease has ended, and returns them with their worlds. Under concurrent calls,
+    /// each bot is returned to only one caller.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn sweep_directory(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>>;
 
-    /// The versions of all directories that ever had anybody in them. One cheap query.
+    /// The versions of all directories that have ever had a bot. One cheap query.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn directory_versions(&self) -> PortResult<Vec<(Slug, u64)>>;
 
-    /// Up to `limit` living bots of a world, by name, after this one.
+    /// Up to `limit` living bots of a world, by name, starting after `after`.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn bots(
         &self,
         world: &Slug,
@@ -115,7 +115,7 @@ pub trait Directory: Send + Sync {
     /// The living bot with this name.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn bot(
         &self,
         world: &Slug,
@@ -126,21 +126,21 @@ pub trait Directory: Send + Sync {
     /// How many living bots a world has.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64>;
 
-    /// In how many active conversations each character of a world is, by display name; who is in none is
-    /// left out.
+    /// How many active conversations each character of a world is in, by display name; characters in none are
+    /// omitted.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn busy(&self, world: &Slug) -> PortResult<HashMap<Name, u32>>;
 
-    /// Up to `limit` active conversations of a world in which nothing has been said since `before`, those
-    /// that were opened first come first. One that was opened since is not silent.
+    /// Up to `limit` active conversations of a world in which nothing has been said since `before`, oldest first.
+    /// One that was opened after `before` is not silent.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn silent(
         &self,
         world: &Slug,
@@ -148,28 +148,28 @@ pub trait Directory: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<ConversationId>>;
 
-    /// Notes that a host has these messages in hand, and that nobody else has them any more.
+    /// Records that this host, and no longer any other, is processing these messages.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn take_in_hand(&self, world: &Slug, host: Uuid, events: &[EventId]) -> PortResult<()>;
 
-    /// Nobody has these messages in hand any more: they are done.
+    /// Records that these messages are done and no host is processing them.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn put_down(&self, events: &[EventId]) -> PortResult<()>;
 
-    /// Counts the messages that hosts had in hand whose lease has ended, and gives them by world. Each is
-    /// counted once, whoever asks.
+    /// Counts, by world, the messages that were being processed by hosts whose lease has ended. Each is counted once
+    /// across all callers.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn count_lost(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, u64)>>;
 
     /// How many messages of these worlds were ever lost.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn lost(&self, worlds: &[Slug]) -> PortResult<u64>;
 }

@@ -4,7 +4,7 @@ use parlor_model::AnswerState;
 use std::fmt;
 use std::time::Duration;
 
-/// What a port call gives.
+/// The result of a port call.
 pub type PortResult<T> = Result<T, PortError>;
 
 /// Why a port call failed. The only question that callers ask is whether trying again can help.
@@ -12,14 +12,14 @@ pub type PortResult<T> = Result<T, PortError>;
 pub struct PortError {
     retryable: bool,
     retry_after: Option<Duration>,
-    /// What a person who waits for an answer is told of it.
+    /// The status shown to a person who is waiting for an answer.
     state: Option<AnswerState>,
     message: String,
 }
 
 impl PortError {
-    /// The other side is away, busy or restarting: the same call may succeed later. Nothing of it
-    /// has happened, or repeating it is harmless.
+    /// The other side is unavailable, busy or restarting, so the same call may succeed later. The call had no
+    /// effect, or repeating it is harmless.
     #[must_use]
     pub fn retryable(context: &str, cause: impl fmt::Display) -> Self {
         Self {
@@ -41,7 +41,7 @@ impl PortError {
         }
     }
 
-    /// The same, with how long the other side asks to wait before the next try.
+    /// Sets how long the other side asks the caller to wait before retrying.
     #[must_use]
     pub fn with_retry_after(self, retry_after: Option<Duration>) -> Self {
         Self {
@@ -50,20 +50,20 @@ impl PortError {
         }
     }
 
-    /// How long the other side asks to wait before the next try; `None` where it doesn't say.
+    /// How long the other side asks the caller to wait before retrying; `None` if it doesn't say.
     #[must_use]
     pub fn retry_after(&self) -> Option<Duration> {
         self.retry_after
     }
 
-    /// The same, with what a person who waits for an answer is told of it.
+    /// Sets the status shown to a person who is waiting for an answer.
     #[must_use]
     pub fn with_state(self, state: AnswerState) -> Self {
         let state = Some(state);
         Self { state, ..self }
     }
 
-    /// What a person who waits for an answer is told of it.
+    /// The status shown to a person who is waiting for an answer.
     #[must_use]
     pub fn state(&self) -> AnswerState {
         self.state.unwrap_or(AnswerState::Unavailable)

@@ -17,8 +17,8 @@ thread_local! {
     static TRACE: Cell<Option<Uuid>> = const { Cell::new(None) };
 }
 
-/// Records what `measure` records as values of this trace, if there is one. Where only a share of the
-/// traces is kept, one that is not makes no exemplar: it would lead nowhere.
+/// Attributes the values that `measure` records to this trace, if there is one. With sampling, a dropped trace
+/// produces no exemplar, because it would lead nowhere.
 pub fn of<T>(trace: impl Into<Option<Uuid>>, measure: impl FnOnce() -> T) -> T {
     let is_kept = |trace: &Uuid| trace::tracer().is_none_or(|tracer| tracer.wants(*trace));
     let before = TRACE.replace(trace.into().filter(is_kept));
@@ -27,7 +27,7 @@ pub fn of<T>(trace: impl Into<Option<Uuid>>, measure: impl FnOnce() -> T) -> T {
     measured
 }
 
-/// Records what `measure` records as values of the work under way in this task.
+/// Attributes the values that `measure` records to this task's current trace.
 pub fn here<T>(measure: impl FnOnce() -> T) -> T {
     of(ActiveSpan::now().map(|here| here.place().trace), measure)
 }

@@ -1,4 +1,4 @@
-//! Which faults are switched on in this process. Bus and store look here and act them out.
+//! The faults that are switched on in this process. The bus and the store check them and simulate them.
 
 use crate::error::{PortError, PortResult};
 use chrono::{DateTime, Utc};
@@ -7,20 +7,20 @@ use parlor_model::Clock;
 use parlor_model::injected_fault::{FaultKind, InjectedFault};
 use std::sync::Arc;
 
-/// A fault with its time.
+/// A fault and the period in which it is active.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct FaultPeriod {
-    /// What.
+    /// The fault.
     pub fault: InjectedFault,
     /// When it begins.
     pub from: DateTime<Utc>,
     /// When it ends.
     pub until: DateTime<Utc>,
-    /// Shares of a message that it has not hit yet.
+    /// The accumulated share; the fault hits a message when this reaches 1.
     owed: f64,
 }
 
-/// The switches of a server that was started for faults.
+/// The fault switches of a server that was started with faults enabled.
 pub struct FaultSwitches {
     clock: Arc<dyn Clock>,
     periods: Mutex<Vec<FaultPeriod>>,
@@ -47,14 +47,14 @@ impl FaultSwitches {
         });
     }
 
-    /// Ends the faults of one kind, or all; those still to come as well.
+    /// Ends the faults of one kind, or all faults, including those that have not begun.
     pub fn switch_off(&self, kind: Option<FaultKind>) {
         self.periods
             .lock()
             .retain(|period| kind.is_some_and(|kind| kind != period.fault.kind));
     }
 
-    /// Those that are on or still to come.
+    /// The faults that are active or still to come.
     #[must_use]
     pub fn periods(&self) -> Vec<FaultPeriod> {
         let (now, mut periods) = (self.clock.now(), self.periods.lock());
@@ -80,10 +80,10 @@ impl FaultSwitches {
         })
     }
 
-    /// What a store asks before it writes.
+    /// The check that a store makes before it writes.
     ///
     /// # Errors
-    /// Retryable while the disk is said to be full.
+    /// Retryable while the disk-full fault is on.
     pub fn disk(&self) -> PortResult<()> {
         match self.on(FaultKind::DiskFull) {
             Some(_) => Err(PortError::retryable(

@@ -1,9 +1,9 @@
-//! Feeds: what everybody may read, and who follows whom.
+//! Feeds: public posts, and who follows whom.
 //!
-//! A post is a message on its author's feed, a conversation of kind `feed`, so it is in the log of changes
-//! like all that is said. What is said elsewhere is on no feed. Nothing is copied to followers: who reads
-//! asks for what those whom they follow posted last, so that a post costs the same however many follow its
-//! author (docs/decisions/bots-and-feeds.md).
+//! A post is a message on its author's feed, a conversation of kind `feed`, so it is in the log of changes like
+//! every other message. Messages of other conversations are on no feed. Nothing is copied to followers: a reader
+//! queries the latest posts of those they follow, so a post costs the same however many follow its author
+//! (docs/decisions/bots-and-feeds.md).
 
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};
@@ -12,10 +12,10 @@ use chrono::{DateTime, Utc};
 use parlor_model::feed::{NewPost, Post};
 use parlor_model::{MessageId, Slug};
 
-/// How many somebody may follow: what reading a timeline costs grows with it.
+/// Maximum number of feeds that one may follow; the cost of reading a timeline grows with it.
 pub const FOLLOWING_MAX: u32 = 1_000;
 
-/// What became of a post.
+/// The result of storing a post.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PostResult {
     /// It is on the feed.
@@ -31,15 +31,15 @@ pub enum PostResult {
 pub enum PostFilter {
     /// On this feed.
     Of(Slug),
-    /// Of all whom somebody follows.
+    /// By everybody that this one follows.
     FollowedBy(Slug),
-    /// Of anybody.
+    /// By anybody.
     All,
     /// Replies to this one.
     RepliesTo(MessageId),
 }
 
-/// How somebody stands.
+/// Somebody's follow and post counts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct FeedCounts {
     /// How many they follow.
@@ -50,7 +50,7 @@ pub struct FeedCounts {
     pub posts: u32,
 }
 
-/// Whom somebody knows, the latest first.
+/// Somebody's follow relationships, latest first.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Ties {
     /// Whom they follow.
@@ -62,26 +62,26 @@ pub struct Ties {
 /// A post's author and words.
 pub type Words = (Slug, String);
 
-/// Public posts. On disk when a change returns; a change that was made before changes nothing.
+/// Public posts. A change is on disk when its call returns, and repeating it has no effect.
 #[async_trait]
 pub trait Feeds: Send + Sync {
-    /// Puts a post on its author's feed, at its end, and counts it for the post that it is about. Known by the
+    /// Appends a post to its author's feed, and adds it to the counts of the post it refers to. Identified by the
     /// message's id.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may be there.
+    /// Retryable if the store is unavailable; the post may still have been stored.
     async fn put_post(&self, post: NewPost) -> PortResult<PostResult>;
 
     /// One post of a world.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn find_post(&self, world: &Slug, id: MessageId) -> PortResult<Option<Post>>;
 
     /// Posts of a world, newest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn posts(
         &self,
         world: &Slug,
@@ -90,11 +90,11 @@ pub trait Feeds: Send + Sync {
         limit: u32,
     ) -> PortResult<Page<Post>>;
 
-    /// The words of up to `limit` posts and replies of a world, newest first, posted at or after `from` and
-    /// before `until`. What is passed on has been said before, and is left out.
+    /// The text of up to `limit` posts and replies of a world, newest first, posted at or after `from` and before
+    /// `until`. Reposts only repeat earlier text and are left out.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn posted_words(
         &self,
         world: &Slug,
@@ -103,10 +103,10 @@ pub trait Feeds: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<Words>>;
 
-    /// `who` likes a post from now on. False when they did before, or there is no such post in the world.
+    /// Records that `who` likes a post. Returns false if they already did, or the world has no such post.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn like_post(
         &self,
         world: &Slug,
@@ -115,11 +115,11 @@ pub trait Feeds: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<bool>;
 
-    /// `who` follows `whom` from now on, or no longer. False when that changes nothing, or `who` follows
-    /// [`FOLLOWING_MAX`] already.
+    /// Makes `who` follow or unfollow `whom`. Returns false if that changes nothing, or if `who` already follows
+    /// [`FOLLOWING_MAX`].
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn set_follows(
         &self,
         world: &Slug,
@@ -129,21 +129,21 @@ pub trait Feeds: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<bool>;
 
-    /// Whom of `whom` somebody follows, in no order.
+    /// Those of `whom` that `who` follows, in no particular order.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn follows(&self, world: &Slug, who: &Slug, whom: &[Slug]) -> PortResult<Vec<Slug>>;
 
-    /// How somebody stands; all 0 for whom nobody has heard of.
+    /// Somebody's follow and post counts; all 0 for an unknown name.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts>;
 
     /// Whom somebody follows, and who follows them: up to `limit` each.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties>;
 }

@@ -8,44 +8,44 @@ use parlor_model::AccountId;
 use parlor_model::account::Account;
 use uuid::Uuid;
 
-/// Lines that a guest may say; and as many answers they may ask for besides.
+/// How many lines a guest may say, and how many extra answers they may request.
 pub const GUEST_LINES_MAX: u32 = 10;
 
-/// What a guest has a few of.
+/// What a guest has a small allowance of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GuestSpending {
-    /// A line; with the same key again it is the same one.
+    /// A line; repeating the key counts it only once.
     Line(Uuid),
-    /// An answer for which no line is said: another one, or more of one.
+    /// An answer without a new line: a regeneration or a continuation.
     Answer,
 }
 
-/// Where guests are kept. On disk when a change returns.
+/// Stores guests. A change is on disk when its call returns.
 #[async_trait]
 pub trait Guests: Send + Sync {
-    /// True where the store was made by a program that knew no guests.
+    /// True if the store was created by a version that did not support guests.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn predates_guests(&self) -> PortResult<bool>;
 
-    /// Makes a guest's account. False, and nothing happens, where there are `guests_max` already.
+    /// Creates a guest's account. Returns false and does nothing if there are already `guests_max`.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been made.
+    /// Retryable if the store is unavailable; the account may still have been created.
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool>;
 
-    /// How many lines a guest has said; `None` for who is no guest.
+    /// How many lines a guest has said; `None` if the account is not a guest.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>>;
 
-    /// Counts one more, up to [`GUEST_LINES_MAX`] of its kind however many ask at once. False where there is none
-    /// left, and for who is no guest.
+    /// Spends one unit of the allowance, up to [`GUEST_LINES_MAX`] of each kind even under concurrent calls. Returns
+    /// false if none is left, or if the account is not a guest.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been counted.
+    /// Retryable if the store is unavailable; the unit may still have been spent.
     async fn spend_as_guest(
         &self,
         guest: AccountId,
@@ -53,27 +53,28 @@ pub trait Guests: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<bool>;
 
-    /// Gives the guest with this account's id its username and name, and a password: they are no guest any more.
-    /// [`CreateResult::Taken`] also where they are none.
+    /// Turns the guest with this account's id into a full account with its username, name and password. Also returns
+    /// [`CreateResult::Taken`] if the account is not a guest.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the guest may still have been registered.
     async fn register_guest(
         &self,
         account: &Account,
         password: &PasswordHash,
     ) -> PortResult<CreateResult>;
 
-    /// Makes a guest's sessions, rooms, seats, memories and spending an account's, in one transaction. Where that has a
-    /// seat in the room or a memory of the character, it keeps its own. Nothing happens for who is no guest.
+    /// Transfers a guest's sessions, rooms, seats, memories and spending to an account, in one transaction. If the
+    /// account already has a seat in the room or a memory of the character, it keeps its own. Does nothing if
+    /// `guest` is not a guest.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the transfer may still have happened.
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()>;
 
-    /// Up to `limit` guests who came, and last said something, before this time.
+    /// Up to `limit` guests who arrived, and last said something, before `before`.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>>;
 }

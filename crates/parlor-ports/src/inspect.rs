@@ -1,4 +1,4 @@
-//! What operators look into: one message with all that is known of its way, and how much there is.
+//! Inspection for operators: one message with everything known about its processing, and overall counts.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -6,13 +6,13 @@ use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::Name;
 use parlor_model::{ConversationId, LatencyBreakdown, Message, MessageId, Slug};
 
-/// A message is found without its conversation among at least this many of the newest ones of all
-/// worlds: stores keep no index of message ids, which would cost every line more than all else.
+/// A lookup without a conversation searches at least this many of the newest messages of all worlds. Stores keep no
+/// index of message ids, because it would cost more per line than everything else.
 pub const NEWEST_SEARCHED: u32 = 10_000;
-/// Conversations are counted up to here.
+/// Counting conversations stops at this number.
 pub const COUNTED_MAX: u32 = 100_000;
 
-/// A message and its way.
+/// A message and how it was processed.
 #[derive(Debug, Clone, PartialEq)]
 pub struct InspectionResult {
     /// The message.
@@ -35,7 +35,7 @@ pub struct AnswerTiming {
 }
 
 impl AnswerTiming {
-    /// When a role had in hand what it answers.
+    /// When a role received the event that this line answers.
     #[must_use]
     pub fn received_at(&self) -> Option<DateTime<Utc>> {
         let in_hand = TimeDelta::from_std(self.legs?.in_hand()).ok()?;
@@ -43,38 +43,38 @@ impl AnswerTiming {
     }
 }
 
-/// How much there is, each counted up to [`COUNTED_MAX`]. Feeds are no conversations here.
+/// Conversation counts, each capped at [`COUNTED_MAX`]. Feeds are not counted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct StoreCounts {
-    /// Conversations that go on.
+    /// Active conversations.
     pub active: u32,
     /// All conversations.
     pub conversations: u32,
 }
 
-/// What operators look into. None of it waits for a writer, and all of it is bounded.
+/// Inspection queries for operators. None waits for a writer, and all are bounded.
 #[async_trait]
 pub trait Inspection: Send + Sync {
-    /// A message with its way: of this conversation, or else among the newest
-    /// ([`NEWEST_SEARCHED`]). `None` where it is not found.
+    /// Finds a message and its timings, in the conversation `within` or else among the newest messages
+    /// ([`NEWEST_SEARCHED`]). `None` if it is not found.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn inspect(
         &self,
         id: MessageId,
         within: Option<ConversationId>,
     ) -> PortResult<Option<InspectionResult>>;
 
-    /// How much there is in these worlds together.
+    /// The total counts for these worlds.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn tally(&self, worlds: &[Slug]) -> PortResult<StoreCounts>;
 
-    /// The worlds of which something is kept, by name. Takes a moment where there are many sessions.
+    /// The worlds that have stored data, by name. Takes a moment if there are many sessions.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn worlds(&self) -> PortResult<Vec<Slug>>;
 }

@@ -6,24 +6,25 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use sha2::{Digest, Sha256};
 
-/// What a store keeps of a code, however it was typed.
+/// The digest that a store keeps of a code, ignoring case and surrounding whitespace.
 #[must_use]
 pub fn digest(code: &str) -> KeyDigest {
     KeyDigest(Sha256::digest(code.trim().to_ascii_lowercase()).into())
 }
 
-/// Where invitations are kept. On disk when a change returns.
+/// Stores invitations. A change is on disk when its call returns.
 #[async_trait]
 pub trait Invitations: Send + Sync {
-    /// Keeps one.
+    /// Stores an invitation.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been kept.
+    /// Retryable if the store is unavailable; the invitation may still have been stored.
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()>;
 
-    /// Uses one up, and tells when it expires or has expired. Of several who come at once, one gets it.
+    /// Uses up an invitation and returns its expiry time, which may have passed. Of concurrent callers, only one
+    /// gets it.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may be used up.
+    /// Retryable if the store is unavailable; the invitation may still have been used up.
     async fn take_invitation(&self, code: &KeyDigest) -> PortResult<Option<DateTime<Utc>>>;
 }

@@ -1,8 +1,8 @@
 //! The key port: who may enter worlds that are not open to everybody.
 //!
-//! A key reads `pk-1a2b3c4d-` and 64 more hexadecimal digits. What stands before the second dash is
-//! its *prefix*, by which it is listed and revoked; the rest is secret, 256 bits of it. A store keeps
-//! the prefix and a digest, never the key.
+//! A key is `pk-1a2b3c4d-` followed by 64 more hexadecimal digits. The part before the second dash is its *prefix*,
+//! by which it is listed and revoked; the rest is a 256-bit secret. A store keeps the prefix and a digest, never the
+//! key.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -14,27 +14,27 @@ use std::hint::black_box;
 
 /// What every key begins with.
 pub const KEY_SIGN: &str = "pk-";
-/// Random bytes that a key is made of: of the prefix, then of the secret.
+/// Number of random bytes in a key: first the prefix's, then the secret's.
 pub const KEY_BYTES: usize = PREFIX_BYTES + SECRET_BYTES;
-/// The last use of a key is kept no finer than this.
+/// The granularity with which a key's last use is recorded.
 pub const USE_KEPT_EVERY: TimeDelta = TimeDelta::minutes(1);
-/// Keys in a list, at most.
+/// Maximum number of keys in a list.
 pub const KEYS_MAX: u32 = 10_000;
 /// Longest name of a key, in characters.
 pub const KEY_NAME_CHARS_MAX: usize = 100;
 
 const PREFIX_BYTES: usize = 4;
 const SECRET_BYTES: usize = 32;
-/// Characters of a prefix, sign included.
+/// Length of a prefix in characters, including `pk-`.
 const PREFIX_CHARS: usize = KEY_SIGN.len() + 2 * PREFIX_BYTES;
 const KEY_CHARS: usize = PREFIX_CHARS + 1 + 2 * SECRET_BYTES;
 
-/// A key as its owner has it. Neither shown nor compared by accident.
+/// A full key, as its owner holds it. Cannot be printed or compared by accident.
 #[derive(Clone)]
 pub struct ApiKey(String);
 
 impl ApiKey {
-    /// The key that these bytes make; they must come from the system's source of randomness.
+    /// Builds a key from these bytes, which must come from the system's source of randomness.
     #[must_use]
     pub fn of_random(bytes: [u8; KEY_BYTES]) -> Self {
         let mut text = KEY_SIGN.to_owned();
@@ -47,7 +47,7 @@ impl ApiKey {
         Self(text)
     }
 
-    /// Reads a key; `None` where the text has not the form of one.
+    /// Parses a key; `None` if the text is malformed.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let is_digit = |c: u8| c.is_ascii_digit() || (b'a'..=b'f').contains(&c);
@@ -58,19 +58,19 @@ impl ApiKey {
         fits.then(|| Self(text.to_owned()))
     }
 
-    /// By what it is listed and revoked.
+    /// The prefix by which it is listed and revoked.
     #[must_use]
     pub fn prefix(&self) -> &str {
         &self.0[..PREFIX_CHARS]
     }
 
-    /// What a store keeps of it.
+    /// The digest that a store keeps.
     #[must_use]
     pub fn digest(&self) -> KeyDigest {
         KeyDigest(Sha256::digest(self.0.as_bytes()).into())
     }
 
-    /// All of it, to be shown once.
+    /// The full key, to be shown once.
     #[must_use]
     pub fn reveal(&self) -> &str {
         &self.0
@@ -88,7 +88,7 @@ impl fmt::Debug for ApiKey {
 pub struct KeyDigest(pub [u8; 32]);
 
 impl KeyDigest {
-    /// True when they are equal; takes as long when they are not, wherever they differ.
+    /// Compares two digests in constant time.
     #[must_use]
     pub fn matches(&self, other: &Self) -> bool {
         let differing = self.0.iter().zip(other.0);
@@ -108,24 +108,24 @@ impl fmt::Debug for KeyDigest {
 pub struct KeyRecord {
     /// Its prefix.
     pub prefix: String,
-    /// What its maker calls it; may be empty.
+    /// The name that its creator gave it; may be empty.
     pub name: String,
     /// The worlds that it opens; empty: all.
     pub worlds: Vec<Slug>,
-    /// Whoever has it may sign people in: it is the key of an app's backend.
+    /// True if its holder may sign people in: it is the key of an app's backend.
     pub signs_in: bool,
     /// When it was made.
     pub created_at: DateTime<Utc>,
-    /// From then on it opens nothing.
+    /// When it stops being valid.
     pub expires_at: Option<DateTime<Utc>>,
     /// When it was revoked.
     pub revoked_at: Option<DateTime<Utc>>,
-    /// About when it was last used: to [`USE_KEPT_EVERY`].
+    /// Roughly when it was last used, to within [`USE_KEPT_EVERY`].
     pub last_used_at: Option<DateTime<Utc>>,
 }
 
 impl KeyRecord {
-    /// True when it opens anything at `now`.
+    /// True if it is neither revoked nor expired at `now`.
     #[must_use]
     pub fn is_good(&self, now: DateTime<Utc>) -> bool {
         self.revoked_at.is_none() && self.expires_at.is_none_or(|at| now < at)
@@ -137,7 +137,7 @@ impl KeyRecord {
         self.worlds.is_empty() || self.worlds.contains(world)
     }
 
-    /// True when its use at `now` should be kept.
+    /// True if its use at `now` should be recorded.
     #[must_use]
     pub fn use_is_news(&self, now: DateTime<Utc>) -> bool {
         self.last_used_at
@@ -148,38 +148,37 @@ impl KeyRecord {
 /// Where keys are kept.
 #[async_trait]
 pub trait ApiKeys: Send + Sync {
-    /// Keeps a key. False, and nothing happens, when there is one with this prefix. On disk when it
+    /// Stores a key. Returns false and does nothing if one with this prefix exists. The key is on disk when this
     /// returns true.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been kept.
+    /// Retryable if the store is unavailable; the key may still have been stored.
     async fn add_key(&self, record: &KeyRecord, digest: &KeyDigest) -> PortResult<bool>;
 
-    /// The key with this prefix, good or not, and its digest. Sees every change that returned
-    /// before, by whatever process.
+    /// The key with this prefix, valid or not, and its digest. Sees every change that has already returned in any
+    /// process.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn key(&self, prefix: &str) -> PortResult<Option<(KeyRecord, KeyDigest)>>;
 
     /// Up to `limit` keys, newest first, then by prefix.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn keys(&self, limit: u32) -> PortResult<Vec<KeyRecord>>;
 
-    /// Revokes a key for good. False when there is none with this prefix. Again changes nothing:
-    /// the first time stays.
+    /// Revokes a key permanently. Returns false if there is none with this prefix. Repeating the call keeps the
+    /// first revocation time.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn revoke_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<bool>;
 
-    /// Keeps when a key was last used; never an earlier time than there is. An unknown prefix is no
-    /// error.
+    /// Records when a key was last used, unless a later time is stored. An unknown prefix is not an error.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn use_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<()>;
 }
 

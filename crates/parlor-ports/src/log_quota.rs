@@ -1,12 +1,12 @@
-//! Lines of the log that come with every message or request: all of them where somebody reads along, few where
-//! thousands come a second, so that a busy process spends its time on its work.
+//! Rate-limits log lines that occur for every message or request: all are logged at a rate that a person can follow,
+//! but only a few at thousands per second, so that a busy process spends its time on its work.
 
 use parking_lot::Mutex;
 use std::time::Instant;
 
-/// Lines that may come at once.
+/// How many lines may be logged in a burst.
 const BURST: u32 = 2_000;
-/// Lines that may be added each second.
+/// How many lines the quota regains each second.
 const PER_SECOND: u32 = 20;
 
 /// How many more lines of one kind a process may log.
@@ -16,7 +16,7 @@ pub struct LogQuota(Mutex<Option<Left>>);
 #[derive(Debug, Clone, Copy)]
 struct Left {
     lines: u32,
-    /// When lines were last added.
+    /// When the quota was last refilled.
     at: Instant,
 }
 
@@ -25,20 +25,20 @@ struct Left {
 pub enum Permit {
     /// Log it.
     Granted,
-    /// Log it, and that others are left out for a while.
+    /// Log it, and note that further lines are suppressed for a while.
     Last,
     /// Leave it out.
     Refused,
 }
 
 impl LogQuota {
-    /// A quota of which nothing is taken yet.
+    /// A full quota.
     #[must_use]
     pub const fn new() -> Self {
         Self(Mutex::new(None))
     }
 
-    /// Takes one line.
+    /// Takes one line from the quota.
     pub fn take(&self) -> Permit {
         self.take_at(Instant::now())
     }

@@ -1,4 +1,4 @@
-//! What a character remembers of a person from one session to the next. Part of the store; it goes with the account.
+//! What a character remembers of a person between sessions. Part of the store; deleted with the account.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -6,7 +6,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::{ConversationId, Session, SessionLine, Slug};
 use uuid::Uuid;
 
-/// Characters of a past line that are read.
+/// How many characters of a past line are read.
 pub const PAST_CHARS_MAX: u32 = 2_000;
 
 /// A person and a character.
@@ -30,64 +30,64 @@ impl From<&Session> for Acquaintance {
     }
 }
 
-/// What is kept beside the lines themselves.
+/// The memory that is stored in addition to the lines themselves.
 ///
-/// Whoever deletes a session, or takes words of a line back, empties `summary` and `pinned` and sets `through` to
-/// `since` in the same transaction: the summary is written anew from what is left.
+/// Deleting a session or taking back a line's text must empty `summary` and `pinned` and set `through` to `since` in
+/// the same transaction; the summary is then rewritten from what is left.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PersonMemory {
-    /// What the person wrote themselves, in place of all that was remembered before.
+    /// Notes that the person wrote, which replace everything remembered before.
     pub notes: String,
-    /// When they did: what was said until then is forgotten.
+    /// When they wrote them; everything said until then is forgotten.
     pub since: DateTime<Utc>,
-    /// What a model made of the lines since.
+    /// A model's summary of the lines since then.
     pub summary: String,
-    /// When the latest of those was said.
+    /// When the latest of those lines was said.
     pub through: DateTime<Utc>,
-    /// The summary as prompts of one stretch of a session have it, so that they all begin alike.
+    /// The summary as pinned for one stretch of a session, so that its prompts all share a prefix.
     pub pinned: String,
     /// Which stretch that is.
     pub pinned_for: String,
-    /// How often it was written; 0: never.
+    /// How many times it has been written; 0: never.
     pub revision: u32,
 }
 
 impl PersonMemory {
-    /// The notes, and this summary after them.
+    /// The notes, followed by `summary`.
     #[must_use]
     pub fn with_notes(&self, summary: &str) -> String {
         format!("{}\n{summary}", self.notes).trim().to_owned()
     }
 }
 
-/// Where memories are kept. On disk when a change returns.
+/// Stores memories. A change is on disk when its call returns.
 #[async_trait]
 pub trait Memories: Send + Sync {
-    /// What all characters remember of somebody, or one of them.
+    /// What all characters, or only the one in `with`, remember of a person.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn memories(
         &self,
         owner: Uuid,
         with: Option<(&Slug, &Slug)>,
     ) -> PortResult<Vec<(Acquaintance, PersonMemory)>>;
 
-    /// What one remembers; nothing yet, where nothing is kept.
+    /// What one character remembers of a person; empty if nothing is stored.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn memory(&self, of: &Acquaintance) -> PortResult<PersonMemory> {
         let with = Some((&of.world, &of.character));
         let found = self.memories(of.owner, with).await?.pop();
         Ok(found.map(|(_, memory)| memory).unwrap_or_default())
     }
 
-    /// Keeps a memory as the revision after its own. False, and nothing happens, where another revision than its own
-    /// is kept, or the account is gone. With `erase` what it replaces leaves the files.
+    /// Stores a memory as the revision after its own. Returns false and does nothing if the stored revision differs
+    /// from its own, or the account is gone. With `erase`, the replaced text is erased from the files.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the memory may still have been stored.
     async fn keep_memory(
         &self,
         of: &Acquaintance,
@@ -95,11 +95,11 @@ pub trait Memories: Send + Sync {
         erase: bool,
     ) -> PortResult<bool>;
 
-    /// The latest `limit` lines of all their sessions that were said after `since`, oldest first. Those that are
-    /// deleted are left out; the others have [`PAST_CHARS_MAX`] characters at most, and nothing of their changes.
+    /// The latest `limit` lines said after `since` in all their sessions, oldest first. Deleted lines are left out;
+    /// the others are truncated to [`PAST_CHARS_MAX`] characters and have no edit history.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn past_lines(
         &self,
         of: &Acquaintance,

@@ -6,19 +6,19 @@ use metrics::{Unit, describe_counter, describe_gauge, describe_histogram};
 pub const MESSAGES_STORED: &str = "parlor_messages_stored_total";
 /// Conversations opened.
 pub const CONVERSATIONS_OPENED: &str = "parlor_conversations_opened_total";
-/// Conversations that came to their end.
+/// Conversations that ended.
 pub const CONVERSATIONS_CLOSED: &str = "parlor_conversations_closed_total";
-/// Bots that came.
+/// Bots that joined.
 pub const BOTS_CAME: &str = "parlor_bots_came_total";
-/// Bots that left by their own word.
+/// Bots that left at their own request.
 pub const BOTS_LEFT: &str = "parlor_bots_left_total";
-/// Bots that were gone without a word: their host's lease ended.
+/// Bots that were lost because their host's lease ended.
 pub const BOTS_LOST: &str = "parlor_bots_lost_total";
-/// Conversations that were closed because nothing was said any more: what was on its way was lost.
+/// Conversations closed because they went silent: a message in flight was lost.
 pub const CONVERSATIONS_GONE_SILENT: &str = "parlor_conversations_gone_silent_total";
-/// What was put on feeds (`kind`: post, reply, repost).
+/// Posts added to feeds (`kind`: post, reply, repost).
 pub const POSTS: &str = "parlor_posts_total";
-/// Messages that the broker had handed out and that are gone with whoever had them.
+/// Messages that the broker had delivered and that were lost with their consumer.
 pub const MESSAGES_LOST: &str = "parlor_messages_lost_total";
 /// Moves from place to place (`by`: script, model or hand); all but the last are automatic.
 pub const MOVES: &str = "parlor_moves_total";
@@ -26,17 +26,17 @@ pub const MOVES: &str = "parlor_moves_total";
 pub const DELIVERIES: &str = "parlor_deliveries_total";
 /// Deliveries that had been handled before.
 pub const DELIVERIES_STALE: &str = "parlor_deliveries_stale_total";
-/// Messages put aside for good.
+/// Messages that were dead-lettered.
 pub const DEAD_LETTERS: &str = "parlor_dead_letters_total";
-/// Lines that another dialect than the asked one spoke.
+/// Lines spoken by a dialect other than the requested one.
 pub const FALLBACKS: &str = "parlor_fallback_lines_total";
 /// Envelopes that a relay found in the outbox and sent.
 pub const RELAYED: &str = "parlor_outbox_relayed_total";
-/// Times that a port call was tried again (`kind`: which call).
+/// Retries of port calls (`kind`: which call).
 pub const RETRIES: &str = "parlor_retries_total";
 /// Slow lines that are being spoken.
 pub const SPEAKING: &str = "parlor_slow_lines";
-/// Times that an event was put back because no words could be found for now.
+/// Times that an event was put back because its text could not be generated for now.
 pub const WAITS: &str = "parlor_waits_total";
 /// Messages whose words were put into the full-text index.
 pub const WORDS_INDEXED: &str = "parlor_words_indexed_total";
@@ -46,24 +46,23 @@ pub const WORDS_BEHIND: &str = "parlor_words_behind_seconds";
 pub const MODEL_CALLS: &str = "parlor_model_calls_total";
 /// Tokens that language models read and wrote (`provider`, `model`, `direction`: in, out).
 pub const MODEL_TOKENS: &str = "parlor_model_tokens_total";
-/// Attempts that a call to a language model was given again (`provider`, `model`, `fault`).
+/// Retries of calls to language models (`provider`, `model`, `fault`).
 pub const MODEL_RETRIES: &str = "parlor_model_retries_total";
 /// Seconds of a call to a language model, attempts and waits included (`provider`, `model`).
 pub const MODEL_SECONDS: &str = "parlor_model_call_seconds";
-/// Attempts on their way to a provider (`provider`, `endpoint`).
+/// Attempts in flight to a provider (`provider`, `endpoint`).
 pub const MODEL_IN_FLIGHT: &str = "parlor_model_attempts_in_flight";
-/// Circuit breaker before a provider: 0 closed, 1 trying, 2 open (`provider`, `endpoint`).
+/// A provider's circuit breaker: 0 closed, 1 half-open, 2 open (`provider`, `endpoint`).
 pub const MODEL_BREAKER: &str = "parlor_model_breaker_state";
 /// Lines that a fallback spoke instead of a language model that was asked (`world`).
 pub const MODEL_FALLBACKS: &str = "parlor_model_fallbacks_total";
-/// Times that somebody who speaks of killing or harming themselves was shown where help is to be had
-/// (`world`).
+/// Times that help was shown to somebody who spoke of killing or harming themselves (`world`).
 pub const CRISIS_HELP: &str = "parlor_crisis_help_total";
 /// People whose companions had their turn in a run (`world`, `outcome`: talked, or why they did not).
 pub const RUN_PEOPLE: &str = "parlor_run_people_total";
 /// Companions that ran away (`world`).
 pub const RUNAWAYS: &str = "parlor_runaways_total";
-/// Runs that came to their end while this process worked on them (`world`).
+/// Runs that finished while this process worked on them (`world`).
 pub const RUNS: &str = "parlor_runs_total";
 /// Seconds that a part of a run took (`world`, `part`: claim, decide, write).
 pub const RUN_SECONDS: &str = "parlor_run_part_seconds";
@@ -81,11 +80,11 @@ pub const PUBLISHED: &str = "parlor_bus_published_total";
 pub const LOAD_SECONDS: &str = "parlor_store_load_seconds";
 /// Lines that a dialect was asked for (`dialect`, `outcome`: spoken, fallback, later, failed).
 pub const DIALECT_LINES: &str = "parlor_dialect_lines_total";
-/// Seconds until a dialect gave a line, or none (`dialect`).
+/// Seconds until a dialect returned a line or failed (`dialect`).
 pub const DIALECT_SECONDS: &str = "parlor_dialect_seconds";
 /// Messages said in a world (`world`).
 pub const WORLD_MESSAGES: &str = "parlor_world_messages_total";
-/// 1; what this process is (`role`, `version`).
+/// Always 1; the labels describe this process (`role`, `version`).
 pub const INFO: &str = "parlor_info";
 /// Messages that wait in an inbox (`world`, `inbox`).
 pub const INBOX_WAITING: &str = "parlor_inbox_waiting";

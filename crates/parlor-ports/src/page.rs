@@ -1,24 +1,24 @@
-//! Lists that are read in parts.
+//! Pagination of lists.
 
 use chrono::{DateTime, Utc};
 use std::fmt;
 use std::str::FromStr;
 
-/// A part of a list.
+/// One page of a list.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Page<T> {
     /// The items.
     pub items: Vec<T>,
-    /// Gives the next part; `None` at the end.
+    /// The cursor for the next page; `None` at the end.
     pub next: Option<Cursor>,
 }
 
-/// A place in a list: opaque to callers, `Display` and `FromStr` round-trip.
+/// A position in a list. Opaque to callers; `Display` and `FromStr` round-trip.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Cursor {
-    /// Orders first (0 where unused).
+    /// The primary sort key (0 if unused).
     pub major: i64,
-    /// Orders within `major`.
+    /// The sort key within `major`.
     pub minor: i64,
 }
 
@@ -77,9 +77,8 @@ impl<T> Page<T> {
         }
     }
 
-    /// A page of a list that is ordered by time, newest first, from what was read: up to one more
-    /// than `limit`. Its cursor is a time (microseconds) and how many of that time have been shown;
-    /// `from` is the one that it was read from.
+    /// Builds a page of a list ordered by time, newest first, from up to `limit` + 1 items read from the cursor
+    /// `from`. The cursor is a time (microseconds) and the number of items with that time already shown.
     #[must_use]
     pub fn of_times(
         mut items: Vec<T>,

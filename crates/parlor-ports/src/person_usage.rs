@@ -1,11 +1,11 @@
-//! What language models were asked for on behalf of each person, by day (of UTC). It goes with the account.
+//! Each person's language model usage, by UTC day. Deleted with the account.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::NaiveDate;
 use uuid::Uuid;
 
-/// What was asked for.
+/// An amount of language model usage.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Spending {
     /// Requests to a provider.
@@ -14,7 +14,7 @@ pub struct Spending {
     pub tokens_in: u64,
     /// Tokens written.
     pub tokens_out: u64,
-    /// What they cost when they were asked for, in millionths of the currency of the prices.
+    /// Their cost at the time of the request, in millionths of the prices' currency.
     pub cost_micros: u64,
 }
 
@@ -31,7 +31,7 @@ impl std::ops::Add for Spending {
     }
 }
 
-/// What one person may spend in a day, in all worlds together. `None`: as much as they like.
+/// What one person may spend in a day, across all worlds. `None`: no limit.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct PersonLimits {
     /// Tokens read and written.
@@ -41,7 +41,7 @@ pub struct PersonLimits {
 }
 
 impl PersonLimits {
-    /// True where no call may begin after this much.
+    /// True if `spent` has reached a limit, so that no further call may begin.
     #[must_use]
     pub fn are_reached(self, spent: Spending) -> bool {
         let tokens = spent.tokens_in + spent.tokens_out;
@@ -52,7 +52,7 @@ impl PersonLimits {
     }
 }
 
-/// What one person asked of one model on one day.
+/// One person's usage of one model on one day.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PersonUsage {
     /// Their account.
@@ -65,19 +65,19 @@ pub struct PersonUsage {
     pub spent: Spending,
 }
 
-/// Where it is kept.
+/// Stores people's usage.
 #[async_trait]
 pub trait PersonUsageStore: Send + Sync {
-    /// Adds figures to what is there; nothing happens where the account is gone. Not idempotent.
+    /// Adds to the stored figures; does nothing if the account is gone. Not idempotent.
     ///
     /// # Errors
-    /// Retryable when the store is away; then they may have been added.
+    /// Retryable if the store is unavailable; the figures may still have been added.
     async fn add_person_usage(&self, usage: &PersonUsage) -> PortResult<()>;
 
     /// The figures from the day `from` on, of one person or of all, newest day first, then by account and model.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn person_usage(
         &self,
         account: Option<Uuid>,

@@ -1,5 +1,5 @@
-//! Which role processes there are: each tells of itself every second, and a supervisor keeps what is
-//! wanted of those that it looks after.
+//! Which role processes exist: each reports every second, and a supervisor maintains the desired state of the ones
+//! it looks after.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -9,36 +9,36 @@ use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// How often a role tells of itself, and a supervisor looks what is wanted.
+/// How often a role reports, and a supervisor checks the desired states.
 pub const BEAT_EVERY: Duration = Duration::from_secs(1);
 /// A role that has been silent for longer is late.
 pub const LATE_AFTER: TimeDelta = TimeDelta::seconds(4);
-/// One that has been silent for longer is gone; so is a supervisor.
+/// A role or supervisor that has been silent for longer is gone.
 pub const GONE_AFTER: TimeDelta = TimeDelta::seconds(12);
-/// One that neither told of itself nor was looked after for longer is forgotten.
+/// A role that has neither reported nor been supervised for longer is forgotten.
 pub const FORGOTTEN_AFTER: TimeDelta = TimeDelta::minutes(5);
-/// Inboxes in one report: the busiest.
+/// Maximum number of inboxes in one report; the busiest are kept.
 pub const INBOXES_MAX: usize = 256;
 
-/// What a role tells of itself.
+/// What a role reports about itself.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct RoleReport {
     /// `gateway`, `character`, `relay`, `jobs`, or `all` in one process.
     pub role: String,
     /// The worlds that it serves.
     pub worlds: Vec<Slug>,
-    /// The characters that it acts for; none: a role that acts does so for the whole cast.
+    /// The characters that it acts for; if empty, an acting role covers the whole cast.
     pub names: Vec<Slug>,
-    /// Its process; `None` before there was one.
+    /// Its process id; `None` before it has started.
     pub pid: Option<u32>,
     /// The machine's name.
     pub host: String,
     /// When the process began.
     pub started_at: DateTime<Utc>,
-    /// Where it is told what is new in the sessions that it holds, if it holds any.
+    /// Where it receives updates for the sessions that it holds, if it holds any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deliveries: Option<String>,
-    /// What goes on in inboxes, the busiest first, at most [`INBOXES_MAX`]; quiet ones are left out.
+    /// Traffic per inbox, busiest first, at most [`INBOXES_MAX`]; quiet ones are left out.
     #[serde(default)]
     pub inboxes: Vec<InboxTraffic>,
     /// Messages that it stored, by world; quiet ones are left out.
@@ -47,7 +47,7 @@ pub struct RoleReport {
 }
 
 impl RoleReport {
-    /// True when this role receives who arrives at this place.
+    /// True if this role receives arrivals at this place.
     #[must_use]
     pub fn serves(&self, world: &Slug, place: &Slug) -> bool {
         matches!(self.role.as_str(), "place" | "all")
@@ -86,7 +86,7 @@ pub struct StoreRate {
     pub per_second: [f64; 3],
 }
 
-/// What is wanted of a role.
+/// The desired state of a role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DesiredState {
     /// It should run.
@@ -107,10 +107,10 @@ impl DesiredState {
     }
 }
 
-/// How a role is.
+/// The status of a role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RoleStatus {
-    /// It told of itself a moment ago.
+    /// It reported a moment ago.
     Up,
     /// It has been silent for longer than it should be.
     Late,
@@ -120,25 +120,25 @@ pub enum RoleStatus {
     Stopped,
 }
 
-/// A role, as it is known.
+/// The stored record of a role.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RoleRecord {
-    /// Its place: stays when its supervisor starts it again as another process.
+    /// Identifies the role; stays the same when its supervisor restarts it as another process.
     pub id: Uuid,
-    /// What it told last.
+    /// Its latest report.
     pub report: RoleReport,
-    /// When it told that; `None`: never yet.
+    /// When it last reported; `None`: never.
     pub seen_at: Option<DateTime<Utc>>,
-    /// The process ended since.
+    /// True if the process has ended since.
     pub ended: bool,
     /// When its supervisor last looked after it; `None`: it has none.
     pub supervised_at: Option<DateTime<Utc>>,
-    /// What is wanted of it.
+    /// Its desired state.
     pub wanted: DesiredState,
 }
 
 impl RoleRecord {
-    /// How it is at `now`. The machines' clocks must agree to a second or two.
+    /// Its status at `now`. The machines' clocks must agree to within a second or two.
     #[must_use]
     pub fn status(&self, now: DateTime<Utc>) -> RoleStatus {
         let silent = self.seen_at.map_or(TimeDelta::MAX, |at| now - at);
@@ -153,57 +153,57 @@ impl RoleRecord {
         }
     }
 
-    /// True when somebody is there who can stop and start it.
+    /// True if it has a live supervisor that can stop and start it.
     #[must_use]
     pub fn is_supervised(&self, now: DateTime<Utc>) -> bool {
         self.supervised_at.is_some_and(|at| now - at <= GONE_AFTER)
     }
 }
 
-/// Where roles tell of themselves.
+/// Where roles report their presence.
 #[async_trait]
 pub trait Presence: Send + Sync {
-    /// A role tells of itself. Replaces what it told before; forgets roles that have been silent and
-    /// without a supervisor for [`FORGOTTEN_AFTER`].
+    /// Stores a role's report, replacing its previous one. Forgets roles that have been silent and unsupervised for
+    /// [`FORGOTTEN_AFTER`].
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()>;
 
-    /// A role's process ended. It is forgotten, unless a supervisor looked after it: then it is kept
-    /// as ended. Unknown ids are no error.
+    /// Records that a role's process ended. The role is forgotten, unless it was supervised, in which case it is
+    /// kept as ended. An unknown id is not an error.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn leave(&self, id: Uuid) -> PortResult<()>;
 
-    /// A supervisor looks after its roles, and gets what is wanted of each, in order. One that is not
-    /// known yet is kept with this report, as wanted running; what a known one told stays.
+    /// A supervisor checks in for its roles and gets the desired state of each, in order. A new role is stored with
+    /// this report and desired to be running; a known role keeps its own report.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn look_after(
         &self,
         roles: &[(Uuid, RoleReport)],
         now: DateTime<Utc>,
     ) -> PortResult<Vec<DesiredState>>;
 
-    /// A supervisor ends: its roles are forgotten.
+    /// Forgets the roles of a supervisor that is shutting down.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn give_up(&self, ids: &[Uuid]) -> PortResult<()>;
 
-    /// Up to `limit` roles, those that began first come first.
+    /// Up to `limit` roles, earliest started first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>>;
 
-    /// Keeps what is wanted of a role, for its supervisor. False when there is no such role.
+    /// Stores a role's desired state for its supervisor. Returns false if there is no such role.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool>;
 }
 

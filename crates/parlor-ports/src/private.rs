@@ -1,16 +1,15 @@
-//! Files that are nobody else's business: what people said, and keys. They are their owner's alone, whatever
-//! the umask is.
+//! Private files: what people said, and keys. Only their owner can access them, whatever the umask is.
 //!
-//! There is one exception. A directory that another user made for a group (set-group-ID, and writable for the
-//! group) is how Kubernetes hands over a volume with an `fsGroup`. The next process there may run as another
-//! user of that group, so what is in it is the group's, and nobody else's.
+//! There is one exception. Kubernetes hands over a volume with an `fsGroup` as a directory that another user made
+//! for a group (set-group-ID and group-writable). The next process there may run as another user in that group, so
+//! the files in it are accessible to the group, and to nobody else.
 
 use std::fs::{DirBuilder, File, Metadata, OpenOptions, Permissions};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
-/// The rights of a file that is its owner's alone.
+/// The permissions of a file that only its owner may access.
 pub const FILE: u32 = 0o600;
 const DIRECTORY: u32 = 0o700;
 /// Read, write and execute, for the owner, the group and everybody.
@@ -19,10 +18,10 @@ const OWNERS_RIGHTS: u32 = 0o600;
 /// Set-group-ID, and writable for the group.
 const GROUPS_DIRECTORY: u32 = 0o2020;
 
-/// Makes a file, or empties the one that is there.
+/// Creates a file, or truncates an existing one.
 ///
 /// # Errors
-/// As `File::create`.
+/// The same as `File::create`.
 pub fn create(path: &Path) -> io::Result<File> {
     open(
         path,
@@ -30,21 +29,21 @@ pub fn create(path: &Path) -> io::Result<File> {
     )
 }
 
-/// Opens a file, and takes the rights of others on it away if it was there before.
+/// Opens a file and, if it already existed, removes other users' permissions on it.
 ///
 /// # Errors
-/// As `OpenOptions::open`.
+/// The same as `OpenOptions::open`.
 pub fn open(path: &Path, options: &mut OpenOptions) -> io::Result<File> {
     let file = options.mode(FILE).open(path)?;
-    // Somebody else's file is theirs to close; whoever has to know that asks `restrict`.
+    // Another user's file can't be restricted; a caller that needs to know calls `restrict`.
     restrict(path)?;
     Ok(file)
 }
 
-/// Makes a directory, and those above it that are missing. One that is there stays as it is.
+/// Creates a directory and any missing parents. An existing directory is left unchanged.
 ///
 /// # Errors
-/// As `std::fs::create_dir_all`.
+/// The same as `std::fs::create_dir_all`.
 pub fn create_dir(path: &Path) -> io::Result<()> {
     DirBuilder::new()
         .recursive(true)
@@ -52,12 +51,12 @@ pub fn create_dir(path: &Path) -> io::Result<()> {
         .create(path)
 }
 
-/// Takes the rights of others on a file away. False where they keep some, because the file is another user's or
-/// its file system knows no rights. Devices and pipes are left alone. The file is not opened for it: a process
-/// that closes a file anywhere loses all its locks on it, SQLite's among them.
+/// Removes other users' permissions on a file. Returns false if they keep some, because the file belongs to another
+/// user or its file system has no permissions. Devices and pipes are left alone. Does not open the file, because
+/// closing any descriptor of a file drops all of the process's locks on it, including SQLite's.
 ///
 /// # Errors
-/// The file can't be looked at.
+/// Fails if the file's metadata can't be read.
 pub fn restrict(path: &Path) -> io::Result<bool> {
     let known = path.metadata()?;
     if !known.is_file() {
@@ -74,15 +73,15 @@ pub fn restrict(path: &Path) -> io::Result<bool> {
     }
 }
 
-/// True for a file that others have rights on which they should not have.
+/// True if other users have permissions on the file that they should not have.
 ///
 /// # Errors
-/// Its directory can't be looked at.
+/// Fails if its directory's metadata can't be read.
 pub fn is_open_to_others(path: &Path, known: &Metadata) -> io::Result<bool> {
     Ok(known.mode() & RIGHTS & !wanted(path, known)? & !OWNERS_RIGHTS != 0)
 }
 
-/// The rights that a file at this path should have.
+/// The permissions that a file at this path should have.
 fn wanted(path: &Path, known: &Metadata) -> io::Result<u32> {
     let above = path.parent().filter(|above| !above.as_os_str().is_empty());
     let above = above.unwrap_or(Path::new(".")).metadata()?;

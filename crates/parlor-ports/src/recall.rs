@@ -1,10 +1,9 @@
 //! The port to what was said long ago: lines found by their words.
 //!
-//! Words get into the index behind the hot path: [`Recall::index_words`] takes what was committed
-//! since, in bounded batches, and whoever calls it may die at any moment. What is not indexed yet
-//! is recent, and mostly in the memory window anyway.
+//! Words are indexed off the hot path: [`Recall::index_words`] processes new commits in bounded batches, and its
+//! caller may die at any moment. Lines that are not indexed yet are recent, and mostly in the memory window anyway.
 //!
-//! Lines that come to mind in a scene ([`SceneRequest::recall`]) are found in the same index; see
+//! Lines recalled in a scene ([`SceneRequest::recall`]) are found in the same index; see
 //! [`crate::store::StepStore::scenes`].
 
 use crate::error::PortResult;
@@ -16,7 +15,7 @@ use parlor_model::Name;
 use parlor_model::recall::{QueryWord, Reminder, Scale, Volume};
 use parlor_model::{Conversation, Message, Slug};
 
-/// In which order lines are found.
+/// The order of search results.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Sort {
     /// Newest first.
@@ -26,15 +25,15 @@ pub enum Sort {
     Best,
 }
 
-/// How many of the newest lines found are put in order by [`Sort::Best`].
+/// How many of the newest matches [`Sort::Best`] ranks.
 pub const BEST_OF: u32 = 400;
 
-/// What somebody looks for.
+/// A search query.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SearchRequest {
     /// In these worlds.
     pub worlds: Vec<Slug>,
-    /// Lines that have all of these words, as [`parlor_model::words::query`] gives them.
+    /// Lines must contain all of these words, as returned by [`parlor_model::words::query`].
     pub words: Vec<String>,
     /// In this order.
     pub sort: Sort,
@@ -49,11 +48,11 @@ pub struct SearchResult {
     pub conversation: Conversation,
 }
 
-/// The lines that a store found, newest first, each with its place in the order of the store.
+/// The lines that a store found, newest first, each with its position in the store's order.
 pub type Hits = Vec<(i64, Message)>;
 
-/// A page of the newest: of `hits` up to `limit`. `floor` is the place down to which was looked;
-/// 0 when that was all there is.
+/// A page of up to `limit` of the newest `hits`. `floor` is the lowest position that was searched, or 0 if the
+/// search reached the end.
 #[must_use]
 pub fn newest_page(mut hits: Hits, floor: i64, limit: u32) -> Page<Message> {
     let shown = usize::try_from(limit).unwrap_or(usize::MAX);
@@ -69,8 +68,8 @@ pub fn newest_page(mut hits: Hits, floor: i64, limit: u32) -> Page<Message> {
     }
 }
 
-/// A page of the best of `hits`, the same ones for each page: those before the place `end`. The
-/// cursor counts the lines shown, and holds `end`, so that what is said meanwhile shifts nothing.
+/// A page of the best `hits`, which must be the same for every page: those before position `end`. The cursor holds
+/// the number of lines shown and `end`, so that new lines do not shift the pages.
 #[must_use]
 pub fn best_page(
     hits: Hits,
@@ -99,30 +98,29 @@ pub fn best_page(
     }
 }
 
-/// Lines by their words.
+/// Finds lines by their words.
 #[async_trait]
 pub trait Recall: Send + Sync {
-    /// Indexes up to `limit` messages that are not indexed yet, in the order of their commits, in
-    /// one transaction together with how far it came; gives how many. 0: there are none, or
-    /// another process is at it. A message is never indexed twice and none is left out, whoever
-    /// calls, however often, and wherever a caller dies.
+    /// Indexes up to `limit` unindexed messages in commit order, and records its progress in the same transaction.
+    /// Returns how many; 0 if there are none or another process is indexing. No message is ever indexed twice or
+    /// skipped, whoever calls, however often, and whenever a caller dies.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn index_words(&self, limit: u32) -> PortResult<u32>;
 
     /// When the oldest message that is not indexed yet was said; `None` when all are.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn unindexed_since(&self) -> PortResult<Option<DateTime<Utc>>>;
 
-    /// Lines that have all the words asked for. A page may hold fewer than `limit` and still have
-    /// a next one: a search for common words looks at a bounded number of lines at a time. No
-    /// words, or no worlds: nothing is found.
+    /// Lines that contain all the queried words. A page may hold fewer than `limit` and still have a next one,
+    /// because a search for common words scans a bounded number of lines at a time. With no words or no worlds,
+    /// nothing is found.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn search(
         &self,
         question: &SearchRequest,
@@ -130,27 +128,26 @@ pub trait Recall: Send + Sync {
         limit: u32,
     ) -> PortResult<Page<SearchResult>>;
 
-    /// The lines that somebody is reminded of, best first, as in a scene
-    /// ([`crate::store::StepStore::scenes`]) but without a conversation.
+    /// The lines that somebody is reminded of, best first, as in a scene ([`crate::store::StepStore::scenes`]) but
+    /// without a conversation.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn remind(&self, reminder: &Reminder) -> PortResult<Vec<Message>>;
 
-    /// What `name` (display name) said, heard or overheard of late: at most `limit` messages,
-    /// newest first, among the latest [`LATELY`] of the world. Not by the index, so nothing is
-    /// missing because it is too young.
+    /// What `name` (display name) recently said, heard or overheard: at most `limit` messages, newest first, among
+    /// the world's latest [`LATELY`]. Does not use the index, so even the newest messages are included.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> PortResult<Vec<Message>>;
 }
 
-/// Messages of a world that count as of late.
+/// How many of a world's latest messages count as recent.
 pub const LATELY: u32 = 2_000;
 
-/// What the viewer of a scene is to be reminded of, if anything: what is being said is the message
-/// that the event is about, for an opening the topic.
+/// The recall query for a scene's viewer, if any. It is based on the message that the event is about or, for an
+/// opening, on the topic.
 #[must_use]
 pub fn reminder(request: &SceneRequest, record: &SceneRecord) -> Option<Reminder> {
     if request.recall == 0 {

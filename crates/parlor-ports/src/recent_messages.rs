@@ -1,9 +1,8 @@
-//! What a process has said lately, for stores. A scene is mostly made of messages that the same
-//! process has just written; they never change, so a store only has to ask how far the conversation
-//! has come since.
+//! A cache, for stores, of the messages that this process recently wrote. A scene mostly consists of such messages;
+//! they never change, so a store only has to ask how far the conversation has advanced since.
 //!
-//! A tail may be used when the database's count of the conversation's messages is
-//! [`CachedScene::position`]: then nobody else has said anything in between, and it is complete.
+//! A cached tail may be used if the database's count of the conversation's messages equals
+//! [`CachedScene::position`]: then nobody else has said anything in between, and the tail is complete.
 
 use crate::store::SceneRequest;
 use foldhash::HashMap;
@@ -13,10 +12,10 @@ use parlor_model::{Conversation, ConversationId, Message};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Conversations remembered, as long as they go on; the one that began longest ago goes first. With
-/// eight short messages each this is some 250 MB at most, when this many talk at once.
+/// Maximum number of active conversations cached; the one that began earliest is evicted first. With eight short
+/// messages each, a full cache takes about 250 MB.
 const CONVERSATIONS_MAX: usize = 65_536;
-/// Messages remembered of each.
+/// How many messages are cached per conversation.
 const MESSAGES_MAX: usize = 8;
 
 /// The tails of conversations that this process takes part in.
@@ -26,8 +25,8 @@ pub struct RecentMessages(Mutex<RecentState>);
 /// A message that was committed.
 #[derive(Debug)]
 pub struct CommittedMessage<'a> {
-    /// Its conversation, if it is known here; a conversation whose first message comes without it
-    /// must have been told to [`RecentMessages::begin`] before.
+    /// Its conversation, if known here. If a first message comes without it, the conversation must have been passed
+    /// to [`RecentMessages::begin`] before.
     pub conversation: Option<&'a Conversation>,
     /// The message.
     pub message: Arc<Message>,
@@ -35,16 +34,16 @@ pub struct CommittedMessage<'a> {
     pub audience: Arc<[Name]>,
     /// Its position among the conversation's messages of every kind, from 1.
     pub position: i64,
-    /// Whether its conversation ended with it: then nobody will ask.
+    /// Whether it ended its conversation, in which case nobody will ask for it.
     pub ends: bool,
 }
 
-/// A scene from memory, if the conversation still has `position` messages.
+/// A scene from the cache, valid if the conversation still has `position` messages.
 #[derive(Debug)]
 pub struct CachedScene {
-    /// As it began; what changes of it has to be read.
+    /// The conversation as it began; the fields that change must be read from the store.
     pub conversation: Conversation,
-    /// Messages of every kind that it had.
+    /// How many messages of any kind it had.
     pub position: i64,
     /// The message asked about.
     pub message: Option<Arc<Message>>,
@@ -69,8 +68,8 @@ struct MessageWindow {
 }
 
 impl RecentMessages {
-    /// What a request asks for, where this process said the message that it is about as the newest
-    /// of its conversation and remembers far enough back.
+    /// Serves a request from the cache, if its message is the newest that this process wrote in the conversation and
+    /// the cache reaches back far enough.
     #[must_use]
     pub fn recall(&self, request: &SceneRequest) -> Option<CachedScene> {
         let kept = self.0.lock();
@@ -102,7 +101,7 @@ impl RecentMessages {
         })
     }
 
-    /// Takes note of a conversation in which nothing has been said yet.
+    /// Records a conversation in which nothing has been said yet.
     pub fn begin(&self, conversation: &Conversation) {
         let mut kept = self.0.lock();
         if !kept.by_id.contains_key(&conversation.id) {
@@ -110,7 +109,7 @@ impl RecentMessages {
         }
     }
 
-    /// Takes note of what was committed, in the order of the commit.
+    /// Records committed messages, in commit order.
     pub fn note<'a>(&self, lines: impl IntoIterator<Item = CommittedMessage<'a>>) {
         let mut kept = self.0.lock();
         for line in lines {
@@ -120,7 +119,7 @@ impl RecentMessages {
 
     /// Forgets a conversation.
     pub fn forget(&self, id: ConversationId) {
-        // Its place in the order stays, and is passed over.
+        // Its entry in the eviction queue stays and is skipped later.
         self.0.lock().by_id.remove(&id);
     }
 }

@@ -1,7 +1,7 @@
-//! Where rooms are kept. Part of the store; like sessions, no list, search or live view of a world shows them.
+//! Where rooms are stored. Part of the store; like sessions, they appear in no list, search or live view of a world.
 //!
-//! When an account is deleted its rooms go, and from other rooms its member and the lines that name it as
-//! [`RoomLine::account`]; the revision of those rooms grows.
+//! Deleting an account deletes its rooms. Other rooms lose its member and the lines that name it as
+//! [`RoomLine::account`], and their revision is incremented.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -17,13 +17,13 @@ pub struct RoomLineFilter {
     pub room: ConversationId,
     /// Only those with this seat in their audience.
     pub heard_by: Option<SeatNumber>,
-    /// Only gossip that goes back to this person.
+    /// Only gossip that originates from this person.
     pub gossip_about: Option<Uuid>,
     /// With a greater order than this.
     pub after: u32,
     /// With a smaller order than this.
     pub before: u32,
-    /// Where there are more than `limit`, the latest ones; else the earliest.
+    /// If more than `limit` match: true returns the latest, false the earliest.
     pub latest: bool,
     /// How many at most.
     pub limit: u32,
@@ -55,16 +55,16 @@ impl RoomLineFilter {
     }
 }
 
-/// Where rooms are kept. On disk when a change returns.
+/// Stores rooms. A change is on disk when its call returns.
 #[async_trait]
 pub trait RoomStore: Send + Sync {
-    /// Writes a room, these of its members and these lines in one transaction, if its revision is one more than
-    /// the stored one, or 1 for a new room. False, and nothing is written, where it is not, or where the room has a
-    /// line with the id of a new one. A line with [`RoomLine::changes`] is not new: it takes the place of the one
-    /// with its id, whose words leave the files.
+    /// Writes a room, the given members and the given lines in one transaction, if its revision is one more than the
+    /// stored one (1 for a new room). Returns false and writes nothing otherwise, or if the room already has a line
+    /// with a new line's id. A line with [`RoomLine::changes`] is not new: it replaces the line with its id, whose
+    /// text is erased from the files.
     ///
     /// # Errors
-    /// Retryable when the store is away; then all or nothing was written.
+    /// Retryable if the store is unavailable; either everything or nothing was written.
     async fn commit_room(
         &self,
         room: &Room,
@@ -75,19 +75,19 @@ pub trait RoomStore: Send + Sync {
     /// One room with all its members.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>>;
 
-    /// The rooms of which a person is or was a member; where something was said last comes first.
+    /// The rooms of which a person is or was a member, most recently active first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>>;
 
     /// The revisions of rooms, in any order; those that are gone are left out.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn room_revisions(
         &self,
         ids: &[ConversationId],
@@ -96,25 +96,26 @@ pub trait RoomStore: Send + Sync {
     /// Lines of a room, oldest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn room_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<RoomLine>>;
 
     /// A line by its id.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>>;
 
-    /// Deletes a room with all that was said in it.
+    /// Deletes a room with all its lines.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the room may still have been deleted.
     async fn delete_room(&self, id: ConversationId) -> PortResult<()>;
 
-    /// Notes that a process holds connections to rooms until a time. Gives all whose time is not over `now`.
+    /// Records that a process holds room connections until `until`. Returns all hosts whose time has not run out at
+    /// `now`.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn renew_room_host(
         &self,
         host: Uuid,

@@ -1,4 +1,4 @@
-//! The port by which people make rooms and talk in them.
+//! The port through which people create rooms and talk in them.
 
 use crate::chat::{ChatError, Visitor};
 use crate::error::PortError;
@@ -10,69 +10,69 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
-/// Rooms in which one person has a seat, at most.
+/// Maximum number of rooms in which one person has a seat.
 pub const ROOMS_PER_PERSON_MAX: usize = 200;
-/// Rooms of one person that are looked at, with those that they have left.
+/// Maximum number of a person's rooms that are read, including those they have left.
 pub const ROOMS_LISTED_MAX: u32 = 10_000;
 
-/// A room to be made.
+/// A room to be created.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewRoom {
     /// The world.
     pub world: Slug,
-    /// For lists; `None`: the names of its characters.
+    /// The title shown in lists; `None`: the names of its characters.
     pub title: Option<String>,
-    /// Who sits there, each with their name.
+    /// The characters seated in it, each with its name.
     pub characters: Vec<(RoomCharacter, Name)>,
-    /// There where a person joins in.
+    /// Set if the person joins an ongoing conversation.
     pub joined: Option<JoinedTalk>,
 }
 
-/// What was going on where a person joins in.
+/// The ongoing conversation that a person joins.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct JoinedTalk {
     /// Name of the place.
     pub place: Option<String>,
     /// What it was about.
     pub topic: Option<String>,
-    /// The latest lines: the place of the speaker in [`NewRoom::characters`], the words and the time.
+    /// The latest lines: the speaker's index in [`NewRoom::characters`], the text and the time.
     pub lines: Vec<(usize, String, DateTime<Utc>)>,
     /// The person's other companions, who may be told of it.
     pub companions: Vec<(RoomCharacter, Name)>,
 }
 
-/// What a member wants of a room, besides saying a line.
+/// A member's command for a room, other than saying a line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RoomCommand {
-    /// A character by name, slug or seat, or else the member themselves, comes to the table or leaves it.
+    /// A character (by name, slug or seat), or else the member themselves, joins or leaves the table.
     SetPresent(Option<String>, bool),
     /// The characters say no more until somebody speaks.
     Stop,
-    /// One more character; for the owner.
+    /// Adds a character; only for the owner.
     Bring(RoomCharacter, Name),
-    /// Takes a seat away: the member's own, or any for the owner.
+    /// Removes a seat: the member's own, or any seat if they are the owner.
     Remove(SeatNumber),
-    /// The invitation is worth nothing any more; for the owner.
+    /// Revokes the invitation; only for the owner.
     RevokeInvitation,
 }
 
-/// What a member wants of a line that they heard.
+/// A member's command for a line that they heard.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RoomLineCommand {
-    /// Another version of a character's line, or of the answer to a person's; a first one where it has none.
+    /// Write another version of a character's line, or of the answer to a person's; a first answer if it has none.
     Regenerate,
-    /// This change.
+    /// Apply this edit.
     Edit(LineEdit),
-    /// A room of their own with what they heard up to it.
+    /// Create a room of their own with the lines they heard up to this one.
     Branch,
 }
 
-/// What came of a [`RoomLineCommand`].
+/// The result of a [`RoomLineCommand`].
 #[derive(Debug, Clone, PartialEq)]
 pub enum RoomLineResult {
     /// A character is writing.
     Writing,
-    /// The line is like this now.
+    /// The line after the change.
     Changed(Box<NamedRoomLine>),
     /// The new room.
     Branched(Arc<Room>),
@@ -81,20 +81,20 @@ pub enum RoomLineResult {
 /// A line that a person sends.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SentRoomLine {
-    /// The same id again is the same line.
+    /// Repeating an id refers to the same line.
     pub id: MessageId,
     /// The words.
     pub text: String,
     /// Who is addressed: names, slugs or seats.
     pub to: Vec<String>,
-    /// Only they hear it.
+    /// True if only the addressees hear it.
     pub whisper: bool,
 }
 
-/// The last line that somebody has who connects again.
+/// The last line that a reconnecting client has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LastLine {
-    /// By its id; all is missed where the room has none such.
+    /// By its id; if the room has no such line, all lines count as missed.
     Id(MessageId),
     /// By its order.
     Order(u32),
@@ -109,9 +109,9 @@ pub struct RoomSlot {
     pub account: Uuid,
     /// Their seat.
     pub seat: SeatNumber,
-    /// They were a guest when they came.
+    /// True if they were a guest when they connected.
     pub is_guest: bool,
-    /// Tells connections of one process apart.
+    /// Distinguishes the connections within one process.
     pub number: u64,
 }
 
@@ -120,17 +120,17 @@ pub struct RoomSlot {
 pub enum RoomUpdate {
     /// Somebody said this.
     Line(Arc<NamedRoomLine>),
-    /// A line is like this now.
+    /// A line has changed to this.
     Changed(Arc<NamedRoomLine>),
     /// A character writes another version of this line.
     Rewriting(MessageId),
-    /// A piece of that.
+    /// A piece of a line that is being regenerated or continued.
     RewritePiece(MessageId, String),
-    /// Somebody came or went: the room as it is now.
+    /// Somebody joined or left; holds the current room.
     Presence(Arc<Room>),
-    /// A character is looking for words.
+    /// A character is writing a line.
     Typing(SeatNumber, Name),
-    /// A piece of a character's line; the whole line comes afterwards, and stands.
+    /// A piece of a character's line; the complete line follows and is authoritative.
     Piece {
         /// Who speaks.
         speaker: (SeatNumber, Name),
@@ -139,40 +139,40 @@ pub enum RoomUpdate {
         /// The piece.
         text: String,
     },
-    /// How it stands with what is being written, and whether nothing more comes of it.
+    /// The status of the answer being written, and whether it is over.
     Status(AnswerState, bool),
-    /// The room is gone, or the person's seat is; nothing more is told.
+    /// The room or the person's seat is gone; no more updates follow.
     Gone,
 }
 
-/// Somebody has connected.
+/// The result of connecting to a room.
 pub struct RoomConnection {
-    /// Their place.
+    /// Identifies their connection.
     pub slot: RoomSlot,
     /// The room.
     pub room: Arc<Room>,
     /// Lines that they heard and don't have, oldest first.
     pub missed: Vec<NamedRoomLine>,
-    /// What is new from then on. Ends with [`RoomUpdate::Gone`], or without it when they read too slowly.
+    /// Updates from now on. Ends with [`RoomUpdate::Gone`], or without it if they read too slowly.
     pub updates: mpsc::Receiver<RoomUpdate>,
 }
 
-/// Why a wish is not granted.
+/// Why a room request failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RoomError {
     /// There is no such room, or they have no seat in it.
     #[error("you have no seat in such a room: ask its owner for an invitation")]
     UnknownRoom,
-    /// The code gives no seat, or none to them.
+    /// The invitation code is not valid, or not for them.
     #[error("this invitation is not valid any more: ask the room's owner for a new one")]
     UnknownInvitation,
-    /// Nobody in the room goes by this.
+    /// The text does not identify one member of the room.
     #[error("'{0}' is not one member of this room: name them by their seat")]
     UnknownMember(String),
     /// The world has no rooms.
     #[error("the world '{0}' has no rooms: its file can allow them with [mechanics.rooms]")]
     NoRooms(Slug),
-    /// That is for the owner.
+    /// Only the owner may do this.
     #[error("only who made the room may do that")]
     NotOwner,
     /// The line is somebody else's.
@@ -180,13 +180,13 @@ pub enum RoomError {
         "only who said a line may change it; a character's, who was answered or who made the room"
     )]
     NotTheirLine,
-    /// No seat is free; as a sentence.
+    /// No seat is free; the sentence says why.
     #[error("{0}")]
     Full(String),
-    /// They have as many rooms as they may.
+    /// They have reached their limit of rooms.
     #[error("you have a seat in {ROOMS_PER_PERSON_MAX} rooms: leave or delete one")]
     TooManyRooms,
-    /// What can go wrong in any chat.
+    /// An error that any chat can have.
     #[error(transparent)]
     Chat(#[from] ChatError),
 }
@@ -197,18 +197,18 @@ impl From<PortError> for RoomError {
     }
 }
 
-/// Rooms. Every change is on disk when its call returns, and everybody who may know of it is told, in whichever
-/// process they are connected.
+/// Rooms. Every change is on disk when its call returns, and everybody who may know of it is notified, whichever
+/// process they are connected to.
 #[async_trait]
 pub trait RoomApi: Send + Sync {
-    /// Makes a room. Gives it with the code of its invitation.
+    /// Creates a room and returns it with its invitation code.
     ///
     /// # Errors
     /// [`RoomError`].
     async fn create(&self, owner: &Visitor, new: NewRoom)
     -> Result<(Arc<Room>, String), RoomError>;
 
-    /// Makes another invitation in place of the room's; those who were removed may take it, too.
+    /// Replaces the room's invitation with a new one, which removed members may accept too.
     ///
     /// # Errors
     /// [`RoomError`].
@@ -218,7 +218,7 @@ pub trait RoomApi: Send + Sync {
         room: ConversationId,
     ) -> Result<(Arc<Room>, String), RoomError>;
 
-    /// Takes the seat that an invitation gives, by its code or link. Whoever has one keeps it.
+    /// Accepts an invitation by its code or link. A person who already has a seat keeps it.
     ///
     /// # Errors
     /// [`RoomError`].
@@ -235,8 +235,8 @@ pub trait RoomApi: Send + Sync {
         command: RoomCommand,
     ) -> Result<Arc<Room>, RoomError>;
 
-    /// Does something with a line: with their own, and with a character's that was said because of them or in a room
-    /// that they made. Anybody may branch off at a line that they heard.
+    /// Runs a command on a line: the person's own, or a character's that was said because of them or in a room that
+    /// they created. Anybody may branch off at a line that they heard.
     ///
     /// # Errors
     /// [`RoomError`].
@@ -248,13 +248,13 @@ pub trait RoomApi: Send + Sync {
         command: RoomLineCommand,
     ) -> Result<RoomLineResult, RoomError>;
 
-    /// Deletes a room; who is in it is shown out.
+    /// Deletes a room and disconnects everybody in it.
     ///
     /// # Errors
     /// [`RoomError`].
     async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), RoomError>;
 
-    /// Comes to the table.
+    /// Connects a person to the room's table.
     ///
     /// # Errors
     /// [`RoomError`].
@@ -265,16 +265,16 @@ pub trait RoomApi: Send + Sync {
         after: Option<LastLine>,
     ) -> Result<RoomConnection, RoomError>;
 
-    /// Says a line. Gives it where it had been said before: nobody is told of it a second time.
+    /// Says a line. If it had been said before, returns that line and notifies nobody a second time.
     ///
     /// # Errors
-    /// [`RoomError`]; after a retryable one of a port the line may have been said: say it again with its id.
+    /// [`RoomError`]; after a retryable port error the line may have been said, so retry with the same id.
     async fn say(
         &self,
         slot: RoomSlot,
         line: SentRoomLine,
     ) -> Result<Option<NamedRoomLine>, RoomError>;
 
-    /// Ends a connection. With their last one a person leaves the table.
+    /// Ends a connection. A person leaves the table when their last connection ends.
     async fn disconnect(&self, slot: RoomSlot);
 }

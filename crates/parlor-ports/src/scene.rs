@@ -11,18 +11,18 @@ pub struct SceneRequest {
     pub conversation: ConversationId,
     /// The message that the event is about; `None` for an opening.
     pub message: Option<MessageId>,
-    /// Who looks (display name): only what they said, heard or overheard is remembered.
+    /// The viewer (display name): only what they said, heard or overheard is remembered.
     pub viewer: Name,
     /// At most this many remembered messages.
     pub window: u32,
-    /// At most this many older lines that fit what is being said. 0 costs nothing.
+    /// At most this many older lines relevant to what is being said. 0 costs nothing.
     pub recall: u32,
 }
 
 /// What the store knows for one event.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SceneRecord {
-    /// The conversation as it stands.
+    /// The conversation's current state.
     pub conversation: Arc<Conversation>,
     /// The message that the event is about, as stored; `None` when the request named none or the
     /// store has no such message in this conversation.
@@ -31,13 +31,12 @@ pub struct SceneRecord {
     /// messages of the conversation whose audience holds the viewer. Lines after the message are
     /// left out. For an opening: whatever there is.
     pub memory: Vec<Arc<Message>>,
-    /// Older lines that fit what is being said (the message, for an opening the topic), best first:
-    /// of this and other conversations, only such as the viewer said, heard or overheard, said by or
-    /// to somebody of the conversation, and none that is in `memory`. Found by the index of
-    /// [`crate::recall::Recall`], put in order by [`parlor_model::recall`].
+    /// Older lines relevant to what is being said (the message or, for an opening, the topic), best first. They come
+    /// from this and other conversations, were witnessed by the viewer, were said by or to a participant, and are
+    /// not in `memory`. Found by the index of [`crate::recall::Recall`] and ranked by [`parlor_model::recall`].
     pub recalled: Vec<Message>,
     /// The world is paused.
     pub paused: bool,
-    /// The pace that somebody set; `None`: the world's own.
+    /// The pace, if overridden; `None`: the world's own.
     pub pace: Option<Pace>,
 }

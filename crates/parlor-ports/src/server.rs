@@ -1,6 +1,6 @@
 //! What adapters find out about the servers that they talk to, for `parlor doctor`.
 
-/// A server: its version, and what about it will make trouble.
+/// A server's version, and anything about it that will cause trouble.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ServerReport {
     /// Name and version, such as `PostgreSQL 18.1`; empty where there is no server, or it does not say.
@@ -9,18 +9,18 @@ pub struct ServerReport {
     pub warnings: Vec<ServerWarning>,
 }
 
-/// Something about a server that should be otherwise.
+/// Something about a server that should be changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerWarning {
-    /// What is so.
+    /// What is wrong.
     pub what: String,
     /// What to do about it.
     pub remedy: String,
 }
 
 impl ServerReport {
-    /// A server of this name and version. One that is older than `oldest`, the first that Parlor is tested with, gets
-    /// a warning.
+    /// A report for this server name and version, with a warning if it is older than `oldest`, the oldest version
+    /// that Parlor is tested with.
     #[must_use]
     pub fn of(name: &str, version: &str, oldest: &str) -> Self {
         let mut report = Self {

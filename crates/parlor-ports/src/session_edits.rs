@@ -4,16 +4,16 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use parlor_model::{AnswerTask, ConversationId, SessionEvent, SessionLine};
 
-/// How it stands with a session, for whoever writes an answer there.
+/// The state of a session, for a worker that is writing an answer in it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct SessionState {
     /// Lines said.
     pub lines: u32,
-    /// How often one was changed.
+    /// How many times a line was edited.
     pub changes: u32,
-    /// How often the person has stopped what was being written.
+    /// How many times the person has stopped an answer.
     pub stops: u32,
-    /// How many lines there were the last time.
+    /// The number of lines at the latest stop.
     pub stopped_after: u32,
 }
 
@@ -33,37 +33,37 @@ impl SessionState {
     }
 }
 
-/// A line in place of its revision before.
+/// A line that replaces its previous revision.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LineReplacement {
     /// The session.
     pub session: ConversationId,
-    /// The line as it is to be.
+    /// The new state of the line.
     pub line: SessionLine,
-    /// The words that are taken back, if any are. They leave the files, a title that was made of them
-    /// ([`parlor_model::session::title_of`]) and the summary of what the character remembers.
+    /// The text that is taken back, if any. It is erased from the files, from a title derived from it
+    /// ([`parlor_model::session::title_of`]) and from the character's summary of the person.
     pub taken_back: Option<String>,
 }
 
-/// Changes of sessions. On disk when they return.
+/// Edits to sessions. A change is on disk when its call returns.
 #[async_trait]
 pub trait SessionEdits: Send + Sync {
-    /// How it stands with a session; `None` where it is gone.
+    /// The state of a session; `None` if it is gone.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn session_state(&self, id: ConversationId) -> PortResult<Option<SessionState>>;
 
-    /// Notes that the person stops what is being written.
+    /// Records that the person stopped the answer being written.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the stop may still have been recorded.
     async fn stop_session(&self, id: ConversationId) -> PortResult<()>;
 
-    /// Replaces a line, in one transaction. False, and nothing happens, where the line is not at the revision before
-    /// this one: of several who change the same one, one does.
+    /// Replaces a line in one transaction. Returns false and does nothing if the stored line is not at the previous
+    /// revision, so only one of several concurrent edits wins.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the line may still have been replaced.
     async fn replace_line(&self, replacement: &LineReplacement) -> PortResult<bool>;
 }

@@ -1,9 +1,9 @@
-//! Sessions: what people say to characters, and what these answer. Part of the store, kept apart from
-//! the conversations of worlds: no list, search, live view or memory of a world ever shows them, only
-//! who asks for a person's own.
+//! Sessions: what people say to characters, and the characters' answers. Part of the store, but separate from the
+//! conversations of worlds: no list, search, live view or memory of a world ever shows them, only a query for a
+//! person's own sessions.
 //!
-//! A session is *active* while its lease runs; who holds its connections renews it. One whose process
-//! is gone is closed by [`Sessions::close_ended_sessions`]. A closed one can be taken up again.
+//! A session is *active* while its lease runs, which the holder of its connections renews. A session whose process
+//! is gone is closed by [`Sessions::close_ended_sessions`]. A closed session can be resumed.
 
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};
@@ -16,7 +16,7 @@ use parlor_model::{
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Lines that one call of [`Sessions::lines_since`] gives for each session, at most.
+/// Maximum number of lines per session that one call of [`Sessions::lines_since`] returns.
 pub const LINES_SINCE_MAX: u32 = 64;
 
 /// A line to be added to a session.
@@ -24,29 +24,29 @@ pub const LINES_SINCE_MAX: u32 = 64;
 pub struct NewLine {
     /// The session.
     pub session: ConversationId,
-    /// Its id: the same again adds nothing.
+    /// Its id; repeating an id adds nothing.
     pub id: MessageId,
     /// Who says it.
     pub role: SpeakerRole,
     /// The words.
     pub text: String,
-    /// Another dialect than the character's own has spoken.
+    /// True if a dialect other than the character's own spoke the line.
     pub fallback: bool,
     /// When it was said.
     pub at: DateTime<Utc>,
     /// The title that the session gets with it, if it has none.
     pub title: Option<String>,
-    /// Written to the outbox in the same transaction, in hand of the caller, if the line is new. Its
-    /// event gets the order that the line gets.
+    /// If the line is new, this row is written to the outbox in the same transaction, for the caller to send. Its
+    /// event gets the line's order.
     pub tell: Option<OutboxRow>,
 }
 
-/// What became of a line.
+/// The result of appending a line.
 #[derive(Debug, Clone, PartialEq)]
 pub enum AppendResult {
-    /// It is the session's latest line now; this row is to be sent.
+    /// It is now the session's latest line; the caller must send this row.
     Added(SessionLine, Option<OutboxRow>),
-    /// It was there already, as this. Nothing happened.
+    /// It already existed, as this line. Nothing changed.
     Known(SessionLine),
     /// There is no such session. Nothing happened.
     Gone,
@@ -66,31 +66,30 @@ impl AppendResult {
 /// Whose sessions are listed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SessionFilter {
-    /// The person's.
+    /// The account that owns them.
     pub owner: Uuid,
     /// With this character of this world.
     pub with: Option<(Slug, Slug)>,
 }
 
-/// Where sessions are kept. On disk when a change returns.
+/// Stores sessions. A change is on disk when its call returns.
 #[async_trait]
 pub trait Sessions: Send + Sync {
-    /// Begins a session, active until `lease_until` unless that is renewed. The same id again changes
-    /// nothing. False where its owner has no account (any more).
+    /// Begins a session, active until `lease_until` unless renewed. Repeating an id changes nothing. Returns false
+    /// if its owner has no account (any more).
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have begun.
+    /// Retryable if the store is unavailable; the session may still have begun.
     async fn begin_session(
         &self,
         session: &Session,
         lease_until: DateTime<Utc>,
     ) -> PortResult<bool>;
 
-    /// Takes a session up again: it is active until `lease_until`. `None` where its owner has none of
-    /// this id.
+    /// Resumes a session, which is then active until `lease_until`. `None` if the owner has no session with this id.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been taken up.
+    /// Retryable if the store is unavailable; the session may still have been resumed.
     async fn resume_session(
         &self,
         id: ConversationId,
@@ -99,46 +98,46 @@ pub trait Sessions: Send + Sync {
         lease_until: DateTime<Utc>,
     ) -> PortResult<Option<Session>>;
 
-    /// Renews leases; closed sessions are active again. Gives how many lines each has, in any order;
-    /// sessions that are gone are left out.
+    /// Renews leases and reactivates closed sessions. Returns each session's line count, in any order; sessions that
+    /// are gone are left out.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn renew_sessions(
         &self,
         ids: &[ConversationId],
         lease_until: DateTime<Utc>,
     ) -> PortResult<Vec<(ConversationId, u32)>>;
 
-    /// Closes a session. False when it was closed before, or there is none.
+    /// Closes a session. Returns false if it was already closed or does not exist.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been closed.
+    /// Retryable if the store is unavailable; the session may still have been closed.
     async fn close_session(&self, id: ConversationId, now: DateTime<Utc>) -> PortResult<bool>;
 
-    /// Closes up to `limit` active sessions whose lease ended before `now`. Gives how many.
+    /// Closes up to `limit` active sessions whose lease ended before `now`. Returns how many.
     ///
     /// # Errors
-    /// Retryable when the store is away; then some may have been closed.
+    /// Retryable if the store is unavailable; some may still have been closed.
     async fn close_ended_sessions(&self, now: DateTime<Utc>, limit: u32) -> PortResult<u32>;
 
-    /// Adds lines, in one transaction: each gets the next order of its session, in the order given.
-    /// Tells what became of each.
+    /// Appends lines in one transaction: each gets the next order of its session, in the sequence given. Returns the
+    /// result for each.
     ///
     /// # Errors
-    /// Retryable when the store is away; then all or none were added.
+    /// Retryable if the store is unavailable; either all or none were added.
     async fn append_lines(&self, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>>;
 
-    /// One session, whosever it is.
+    /// One session, whoever owns it.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn session(&self, id: ConversationId) -> PortResult<Option<Session>>;
 
-    /// Somebody's sessions, the latest begun first.
+    /// Somebody's sessions, most recently begun first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn sessions(
         &self,
         filter: &SessionFilter,
@@ -149,7 +148,7 @@ pub trait Sessions: Send + Sync {
     /// Lines of a session after the line with the order `after` (0: from the first), oldest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn session_lines(
         &self,
         id: ConversationId,
@@ -160,27 +159,26 @@ pub trait Sessions: Send + Sync {
     /// A line of a session by its id.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn session_line(
         &self,
         id: ConversationId,
         line: MessageId,
     ) -> PortResult<Option<SessionLine>>;
 
-    /// Lines of several sessions after an order in each: up to [`LINES_SINCE_MAX`] of each, oldest
-    /// first. One query.
+    /// Lines of several sessions after an order in each: up to [`LINES_SINCE_MAX`] of each, oldest first. One query.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn lines_since(
         &self,
         seen: &[(ConversationId, u32)],
     ) -> PortResult<Vec<(ConversationId, SessionLine)>>;
 
-    /// Gives a session another title. False where its owner has none of this id.
+    /// Renames a session. Returns false if the owner has no session with this id.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the session may still have been renamed.
     async fn rename_session(
         &self,
         id: ConversationId,
@@ -188,21 +186,21 @@ pub trait Sessions: Send + Sync {
         title: &str,
     ) -> PortResult<bool>;
 
-    /// Deletes a session with everything said in it. False where its owner has none of this id.
+    /// Deletes a session with all its lines. Returns false if the owner has no session with this id.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the session may still have been deleted.
     async fn delete_session(&self, id: ConversationId, owner: Uuid) -> PortResult<bool>;
 
-    /// Deletes all sessions of a person with everything said in them. Gives their ids.
+    /// Deletes all of a person's sessions with their lines. Returns their ids.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the sessions may still have been deleted.
     async fn delete_sessions_of(&self, owner: Uuid) -> PortResult<Vec<ConversationId>>;
 }
 
 impl NewLine {
-    /// The line as it is with this order.
+    /// The session line that this becomes at `order`.
     #[must_use]
     pub fn line(&self, order: u32) -> SessionLine {
         SessionLine {
@@ -216,7 +214,7 @@ impl NewLine {
         }
     }
 
-    /// The row that tells of the line, with this order.
+    /// The outbox row that announces the line, with this order.
     #[must_use]
     pub fn told(&self, order: u32) -> Option<OutboxRow> {
         let mut row = self.tell.clone()?;

@@ -1,13 +1,13 @@
-//! The store port: what outlives a process. Conversations, messages, the outbox, the log of
-//! changes that live views follow.
+//! The store port: everything that outlives a process. Conversations, messages, the outbox, and the log of changes
+//! that live views follow.
 //!
-//! Split by who uses it: [`StepStore`] is the hot path of the workers, [`OutboxStore`] the relay's,
-//! [`Library`] what readers ask, [`Recall`] what was said long ago, [`Changes`] the live view's,
-//! [`Upkeep`] and [`Inspection`] the operator's, [`Pacing`] the pace that people set, [`Presence`]
-//! which roles there are, [`UsageStore`] the books of language models, [`ApiKeys`] who may enter,
-//! [`Catalogue`] who came to a world while it ran, [`AccountStore`] who people are, [`Sessions`] what they
-//! say to characters, [`Companions`] what they own, [`Generation`] the runs in which that talks, and
-//! [`Journeys`] where everybody is, [`Belongings`] what else is kept of people. A store implements them all; [`Store`] is the sum.
+//! The traits are split by their users. [`StepStore`] is the workers' hot path, [`OutboxStore`] serves the relay,
+//! [`Library`] readers, [`Changes`] the live view, and [`Upkeep`] and [`Inspection`] operators. [`Recall`] finds old
+//! lines, [`Pacing`] holds the pace that people set, [`Presence`] the running roles, [`UsageStore`] language model
+//! usage, [`ApiKeys`] who may enter, [`Catalogue`] the characters added to a running world, [`AccountStore`]
+//! people's accounts, [`Sessions`] their chats with characters, [`Companions`] the companions they own,
+//! [`Generation`] the runs in which those talk, [`Journeys`] where everybody is, and [`Belongings`] people's other
+//! data. A store implements them all; [`Store`] combines them.
 
 pub use crate::bus::StoreIdentity;
 pub use crate::scene::{SceneRecord, SceneRequest};
@@ -48,7 +48,7 @@ use parlor_model::{
 };
 use std::time::Duration;
 
-/// What became of one step's effects.
+/// The result of committing one step's effects.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CommitOutcome {
     /// Written.
@@ -61,11 +61,11 @@ pub enum CommitOutcome {
 /// The hot path.
 #[async_trait]
 pub trait StepStore: Send + Sync {
-    /// Loads scenes, one per request, in order; `None` for an unknown conversation. One query (or
-    /// a fixed number of them) for the whole batch. Sees every commit that returned before.
+    /// Loads scenes, one per request, in order; `None` for an unknown conversation. One query (or a fixed number of
+    /// them) for the whole batch. Sees every commit that returned before.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn scenes(&self, requests: &[SceneRequest]) -> PortResult<Vec<Option<SceneRecord>>>;
 
     /// Writes the effects of many steps in **one transaction**, in order, each under its guard
@@ -80,17 +80,17 @@ pub trait StepStore: Send + Sync {
     async fn commit(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>>;
 }
 
-/// Which rows in hand nobody is going to send.
+/// Selects claimed rows that nobody is going to send.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AbandonedFilter {
-    /// Taken in hand before this time: whoever had them then is gone.
+    /// Claimed before this time, so the process that claimed them is gone.
     pub taken_before: DateTime<Utc>,
     /// And due before this time.
     pub due_before: DateTime<Utc>,
 }
 
 impl AbandonedFilter {
-    /// Rows that should have been sent, by whoever took them, more than `age` before `now`.
+    /// Selects claimed rows that should have been sent more than `age` before `now`.
     #[must_use]
     pub fn older_than(age: Duration, now: DateTime<Utc>) -> Self {
         let before = TimeDelta::from_std(age)
@@ -104,16 +104,15 @@ impl AbandonedFilter {
     }
 }
 
-/// The outbox: what is to be sent. A row is *in hand* (some process is sending it) or *parked*.
+/// The outbox: what is to be sent. A row is either *claimed* (some process is sending it) or *parked*.
 #[async_trait]
 pub trait OutboxStore: Send + Sync {
-    /// Takes rows in hand that nobody else takes at the same moment, oldest due first: parked rows
-    /// that are due at `now` and whose world is not paused, and, where `abandoned` is given, rows
-    /// in hand that were taken in hand before the one time and due before the other (whoever had
-    /// them is gone). Only rows of `worlds`.
+    /// Claims rows of `worlds`, oldest due first; concurrent callers never get the same row. Takes parked rows that
+    /// are due at `now` and whose world is not paused and, if `abandoned` is given, claimed rows that match both of
+    /// its times (their process is gone).
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn take_outbox(
         &self,
         worlds: &[Slug],
@@ -122,39 +121,39 @@ pub trait OutboxStore: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<OutboxRow>>;
 
-    /// Removes rows in hand. Unknown ids are no error. A parked row stays: the delivery was put back
-    /// before its sender came to clear it. What this process cleared it never takes again; after it is
-    /// gone, rows that were committed together with some it had not cleared may be taken once more.
+    /// Removes claimed rows. Unknown ids are not an error. A parked row stays, because its delivery was put back
+    /// before the sender cleared it. This process never takes a row again that it has cleared; once it is gone, rows
+    /// that were committed together with uncleared ones may be taken once more.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn clear_outbox(&self, ids: &[EventId]) -> PortResult<()>;
 
-    /// How many rows there are, in hand and parked, for these worlds.
+    /// The number of rows, claimed and parked, for these worlds.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn outbox_depth(&self, worlds: &[Slug]) -> PortResult<u64>;
 
-    /// Keeps a dead letter, for buses that keep nothing themselves; clears its outbox row. The same
-    /// id again replaces it.
+    /// Stores a dead letter for a bus that stores nothing itself, and clears its outbox row. Repeating an id
+    /// replaces the letter.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()>;
 
     /// Up to `limit` dead letters of a world, oldest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn dead_letters(&self, world: &Slug, limit: u32) -> PortResult<Vec<DeadLetter>>;
 
-    /// Takes out the dead letters with these ids (all of the world's when empty). With `replay`
-    /// those that have an outbox row are parked there again, due at `now`, in the same transaction;
-    /// those that have none (foreign ones) stay and are not counted. Gives how many were taken out.
+    /// Removes the dead letters with these ids (all of the world's if empty). With `replay`, those that have an
+    /// outbox row are parked there again, due at `now`, in the same transaction; those without one (foreign
+    /// messages) stay and are not counted. Returns how many were removed.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn take_dead_letters(
         &self,
         world: &Slug,
@@ -164,7 +163,7 @@ pub trait OutboxStore: Send + Sync {
     ) -> PortResult<u64>;
 }
 
-/// Conversations that are looked at for one page of those with a participant.
+/// How many conversations are scanned for one page when filtering by participant.
 pub const CONVERSATIONS_SEARCHED: u32 = 10_000;
 
 /// Which conversations.
@@ -180,11 +179,11 @@ pub struct ConversationFilter {
     pub parent: Option<ConversationId>,
     /// Of one of these worlds.
     pub among: Option<Vec<Slug>>,
-    /// In which somebody of this display name takes part.
+    /// With a participant of this display name.
     pub participant: Option<String>,
 }
 
-/// Where to go on in the messages of a conversation.
+/// Where to continue reading the messages of a conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MessageCursor {
     /// From its beginning.
@@ -197,20 +196,20 @@ pub enum MessageCursor {
     Message(MessageId),
 }
 
-/// What readers ask. None of it waits for a writer.
+/// Queries for readers. None waits for a writer.
 #[async_trait]
 pub trait Library: Send + Sync {
     /// One conversation.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>>;
 
-    /// Conversations, newest first. With a participant at most [`CONVERSATIONS_SEARCHED`] are looked
-    /// at: then a page may hold fewer than `limit`, or none, and yet tell where to go on.
+    /// Conversations, newest first. With a participant filter, at most [`CONVERSATIONS_SEARCHED`] are scanned, so a
+    /// page may hold fewer than `limit`, or none, and still have a next cursor.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn conversations(
         &self,
         filter: &ConversationFilter,
@@ -221,7 +220,7 @@ pub trait Library: Send + Sync {
     /// Messages of one conversation in the order they were stored, asides among them.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn messages(
         &self,
         conversation: ConversationId,
@@ -232,7 +231,7 @@ pub trait Library: Send + Sync {
     /// Messages of a world, newest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn world_messages(
         &self,
         world: &Slug,
@@ -248,7 +247,7 @@ pub struct Change {
     pub cursor: Cursor,
     /// The world.
     pub world: Slug,
-    /// What.
+    /// What happened.
     pub what: Happening,
 }
 
@@ -257,15 +256,15 @@ pub struct Change {
 pub enum Happening {
     /// Something was said.
     Message(Message),
-    /// A conversation was opened; as it was then.
+    /// A conversation was opened; holds its state at that time.
     Opened(Conversation),
-    /// A conversation was closed; as it was then.
+    /// A conversation was closed; holds its state at that time.
     Closed(Conversation),
     /// The world was paused (true) or resumed.
     Paused(bool),
     /// The world's pace was set.
     Paced(Pace),
-    /// Some have set out, or arrived, as [`Move::state`] says; as it was then.
+    /// Characters set out or arrived, as [`Move::state`] says; holds the move's state at that time.
     Moved(Box<Move>),
 }
 
@@ -284,53 +283,52 @@ impl Happening {
 /// The log of changes.
 #[async_trait]
 pub trait Changes: Send + Sync {
-    /// Up to `limit` changes after `after`, in commit order, complete: a change that appears later
-    /// never has a smaller cursor than one that was given out, also with several writers.
+    /// Up to `limit` changes after `after`, in commit order and without gaps: a change that appears later never has
+    /// a smaller cursor than one already returned, even with several writers.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn changes(&self, after: Cursor, limit: u32) -> PortResult<Vec<Change>>;
 
     /// The cursor of the latest change, [`Cursor::START`] when there is none.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn latest_change(&self) -> PortResult<Cursor>;
 
-    /// A number that changes soon after something was committed by this process. Others' commits
-    /// are found by asking [`Changes::changes`] now and then.
+    /// A number that changes soon after this process commits something. Other processes' commits are found by
+    /// polling [`Changes::changes`].
     fn commits(&self) -> tokio::sync::watch::Receiver<u64>;
 }
 
 /// What an operator and the commands need.
 #[async_trait]
 pub trait Upkeep: Send + Sync {
-    /// The process is about to end: a store that lets writes wait for each other stops doing so.
+    /// Signals that the process is about to end, so a store that delays writes to batch them stops doing so.
     fn hurry(&self) {}
 
-    /// For people: `sqlite`, `postgres`.
+    /// A display name: `sqlite`, `postgres`.
     fn name(&self) -> &'static str;
 
-    /// True when several processes (or machines) can share it, so that roles may run apart.
+    /// True if several processes (or machines) can share it, so that roles can run separately.
     fn is_shared(&self) -> bool;
 
-    /// True when what is said is kept. Where it is not, conversations under way are in the memory of one
-    /// process, and so are the latest changes; nothing is found by its words, and places, sessions and
-    /// companions have nothing to stand on.
+    /// True if lines are persisted. If not, active conversations and the latest changes exist only in one process's
+    /// memory; word search finds nothing, and places, sessions and companions cannot work.
     fn keeps_lines(&self) -> bool {
         true
     }
 
-    /// Which store this is; of a migrated one.
+    /// The identity of this store, which must already be migrated.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn identity(&self) -> PortResult<StoreIdentity>;
 
     /// Names of the migrations that are not applied yet.
     ///
     /// # Errors
-    /// Retryable when the store is away; terminal when the schema is newer than this program.
+    /// Retryable if the store is unavailable; terminal if the schema is newer than this program.
     async fn pending_migrations(&self) -> PortResult<Vec<String>>;
 
     /// Applies them. Safe to call from several processes at once.
@@ -339,25 +337,25 @@ pub trait Upkeep: Send + Sync {
     /// As above.
     async fn migrate(&self) -> PortResult<()>;
 
-    /// Is it there? A cheap round trip.
+    /// Checks reachability with a cheap round trip.
     ///
     /// # Errors
-    /// Says why not.
+    /// Says why it is unreachable.
     async fn ping(&self) -> PortResult<()>;
 
-    /// What there is to say of the server behind it.
+    /// A report on the server behind it.
     ///
     /// # Errors
-    /// Retryable when it is away.
+    /// Retryable if the server is unavailable.
     async fn server_report(&self) -> PortResult<ServerReport> {
         Ok(ServerReport::default())
     }
 
-    /// Closes a conversation and logs the change; gives it as it is then. `None` when unknown; a
-    /// closed one stays as it is.
+    /// Closes a conversation, logs the change and returns the updated conversation. `None` if it is unknown; a
+    /// closed one is left unchanged.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn close_conversation(
         &self,
         id: ConversationId,
@@ -367,25 +365,24 @@ pub trait Upkeep: Send + Sync {
     /// Pauses or resumes a world and logs it if that is a change.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn set_paused(&self, world: &Slug, paused: bool, now: DateTime<Utc>) -> PortResult<()>;
 
-    /// Is the world paused? One never heard of is not.
+    /// Whether the world is paused; false for an unknown world.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn is_paused(&self, world: &Slug) -> PortResult<bool>;
 
-    /// Remembers that `key` was used for a request with this digest. Gives the digest it was first
-    /// used with: equal to `digest` for a new key or a repeated request. Keys older than a day are
-    /// forgotten.
+    /// Records that `key` was used for a request with this digest. Returns the digest it was first used with, which
+    /// equals `digest` for a new key or a repeated request. Keys older than a day are forgotten.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn remember_key(&self, key: &str, digest: &str, now: DateTime<Utc>)
     -> PortResult<String>;
 
-    /// Finishes what is being written and closes.
+    /// Finishes pending writes and closes the store.
     async fn close(&self);
 }
 

@@ -24,25 +24,25 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// What a span is to the processes around it, in the words of OpenTelemetry.
+/// A span's role between processes, in OpenTelemetry's terms.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SpanKind {
     /// Work within a process.
     Internal,
     /// Answers a request.
     Server,
-    /// Asks another program.
+    /// Calls another program.
     Client,
-    /// Makes or sends a message.
+    /// Creates or sends a message.
     Producer,
     /// Handles a message.
     Consumer,
 }
 
-/// What an attribute says.
+/// The value of an attribute.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Value {
-    /// Words.
+    /// Plain text.
     Text(String),
     /// A number.
     Number(i64),
@@ -74,33 +74,33 @@ impl From<bool> for Value {
     }
 }
 
-/// A piece of work that is over.
+/// A finished piece of work.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Span {
-    /// Which trace.
+    /// The trace it belongs to.
     pub trace: Uuid,
     /// Its own id, never 0.
     pub id: u64,
-    /// What it is a part of; 0: the beginning of the trace.
+    /// The parent span's id; 0 for the root of the trace.
     pub parent: u64,
-    /// To the processes around it.
+    /// Its role between processes.
     pub kind: SpanKind,
-    /// For people; the same for all work of its sort.
+    /// A human-readable name, the same for all work of this kind.
     pub name: String,
     /// When it began.
     pub began: DateTime<Utc>,
     /// How long it took.
     pub took: Duration,
-    /// What it was about. Never what was said.
+    /// Details of the work. Never message text.
     pub attributes: Vec<(&'static str, Value)>,
     /// Why it failed.
     pub error: Option<String>,
-    /// A trace that has to do with it: its id and a span there.
+    /// A related trace: its id and a span in it.
     pub link: Option<(Uuid, u64)>,
 }
 
 impl Span {
-    /// A span without attributes that went well.
+    /// A successful span without attributes.
     #[must_use]
     pub fn new(place: SpanContext, id: u64, kind: SpanKind, name: impl Into<String>) -> Self {
         Self {
@@ -117,21 +117,21 @@ impl Span {
         }
     }
 
-    /// When it was.
+    /// Sets the start time and duration.
     #[must_use]
     pub fn at(mut self, began: DateTime<Utc>, took: Duration) -> Self {
         (self.began, self.took) = (began, took);
         self
     }
 
-    /// It failed: `kind` is the same for all failures of its sort (`error.type`), `why` is for people.
+    /// Marks the span as failed. `kind` is the class of failure (`error.type`); `why` is for people to read.
     #[must_use]
     pub fn failed(mut self, kind: impl Into<Value>, why: impl Into<String>) -> Self {
         self.error = Some(why.into());
         self.with("error.type", kind)
     }
 
-    /// It failed with this error of a port.
+    /// Marks the span as failed with a port error.
     #[must_use]
     pub fn failed_with(self, error: &PortError) -> Self {
         let kind = if error.is_retryable() {
@@ -142,7 +142,7 @@ impl Span {
         self.failed(kind, error.to_string())
     }
 
-    /// What it was about.
+    /// Adds an attribute.
     #[must_use]
     pub fn with(mut self, name: &'static str, value: impl Into<Value>) -> Self {
         self.attributes.push((name, value.into()));
@@ -150,32 +150,32 @@ impl Span {
     }
 }
 
-/// Takes spans. Never waits: what it can't take at once is lost.
+/// Collects spans. Never blocks: a span that can't be accepted immediately is dropped.
 pub trait Tracer: Send + Sync {
     /// Whether spans of this trace are kept at all.
     fn wants(&self, trace: Uuid) -> bool;
 
-    /// Takes a span.
+    /// Records a finished span.
     fn record(&self, span: Span);
 
-    /// An id for a trace that no conversation began.
+    /// A new id for a trace that doesn't start with a conversation.
     fn fresh(&self) -> Uuid;
 
-    /// The time, for those who have no clock.
+    /// The current time, for callers that have no clock.
     fn now(&self) -> DateTime<Utc>;
 
-    /// Hands on what was taken, at the end of the process. Blocks for a moment.
+    /// Flushes the recorded spans at process exit. Blocks briefly.
     fn close(&self);
 }
 
 static TRACER: OnceLock<Arc<dyn Tracer>> = OnceLock::new();
 
-/// Gives this process its tracer, once, at its start; false when it has one already.
+/// Installs this process's tracer, once, at startup. Returns false if it already has one.
 pub fn install(tracer: Arc<dyn Tracer>) -> bool {
     TRACER.set(tracer).is_ok()
 }
 
-/// The tracer, where traces are wanted.
+/// The tracer, if tracing is enabled.
 #[must_use]
 pub fn tracer() -> Option<&'static dyn Tracer> {
     TRACER.get().map(|tracer| &**tracer)
@@ -187,7 +187,7 @@ pub fn handled_id(event: EventId) -> u64 {
     event.0.as_u64_pair().1.max(1)
 }
 
-/// The id of the `n`-th span within another, or of one that differs from it by `n`.
+/// The id of the `n`-th child of a span, or of another span told apart from it by `n`.
 #[must_use]
 pub fn within_id(span: u64, n: u64) -> u64 {
     // The finaliser of splitmix64 (Steele, Lea and Flood 2014).
@@ -197,16 +197,16 @@ pub fn within_id(span: u64, n: u64) -> u64 {
     (z ^ (z >> 31)).max(1)
 }
 
-/// Work under way, of which other work may become a part. Cheap to clone.
+/// A span in progress, which can be the parent of other spans. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct ActiveSpan(Arc<SpanState>);
 
 #[derive(Debug)]
 struct SpanState {
     span: u64,
-    /// Known from the beginning, or settled later.
+    /// Set at creation, or decided later.
     trace: OnceLock<Uuid>,
-    /// Where nobody settles it.
+    /// The trace id to use if none is ever set.
     fresh: Uuid,
 }
 
@@ -215,7 +215,7 @@ tokio::task_local! {
 }
 
 impl ActiveSpan {
-    /// Work in a trace.
+    /// A span in a known trace.
     #[must_use]
     pub fn at(place: SpanContext) -> Self {
         Self(Arc::new(SpanState {
@@ -225,8 +225,8 @@ impl ActiveSpan {
         }))
     }
 
-    /// Work whose trace is not settled yet: it becomes part of the conversation that it starts, or
-    /// else a trace of its own.
+    /// A span whose trace is not decided yet: it joins the conversation it starts, or else becomes a trace of its
+    /// own.
     #[must_use]
     pub fn open(fresh: Uuid) -> Self {
         Self(Arc::new(SpanState {
@@ -236,7 +236,7 @@ impl ActiveSpan {
         }))
     }
 
-    /// Where this is.
+    /// This span's trace id and span id.
     #[must_use]
     pub fn place(&self) -> SpanContext {
         SpanContext {
@@ -245,19 +245,19 @@ impl ActiveSpan {
         }
     }
 
-    /// Settles that it belongs to this trace; false when it belongs to another one.
+    /// Assigns the span to `trace`. Returns false if it already belongs to another trace.
     #[must_use]
     pub fn join(&self, trace: Uuid) -> bool {
         *self.0.trace.get_or_init(|| trace) == trace
     }
 
-    /// The work under way in this task.
+    /// The current task's active span.
     #[must_use]
     pub fn now() -> Option<Self> {
         HERE.try_with(Clone::clone).ok()
     }
 
-    /// Does `work` as a part of this.
+    /// Runs `work` inside this span.
     pub async fn during<F: Future>(self, work: F) -> F::Output {
         HERE.scope(self, work).await
     }

@@ -1,20 +1,20 @@
-//! How everything that one kind of store keeps gets into the other kind: table by table, as PostgreSQL has them, in
-//! the text format of its `COPY`.
+//! Copies a store's entire contents to the other kind of store: table by table, in PostgreSQL's schema and the text
+//! format of its `COPY`.
 
 use crate::error::PortResult;
 use tokio::sync::mpsc::Receiver;
 
-/// A table that is to be filled.
+/// A table to fill.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TableShape {
     /// Its name.
     pub name: String,
-    /// Name and type (`uuid`, `text[]`, ..) of each column, in the order in which rows have them.
+    /// Name and type (`uuid`, `text[]`, ..) of each column, in row order.
     pub columns: Vec<(String, String)>,
 }
 
 /// Has the rows of a whole store.
 pub trait TableSource: Send + Sync {
-    /// The rows of one table, in pieces. An error is the last piece.
+    /// Streams the rows of one table in chunks. An error ends the stream.
     fn rows(&self, table: &TableShape) -> Receiver<PortResult<Vec<u8>>>;
 }

@@ -1,9 +1,8 @@
-//! The port of journeys: which character of a world is where, and how they came there.
+//! The travel port: where each character of a world is, and how they got there.
 //!
-//! A world has at most one run at a time, the latest. In it every character has one row that says
-//! where they are; a commit under [`parlor_model::Guard::Travel`] ([`crate::store::StepStore::commit`])
-//! changes it, so nobody is ever in two places or in none. Who is on the way counts as being at the
-//! place where they go.
+//! A world has at most one run at a time, the latest. In it, every character has one row with their location. A
+//! commit under [`parlor_model::Guard::Travel`] ([`crate::store::StepStore::commit`]) updates that row, so a
+//! character is always in exactly one place. A character in transit counts as being at the destination.
 
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};
@@ -13,20 +12,20 @@ use parlor_model::travel::PlaceRecord;
 use parlor_model::{EventId, Move, MoveState, MovedBy, NewTravelRun, OutboxRow, RunId, Slug};
 use std::collections::BTreeMap;
 
-/// What an arrival needs to know of its place.
+/// A request for the state of a place, as needed to handle an arrival.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PlaceRequest {
     /// The world.
     pub world: Slug,
     /// The place.
     pub place: Slug,
-    /// The move that arrives.
+    /// The arriving move.
     pub arrival: Option<EventId>,
-    /// Places whose crowds are wanted, in this order.
+    /// The places whose crowds to return, in this order.
     pub crowds: Vec<Slug>,
 }
 
-/// Whose latest moves are wanted.
+/// A request for the latest moves of a place and of some characters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PastRequest {
     /// The world.
@@ -35,17 +34,17 @@ pub struct PastRequest {
     pub place: Slug,
     /// Characters who travelled.
     pub people: Vec<Slug>,
-    /// How many of the place, and of each character.
+    /// Maximum number of moves for the place, and for each character.
     pub limit: u32,
 }
 
-/// Which of a world's runs.
+/// Selects among a world's runs.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum RunFilter {
-    /// The one that is the world's now.
+    /// The world's current run.
     #[default]
     Latest,
-    /// All that there were.
+    /// Every run, past and current.
     All,
 }
 
@@ -58,18 +57,18 @@ pub struct TravelRun {
     pub number: u64,
     /// When it began.
     pub at: DateTime<Utc>,
-    /// Moves so far by who decided them, starts left out.
+    /// Number of moves so far, grouped by who decided them. Excludes starts.
     pub moves: Vec<(MovedBy, u64)>,
 }
 
-/// Where somebody is.
+/// A character's location.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Whereabouts {
     /// Slug of the character.
     pub character: Slug,
-    /// Slug of the place where they are, or where they go.
+    /// Slug of the place where they are, or where they are heading.
     pub place: Slug,
-    /// Whether they are there.
+    /// Whether they have arrived.
     pub state: MoveState,
     /// Since when.
     pub since: DateTime<Utc>,
@@ -79,21 +78,21 @@ pub struct Whereabouts {
     pub moves: u64,
 }
 
-/// How many are at a place or on their way to it.
+/// The number of characters at a place or on their way to it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Occupancy {
     /// Slug of the place.
     pub place: Slug,
-    /// At it.
+    /// Characters at the place.
     pub here: u64,
-    /// On their way to it.
+    /// Characters on their way to the place.
     pub coming: u64,
-    /// Some of both, by slug.
+    /// Some characters from both groups, ordered by slug.
     pub people: Vec<Whereabouts>,
 }
 
-/// Gathers crowds, in the order of their places, from everybody of a world. Of each place the first `named`
-/// people (at least one) are kept. For stores.
+/// Groups a world's characters into crowds, ordered by place. Keeps the first `named` people (at least one) of each
+/// place. A helper for stores.
 #[must_use]
 pub fn gather(people: impl IntoIterator<Item = Whereabouts>, named: u32) -> Vec<Occupancy> {
     let named = usize::try_from(named.max(1)).unwrap_or(usize::MAX);
@@ -118,48 +117,48 @@ pub fn gather(people: impl IntoIterator<Item = Whereabouts>, named: u32) -> Vec<
     crowds.into_values().collect()
 }
 
-/// Journeys.
+/// Storage for travel runs and moves.
 #[async_trait]
 pub trait Journeys: Send + Sync {
-    /// Places as they are now, one per request, in order. Sees every commit that returned before.
-    /// Crowds are those of the world's run.
+    /// Returns the current state of each requested place, in order. Sees every commit that has already returned.
+    /// Crowds are those of the world's current run.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>>;
 
-    /// Begins a run in one transaction: it is the world's from now on, everybody of its cast is at
-    /// their place, the starts are on their way, their envelopes are in the outbox, in hand. What
-    /// still is on its way of a run before can no longer arrive. False, and nothing happens, when the
-    /// world has had a run of this id.
+    /// Begins a run in one transaction: it becomes the world's current run, its cast is put in place, the starting
+    /// moves are in transit, and their envelopes are in the outbox for the caller to send. Moves still in transit
+    /// from an earlier run can no longer arrive. Returns false and does nothing if the world has already had a run
+    /// with this id.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn begin_journeys(&self, run: NewTravelRun) -> PortResult<bool>;
 
-    /// The world's run; `None` before the first.
+    /// The world's current run; `None` before the first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>>;
 
-    /// Who is where in the world's run, by slug of the place, as it is at one moment: nobody is in two
-    /// places. Of each place up to `named` people (at least one); places where nobody is are left out.
+    /// A consistent snapshot of who is where in the current run, ordered by place slug: nobody is in two places.
+    /// Lists up to `named` people (at least one) per place and omits empty places.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>>;
 
-    /// Where somebody is in the world's run.
+    /// A character's location in the world's current run.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>>;
 
-    /// The moves of a character in these runs of a world, oldest first, after a cursor.
+    /// A character's moves in the selected runs of a world, oldest first, after a cursor.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn journey(
         &self,
         world: &Slug,
@@ -169,18 +168,18 @@ pub trait Journeys: Send + Sync {
         limit: u32,
     ) -> PortResult<Page<Move>>;
 
-    /// The latest moves, in the world's run, that left a place or in which one of these characters travelled,
-    /// each once, oldest first. Of the place only as far back as a store can look without an index.
+    /// The latest moves of the current run that left the place or involved one of these characters, oldest first,
+    /// without duplicates. For the place, the search goes back only as far as the store can scan without an index.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn lately(&self, request: &PastRequest) -> PortResult<Vec<Move>>;
 
-    /// Moves that are on their way to these places in the world's run, whose groups are to go on from there
-    /// and have not gone on from elsewhere ([`Journeys::relieve`]); oldest first, at most `limit`.
+    /// Moves of the current run that are in transit to these places, whose groups are due to continue from there and
+    /// have not already continued from elsewhere ([`Journeys::relieve`]). Oldest first, at most `limit`.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn waiting_groups(
         &self,
         world: &Slug,
@@ -188,12 +187,12 @@ pub trait Journeys: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<Move>>;
 
-    /// A group goes on from elsewhere while its move `waits` is on its way: `start`, with the id
-    /// [`Move::onward_id`], is on its way as well, its envelope (`sends`) in the outbox, in hand. False, and
-    /// nothing happens, where the move has arrived, its group has gone on already, or its run is over.
+    /// Lets a group continue from elsewhere while its move `waits` is still in transit. `start`, with the id
+    /// [`Move::onward_id`], is put in transit too, with its envelope (`sends`) in the outbox for the caller to send.
+    /// Returns false and does nothing if the move has arrived, its group has already continued, or its run is over.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn relieve(&self, waits: EventId, start: Move, sends: OutboxRow) -> PortResult<bool>;
 }
 

@@ -1,10 +1,9 @@
-//! The usage port: what language models were asked for, by world, day and model, and how much of a
-//! world's daily budget is left. A day is a day of UTC.
+//! The usage port: language model usage by world, day and model, and how much of a world's daily budget is left.
+//! Days are in UTC.
 //!
-//! A budget holds over all processes that share the store: a process sets an amount aside
-//! ([`UsageStore::reserve`]) *before* it calls, and gives back what it did not need. What a process
-//! that died had set aside stays spent for the day: nobody knows whether its calls were made, and a
-//! limit is a limit.
+//! A budget applies across all processes that share the store: a process reserves an amount
+//! ([`UsageStore::reserve`]) *before* it calls a model, and returns what it didn't use. If a process dies, its
+//! reservation stays spent for the day: its calls may have been made, and the limit must hold.
 
 use crate::error::PortResult;
 use crate::metric;
@@ -15,20 +14,20 @@ use parlor_model::Slug;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// Upper bounds of the latency buckets, in milliseconds; a last bucket takes what is slower.
+/// Upper bounds of the latency buckets, in milliseconds. One extra bucket holds anything slower.
 pub const LATENCY_MS: [u64; 19] = [
     25, 50, 100, 150, 200, 300, 400, 500, 750, 1_000, 1_500, 2_000, 3_000, 5_000, 7_500, 10_000,
     15_000, 30_000, 60_000,
 ];
-/// Latency buckets.
+/// Number of latency buckets.
 pub const LATENCY_BUCKETS: usize = LATENCY_MS.len() + 1;
 
-/// A world's budget is kept for each day apart.
+/// Identifies a world's budget for one day.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct BudgetDay {
     /// The world.
     pub world: Slug,
-    /// The day, of UTC.
+    /// The day, in UTC.
     pub day: NaiveDate,
 }
 
@@ -41,7 +40,7 @@ pub struct UsageAmount {
     pub tokens: u64,
 }
 
-/// What a world may spend in a day. `None`: as much as it likes.
+/// A world's daily spending limits. `None` means unlimited.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct DailyLimits {
     /// Requests to a provider.
@@ -57,7 +56,7 @@ impl DailyLimits {
         self == Self::default()
     }
 
-    /// What is left of them after `spent`; `None` where there is no limit.
+    /// The calls and tokens left after `spent`; `None` where there is no limit.
     #[must_use]
     pub fn left(self, spent: UsageAmount) -> (Option<u64>, Option<u64>) {
         (
@@ -67,7 +66,7 @@ impl DailyLimits {
     }
 }
 
-/// A change of what is spent, up or down.
+/// An adjustment to the amount spent, up or down.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct UsageCorrection {
     /// Requests to a provider.
@@ -76,12 +75,12 @@ pub struct UsageCorrection {
     pub tokens: i64,
 }
 
-/// How often replies took how long.
+/// A histogram of reply times.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Latency {
-    /// Replies by bucket: at most as slow as [`LATENCY_MS`] says, the last one slower than all.
+    /// Replies per bucket. [`LATENCY_MS`] gives the upper bounds; the last bucket holds anything slower.
     pub buckets: [u64; LATENCY_BUCKETS],
-    /// All of them together, in microseconds.
+    /// The sum of all reply times, in microseconds.
     pub sum_us: u64,
 }
 
@@ -108,7 +107,7 @@ impl Latency {
         self.sum_us = self.sum_us.saturating_add(us);
     }
 
-    /// How many replies.
+    /// The number of replies.
     #[must_use]
     pub fn count(&self) -> u64 {
         self.buckets.iter().sum()
@@ -120,9 +119,8 @@ impl Latency {
         (self.sum_us / 1_000).checked_div(self.count())
     }
 
-    /// The time that the share `quantile` (0 to 1) of the replies did not exceed, in milliseconds, as
-    /// near as the buckets tell: within its bucket it is taken to be spread evenly. `None` without
-    /// replies.
+    /// Estimates the `quantile` (0 to 1) of the reply times, in milliseconds, assuming an even spread within each
+    /// bucket. `None` if there are no replies.
     #[must_use]
     pub fn quantile_ms(&self, quantile: f64) -> Option<u64> {
         let count = self.count();
@@ -160,30 +158,30 @@ impl Latency {
     }
 }
 
-/// What a model was asked for and gave.
+/// Usage figures for a model.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Usage {
-    /// Requests made, those that were tried again among them.
+    /// Requests made, including retries.
     pub calls: u64,
     /// Tokens read.
     pub tokens_in: u64,
     /// Tokens written.
     pub tokens_out: u64,
-    /// What they cost, in millionths of the currency of the prices.
+    /// Their cost, in millionths of the currency the prices are in.
     pub cost_micros: u64,
     /// Lines that a fallback spoke instead.
     pub fallbacks: u64,
-    /// Asked in vain, by kind of failure (`timeout`, `rate_limited`, ..).
+    /// Failed requests, by kind of failure (`timeout`, `rate_limited`, ..).
     pub failures: BTreeMap<String, u64>,
-    /// Times that somebody who speaks of killing or harming themselves was shown where help is to be had.
-    /// It has nothing to do with a model, so its entry names none.
+    /// How often a person who mentioned suicide or self-harm was shown where to get help. This is unrelated to any
+    /// model, so its entry has no model name.
     pub crisis_help: u64,
     /// How long replies took.
     pub latency: Latency,
 }
 
 impl Usage {
-    /// Adds another's figures.
+    /// Adds the figures of `other`.
     pub fn add(&mut self, other: &Self) {
         self.calls += other.calls;
         self.tokens_in += other.tokens_in;
@@ -197,14 +195,13 @@ impl Usage {
         self.latency.add(&other.latency);
     }
 
-    /// Asked in vain, in all.
+    /// Total number of failed requests.
     #[must_use]
     pub fn failed(&self) -> u64 {
         self.failures.values().sum()
     }
 
-    /// As named counters, those that are not zero: how a store keeps it, so that a new figure needs
-    /// no new column.
+    /// The non-zero figures as named counters. Stores use this form, so a new figure needs no new column.
     #[must_use]
     pub fn counters(&self) -> Vec<(String, u64)> {
         let mut counters = vec![
@@ -224,7 +221,7 @@ impl Usage {
         counters
     }
 
-    /// Takes a counter back; one that this version does not know changes nothing.
+    /// Restores a figure from a named counter. Ignores names this version doesn't know.
     pub fn set_counter(&mut self, name: &str, value: u64) {
         match name {
             "calls" => self.calls = value,
@@ -257,7 +254,7 @@ fn bucket_name(slot: usize) -> String {
 /// The usage of one model by one world on one day.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UsageEntry {
-    /// Who and when.
+    /// The world and the day.
     pub of: BudgetDay,
     /// Provider and model: `gemini:gemini-3.5-flash-lite`.
     pub model: String,
@@ -265,19 +262,18 @@ pub struct UsageEntry {
     pub usage: Usage,
 }
 
-/// Days that [`UsageStore::usage`] looks back at most.
+/// The maximum number of days that [`UsageStore::usage`] looks back.
 pub const DAYS_MAX: u32 = 366;
 
 /// Budgets and figures.
 #[async_trait]
 pub trait UsageStore: PersonUsageStore {
-    /// Sets `want` aside of a day's budget, if what is spent and set aside by anybody, `want`
-    /// included, stays within `limits`; else nothing happens. Atomic over all processes; on disk
-    /// when it returns true. Not idempotent: after an error it may have been set aside, and then
-    /// stays spent.
+    /// Reserves `want` from a day's budget if everything spent and reserved, including `want`, stays within
+    /// `limits`; otherwise does nothing. Atomic across processes, and on disk when it returns true. Not idempotent:
+    /// after an error the amount may have been reserved, and then stays spent.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn reserve(
         &self,
         of: &BudgetDay,
@@ -285,40 +281,39 @@ pub trait UsageStore: PersonUsageStore {
         limits: DailyLimits,
     ) -> PortResult<bool>;
 
-    /// Changes what is spent, without a limit: down for what was set aside and not needed, up for
-    /// what was needed beyond it. Never below zero. Not idempotent: after an error don't repeat it
-    /// (the amount then counts as spent).
+    /// Adjusts the amount spent, ignoring limits: down for an unused reservation, up for usage beyond the
+    /// reservation. Never goes below zero. Not idempotent: don't retry after an error (the amount then counts as
+    /// spent).
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn correct(&self, of: &BudgetDay, by: UsageCorrection) -> PortResult<()>;
 
-    /// What is spent of a day's budget, what is set aside included.
+    /// The amount spent from a day's budget, including reservations.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn spent(&self, of: &BudgetDay) -> PortResult<UsageAmount>;
 
-    /// Adds figures to what is there, in one transaction. Not idempotent: after an error they may
-    /// have been added. Figures are for people; no decision hangs on them.
+    /// Adds to the stored figures, in one transaction. Not idempotent: after an error they may have been added. The
+    /// figures are informational; no decision depends on them.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn add_usage(&self, entries: &[UsageEntry]) -> PortResult<()>;
 
-    /// The figures from the day `from` on, of one world or of all, newest day first, then by world
-    /// and model.
+    /// The figures since the day `from`, for one world or for all. Newest day first, then by world and model.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn usage(&self, world: Option<&Slug>, from: NaiveDate) -> PortResult<Vec<UsageEntry>>;
 }
 
-/// Counts that help was shown to somebody who speaks of killing or harming themselves: in the metrics and, by
-/// day, in the store. Nothing tells who it was.
+/// Records that crisis help was shown to a person who mentioned suicide or self-harm: in the metrics and, per day,
+/// in the store. Nothing identifies the person.
 ///
 /// # Errors
-/// The store has not counted it, as far as is known.
+/// Fails if the store did not confirm the count.
 pub async fn count_crisis_help(
     store: &(dyn UsageStore + '_),
     world: &Slug,
@@ -339,7 +334,7 @@ pub async fn count_crisis_help(
     store.add_usage(&[entry]).await
 }
 
-/// Puts counters that come ordered by day, world and model together again.
+/// Reassembles entries from counters ordered by day, world and model.
 #[must_use]
 pub fn entries_of(
     counters: impl IntoIterator<Item = (BudgetDay, String, String, u64)>,

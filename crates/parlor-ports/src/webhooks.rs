@@ -1,7 +1,7 @@
-//! Addresses that are told what happens in sessions, and what they are still to be told. Part of the store.
+//! Webhooks that are notified of session events, and their pending deliveries. Part of the store.
 //!
-//! The store adds a [`WebhookDelivery`] for each webhook in the very transaction that adds a line or closes a
-//! session, so none is lost whatever is killed. A delivery only points to its line, and goes with its session.
+//! The store adds a [`WebhookDelivery`] for each webhook in the same transaction that adds a line or closes a
+//! session, so a crash loses none. A delivery only refers to its line, and is deleted with its session.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -9,20 +9,20 @@ use chrono::{DateTime, Utc};
 use parlor_model::{ConversationId, Slug};
 use uuid::Uuid;
 
-/// An address that is told.
+/// A URL that is notified of events.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Webhook {
     /// Its id.
     pub id: Uuid,
-    /// Where.
+    /// The URL to deliver to.
     pub url: String,
-    /// With which deliveries are signed.
+    /// The key that deliveries are signed with.
     pub secret: Vec<u8>,
-    /// Only of this world.
+    /// Restricts it to this world.
     pub world: Option<Slug>,
 }
 
-/// What a delivery tells of.
+/// The kind of event a delivery reports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum WebhookKind {
     /// A line was said.
@@ -34,7 +34,7 @@ pub enum WebhookKind {
 }
 
 impl WebhookKind {
-    /// The kind that a store keeps by this word.
+    /// Parses the word that stores use for a kind.
     #[must_use]
     pub fn of_word(word: &str) -> Self {
         match word {
@@ -45,51 +45,51 @@ impl WebhookKind {
     }
 }
 
-/// Something that a webhook is still to be told.
+/// A pending notification for a webhook.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WebhookDelivery {
-    /// Grows from one to the next, and is never given again.
+    /// Increases with each delivery and is never reused.
     pub number: i64,
-    /// Whom.
+    /// The webhook to notify.
     pub webhook: Uuid,
-    /// What.
+    /// The kind of event.
     pub kind: WebhookKind,
-    /// Of which session.
+    /// The session it happened in.
     pub session: ConversationId,
-    /// The order of the line; of an ending, that of the last one.
+    /// The line's order; for an ending, the order of the last line.
     pub order: u32,
     /// When it happened.
     pub at: DateTime<Utc>,
-    /// How often it was taken, this time included.
+    /// Number of attempts, including this one.
     pub tries: u32,
 }
 
-/// Where webhooks are kept. On disk when a change returns.
+/// Storage for webhooks. A change is on disk when the call returns.
 #[async_trait]
 pub trait Webhooks: Send + Sync {
-    /// Keeps one; it is told what happens from then on.
+    /// Stores a webhook, which is notified of events from then on.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have been kept.
+    /// Retryable if the store is unavailable; the webhook may have been stored anyway.
     async fn add_webhook(&self, webhook: &Webhook) -> PortResult<()>;
 
-    /// All of them, by address.
+    /// All webhooks, ordered by URL.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn webhooks(&self) -> PortResult<Vec<Webhook>>;
 
-    /// Takes one away, with what it was still to be told. False where there is none.
+    /// Removes a webhook and its pending deliveries. Returns false if it doesn't exist.
     ///
     /// # Errors
-    /// Retryable when the store is away; then it may have happened.
+    /// Retryable if the store is unavailable; the webhook may have been removed anyway.
     async fn remove_webhook(&self, id: Uuid) -> PortResult<bool>;
 
-    /// Takes up to `limit` deliveries of a webhook that are due at `now`, those that are new first. They are due
-    /// again at `until`; before that nobody else gets them.
+    /// Claims up to `limit` of a webhook's deliveries that are due at `now`, new ones first. They become due again
+    /// at `until`, and nobody else gets them before then.
     ///
     /// # Errors
-    /// Retryable when the store is away; then some may have been taken.
+    /// Retryable if the store is unavailable; some may have been claimed anyway.
     async fn take_deliveries(
         &self,
         webhook: Uuid,
@@ -98,9 +98,9 @@ pub trait Webhooks: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<WebhookDelivery>>;
 
-    /// Ends deliveries by their numbers: each is due again at the time beside it, or, without one, done with.
+    /// Settles deliveries by number: one with a time becomes due again then, one without is finished.
     ///
     /// # Errors
-    /// Retryable when the store is away; then they come again.
+    /// Retryable if the store is unavailable; the deliveries then become due again.
     async fn settle_deliveries(&self, ends: &[(i64, Option<DateTime<Utc>>)]) -> PortResult<()>;
 }

@@ -1,4 +1,4 @@
-//! What the question "who knows it?" needs of the store, beside lines and their words.
+//! Store queries for the question "who knows it?", beyond lines and their text.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -6,44 +6,44 @@ use chrono::{DateTime, Utc};
 use parlor_model::{ConversationId, MessageId, Name, Slug};
 use std::collections::HashMap;
 
-/// A search in what people said, as it is kept. Its words are not: they may be a person's.
+/// The record of a search through what people said. The search terms are not stored: they may be a person's words.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PrivateSearch {
     /// When.
     pub at: DateTime<Utc>,
-    /// Who asked: the id of an account, or the command.
+    /// Who searched: an account id, or the command.
     pub searcher: String,
     /// In which world.
     pub world: Slug,
 }
 
-/// Audiences, and the talks of people.
+/// Message audiences, and people's private conversations.
 #[async_trait]
 pub trait Witnesses: Send + Sync {
     /// Who said, heard or overheard each message of a conversation.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn audiences(
         &self,
         conversation: ConversationId,
     ) -> PortResult<HashMap<MessageId, Vec<Name>>>;
 
-    /// The sessions and rooms of a world, where something was said last first.
+    /// The sessions and rooms of a world, most recently active first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn private_talks(&self, world: &Slug, limit: u32) -> PortResult<Vec<ConversationId>>;
 
-    /// Keeps that somebody searched them.
+    /// Records that somebody searched the private conversations.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn note_private_search(&self, search: &PrivateSearch) -> PortResult<()>;
 
-    /// Those searches, newest first.
+    /// The recorded searches, newest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn private_searches(&self, limit: u32) -> PortResult<Vec<PrivateSearch>>;
 }

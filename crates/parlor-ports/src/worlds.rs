@@ -5,21 +5,21 @@ use parlor_model::{Slug, World};
 use std::sync::Arc;
 use tokio::sync::watch;
 
-/// A list of worlds, as it was at one moment.
+/// A snapshot of the list of worlds.
 pub type WorldList = Arc<[Arc<World>]>;
 
-/// The worlds of a process as they are now. Clones show the same worlds.
+/// The current worlds of a process. Clones share the same list.
 #[derive(Debug, Clone)]
 pub struct Worlds(Arc<watch::Sender<WorldList>>);
 
 impl Worlds {
-    /// These worlds, in this order.
+    /// Creates the list from these worlds, keeping their order.
     #[must_use]
     pub fn new(worlds: Vec<Arc<World>>) -> Self {
         Self(Arc::new(watch::Sender::new(worlds.into())))
     }
 
-    /// All of them, in the order in which they were given.
+    /// All worlds, in their original order.
     #[must_use]
     pub fn all(&self) -> WorldList {
         self.0.borrow().clone()
@@ -32,7 +32,7 @@ impl Worlds {
         worlds.iter().find(|world| world.name == *name).cloned()
     }
 
-    /// Puts a world in the place of the one with its name; one that is not there stays away.
+    /// Replaces the world with the same name. Does nothing if there is no such world.
     pub fn replace(&self, world: Arc<World>) {
         self.0.send_if_modified(|worlds| {
             let mut next = worlds.to_vec();
@@ -45,7 +45,7 @@ impl Worlds {
         });
     }
 
-    /// Tells when one of them has been replaced.
+    /// A receiver that is notified whenever a world is replaced.
     #[must_use]
     pub fn changes(&self) -> watch::Receiver<WorldList> {
         self.0.subscribe()

@@ -1,11 +1,11 @@
-//! For development only: what benchmarks and tests of the whole house share. Nobody else may depend
-//! on it, so it may know every crate.
+//! For development only: code shared by benchmarks and whole-system tests. Nothing else may depend on this crate, so
+//! it may depend on every other.
 //!
-//! - [`scenario`]: a bundled world under names of its own, with mechanics switched off;
-//! - [`node`]: store, bus, step runner, relay and character role in this process, over any adapters; it
-//!   can end softly or crash;
-//! - [`load`]: opens many conversations at one moment and waits for their end;
-//! - [`process`]: a `parlor` process, its lines, its memory, its end;
+//! - [`scenario`]: a bundled world under its own names, with mechanics switched off;
+//! - [`node`]: store, bus, step runner, relay and character role in this process, over any adapters; it can stop
+//!   gracefully or crash;
+//! - [`load`]: opens many conversations at once and waits for them to end;
+//! - [`process`]: runs and stops a `parlor` process, and reads its output and memory use;
 //! - [`samples`]: percentiles and medians.
 
 pub mod load;

@@ -1,4 +1,4 @@
-//! Opens many conversations at one moment, and waits for their end.
+//! Opens many conversations at once and waits for them to end.
 
 use anyhow::{Context, bail};
 use parlor_engine::Engine;
@@ -12,7 +12,7 @@ use uuid::Uuid;
 
 /// Openings written in one transaction.
 const COMMIT_MAX: usize = 1_000;
-/// Items of one page.
+/// Items per page.
 const PAGE: u32 = 1_000;
 
 /// Conversations that are in the store, and whose first speakers have not been asked yet.
@@ -20,14 +20,14 @@ pub struct Openings {
     rows: Vec<OutboxRow>,
 }
 
-/// What a world's store holds.
+/// Counts of what the store holds for a world.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// Conversations, side threads among them.
+    /// Conversations, including side threads.
     pub conversations: u64,
-    /// Of these, not closed.
+    /// Conversations that are not closed.
     pub active: u64,
-    /// Lines that the conversations count for themselves (exchanges less those carried over).
+    /// Lines according to the conversations' own counters (exchanges minus those carried over).
     pub lines_counted: u64,
     /// Lines stored.
     pub lines: u64,
@@ -36,7 +36,7 @@ pub struct Counts {
 }
 
 impl Counts {
-    /// Everything said.
+    /// Lines plus asides.
     #[must_use]
     pub fn messages(&self) -> u64 {
         self.lines + self.asides
@@ -44,12 +44,12 @@ impl Counts {
 }
 
 impl Openings {
-    /// Opens `n` conversations in the store, as a director would. `salt` makes them others than
-    /// those of another load. With `parked` a server's relay finds the cues in the outbox; without,
-    /// they wait for [`Openings::release`].
+    /// Opens `n` conversations in the store, as a director would. `salt` makes their ids differ from those of other
+    /// loads. With `parked`, a server's relay finds the cues in the outbox; otherwise they wait for
+    /// [`Openings::release`].
     ///
     /// # Errors
-    /// The store is away, or holds one of them already.
+    /// Fails if the store is unavailable or already holds one of the conversations.
     pub async fn write(
         engine: &Engine,
         store: &dyn Store,
@@ -81,7 +81,7 @@ impl Openings {
     /// Asks all first speakers to begin.
     ///
     /// # Errors
-    /// The bus did not take one.
+    /// Fails if the bus doesn't accept an envelope.
     pub async fn release(&self, bus: &dyn Bus) -> anyhow::Result<()> {
         let all: Vec<_> = self
             .rows
@@ -97,11 +97,11 @@ impl Openings {
         Ok(())
     }
 
-    /// Clears their rows, as the sender does; a relay would send them again some seconds later.
-    /// Not for a bus that keeps nothing: there the row is cleared when its delivery is settled.
+    /// Clears the outbox rows, as a sender does; otherwise a relay would resend them a few seconds later. Not for a
+    /// non-durable bus, where a row is cleared when its delivery is settled.
     ///
     /// # Errors
-    /// The store is away.
+    /// Fails if the store is unavailable.
     pub async fn clear(&self, store: &dyn Store) -> anyhow::Result<()> {
         let ids: Vec<_> = self.rows.iter().map(|row| row.envelope.id).collect();
         Ok(store.clear_outbox(&ids).await?)
@@ -115,10 +115,10 @@ async fn commit(store: &dyn Store, batch: Vec<Effects>) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Waits until no conversation of the world is active; looks every `every`. Gives how long it took.
+/// Polls at intervals of `every` until the world has no active conversation. Returns the time it took.
 ///
 /// # Errors
-/// Some are still active after `patience`.
+/// Fails if some are still active after `patience`.
 pub async fn until_closed(
     store: &dyn Store,
     world: &Slug,
@@ -145,11 +145,11 @@ pub async fn until_closed(
     bail!("some conversations of '{world}' have not come to their end within {patience:?}")
 }
 
-/// Waits until nothing of the world waits in the outbox: asides that are on their way when the last
-/// conversation closes are handled after it.
+/// Waits until the outbox has no rows for the world. Asides still in flight when the last conversation closes are
+/// handled afterwards.
 ///
 /// # Errors
-/// Something is left after `patience`.
+/// Fails if rows remain after `patience`.
 pub async fn until_sent(store: &dyn Store, world: &Slug, patience: Duration) -> anyhow::Result<()> {
     let started = Instant::now();
     let worlds = [world.clone()];
@@ -164,10 +164,10 @@ pub async fn until_sent(store: &dyn Store, world: &Slug, patience: Duration) -> 
     bail!("{left} rows of '{world}' are still in the outbox after {patience:?}")
 }
 
-/// Counts what is stored, page by page, as a reader would.
+/// Counts the stored conversations and messages, page by page, as a reader would.
 ///
 /// # Errors
-/// The store is away.
+/// Fails if the store is unavailable.
 pub async fn count(store: &dyn Store, world: &Slug) -> anyhow::Result<Counts> {
     let mut counts = Counts::default();
     let filter = ConversationFilter {
@@ -205,7 +205,7 @@ pub async fn count(store: &dyn Store, world: &Slug) -> anyhow::Result<Counts> {
 /// Checks that every conversation has ended and that every line is stored once.
 ///
 /// # Errors
-/// What is missing or too much.
+/// The error says what is missing or duplicated.
 pub fn check(counts: &Counts) -> anyhow::Result<()> {
     if counts.active > 0 {
         bail!("{} conversations have not ended: {counts:?}", counts.active);
@@ -220,10 +220,10 @@ pub fn check(counts: &Counts) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// A salt that no other run of this machine has: from the clock and the process.
+/// A salt unique to this run on this machine, derived from the clock and the process id.
 ///
 /// # Errors
-/// Never in practice: the year is past 1970.
+/// Fails only if the clock is set before 1970.
 pub fn salt(clock: &dyn Clock) -> anyhow::Result<Uuid> {
     let moment = clock.now().timestamp_micros();
     let moment = u64::try_from(moment).context("the clock stands before 1970")?;

@@ -13,7 +13,7 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-/// What a node is made of.
+/// The parts a node is built from.
 pub struct NodeOptions {
     /// The world.
     pub world: Arc<World>,
@@ -25,13 +25,13 @@ pub struct NodeOptions {
     pub bus: Arc<dyn Bus>,
     /// The time.
     pub clock: Arc<dyn Clock>,
-    /// Display names of those that it acts for. Empty: nobody, it only directs and relays.
+    /// Display names of the characters it acts for. If empty, it only directs and relays.
     pub acts_for: Vec<String>,
-    /// Looks after rows of the outbox that nobody sends.
+    /// Whether it sweeps up outbox rows that nobody else sends.
     pub sweeps: bool,
 }
 
-/// A running node. Dropping it is a crash: its tasks end where they are.
+/// A running node. Dropping it simulates a crash: its tasks are aborted.
 pub struct Node {
     runner: Arc<StepRunner>,
     relay: RelayHandle,
@@ -49,10 +49,10 @@ impl Node {
         Self::start_with(options, runtime).await
     }
 
-    /// As [`Node::start`], with dialects or rules of the caller's for the options' world.
+    /// Like [`Node::start`], but with the caller's own dialects or rules for the world in `options`.
     ///
     /// # Errors
-    /// The bus refuses the world.
+    /// Fails if the bus refuses the world.
     pub async fn start_with(options: NodeOptions, runtime: WorldRuntime) -> anyhow::Result<Self> {
         let NodeOptions {
             world,
@@ -94,22 +94,22 @@ impl Node {
         })
     }
 
-    /// Where its steps happen.
+    /// The node's step runner.
     #[must_use]
     pub fn runner(&self) -> &Arc<StepRunner> {
         &self.runner
     }
 
-    /// Somebody to give commands to.
+    /// A director that sends commands through this node.
     #[must_use]
     pub fn director(&self) -> Arc<dyn Director> {
         Arc::new(WorldDirector::new(self.runner.clone(), self.relay.clone()))
     }
 
-    /// Ends softly: what is on its way is finished.
+    /// Stops gracefully, finishing work in flight.
     ///
     /// # Errors
-    /// What made a role end before.
+    /// Returns the error of a role that failed earlier.
     pub async fn stop(mut self) -> anyhow::Result<()> {
         self.cancel.cancel();
         while let Some(ended) = self.tasks.join_next().await {
@@ -118,8 +118,8 @@ impl Node {
         Ok(())
     }
 
-    /// Ends its tasks where they are, as a killed process would end. Batches that are on their way
-    /// to the store or the bus may still arrive there, as they may after a kill.
+    /// Aborts the node's tasks, as if the process were killed. Batches in flight to the store or the bus may still
+    /// arrive, as they may after a kill.
     pub fn crash(self) {
         drop(self);
     }

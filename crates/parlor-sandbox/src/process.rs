@@ -1,4 +1,4 @@
-//! A `parlor` process as a user starts it.
+//! A `parlor` process, started the way a user would start it.
 
 use anyhow::{Context, bail};
 use std::net::SocketAddr;
@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader, Lines};
 use tokio::process::{Child, ChildStdout, Command};
 
-/// How long a process may take to start and to end.
+/// How long a process may take to start or stop.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// A running `parlor up`. Killed when dropped; [`ServerProcess::stop`] ends it softly.
+/// A running `parlor up`. Killed when dropped; [`ServerProcess::stop`] stops it gracefully.
 pub struct ServerProcess {
     child: Child,
     lines: Lines<BufReader<ChildStdout>>,
@@ -19,19 +19,19 @@ pub struct ServerProcess {
 }
 
 impl ServerProcess {
-    /// Starts `program` with these arguments. Its settings come from the arguments alone: variables
-    /// of Parlor's and of its aliases are taken out of the environment.
+    /// Starts `program` with these arguments. Its settings come only from the arguments: Parlor's variables and
+    /// their aliases are removed from the environment.
     ///
     /// # Errors
-    /// It can't be started.
+    /// Fails if the program can't be started.
     pub fn start(program: &Path, args: &[String], dir: &Path) -> anyhow::Result<Self> {
         Self::start_with(program, args, dir, &[])
     }
 
-    /// As [`ServerProcess::start`], with these variables in its environment.
+    /// Like [`ServerProcess::start`], with these variables added to the environment.
     ///
     /// # Errors
-    /// As there.
+    /// Fails if the program can't be started.
     pub fn start_with(
         program: &Path,
         args: &[String],
@@ -70,10 +70,10 @@ impl ServerProcess {
         })
     }
 
-    /// Waits for the first line that `wanted` accepts; gives it and the time since the start.
+    /// Waits for the first output line that `wanted` accepts. Returns it and the time since startup.
     ///
     /// # Errors
-    /// It ended, or took too long.
+    /// Fails if the process exits or the wait times out.
     pub async fn line(
         &mut self,
         wanted: impl Fn(&str) -> bool,
@@ -93,7 +93,7 @@ impl ServerProcess {
         }
     }
 
-    /// Goes on reading what it prints, so that it never waits for a reader.
+    /// Keeps reading the process's output, so that it never blocks on a full pipe.
     pub fn drain(self) -> RunningServer {
         let Self { child, lines, .. } = self;
         let mut rest = lines.into_inner();
@@ -104,45 +104,45 @@ impl ServerProcess {
         RunningServer { child, reader }
     }
 
-    /// Ends it softly.
+    /// Stops the process gracefully.
     ///
     /// # Errors
-    /// As [`RunningServer::stop`].
+    /// See [`RunningServer::stop`].
     pub async fn stop(self) -> anyhow::Result<()> {
         self.drain().stop().await
     }
 }
 
-/// A server whose output nobody looks at any more.
+/// A running server whose output is discarded.
 pub struct RunningServer {
     child: Child,
     reader: tokio::task::JoinHandle<()>,
 }
 
 impl RunningServer {
-    /// Its process id.
+    /// The server's process id.
     ///
     /// # Errors
-    /// It has ended.
+    /// Fails if the process has exited.
     pub fn pid(&self) -> anyhow::Result<u32> {
         self.child.id().context("the server has ended")
     }
 
-    /// Most memory that it had resident so far, in bytes.
+    /// The server's peak resident memory so far, in bytes.
     ///
     /// # Errors
-    /// It has ended, or the system has no `/proc`.
+    /// Fails if the process has exited or the system has no `/proc`.
     pub fn peak_rss_bytes(&self) -> anyhow::Result<u64> {
         memory_bytes(self.pid()?, "VmHWM")
     }
 
-    /// Asks it to end (SIGTERM) and waits; kills it if it does not.
+    /// Sends SIGTERM and waits for the server to exit; kills it if it doesn't.
     ///
     /// # Errors
-    /// It did not end in time.
+    /// Fails if the server did not exit in time.
     pub async fn stop(mut self) -> anyhow::Result<()> {
         if let Some(pid) = self.child.id() {
-            // Standard Rust knows no softer signal than SIGKILL.
+            // The standard library can only send SIGKILL.
             Command::new("kill").arg(pid.to_string()).status().await?;
         }
         let ended = tokio::time::timeout(PATIENCE, self.child.wait()).await;
@@ -160,10 +160,10 @@ impl RunningServer {
     }
 }
 
-/// Memory that a process has resident now, in bytes.
+/// A process's current resident memory, in bytes.
 ///
 /// # Errors
-/// It has ended, or the system has no `/proc`.
+/// Fails if the process has exited or the system has no `/proc`.
 pub fn rss_bytes(pid: u32) -> anyhow::Result<u64> {
     memory_bytes(pid, "VmRSS")
 }
@@ -186,7 +186,7 @@ pub fn address_in(line: &str) -> Option<SocketAddr> {
     rest.split_whitespace().next()?.parse().ok()
 }
 
-/// True for a line of a transcript: the conversation, an order, who says it, to whom.
+/// True for a transcript line: conversation id, order, speaker, addressee.
 #[must_use]
 pub fn is_character_line(line: &str) -> bool {
     let mut words = line.split_whitespace().filter(|word| *word != "~");

@@ -1,27 +1,27 @@
-//! Percentiles and medians of what was measured.
+//! Percentiles and medians of measurements.
 
 use std::time::Duration;
 
-/// Durations or figures of one kind, all kept: benchmarks take thousands, not millions.
+/// Measurements of one kind. All are kept: benchmarks collect thousands, not millions.
 #[derive(Debug, Clone, Default)]
 pub struct Samples {
     sorted: Vec<f64>,
 }
 
-/// Median, least and greatest of several runs.
+/// Median, minimum and maximum of several runs.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Spread {
-    /// The run in the middle; the mean of the two when their number is even.
+    /// The middle value, or the mean of the middle two for an even count.
     pub median: f64,
-    /// The least.
+    /// The smallest value.
     pub min: f64,
-    /// The greatest.
+    /// The largest value.
     pub max: f64,
 }
 
 impl Samples {
-    /// The `q`-quantile (0..=1) by nearest rank: the least value that at least the share `q` of all
-    /// values does not exceed. 0 without samples.
+    /// The `q`-quantile (0..=1) by nearest rank: the smallest value that a fraction `q` or more of the samples do
+    /// not exceed. 0 if there are no samples.
     #[must_use]
     pub fn quantile(&self, q: f64) -> f64 {
         let n = self.sorted.len();
@@ -50,7 +50,7 @@ impl Samples {
         self.sorted.is_empty()
     }
 
-    /// Median and ends.
+    /// The median, minimum and maximum.
     #[must_use]
     pub fn spread(&self) -> Spread {
         let n = self.sorted.len();

@@ -1,4 +1,4 @@
-//! A bundled world under names of its own, so that runs don't meet on a shared bus or store.
+//! A bundled world under its own names, so that runs don't collide on a shared bus or store.
 
 use anyhow::{Context, bail};
 use parlor_engine::Engine;
@@ -10,10 +10,10 @@ use std::sync::Arc;
 use std::time::Duration;
 use toml::{Table, Value};
 
-/// Dice of every scenario, so that runs can be compared.
+/// The dice seed of every scenario, so that runs can be compared.
 pub const SEED: u64 = 7;
 
-/// A world file to be: what is bundled, and what is different.
+/// A world file under construction: a bundled file plus changes.
 #[derive(Debug, Clone)]
 pub struct Scenario {
     file: Table,
@@ -21,10 +21,10 @@ pub struct Scenario {
 }
 
 impl Scenario {
-    /// The bundled world called `name` (`friends`).
+    /// Loads the bundled world called `name` (such as `friends`).
     ///
     /// # Errors
-    /// There is none, or it is no TOML.
+    /// Fails if the file doesn't exist or is not valid TOML.
     pub fn bundled(name: &str) -> anyhow::Result<Self> {
         let source_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../worlds");
         let path = source_dir.join(name).with_extension("toml");
@@ -49,7 +49,7 @@ impl Scenario {
         self
     }
 
-    /// Switches a mechanic off. One that is off already stays so.
+    /// Switches a mechanic off. Does nothing if it is already off.
     #[must_use]
     pub fn without(mut self, mechanic: &str) -> Self {
         self.table("mechanics").remove(mechanic);
@@ -63,9 +63,8 @@ impl Scenario {
         self
     }
 
-    /// Lets those of the cast who are named `who` (all of them when empty) speak by a language
-    /// model, in the dialect `model`; `settings` become the world's `[llm]`. The dialect that they
-    /// had is its fallback.
+    /// Makes the characters named in `who` (all, if it is empty) speak through a language model, in the dialect
+    /// `model`. `settings` becomes the world's `[llm]` table. Their previous dialect becomes the fallback.
     #[must_use]
     pub fn through_a_model(mut self, who: &[&str], settings: Table) -> Self {
         let mut model = Table::new();
@@ -88,10 +87,10 @@ impl Scenario {
         self
     }
 
-    /// Writes the world file and the files that it names into `dir`; gives the world file's path.
+    /// Writes the world file and the files it refers to into `dir`. Returns the world file's path.
     ///
     /// # Errors
-    /// A file can't be read or written.
+    /// Fails if a file can't be read or written.
     pub fn write(&self, dir: &Path) -> anyhow::Result<PathBuf> {
         for file in self.files() {
             std::fs::copy(self.source_dir.join(&file), dir.join(&file))
@@ -103,10 +102,10 @@ impl Scenario {
         Ok(path)
     }
 
-    /// The world, checked.
+    /// Loads and validates the world.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// The error lists the world's problems.
     pub fn world(&self) -> anyhow::Result<Arc<World>> {
         let vocabulary = Vocabulary {
             mechanics: parlor_engine::mechanics::vocabulary(),
@@ -133,7 +132,7 @@ impl Scenario {
         entry.as_table_mut().expect("made a table just now")
     }
 
-    /// The fallbacks of dialects that have one, by the dialects' names.
+    /// The fallback of each dialect that has one, by dialect name.
     fn fallbacks(&self) -> Table {
         let dialects = self.file.get("dialects").and_then(Value::as_table);
         dialects
@@ -143,7 +142,7 @@ impl Scenario {
             .collect()
     }
 
-    /// Files that dialects name.
+    /// The files that dialects refer to.
     fn files(&self) -> Vec<String> {
         let dialects = self.file.get("dialects").and_then(Value::as_table);
         dialects

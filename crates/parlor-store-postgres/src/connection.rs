@@ -1,12 +1,11 @@
-//! Connections that do not wait for ever.
+//! Connections with timeouts.
 //!
-//! When the server's machine loses power, or a failover drops its packets, nothing tells a process that
-//! the answer will never come, and sqlx sets neither keepalive nor a user timeout on its sockets. So
-//! every statement has a time limit here, and so has the way back into the pool: a dead connection
-//! must not keep its place there.
+//! When the server's machine loses power, or a failover drops its packets, the process never learns that no reply
+//! will come, and sqlx sets neither keepalive nor a user timeout on its sockets. So every statement has a timeout
+//! here, and so does returning a connection to the pool: a dead connection must not keep its slot.
 //!
-//! Where a pooler lends the server's connections for a transaction each (`pooler`), a statement alone gets a
-//! transaction of its own here. What takes `&mut PgConnection` must be called within one.
+//! Behind a pooler that assigns server connections per transaction (`pooler`), a standalone statement is wrapped in
+//! its own transaction. Functions that take `&mut PgConnection` must be called inside a transaction.
 
 use futures::future::BoxFuture;
 use futures::stream::{self, BoxStream};
@@ -22,21 +21,20 @@ use std::ops::{Deref, DerefMut};
 use std::task::Poll;
 use std::time::Duration;
 
-/// Longest wait for an answer that takes no work.
+/// Timeout for a request that costs the server no work.
 pub(crate) const PING_MAX: Duration = Duration::from_secs(2);
 
-/// What a statement gives.
+/// One item of a statement's result.
 type Answer = Either<PgQueryResult, PgRow>;
 
-/// A connection of the pool on which every statement has a time limit, unless it goes through
-/// [`TimedConnection::patient`].
+/// A pooled connection on which every statement has a timeout, unless it goes through [`TimedConnection::patient`].
 #[derive(Debug)]
 pub(crate) struct TimedConnection {
     connection: PoolConnection<Postgres>,
     answer_timeout: Duration,
-    /// How a transaction begins, where no statement may go without one.
+    /// The SQL that begins a transaction, if every statement must run inside one.
     begin: Option<SqlStr>,
-    /// Nobody knows whether a transaction is open on it.
+    /// True if it is unknown whether a transaction is open on the connection.
     is_unclear: bool,
 }
 
@@ -58,7 +56,7 @@ impl TimedConnection {
         within(PING_MAX, self.connection.ping()).await
     }
 
-    /// The connection without the time limit, for work that may take long.
+    /// The connection without the timeout, for long-running work.
     pub(crate) fn patient(&mut self) -> Patient<'_> {
         Patient(self)
     }
@@ -75,13 +73,13 @@ impl TimedConnection {
         Ok(())
     }
 
-    /// A statement in a transaction of its own.
+    /// Runs a statement in its own transaction.
     async fn run_alone<'q, E>(&mut self, query: E) -> Result<Vec<Answer>, Error>
     where
         E: 'q + Execute<'q, Postgres>,
     {
         self.begin().await?;
-        // Until the end is confirmed nobody else may have this connection.
+        // The connection must not be reused until the end of the transaction is confirmed.
         self.is_unclear = true;
         let answered = self.connection.fetch_many(query).try_collect().await;
         match &answered {
@@ -94,7 +92,7 @@ impl TimedConnection {
     }
 }
 
-/// A connection that waits for as long as an answer takes.
+/// A connection without a timeout.
 #[derive(Debug)]
 pub(crate) struct Patient<'c>(&'c mut TimedConnection);
 
@@ -157,7 +155,7 @@ impl DerefMut for TimedConnection {
 }
 
 impl Drop for TimedConnection {
-    /// The pool asks whether a connection is alive before it takes it back, and would wait for ever.
+    /// The pool pings a connection before taking it back, and would wait forever on a dead one.
     fn drop(&mut self) {
         if self.is_unclear {
             self.connection.close_on_drop();
@@ -258,13 +256,13 @@ impl DerefMut for Transaction {
 }
 
 impl Drop for Transaction {
-    /// Does nothing where it has ended.
+    /// Does nothing if the transaction has already ended.
     fn drop(&mut self) {
         PgTransactionManager::start_rollback(&mut self.0.connection);
     }
 }
 
-/// What `answer` gives, or the error of a lost connection.
+/// Awaits `answer`, or fails with a lost-connection error after `limit`.
 pub(crate) async fn within<T>(
     limit: Duration,
     answer: impl Future<Output = Result<T, Error>>,

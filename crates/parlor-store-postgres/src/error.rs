@@ -1,4 +1,4 @@
-//! Which errors of PostgreSQL are worth another try.
+//! Decides which PostgreSQL errors are worth retrying.
 
 use parlor_ports::PortError;
 use sqlx::Error;
@@ -7,13 +7,12 @@ use sqlx::Error;
 /// back (serialization failure, deadlock), out of resources (too many connections, disk full),
 /// operator's intervention (shutdown, restart, cancelled statement).
 const CLASSES_RETRYABLE: [&str; 4] = ["08", "40", "53", "57"];
-/// Single codes of other classes: a lock was not to be had in time; the server is a standby just
-/// now.
+/// Individual codes from other classes: a lock timed out; the server is currently a standby.
 const CODES_RETRYABLE: [&str; 2] = ["55P03", "25006"];
-/// The database was dropped: class 57, yet final.
+/// The database was dropped: class 57, but not retryable.
 const DATABASE_DROPPED: &str = "57P04";
 
-/// True when the connection itself is gone, so that its fellows in the pool probably are too.
+/// True if the connection itself is lost, in which case the others in the pool probably are too.
 pub(crate) fn is_disconnect(error: &Error) -> bool {
     match error {
         Error::Io(_) | Error::Protocol(_) | Error::WorkerCrashed | Error::BeginFailed => true,
@@ -24,9 +23,9 @@ pub(crate) fn is_disconnect(error: &Error) -> bool {
     }
 }
 
-/// The port's view of `error`, met while doing `what` (`"can't commit to PostgreSQL at .."`).
+/// Converts `error`, met while doing `what` (`"can't commit to PostgreSQL at .."`), to a port error.
 pub(crate) fn port_error(what: &str, error: &Error) -> PortError {
-    // It comes as an error of the socket.
+    // A certificate error arrives as a socket error.
     if matches!(error, Error::Tls(_)) || error.to_string().contains("invalid peer certificate") {
         let mend = "where the server's certificate is of an authority of its own, as those of Amazon RDS and Google \
                     Cloud SQL are, add &sslrootcert=FILE to the store's URL";

@@ -3,36 +3,34 @@
 //! One schema holds all worlds; any number of processes share it.
 //!
 //! # How a commit works
-//! [`PostgresStore`] decides every guard in memory (`ledger`) and writes a whole batch of steps with
-//! one statement whose rows travel as arrays (`batch`). The statement locks the conversations first
-//! (in the order of their ids, so that batches never lock each other out) and writes nothing unless
-//! they are as the ledger found them. Where the scenes of a batch have just been loaded, the ledger
-//! begins with those, and the commit is a single round trip. Otherwise, and when somebody else was
-//! faster, the conversations are locked and read in a transaction of their own first.
+//! [`PostgresStore`] evaluates every guard in memory (`ledger`) and writes a whole batch of steps with one
+//! statement, passing the rows as arrays (`batch`). The statement first locks the conversations (in id order, so
+//! that batches can't deadlock) and writes nothing if they have changed since the ledger read them. If the batch's
+//! scenes were just loaded, the ledger starts from those, and the commit is a single round trip. Otherwise, or if
+//! another writer was faster, the commit opens a transaction and first locks and reads the conversations.
 //!
-//! What a commit sends is stored as one row, a *bundle* (`bundle`), which goes when all of it has
-//! been sent. Its rows are put into the outbox one by one only after their process is gone.
+//! Everything a commit sends is stored as one row, a *bundle* (`bundle`), which is deleted once all of it has been
+//! sent. Its rows are put into the outbox individually only after their process is gone.
 //!
-//! Journeys go by the same rule: a batch of arrivals and of the moves that they lead to is one statement
-//! (`arrivals`), and where it does not hold each of them is looked at (`journeys`).
+//! Travel follows the same rule: a batch of arrivals and the moves they lead to is one statement (`arrivals`). If
+//! its guard fails, the batch is split to find the steps that fail.
 //!
 //! # The log of changes
-//! Messages and happenings carry the id of their transaction, `xact`, and a number within it,
-//! `seq`. A reader stops below the oldest transaction that is still running: what it has seen is
-//! complete, since nothing with a smaller `xact` can appear any more. A transaction that waited for
-//! a conversation logs its changes under the later `xact` that the conversation had already seen,
-//! so that the log never turns the order of a conversation round. Consequence: a transaction of
-//! anybody that stays open for minutes after having written (on the same server, in any database)
-//! delays live views, and nothing else.
+//! Messages and happenings carry the id of their transaction, `xact`, and a number within it, `seq`. A reader stops
+//! below the oldest running transaction, so what it has read is complete: nothing with a smaller `xact` can appear
+//! any more. A transaction that waited for a conversation logs its changes under the later `xact` that the
+//! conversation had already seen, so the log never reverses a conversation's order. As a consequence, any
+//! transaction that has written and then stays open for minutes (on the same server, in any database) delays live
+//! views, but nothing else.
 //!
 //! # What to notice
-//! - Every statement is a constant; values travel as parameters.
-//! - `messages` is partitioned by month; `partition` makes the months ahead.
-//! - Lists and scenes go by `messages_since` and `messages_until` of the conversation, so that only
-//!   the partitions that hold its messages are looked at.
-//! - What this process said lately it need not read (`recent`).
-//! - Plans are made once per statement and connection, when the tables may still be empty: the
-//!   connections' settings (`store`) see to it that they are plans for full ones.
+//! - Every statement is a constant; values are passed as parameters.
+//! - `messages` is partitioned by month; `partition` creates upcoming months in advance.
+//! - Lists and scenes filter by the conversation's `messages_since` and `messages_until`, so only the partitions
+//!   that hold its messages are read.
+//! - Messages that this process wrote recently are cached and not read again (`recent`).
+//! - Plans are made once per statement and connection, when the tables may still be empty. The connection settings
+//!   (`store`) ensure that the plans suit full tables.
 
 mod bots;
 mod chat;

@@ -1,10 +1,10 @@
-//! How connections are made, also through a pooler such as PgBouncer.
+//! Making connections, directly or through a pooler such as PgBouncer.
 //!
-//! A pooler refuses settings that come with the first message, or drops them. Where it lends a connection of the
-//! server for as long as ours lasts (session mode), they are set after connecting. Where it lends one for each
-//! transaction, they hold no longer than that: every statement then has a transaction, which begins with them, and is
-//! prepared once only where the pooler keeps account of that (PgBouncer from 1.21 on, unless told otherwise). Which
-//! of these it is shows at the first connection.
+//! A pooler refuses or drops settings sent in the startup message. In session mode, where we keep one server
+//! connection for as long as ours lasts, they are set after connecting. In transaction mode they last for one
+//! transaction only, so every statement runs in a transaction that begins by setting them. In that mode, prepared
+//! statements are reused only if the pooler tracks them (PgBouncer 1.21 and later, unless configured otherwise). The
+//! mode is detected on the first connection.
 
 use crate::connection::{PING_MAX, within};
 use crate::error::port_error;
@@ -15,14 +15,14 @@ use std::fmt::Write;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Longest wait for the first connection.
+/// Timeout for the first connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
-/// How often two connections are compared before they count as each having one of the server's to itself. One
-/// round is enough unless others use the pooler at that very moment.
+/// How many times two connections are compared before concluding that each has its own server connection. One round
+/// is enough unless other clients are using the pooler at that moment.
 const ROUNDS: u32 = 10;
-/// Who the server's end of a connection is.
+/// Identifies the server process behind a connection.
 const BACKEND_SQL: &str = "SELECT pg_backend_pid()";
-/// Under which name the server knows this very statement. PgBouncer gives names of its own where it keeps account.
+/// The server's name for this very statement. PgBouncer assigns its own names if it tracks statements.
 const OWN_NAME_SQL: &str =
     "SELECT name FROM pg_prepared_statements WHERE statement LIKE '%who named this one?%'";
 const NAMED_BY_POOLER: &str = "PGBOUNCER_";
@@ -31,16 +31,16 @@ const NAMED_BY_POOLER: &str = "PGBOUNCER_";
 #[derive(Debug, Clone)]
 pub(crate) struct Connector {
     pub(crate) options: PgConnectOptions,
-    /// Told to each new connection: its settings, where they can't come with the first message.
+    /// SQL run on each new connection to apply the settings, if they can't go in the startup message.
     pub(crate) greeting: Option<SqlStr>,
-    /// How a transaction begins, where a pooler lends the server's connections for one each.
+    /// The SQL that begins a transaction, behind a pooler in transaction mode.
     pub(crate) begin: Option<SqlStr>,
 }
 
 impl Connector {
-    /// Connects with `options`, and finds out whether a pooler stands in between. `bare` are the same without any
-    /// setting. One connection is made by hand: its error says why, where the pool's would only say that it took
-    /// too long.
+    /// Connects with `options` and detects whether there is a pooler. `bare` is the same options without any
+    /// settings. Makes one connection outside the pool, because its error gives the cause, whereas the pool would
+    /// only report a timeout.
     pub(crate) async fn find(
         options: PgConnectOptions,
         bare: PgConnectOptions,
@@ -124,7 +124,7 @@ impl Connector {
     }
 }
 
-/// Tells a new connection its settings.
+/// Applies the settings to a new connection.
 pub(crate) async fn greet(connection: &mut PgConnection, greeting: SqlStr) -> Result<(), Error> {
     let told = sqlx::raw_sql(greeting).execute(connection);
     within(CONNECT_TIMEOUT, told).await.map(|_| ())
@@ -135,14 +135,14 @@ fn sql(text: String) -> SqlStr {
     sqlx::SqlSafeStr::into_sql_str(AssertSqlSafe(shared))
 }
 
-/// The pooler ends a connection over what it does not know.
+/// True if a pooler refused the connection because of a setting it doesn't know.
 fn is_refused_setting(error: &Error) -> bool {
     error
         .as_database_error()
         .is_some_and(|cause| cause.message().contains("unsupported startup parameter"))
 }
 
-/// Whether the settings of the first message hold: a pooler may have been told to drop them. The first is one of ours.
+/// Whether the startup settings took effect: a pooler may be configured to drop them. Checks the last setting.
 async fn keeps(
     connection: &mut PgConnection,
     settings: &[(String, String)],
@@ -158,13 +158,13 @@ async fn keeps(
     Ok(found.as_deref() == Some(value))
 }
 
-/// Whether two connections of ours have the same one of the server's, or one has now this and now that.
+/// Whether two of our connections share a server connection, or one switches between server connections.
 async fn is_lent_by_transaction(
     options: &PgConnectOptions,
     first: &mut PgConnection,
 ) -> Result<bool, Error> {
     let own = backend(first).await?;
-    // Where a pooler has a single connection for us and lends it by session, the second waits in vain.
+    // If a pooler in session mode has only one connection for us, the second one times out.
     let Ok(mut second) = within(PING_MAX, options.connect()).await else {
         return Ok(false);
     };
@@ -186,7 +186,7 @@ async fn backend(connection: &mut PgConnection) -> Result<i32, Error> {
     sqlx::Row::try_get(&row, 0)
 }
 
-/// Whether the pooler sees to it that a prepared statement is there on whatever connection it lends.
+/// Whether the pooler makes a prepared statement available on every server connection it assigns.
 async fn keeps_account(connection: &mut PgConnection) -> Result<bool, Error> {
     let mut transaction = connection.begin().await?;
     let asked: Result<String, Error> = sqlx::query_scalar(OWN_NAME_SQL)
@@ -194,13 +194,13 @@ async fn keeps_account(connection: &mut PgConnection) -> Result<bool, Error> {
         .await;
     let name = match asked {
         Ok(name) => name,
-        // Somebody else's statement has that name there.
+        // Another client's statement already has that name on the server.
         Err(Error::Database(_)) => return transaction.rollback().await.map(|()| false),
         Err(error) => return Err(error),
     };
     let keeps = name.starts_with(NAMED_BY_POOLER);
     if !keeps {
-        // It would be in the way of whoever is lent this connection next.
+        // The statement would get in the way of the next client on this server connection.
         let forget = format!("DEALLOCATE \"{}\"", name.replace('"', "\"\""));
         sqlx::raw_sql(sql(forget))
             .execute(&mut *transaction)
@@ -210,7 +210,7 @@ async fn keeps_account(connection: &mut PgConnection) -> Result<bool, Error> {
     Ok(keeps)
 }
 
-/// Sets all of them, for the connection or for the transaction.
+/// The SQL that applies all settings, for the session or for the transaction.
 fn set(settings: &[(String, String)], is_local: bool) -> Option<String> {
     let mut all = String::new();
     for (name, value) in settings {
@@ -221,7 +221,7 @@ fn set(settings: &[(String, String)], is_local: bool) -> Option<String> {
     (!all.is_empty()).then_some(all)
 }
 
-/// What a startup option says: `-c name=value`, `--name=value`; a backslash before what would end a value.
+/// Parses startup options: `-c name=value` or `--name=value`. A backslash escapes the next character.
 fn settings_of(options: &str) -> Vec<(String, String)> {
     let mut words = vec![String::new()];
     let mut letters = options.chars();

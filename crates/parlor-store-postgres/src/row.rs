@@ -16,7 +16,7 @@ macro_rules! conversation_columns {
          c.carried, c.created_at, c.ended_at"
     };
 }
-/// How many those are.
+/// The number of those columns.
 pub(crate) const CONVERSATION_COLUMNS: usize = 11;
 
 /// The columns of a message in the order that [`message`] reads them; the table is `m`.
@@ -183,8 +183,8 @@ pub(crate) fn strange(what: &str, value: &str) -> Error {
     Error::Decode(format!("'{value}' is no {what} that this program knows").into())
 }
 
-/// `items` as the text of a `text[]`. Arrays of arrays can't travel as parameters, so a column of
-/// arrays travels as such texts.
+/// Formats `items` as a `text[]` literal. Arrays of arrays can't be passed as parameters, so a column of arrays is
+/// passed as such literals.
 pub(crate) fn array_text(items: &[impl AsRef<str>]) -> String {
     let items = items.iter().map(AsRef::as_ref);
     let mut text =

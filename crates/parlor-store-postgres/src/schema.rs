@@ -1,4 +1,4 @@
-//! The tables: made, compared with what this program knows, and put right after a restore.
+//! The schema: creating it, comparing it with this program's migrations, and repairing it after a restore.
 
 use crate::store::PostgresStore;
 use include_dir::{Dir, File, include_dir};
@@ -15,8 +15,8 @@ fn migrator() -> Migrator {
     Migrator::with_migrations(FILES.files().map(migration).collect())
 }
 
-/// A file as `sqlx::migrate!` would read it. That macro has the whole PostgreSQL client compiled a
-/// second time, for the compiler.
+/// Reads a file as `sqlx::migrate!` would. Using that macro would compile the whole PostgreSQL client a second time,
+/// for the proc macro.
 fn migration(file: &'static File<'static>) -> Migration {
     let name = file.path().to_string_lossy();
     let (version, description) = name
@@ -43,7 +43,7 @@ pub fn schema_version() -> i64 {
         .unwrap_or_default()
 }
 
-/// The tables that the migrations make, in that order.
+/// The tables that the migrations create, in order of creation.
 pub(crate) fn tables() -> Vec<&'static str> {
     let mut migrations: Vec<_> = MIGRATIONS.iter().collect();
     migrations.sort_by_key(|migration| migration.version);
@@ -58,9 +58,9 @@ pub(crate) fn tables() -> Vec<&'static str> {
 /// One process migrates at a time.
 const LOCK_SQL: &str = "SELECT pg_advisory_xact_lock(hashtextextended('parlor migrations', 0))";
 
-/// After a restore into another server the log may carry transaction ids that this server has not
-/// reached, and would hide everything until it does: those changes become the oldest instead.
-/// Nothing that was committed here is at or above the snapshot's upper end.
+/// After a restore into another server, the log may carry transaction ids that this server has not reached, and
+/// would hide everything until it does. This makes those changes the oldest instead. Nothing committed on this
+/// server is at or above the snapshot's upper bound.
 const RESTORED_LOG_SQL: [&str; 2] = [
     "UPDATE messages SET xact = '1' WHERE xact >= pg_snapshot_xmax(pg_current_snapshot())",
     "UPDATE happenings SET xact = '1' WHERE xact >= pg_snapshot_xmax(pg_current_snapshot())",
@@ -70,8 +70,7 @@ const RESTORED_WHEREABOUTS_SQL: &str =
 const RESTORED_CONVERSATIONS_SQL: &str =
     "UPDATE conversations SET xact = '1' WHERE xact >= pg_snapshot_xmax(pg_current_snapshot())";
 
-/// The index of words goes through the adopted log from its beginning; what it has is not indexed
-/// again.
+/// Makes the word index go through the adopted log from the start. Indexed lines are not indexed again.
 const RESTORED_WORDS_SQL: &str = "UPDATE words_done SET xact = '0', seq = 0 WHERE xact >= pg_snapshot_xmax(pg_current_snapshot())";
 
 impl PostgresStore {
@@ -106,8 +105,8 @@ impl PostgresStore {
             .collect())
     }
 
-    /// Applies what is pending. On a connection of its own: it holds the lock that keeps other
-    /// processes from migrating at the same time, which ends with it, whatever happens.
+    /// Applies pending migrations. Uses a dedicated connection, so that the lock that keeps other processes from
+    /// migrating is released when it closes, whatever happens.
     pub(crate) async fn schema_migrate(&self) -> PortResult<()> {
         const WHAT: &str = "can't migrate the schema";
         let mut connection = self.private_connection(WHAT).await?;
@@ -148,7 +147,8 @@ impl PostgresStore {
     }
 }
 
-/// All in one transaction, where a pooler gives the next one another connection: it holds the lock and the settings.
+/// Migrates in one transaction, which holds the lock and the settings. For poolers that may give the next
+/// transaction a different connection.
 async fn migrate_at_once(
     connection: &mut PgConnection,
     begin: SqlStr,
@@ -161,7 +161,7 @@ async fn migrate_at_once(
     Ok(transaction.commit().await?)
 }
 
-/// See [`RESTORED_LOG_SQL`]; gives how many changes were put right.
+/// See [`RESTORED_LOG_SQL`]. Returns the number of changes repaired.
 async fn adopt_log(
     connection: &mut PgConnection,
     begin: Option<SqlStr>,

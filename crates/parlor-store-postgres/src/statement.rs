@@ -88,7 +88,7 @@ impl PostgresStore {
         .await
     }
 
-    /// Whether a statement has changed a row.
+    /// Runs a statement and returns whether it changed a row.
     pub(crate) async fn changed(&self, what: &str, statement: Statement<'_>) -> PortResult<bool> {
         Ok(self.count_changed(what, statement).await? > 0)
     }

@@ -16,16 +16,16 @@ use std::sync::atomic::AtomicI32;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
-/// An idle connection is asked whether it is alive before it is used again after this long.
+/// A connection that has been idle this long is pinged before reuse.
 const IDLE_TRUSTED: Duration = Duration::from_secs(5);
 /// Longest schema name that PostgreSQL does not shorten, in bytes.
 const SCHEMA_BYTES_MAX: usize = 63;
 
-/// Settings of our connections, unless the URL has them (`?options[jit]=on`). Every statement here
-/// looks rows up by arrays of keys, whose values never matter to the plan; its plan is kept for the
-/// life of the connection, and must suit tables that were empty when it was made. Compiling it to
-/// machine code would take longer than any of them runs. A process that stands still in the middle of a
-/// transaction (stopped, or on a machine that sleeps) must not hold everybody's log of changes back.
+/// Settings for our connections, unless the URL sets them (`?options[jit]=on`). Every statement here looks rows up
+/// by arrays of keys, whose values never affect the plan. The plan is kept for the life of the connection, and must
+/// stay good even if the tables were empty when it was made. JIT compilation would take longer than any statement
+/// runs. A process that stalls in the middle of a transaction (stopped, or on a sleeping machine) must not hold back
+/// the log of changes for everybody.
 const SETTINGS: [(&str, &str); 4] = [
     ("idle_in_transaction_session_timeout", "30s"),
     ("jit", "off"),
@@ -33,17 +33,17 @@ const SETTINGS: [(&str, &str); 4] = [
     ("enable_seqscan", "off"),
 ];
 
-/// How to use a PostgreSQL server.
+/// Options for using a PostgreSQL server.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PostgresOptions {
     /// At most this many connections at once.
     pub connections_max: u32,
-    /// Longest wait for a free connection; a server that is away is asked again meanwhile.
+    /// Timeout for getting a free connection. An unavailable server is retried during this time.
     pub acquire_timeout: Duration,
-    /// Longest wait for the answer to a statement, after which the server counts as gone. Longer than a
-    /// process that stands still can make others wait. Work that may take long has no such limit.
+    /// Timeout for a statement, after which the server is presumed dead. Longer than a stalled process can block
+    /// others. Long-running work has no timeout.
     pub answer_timeout: Duration,
-    /// The schema to work in, made by `migrate`; `None`: the first of the user's search path.
+    /// The schema to use, created by `migrate`. `None`: the first in the user's search path.
     pub schema: Option<String>,
 }
 
@@ -64,7 +64,7 @@ pub struct PostgresStore {
     pub(crate) pool: PgPool,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) commits: Arc<watch::Sender<u64>>,
-    /// The month (counted from year 0) for which partitions have been looked after.
+    /// The month (counted from year 0) for which partitions were last checked.
     pub(crate) month_ready: Arc<AtomicI32>,
     pub(crate) schema: Option<Arc<str>>,
     pub(crate) recent: Arc<Recent>,
@@ -79,13 +79,13 @@ pub struct PostgresStore {
 }
 
 impl PostgresStore {
-    /// Connects to the server that `url` names (`postgres://user:password@host:port/database`,
-    /// with libpq's parameters such as `sslmode`). The schema is not looked at: see
+    /// Connects to the server at `url` (`postgres://user:password@host:port/database`, with libpq's parameters such
+    /// as `sslmode`). Doesn't check the schema: see
     /// [`pending_migrations`](parlor_ports::store::Upkeep::pending_migrations).
     ///
     /// # Errors
-    /// Retryable when the server is away; terminal when the URL is wrong or the server refuses us.
-    /// No message holds the password.
+    /// Retryable if the server is unavailable; terminal if the URL is invalid or the server refuses us. No error
+    /// message contains the password.
     pub async fn connect(
         url: &str,
         options: PostgresOptions,
@@ -114,13 +114,13 @@ impl PostgresStore {
         })
     }
 
-    /// The same store, which commits no step while these switches say that the disk is full.
+    /// The same store, but refusing to commit steps while these switches simulate a full disk.
     #[must_use]
     pub fn with_faults(self, faults: Option<Arc<FaultSwitches>>) -> Self {
         Self { faults, ..self }
     }
 
-    /// Makes a connection of its own, outside the pool.
+    /// Opens a dedicated connection, outside the pool.
     pub(crate) async fn private_connection(&self, what: &str) -> PortResult<PgConnection> {
         self.connector
             .connect()
@@ -128,12 +128,12 @@ impl PostgresStore {
             .map_err(|error| self.failed(what, &error))
     }
 
-    /// How a transaction begins on it, where a pooler gives each transaction another connection of the server.
+    /// The SQL that begins a transaction, behind a pooler in transaction mode.
     pub(crate) fn begin_lent(&self) -> Option<SqlStr> {
         self.connector.begin.clone()
     }
 
-    /// How a pooler in between lends connections, for people.
+    /// A human-readable description of the pooler's mode, if there is a pooler.
     pub(crate) fn pooler(&self) -> Option<&'static str> {
         match *self.connector {
             Connector { begin: Some(_), .. } => {
@@ -146,7 +146,7 @@ impl PostgresStore {
         }
     }
 
-    /// A connection of the pool. In a box, as `&mut *connection` is then the one with the time limit.
+    /// A pooled connection. Boxed, so that `&mut *connection` is the wrapper with the timeout.
     pub(crate) async fn connection(&self, what: &str) -> PortResult<Box<TimedConnection>> {
         let acquired = self.acquire().await;
         acquired
@@ -160,8 +160,7 @@ impl PostgresStore {
         Ok(TimedConnection::new(connection, self.answer_timeout, begin))
     }
 
-    /// Begins a transaction, on another connection when the first turns out to be dead: nothing has
-    /// happened on it yet.
+    /// Begins a transaction. Retries on another connection if the first is dead, as nothing has run on it yet.
     pub(crate) async fn begin(&self, what: &str) -> PortResult<Transaction> {
         match self.try_begin().await {
             Err(error) if is_disconnect(&error) => {
@@ -178,14 +177,14 @@ impl PostgresStore {
         Transaction::begin(self.acquire().await?).await
     }
 
-    /// Ends a transaction that has nothing to keep, before the caller goes on: one that is only dropped
-    /// holds its locks, and everybody's log of changes back, until its connection is next looked after.
+    /// Rolls back a transaction before the caller continues. A transaction that is only dropped keeps its locks, and
+    /// holds back the log of changes for everybody, until its connection is next serviced.
     pub(crate) async fn give_up(&self, what: &str, transaction: Transaction) -> PortResult<()> {
         let ended = transaction.rollback().await;
         ended.map_err(|error| self.failed(what, &error))
     }
 
-    /// The error to give for `error`, met while doing `what` ("can't ..").
+    /// Converts `error`, met while doing `what` ("can't .."), to a port error.
     pub(crate) fn failed(&self, what: &str, error: &sqlx::Error) -> PortError {
         if is_disconnect(error) {
             self.suspect_connections();
@@ -193,7 +192,7 @@ impl PostgresStore {
         port_error(&format!("{what} (PostgreSQL at {})", self.place), error)
     }
 
-    /// Tells readers of this process that there is something new.
+    /// Notifies readers in this process of a new commit.
     pub(crate) fn tick(&self) {
         self.commits
             .send_modify(|count| *count = count.wrapping_add(1));
@@ -206,7 +205,7 @@ impl PostgresStore {
 
 const WHAT: &str = "can't use the store's URL";
 
-/// What the URL says, and nothing else.
+/// The options from the URL, without our settings.
 fn plain_options(url: &str) -> PortResult<PgConnectOptions> {
     let connect: PgConnectOptions = url
         .parse()
@@ -271,8 +270,8 @@ fn pool_options(
         })
         .max_connections(options.connections_max.max(1))
         .acquire_timeout(options.acquire_timeout)
-        // A round trip before every statement would double the latency: only what has been idle
-        // for long or is older than the last breakdown is asked.
+        // A round trip before every statement would double the latency, so only ping connections that have been idle
+        // for long or predate the last disconnect.
         .test_before_acquire(false)
         .before_acquire(move |connection, meta| {
             let suspect = broken_at.lock().is_some_and(|at| meta.age >= at.elapsed());

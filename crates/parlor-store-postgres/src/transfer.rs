@@ -1,4 +1,4 @@
-//! Taking in everything that another kind of store has kept.
+//! Imports the entire contents of another kind of store.
 
 use crate::store::PostgresStore;
 use chrono::{DateTime, Utc};
@@ -8,16 +8,16 @@ use sqlx::{AssertSqlSafe, Connection, Error, PgConnection, SqlStr};
 
 const WHAT: &str = "can't take in the backup";
 
-/// The tables of this schema in the order in which they were made, so each after those that it refers to; their columns.
+/// This schema's tables with their columns, in order of creation, so each follows the tables it refers to.
 const COLUMNS_SQL: &str = "
 SELECT t.relname::text, c.attname::text, format_type(c.atttypid, NULL), c.attidentity <> ''
 FROM pg_class t JOIN pg_attribute c ON c.attrelid = t.oid
 WHERE t.relnamespace = current_schema()::text::regnamespace AND t.relkind IN ('r', 'p') AND NOT t.relispartition
     AND t.relname = ANY ($1) AND c.attnum > 0 AND NOT c.attisdropped
 ORDER BY array_position($1, t.relname::text), c.attnum";
-/// They have a row from the start.
+/// Tables that have a row from the start.
 const NEVER_EMPTY: [&str; 2] = ["identity", "words_done"];
-/// What is committed from now on comes after all of it.
+/// Advances the sequence, so that future commits come after everything imported.
 const BATCHES_SQL: &str = "
 SELECT setval('change_batches', 1 + GREATEST(0, (SELECT max(seq) FROM messages), (SELECT max(seq) FROM happenings),
     (SELECT max(seq) FROM conversations)) / 65536)";
@@ -25,10 +25,10 @@ const MONTHS_SQL: &str =
     "SELECT DISTINCT date_trunc('month', created_at, 'UTC') FROM messages_default";
 
 impl PostgresStore {
-    /// Fills the tables, which must be up to date, with all rows of `source` or with none. `replace` forgets what they hold.
+    /// Imports all rows of `source`, or none. The tables must be up to date. `replace` discards their contents.
     ///
     /// # Errors
-    /// They are not empty, or a row does not fit.
+    /// Fails if the tables are not empty, or a row doesn't fit.
     pub async fn take_in(&self, source: &dyn TableSource, replace: bool) -> PortResult<()> {
         let failed = |error: Error| self.failed(WHAT, &error);
         let mut connection = self.private_connection(WHAT).await?;
@@ -98,10 +98,10 @@ impl PostgresStore {
         copy.finish().await.map(drop).map_err(failed)
     }
 
-    /// Makes the schema that this store works in anew, without tables; or only takes it away.
+    /// Drops the store's schema and, if `anew` is set, recreates it without tables.
     ///
     /// # Errors
-    /// The store has no schema of its own, or may not do that.
+    /// Fails if the store has no schema of its own, or lacks permission.
     pub async fn reset_schema(&self, anew: bool) -> PortResult<()> {
         const WHAT: &str = "can't make or drop a schema";
         let schema = self
@@ -121,7 +121,7 @@ impl PostgresStore {
     }
 }
 
-/// Parlor's tables, and table and column of each number that counts by itself.
+/// Parlor's tables, and the table and column name of each identity column.
 async fn shapes(
     connection: &mut PgConnection,
 ) -> Result<(Vec<TableShape>, Vec<(String, String)>), Error> {
@@ -158,7 +158,7 @@ async fn first_with_rows<'t>(
     Ok(None)
 }
 
-/// Runs statements in which only names of our own stand.
+/// Runs SQL into which only our own names were interpolated.
 async fn run(connection: &mut PgConnection, sql: String) -> Result<(), Error> {
     sqlx::raw_sql(AssertSqlSafe(sql))
         .execute(connection)

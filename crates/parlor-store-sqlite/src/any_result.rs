@@ -1,11 +1,11 @@
-//! Results of queries with their type hidden.
+//! Type-erased query results.
 //!
-//! Some 160 queries travel to a thread and back. With their own types, each would have its own copy of the channel
+//! About 160 queries are sent to a thread and back. With concrete types, each would get its own copy of the channel
 //! and of the task that carry it, and this crate would take twice as long to compile.
 
 use std::any::Any;
 
-/// What a query gave.
+/// The result of a query.
 pub(crate) struct AnyResult(Box<dyn Any + Send>);
 
 impl AnyResult {
@@ -14,7 +14,7 @@ impl AnyResult {
     }
 
     /// # Panics
-    /// It was made of another type.
+    /// Panics if the result has a different type.
     pub(crate) fn take<T: 'static>(self) -> T {
         *self.0.downcast().expect("a caller gets its own result")
     }

@@ -1,18 +1,18 @@
-//! A copy of the whole database, made while it is used.
+//! Copies the whole database while it is in use.
 
 use parlor_ports::{PortError, PortResult};
 use rusqlite::{Connection, OpenFlags};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// How long it waits for a lock that somebody holds for a moment.
+/// How long to wait for a briefly held lock.
 const BUSY: Duration = Duration::from_secs(10);
 
-/// Writes everything in the database `from`, as it is at one moment, into a new file. Writers go on
-/// meanwhile, also those of other processes.
+/// Writes a consistent snapshot of the database `from` to a new file. Writers can continue meanwhile, including
+/// those in other processes.
 ///
 /// # Errors
-/// There is no database, the file is there already, or it can't be written.
+/// Fails if the database doesn't exist, or the new file already exists or can't be written.
 pub async fn backup(from: PathBuf, to: PathBuf) -> PortResult<()> {
     let copied = tokio::task::spawn_blocking(move || copy(&from, &to)).await;
     copied
@@ -21,7 +21,7 @@ pub async fn backup(from: PathBuf, to: PathBuf) -> PortResult<()> {
 }
 
 fn copy(from: &Path, to: &Path) -> rusqlite::Result<()> {
-    // Not read-only: where the last writer is gone its log must be taken up first.
+    // Not read-only: if the last writer died, its log must be recovered first.
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let connection = Connection::open_with_flags(from, flags)?;
     connection.busy_timeout(BUSY)?;
@@ -29,10 +29,10 @@ fn copy(from: &Path, to: &Path) -> rusqlite::Result<()> {
     Ok(())
 }
 
-/// Looks whether a file is a whole database of Parlor's.
+/// Checks that a file is an intact Parlor database.
 ///
 /// # Errors
-/// What is wrong with it, in words.
+/// Returns a description of the problem.
 pub fn check_file(file: &Path) -> Result<(), String> {
     look(file).map_err(|error| error.to_string())?
 }

@@ -1,9 +1,9 @@
-//! Moving the log into the database, beside the writer.
+//! Checkpoints the write-ahead log in the background.
 //!
-//! By itself SQLite lets whoever commits do that as soon as the log is long, and all who write wait
-//! for the disk meanwhile. Here a thread does it while the writer goes on. Only when the writer never
-//! pauses does the log outgrow that: it can't begin anew before all of it is moved. Then SQLite's own
-//! way is left to do the rest, which is little by then.
+//! By default, SQLite has the committing connection run the checkpoint once the log is long, and all writers wait
+//! for the disk meanwhile. Here a thread does it while the writer continues. The log keeps growing only if the
+//! writer never pauses, because it can't restart until it is fully checkpointed. SQLite's automatic checkpoint then
+//! does the rest, which is little by that point.
 
 use crate::connect;
 use crate::fault::{Fault, Result};
@@ -12,8 +12,8 @@ use std::path::Path;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::JoinHandle;
 
-/// Pages (4 KiB) of the log that are worth a move: 32 MiB. A page that was written ten times since is
-/// moved once.
+/// Log size in pages (4 KiB) that triggers a checkpoint: 32 MiB. A page written ten times since the last checkpoint
+/// is copied once.
 const MOVED_AT: i64 = 8_192;
 
 /// A handle on the thread.
@@ -34,13 +34,13 @@ impl Checkpoints {
         Ok(Self { committed, thread })
     }
 
-    /// To be told after each commit.
+    /// Call after each commit.
     pub(crate) fn committed(&self) {
-        // One that is already told will look at this commit too.
+        // If a notification is already pending, it covers this commit too.
         let _ = self.committed.try_send(());
     }
 
-    /// Ends the thread, after what it is at, and closes its connection.
+    /// Stops the thread once its current work is done, and closes its connection.
     pub(crate) fn end(self) {
         drop(self.committed);
         if self.thread.join().is_err() {
@@ -59,16 +59,16 @@ fn run(conn: &Connection, commits: &Receiver<()>) {
 
 fn look(conn: &Connection) -> Result<()> {
     let log = checkpoint(conn, "NOOP")?;
-    // Past that it is the writer's: both at once would hinder each other, and the log never end.
+    // Past the maximum the writer checkpoints. Both at once would block each other, and the log would never restart.
     if log.pages - log.moved >= MOVED_AT && log.pages < i64::from(connect::LOG_PAGES_MAX) {
         checkpoint(conn, "PASSIVE")?;
     }
     Ok(())
 }
 
-/// In pages.
+/// The size of the write-ahead log, in pages.
 pub(crate) struct WalSize {
-    /// Somebody was in the way.
+    /// Another connection blocked the checkpoint.
     pub(crate) is_busy: bool,
     pages: i64,
     moved: i64,

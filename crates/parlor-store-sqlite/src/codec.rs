@@ -1,5 +1,4 @@
-//! How the words of Parlor are written in columns: kinds as small numbers, times as microseconds,
-//! lists of names as lines.
+//! How Parlor's types are stored in columns: kinds as small numbers, times as microseconds, lists of names as lines.
 
 use crate::fault::{Fault, Result};
 use chrono::{DateTime, Utc};
@@ -13,20 +12,20 @@ use rusqlite::{Error, Row};
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
 
-/// Between names. The check of world files keeps it out of them.
+/// Separates names. World file validation ensures that no name contains it.
 const SEPARATOR: char = '\n';
 
-/// What the closed status is in `conversations.status` (0 is active: the partial index says so).
+/// The value of `conversations.status` for closed. Active is 0, as the partial index assumes.
 pub(crate) const CLOSED: i64 = 1;
-/// What a line is in `messages.kind`; the partial index holds the rest.
+/// The value of `messages.kind` for a line; the partial index covers the other kinds.
 pub(crate) const LINE: i64 = 0;
-/// What an aside is there.
+/// The value of `messages.kind` for an aside.
 pub(crate) const ASIDE: i64 = 1;
 
-/// Names as one text. Nobody is the empty text.
+/// Joins names into one string. An empty list gives the empty string.
 ///
 /// # Errors
-/// A name that is empty or holds a line feed would come back as other names.
+/// Fails if a name is empty or contains a line feed, since it would be read back as different names.
 pub(crate) fn join(names: &[impl AsRef<str>]) -> Result<String> {
     let names = names.iter().map(AsRef::as_ref);
     let mut text = String::with_capacity(names.clone().map(|name| name.len() + 1).sum());
@@ -177,7 +176,7 @@ pub(crate) fn read_move_state(row: &Row<'_>, column: usize) -> rusqlite::Result<
     })
 }
 
-/// Something that is kept as JSON.
+/// Parses a value that is stored as JSON.
 pub(crate) fn json<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
     serde_json::from_str(text(row, column)?)
         .map_err(|error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error)))
@@ -264,7 +263,7 @@ fn kind_of_conversation(row: &Row<'_>, column: usize) -> rusqlite::Result<Conver
 /// The columns that [`conversation`] reads, of `conversations AS c JOIN worlds AS w`.
 pub(crate) const CONVERSATION: &str = "c.seq, c.id, w.name, c.kind, c.parent, c.status, \
      c.participants, c.topic, c.exchanges, c.carried, c.created_at, c.ended_at";
-/// How many they are.
+/// The number of those columns.
 pub(crate) const CONVERSATION_COLUMNS: usize = 12;
 
 /// A conversation from the columns [`CONVERSATION`], `at` being the first of them.
@@ -285,7 +284,7 @@ pub(crate) fn conversation(row: &Row<'_>, at: usize) -> rusqlite::Result<Convers
     })
 }
 
-/// What a message has from its conversation.
+/// The fields that a message gets from its conversation.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct MessageContext {
     pub(crate) conversation: ConversationId,
@@ -315,14 +314,14 @@ impl MessageContext {
 /// The columns that [`MessageContext::read`] reads, of `conversations AS c`.
 pub(crate) const PLACE: &str = "c.id, c.parent, c.kind";
 
-/// The columns that [`message`] reads, of `messages AS m`, always first in a row. [`MESSAGE_SEQ`],
-/// [`MESSAGE_ID`] and [`MESSAGE_AUDIENCE`] say which of them is which.
+/// The columns that [`message`] reads, of `messages AS m`, always first in a row. [`MESSAGE_SEQ`], [`MESSAGE_ID`]
+/// and [`MESSAGE_AUDIENCE`] are indexes into them.
 pub(crate) const MESSAGE: &str = "m.seq, m.id, m.audience, m.ord, m.kind, m.role, m.fallback, \
      m.sentiment, m.created_at, m.speaker, m.addressees, m.heard_from, m.text";
 pub(crate) const MESSAGE_SEQ: usize = 0;
 pub(crate) const MESSAGE_ID: usize = 1;
 pub(crate) const MESSAGE_AUDIENCE: usize = 2;
-/// How many they are.
+/// The number of those columns.
 pub(crate) const MESSAGE_COLUMNS: usize = 13;
 
 /// A message from the columns [`MESSAGE`].

@@ -11,22 +11,21 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
-/// How long a writer waits for another process's transaction, before the caller is told to try
-/// again.
+/// How long a writer waits for another process's transaction before failing with a retryable error.
 pub(crate) const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
-/// More than there are different statements, so that none is prepared twice.
+/// Larger than the number of distinct statements, so that none is prepared twice.
 const STATEMENTS_MAX: usize = 96;
-/// Pages (4 KiB) that the log may hold: 256 MiB. Whoever commits then waits until the rest of it is
-/// moved into the database; mostly [`crate::checkpoints`] was there before.
+/// Maximum size of the log in pages (4 KiB): 256 MiB. Beyond it, a commit waits until the rest of the log is
+/// checkpointed; usually [`crate::checkpoints`] gets there first.
 pub(crate) const LOG_PAGES_MAX: u32 = 65_536;
-/// The file that the log is cut back to, in bytes, after it once grew larger: what is kept need not be
-/// allocated again.
+/// The size in bytes that the log file is truncated to after growing larger. The space kept need not be allocated
+/// again.
 const LOG_BYTES_KEPT: u32 = 300 << 20;
-/// Page cache of the writer and of each reader, in KiB. The writer's holds what a crowd of 100,000 writes
-/// in one transaction, or pages go to the log twice; a reader's is void after every commit.
+/// Page cache of the writer and of each reader, in KiB. The writer's must hold what a crowd of 100,000 writes in one
+/// transaction, or pages go to the log twice. A reader's is invalidated by every commit.
 const WRITER_CACHE_KIB: u32 = 64 << 10;
 const READER_CACHE_KIB: u32 = 8 << 10;
-/// Two processes that make the same new file can meet; that passes in milliseconds.
+/// Two processes creating the same new file can collide; that clears within milliseconds.
 const WAL_TRIES_MAX: u32 = 100;
 
 /// The connection that writes.
@@ -56,7 +55,7 @@ pub(crate) fn writer(options: &SqliteOptions) -> Result<Connection> {
          PRAGMA temp_store = MEMORY;
          PRAGMA foreign_keys = ON;"
     ))?;
-    // What is deleted is overwritten at once; for what that misses see `erase`.
+    // Overwrite deleted content immediately; `erase` handles what this misses.
     pragma(&conn, "secure_delete", 1)?;
     pragma(&conn, "wal_autocheckpoint", LOG_PAGES_MAX)?;
     pragma(&conn, "journal_size_limit", LOG_BYTES_KEPT)?;
@@ -77,20 +76,20 @@ pub(crate) fn reader(path: &Path) -> Result<Connection> {
     Ok(conn)
 }
 
-/// The connection that moves the log into the database at `path`.
+/// The connection that checkpoints the database at `path`.
 pub(crate) fn checkpointer(path: &Path) -> Result<Connection> {
     another(path)
 }
 
-/// The connection that erases what was deleted. It moves the log often, so that a large database needs no
-/// room for a second one.
+/// The connection that erases deleted data. It checkpoints often, so that a large database doesn't need disk space
+/// for a second copy.
 pub(crate) fn eraser(path: &Path) -> Result<Connection> {
     let conn = another(path)?;
     conn.execute_batch("PRAGMA synchronous = NORMAL")?;
     Ok(conn)
 }
 
-/// One more connection to a file that is there.
+/// Opens another connection to an existing file.
 fn another(path: &Path) -> Result<Connection> {
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let conn = Connection::open_with_flags(path, flags)?;
@@ -113,16 +112,16 @@ fn make_directory(path: &Path) -> Result<()> {
     }
 }
 
-/// Sees to it that the database is its owner's alone, before anything is in it. The log gets the rights of the
-/// database from SQLite, but for one that an earlier version left.
+/// Makes the database accessible only to its owner, before anything is written to it. SQLite gives the log the
+/// database's permissions, unless the log was left by an earlier version.
 fn make_private(path: &Path) -> Result<()> {
-    // Closing a file takes away what locks the process has on it: nobody else may open it meanwhile.
+    // Closing a file releases all of the process's locks on it, so no other thread may open it meanwhile.
     static MAKING: Mutex<()> = Mutex::new(());
     let _making = MAKING.lock();
     let new = private::open(path, OpenOptions::new().write(true).create_new(true));
     match new {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-        // SQLite says what is wrong with it.
+        // If creating the file failed, SQLite reports why.
         _ => return Ok(()),
     }
     for tail in ["", "-wal", "-shm"] {
@@ -139,12 +138,12 @@ fn make_private(path: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Sets a pragma that answers with its new value.
+/// Sets a pragma that returns its new value.
 fn pragma(conn: &Connection, name: &str, value: u32) -> Result<()> {
     Ok(conn.pragma_update_and_check(None, name, value, |_| Ok(()))?)
 }
 
-/// SQLite does not wait by itself when another connection turns the same new file to WAL.
+/// Retries, because SQLite doesn't wait while another connection switches the same new file to WAL.
 fn enter_wal(conn: &Connection) -> Result<()> {
     let mut tries = 0;
     loop {

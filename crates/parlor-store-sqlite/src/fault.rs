@@ -1,4 +1,4 @@
-//! What can go wrong, and whether trying again can help.
+//! Errors, and whether a retry can help.
 
 use parlor_ports::PortError;
 use rusqlite::ErrorCode;
@@ -6,25 +6,25 @@ use rusqlite::ErrorCode;
 /// Why a request failed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Fault {
-    /// SQLite says no.
+    /// SQLite returned an error.
     #[error("{0}")]
     Sqlite(#[from] rusqlite::Error),
-    /// What was asked for can't be kept.
+    /// The requested data can't be stored.
     #[error("{0}")]
     Refused(String),
-    /// It was closed before.
+    /// The store has been closed.
     #[error("the store is closed: open it again")]
     Closed,
-    /// The connection can't be had now.
+    /// No connection is available right now.
     #[error("{0}")]
     Away(String),
 }
 
-/// What a request gives.
+/// The result of a request.
 pub(crate) type Result<T> = std::result::Result<T, Fault>;
 
 impl Fault {
-    /// As an error of the port.
+    /// Converts to a port error.
     pub(crate) fn at(&self, doing: &str) -> PortError {
         let context = format!("sqlite: {doing}");
         match self {
@@ -41,7 +41,7 @@ impl Fault {
     }
 }
 
-/// Busy with another process, or short of something that an operator can give back.
+/// True if another process holds the database, or a resource that an operator can free has run out.
 fn can_pass(error: &rusqlite::Error) -> bool {
     matches!(
         error.sqlite_error_code(),

@@ -1,30 +1,27 @@
 //! Store adapter: SQLite, in a file that several processes may open, or in memory.
 //!
-//! **Writing.** One thread owns the one connection that writes. Callers encode what they want
-//! written, hand it over by a bounded channel and wait; the thread takes what is waiting and writes
-//! it in one `BEGIN IMMEDIATE` transaction, so that one commit carries many callers' work at load
-//! and a lone caller is not delayed. Each caller gets its own result: when one request fails, the
-//! transaction is undone and every request runs again in one of its own.
+//! **Writing.** One thread owns the only connection that writes. Callers encode their data, send it over a bounded
+//! channel and wait. The thread takes all waiting requests and writes them in one `BEGIN IMMEDIATE` transaction, so
+//! under load one commit carries many callers' work, and a lone caller is not delayed. Each caller gets its own
+//! result: if one request fails, the transaction is rolled back and every request is rerun in its own transaction.
 //!
-//! **Reading.** A few connections, lent to blocking threads; WAL mode lets them read while the
-//! writer writes. In memory everything goes through the writer's connection.
+//! **Reading.** A few connections are lent to blocking threads; WAL mode lets them read while the writer writes. An
+//! in-memory store does everything through the writer's connection.
 //!
-//! **What is on disk when.** With `synchronous=normal` (the default) a commit survives the death of
-//! the process (`kill -9`), as the write-ahead log is in the hands of the operating system. A power
-//! cut or a crash of the machine may lose the commits of the last moments, but never leaves the
-//! file inconsistent. With `?synchronous=full` every commit waits for the disk.
+//! **Durability.** With `synchronous=normal` (the default) a commit survives the death of the process (`kill -9`),
+//! as the write-ahead log has been handed to the operating system. A power cut or a machine crash may lose the last
+//! few commits, but never leaves the file inconsistent. With `?synchronous=full` every commit waits for the disk.
 //!
-//! **The log of changes** is one sequence over `messages` and `happenings`, given out inside the
-//! write transaction. SQLite has one writer at a time over all processes, so the order of the
-//! sequence is the order of the commits.
+//! **The log of changes** is one sequence over `messages` and `happenings`, assigned inside the write transaction.
+//! SQLite allows one writer at a time across all processes, so sequence order is commit order.
 //!
-//! **What is deleted for good** leaves the files as well: [`erase`].
+//! **Permanently deleted data** is erased from the files as well: [`erase`].
 //!
-//! **Lines that are not kept** (`?lines=passing`) never come to the database: [`ephemeral`].
+//! **Ephemeral lines** (`?lines=passing`) never reach the database: [`ephemeral`].
 //!
-//! Where to change what: a column in `migrations/` (a new file; an applied one never changes),
-//! [`codec`] and the queries beside it, and [`transfer`] where PostgreSQL has it otherwise; a query in the module of its trait. Hot queries are in the
-//! test that reads their plan (`plan.rs`).
+//! To change a column, add a file to `migrations/` (an applied one never changes), and update [`codec`], the queries
+//! beside it, and [`transfer`] if PostgreSQL stores it differently. A query lives in the module of its trait. Hot
+//! queries are covered by the test that reads their plan (`plan.rs`).
 
 mod any_result;
 mod backup;

@@ -4,7 +4,7 @@ use crate::fault::{Fault, Result};
 use rusqlite::Connection;
 use rusqlite_migration::{M, Migrations};
 
-/// Names and texts, in the order in which they are applied. An applied one never changes.
+/// The name and SQL of each migration, in the order they are applied. An applied one never changes.
 const ALL: &[(&str, &str)] = &[
     ("0001_tables", include_str!("../migrations/0001_tables.sql")),
     ("0002_usage", include_str!("../migrations/0002_usage.sql")),
@@ -75,10 +75,10 @@ const ALL: &[(&str, &str)] = &[
 /// In a new database nobody has deleted anything yet.
 const NOTHING_TO_ERASE: &str = "DELETE FROM erasures";
 
-/// Names of those that are not applied yet.
+/// The names of the migrations that are not applied yet.
 ///
 /// # Errors
-/// When a newer program has been here.
+/// Fails if a newer version of the program has migrated the database.
 pub(crate) fn pending(conn: &Connection) -> Result<Vec<String>> {
     let applied: i64 = conn.query_row("PRAGMA user_version", [], |row| row.get(0))?;
     match usize::try_from(applied)
@@ -94,8 +94,8 @@ pub(crate) fn pending(conn: &Connection) -> Result<Vec<String>> {
     }
 }
 
-/// Applies them. Another process may do the same at the same moment: then the slower one finds
-/// the work done. Every failed try of ours means that theirs succeeded, so tries are bounded.
+/// Applies the pending migrations. If another process does so at the same time, the slower one finds the work done.
+/// We only retry when the other process has made progress, so retries are bounded.
 pub(crate) fn migrate(conn: &mut Connection) -> Result<()> {
     let migrations = Migrations::from_iter(ALL.iter().map(|(_, sql)| M::up(sql)));
     let mut tries_left = ALL.len();

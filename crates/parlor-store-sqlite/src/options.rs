@@ -1,43 +1,43 @@
-//! Where the database is and how it is kept.
+//! Where the database is and how it is stored.
 
 use std::path::PathBuf;
 use std::str::FromStr;
 
-/// Reader connections, unless told otherwise.
+/// The default number of reader connections.
 const READERS: usize = 4;
 
 /// Where the database is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Location {
-    /// In a file; it and its directory are made where they are missing.
+    /// In a file. The file and its directory are created if missing.
     File(PathBuf),
-    /// In this process, gone with it.
+    /// In this process's memory; lost when it exits.
     Memory,
 }
 
-/// What becomes of what is said.
+/// Whether lines are stored.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum LineRetention {
-    /// It is kept.
+    /// Lines are stored in the database.
     #[default]
     Kept,
-    /// It passes: what is under way is in this process's memory, and nothing of it is written.
+    /// Lines are ephemeral: active conversations live in this process's memory and are never written.
     Passing,
 }
 
 /// How to open a store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SqliteOptions {
-    /// Where.
+    /// Where the database is.
     pub location: Location,
     /// Every commit waits for the disk (`synchronous=full`).
     pub synchronous_full: bool,
     /// At most this many reads at the same time.
     pub readers: usize,
-    /// Whether what is said is kept.
+    /// Whether lines are stored or ephemeral.
     pub lines: LineRetention,
-    /// Writes as little as it can, for a memory card: commits of a busy server wait for each other, and what roles
-    /// tell of themselves stays in memory.
+    /// Minimizes writes, for a memory card: a busy server delays commits to group them, and role status reports stay
+    /// in memory.
     pub spares_disk: bool,
 }
 
@@ -64,7 +64,8 @@ impl SqliteOptions {
     }
 }
 
-/// Reads `sqlite:PATH`, `sqlite://PATH` or `sqlite::memory:`, with `?synchronous=normal|full` and `lines=kept|passing`.
+/// Parses `sqlite:PATH`, `sqlite://PATH` or `sqlite::memory:`, with `?synchronous=normal|full` and
+/// `lines=kept|passing`.
 impl FromStr for SqliteOptions {
     type Err = String;
 

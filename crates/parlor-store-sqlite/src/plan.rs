@@ -1,4 +1,4 @@
-//! Hot queries are answered by an index: read from SQLite's own plan.
+//! Checks in SQLite's query plans that hot queries use an index.
 
 use crate::bots::feeds;
 use crate::core::{changes, commit, inspect, library, outbox, recall, scenes, usage, words};
@@ -9,7 +9,7 @@ use parlor_ports::store::ConversationFilter;
 use rusqlite::{Connection, params_from_iter};
 use uuid::Uuid;
 
-/// The lines of the plan. Values don't matter to it: all are NULL.
+/// The lines of a query's plan. Parameter values don't affect it, so all are NULL.
 fn plan(sql: &str) -> String {
     let mut conn = Connection::open_in_memory().unwrap();
     migrate::migrate(&mut conn).unwrap();
@@ -24,7 +24,7 @@ fn plan(sql: &str) -> String {
         .join("; ")
 }
 
-/// Neither a whole table nor a sort.
+/// Asserts that the query uses `index`, with no table scan and no sort.
 fn assert_indexed(sql: &str, index: &str) {
     let plan = plan(sql);
     assert!(plan.contains(index), "'{index}' is not used: {plan}\n{sql}");
@@ -153,8 +153,7 @@ fn lines_of_long_ago_are_found_by_the_index_of_words() {
         "messages_by_world (world=? AND rowid<?)",
     );
     let plan = plan(&words::matching_query());
-    // `M` the words, `<` and `>` the places of the log: all three are the index's own, and so is
-    // the order.
+    // `M` is the match on words, `<` and `>` the log positions: the index handles all three, and the order too.
     assert!(
         plan.starts_with("SCAN line_words VIRTUAL TABLE INDEX") && plan.contains("M1<>"),
         "{plan}"
@@ -179,7 +178,7 @@ fn operators_look_without_reading_whole_tables() {
         inspect::IN_CONVERSATION,
         "messages_by_conversation (conversation=?)",
     );
-    // What is counted is a part of the list, which the plan shows as a list of its own.
+    // The count runs over a limited subquery, which the plan shows as a scan of its own.
     for (sql, index) in [
         (
             inspect::COUNT_ACTIVE,
@@ -227,7 +226,7 @@ fn companions_are_found_by_their_owner_cl61_cl63() {
         unread.contains("conversations_of_owner (owner=?)"),
         "{unread}"
     );
-    // Only the few companions of one person are put in order.
+    // Only one person's few companions are sorted.
     let homes = plan(&runs::households_query());
     let index = "sqlite_autoindex_companions_2 (world=? AND owner=?)";
     assert!(homes.contains(index) && !homes.contains("SCAN"), "{homes}");

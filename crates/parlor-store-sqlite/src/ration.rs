@@ -1,16 +1,16 @@
-//! Fewer commits, to spare a memory card. A commit writes whole pages, a dozen or more, whether it holds one line or a
-//! hundred; so the longer requests wait for each other, the less is written.
+//! Limits the commit rate, to spare a memory card. A commit writes a dozen or more whole pages whether it holds one
+//! line or a hundred, so the longer requests are batched, the less is written.
 
 use std::time::{Duration, Instant};
 
-/// Time between the commits of a server that is busy all the time.
+/// The time between commits on a continuously busy server.
 const APART: Duration = Duration::from_secs(1);
-/// So many need not wait after a quiet time: people who talk with characters seldom notice it.
+/// How many commits go through without delay after a quiet period, so that people in a chat rarely notice.
 const BURST: u32 = 30;
 
-/// How many commits have been spent ahead of time.
+/// Tracks how far commits have run ahead of the allowed rate.
 pub(crate) struct CommitRation {
-    /// When all of them will be made up for.
+    /// When the allowed rate will have caught up with them.
     even_at: Instant,
 }
 
@@ -26,7 +26,7 @@ impl CommitRation {
         self.even_at = self.even_at.max(now) + APART;
     }
 
-    /// How long the next one has to wait.
+    /// How long the next commit has to wait.
     pub(crate) fn wait(&self, now: Instant) -> Duration {
         self.even_at
             .saturating_duration_since(now)

@@ -21,7 +21,7 @@ pub(crate) struct Readers {
 }
 
 impl Readers {
-    /// At most `count` at the same time.
+    /// Allows at most `count` concurrent reads.
     pub(crate) fn new(path: PathBuf, count: usize) -> Self {
         Self {
             path: Arc::new(path),
@@ -30,7 +30,7 @@ impl Readers {
         }
     }
 
-    /// Runs `work` on a blocking thread, in one read transaction: all its queries see the same.
+    /// Runs `work` on a blocking thread, in one read transaction, so all its queries see the same snapshot.
     pub(crate) async fn read(&self, work: ReadWork) -> Result<AnyResult> {
         let permit = Arc::clone(&self.permits)
             .acquire_owned()
@@ -44,7 +44,7 @@ impl Readers {
                 None => connect::reader(&path)?,
             };
             let result = in_one_view(&conn, &work);
-            // One that is still in a transaction is not lent again.
+            // Don't reuse a connection that is still in a transaction.
             if conn.is_autocommit() {
                 idle.lock().push(conn);
             }
@@ -55,7 +55,7 @@ impl Readers {
             .map_err(|error| Fault::Away(format!("the reading thread ended: {error}")))?
     }
 
-    /// Waits for those who read, and closes.
+    /// Waits for running reads to finish, then closes the connections.
     pub(crate) async fn close(&self, count: usize) {
         let all = u32::try_from(count.max(1)).unwrap_or(u32::MAX);
         let permits = self.permits.acquire_many(all).await;

@@ -19,25 +19,25 @@ use std::sync::Arc;
 #[derive(Clone)]
 pub struct SqliteStore {
     pub(crate) writer: Writer,
-    /// `None` in memory: there the writer reads.
+    /// `None` for an in-memory store, where the writer's connection also reads.
     readers: Option<Readers>,
-    /// What this process said lately.
+    /// A cache of the messages that this process wrote recently.
     pub(crate) recent: Arc<RecentMessages>,
-    /// What is said, where it is not kept.
+    /// The in-memory store for lines, if they are ephemeral.
     pub(crate) ephemeral: Option<Arc<EphemeralStore>>,
-    /// Where roles tell of themselves, if not here: in memory, to spare the disk.
+    /// A separate in-memory store for role status reports, if the disk is to be spared.
     roles: Option<Arc<Self>>,
     faults: Option<Arc<FaultSwitches>>,
     options: SqliteOptions,
 }
 
 impl SqliteStore {
-    /// Opens it, makes file and directory where they are missing, and starts the writing thread.
-    /// Does not migrate. The clock says when rows of the outbox were taken in hand.
+    /// Opens the store, creating the file and directory if missing, and starts the writer thread. Does not migrate.
+    /// The clock records when outbox rows are taken.
     ///
     /// # Errors
-    /// Retryable when another process holds the file just now or the file can't be opened;
-    /// terminal when what is there is not a database.
+    /// Retryable if another process currently holds the file or it can't be opened; terminal if the file is not a
+    /// database.
     pub async fn open(options: SqliteOptions, clock: Arc<dyn Clock>) -> PortResult<Self> {
         let doing = match &options.location {
             Location::Memory => "open in memory".to_owned(),
@@ -73,28 +73,28 @@ impl SqliteStore {
         .map_err(|fault| fault.at(&doing))
     }
 
-    /// The same store, which refuses to write while these switches say that the disk is full.
+    /// The same store, but refusing to write while these switches simulate a full disk.
     #[must_use]
     pub fn with_faults(self, faults: Option<Arc<FaultSwitches>>) -> Self {
         Self { faults, ..self }
     }
 
-    /// Refuses while the disk is said to be full.
+    /// Fails while a full disk is being simulated.
     pub(crate) fn has_room(&self) -> PortResult<()> {
         self.faults.as_ref().map_or(Ok(()), |faults| faults.disk())
     }
 
-    /// The store in which roles tell of themselves.
+    /// The store that holds role status reports.
     pub(crate) fn of_roles(&self) -> &Self {
         self.roles.as_deref().unwrap_or(self)
     }
 
-    /// True for a file.
+    /// True if the database is in a file.
     pub(crate) fn is_file(&self) -> bool {
         self.readers.is_some()
     }
 
-    /// Reads in one view. `doing` is for the error.
+    /// Runs `work` in one snapshot. `doing` is used in the error message.
     pub(crate) async fn read<T: Send + 'static>(
         &self,
         doing: &str,
@@ -112,7 +112,7 @@ impl SqliteStore {
         result.map_err(|fault| fault.at(doing))
     }
 
-    /// Writes, perhaps together with others; `work` may run twice. `doing` is for the error.
+    /// Writes, possibly batched with other requests; `work` may run twice. `doing` is used in the error message.
     pub(crate) async fn write<T: Send + 'static>(
         &self,
         doing: &str,
@@ -124,7 +124,7 @@ impl SqliteStore {
         result.map(AnyResult::take).map_err(|fault| fault.at(doing))
     }
 
-    /// Ends the writer, then the readers.
+    /// Stops the writer, then the readers.
     pub(crate) async fn shut(&self) {
         self.writer.stop().await;
         if let Some(readers) = &self.readers {

@@ -15,14 +15,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::{mpsc, oneshot, watch};
 
-/// Requests that may wait; more callers wait outside.
+/// Capacity of the request queue; further callers wait for a slot.
 const QUEUE_MAX: usize = 256;
-/// Requests written in one transaction.
+/// Maximum number of requests written in one transaction.
 const GROUP_MAX: usize = 64;
 
-/// Several requests in one transaction, seen by the request that runs.
+/// A transaction shared by several requests, as seen by the running request.
 pub(crate) struct Tx<'c> {
-    /// Where to write.
+    /// The connection to write on.
     pub(crate) conn: &'c Connection,
     /// When the transaction began, microseconds.
     pub(crate) now: i64,
@@ -33,7 +33,7 @@ pub(crate) struct Tx<'c> {
 }
 
 impl Tx<'_> {
-    /// The next place in the log of changes.
+    /// Allocates the next position in the log of changes.
     pub(crate) fn next_change(&mut self) -> Result<i64> {
         let last = match self.last_change {
             Some(last) => last,
@@ -44,12 +44,12 @@ impl Tx<'_> {
         Ok(last + 1)
     }
 
-    /// What this transaction deletes is to leave the files, too.
+    /// Requests that the data this transaction deletes be erased from the files too.
     pub(crate) fn erase(&mut self) {
         self.erases = true;
     }
 
-    /// The number of a world; made where it is new.
+    /// A world's numeric id, created if the world is new.
     pub(crate) fn world(&mut self, name: &str) -> Result<i64> {
         if let Some(id) = self.worlds.get(name) {
             return Ok(*id);
@@ -65,11 +65,10 @@ impl Tx<'_> {
     }
 }
 
-/// The first place of messages that were written in bulk: from there on nothing is in the log of
-/// changes.
+/// The first `seq` of messages written in bulk. Messages from here up are not in the log of changes.
 pub(crate) const FIRST_BULK: i64 = 1 << 62;
 
-/// The place of the latest change, 0 when there is none.
+/// The position of the latest change; 0 if there is none.
 pub(crate) fn latest_change(conn: &Connection) -> Result<i64> {
     let max =
         "SELECT max(ifnull((SELECT max(seq) FROM messages WHERE seq < 4611686018427387904), 0),
@@ -77,7 +76,7 @@ pub(crate) fn latest_change(conn: &Connection) -> Result<i64> {
     Ok(conn.prepare_cached(max)?.query_row([], |row| row.get(0))?)
 }
 
-/// The number of a world that was heard of.
+/// A world's numeric id, if it has one.
 pub(crate) fn find_world(conn: &Connection, name: &str) -> Result<Option<i64>> {
     let find = "SELECT id FROM worlds WHERE name = ?1";
     Ok(conn
@@ -86,7 +85,7 @@ pub(crate) fn find_world(conn: &Connection, name: &str) -> Result<Option<i64>> {
         .optional()?)
 }
 
-/// What a request writes.
+/// The work that a write request does.
 type WriteWork = Box<dyn FnMut(&mut Tx<'_>) -> Result<AnyResult> + Send>;
 
 /// A request that may share its transaction.
@@ -97,16 +96,16 @@ struct Job {
 }
 
 impl Job {
-    /// Writes. Runs again, in another transaction, when the first one was undone.
+    /// Does the write. Runs again in another transaction if the first was rolled back.
     fn run(&mut self, tx: &mut Tx<'_>) -> Result<()> {
         self.result = Some((self.work)(tx)?);
         Ok(())
     }
 
-    /// Tells the caller, after the commit.
+    /// Sends the result to the caller, after the commit.
     fn end(self, committed: Result<()>) {
         let result = committed.and_then(|()| self.result.ok_or(Fault::Closed));
-        // A caller that is gone does not want to know.
+        // A caller that is gone doesn't need the result.
         let _ = self.reply.send(result);
     }
 }
@@ -116,9 +115,9 @@ type Alone = Box<dyn FnOnce(&mut Connection) + Send>;
 enum WriteRequest {
     /// May share a transaction.
     Job(Job),
-    /// Handles its transactions itself.
+    /// Manages its own transactions.
     Alone(Alone),
-    /// The last one.
+    /// Stops the thread.
     Stop(oneshot::Sender<()>),
 }
 
@@ -127,12 +126,12 @@ enum WriteRequest {
 pub(crate) struct Writer {
     requests: mpsc::Sender<WriteRequest>,
     commits: watch::Receiver<u64>,
-    /// Commits are held to a [`CommitRation`].
+    /// Whether commits are limited by a [`CommitRation`].
     is_rationed: Arc<AtomicBool>,
 }
 
 impl Writer {
-    /// Starts the thread, and for a file those that move its log and erase what was deleted.
+    /// Starts the writer thread and, for a file, the checkpoint and eraser threads.
     pub(crate) fn start(
         conn: Connection,
         clock: Arc<dyn Clock>,
@@ -167,13 +166,13 @@ impl Writer {
         })
     }
 
-    /// From now on no commit waits to spare the disk.
+    /// Stops delaying commits to spare the disk.
     pub(crate) fn hurry(&self) {
         self.is_rationed.store(false, Ordering::Relaxed);
     }
 
-    /// Runs `work` in a transaction, perhaps with others', and gives its result after the commit.
-    /// When one of them fails, all run again, each alone: so `work` must be able to.
+    /// Runs `work` in a transaction, possibly with other requests, and returns its result after the commit. If one
+    /// request fails, all are rerun individually, so `work` must be safe to run again.
     pub(crate) async fn write(&self, work: WriteWork) -> Result<AnyResult> {
         let (reply, answer) = oneshot::channel();
         let job = Job {
@@ -198,7 +197,7 @@ impl Writer {
         answer.await.unwrap_or(Err(Fault::Closed))
     }
 
-    /// Ends the thread, after what is waiting is written, and closes its connection.
+    /// Stops the thread once the waiting requests are written, and closes its connection.
     pub(crate) async fn stop(&self) {
         let (done, wait) = oneshot::channel();
         if self.send(WriteRequest::Stop(done)).await.is_ok() {
@@ -206,7 +205,7 @@ impl Writer {
         }
     }
 
-    /// Changes after commits that the log of changes shows.
+    /// A receiver that is notified after each commit that adds to the log of changes.
     pub(crate) fn commits(&self) -> watch::Receiver<u64> {
         self.commits.clone()
     }
@@ -217,25 +216,24 @@ impl Writer {
 }
 
 struct Service {
-    /// `None` in memory, where there is no log.
+    /// `None` for an in-memory database, which has no write-ahead log.
     checkpoints: Option<Checkpoints>,
     eraser: Option<Eraser>,
     turn: Turn,
     conn: Connection,
     clock: Arc<dyn Clock>,
     notify: watch::Sender<u64>,
-    /// Worlds keep their number for ever; forgotten when a transaction is undone, as it may have
-    /// made one.
+    /// A cache of world ids, which never change. Cleared on rollback, as the transaction may have created one.
     worlds: HashMap<String, i64>,
     ration: CommitRation,
     is_rationed: Arc<AtomicBool>,
 }
 
-/// Why a transaction was undone.
+/// Why a transaction was rolled back.
 enum Undone {
-    /// One request failed: the others can do without it.
+    /// One request failed; the others can be retried without it.
     ByOne(Fault),
-    /// It did not begin, or could not be committed.
+    /// The transaction could not be started or committed.
     Whole(Fault),
 }
 
@@ -261,7 +259,7 @@ impl Service {
             if !group.is_empty() {
                 let changes = self.conn.total_changes();
                 self.write(&mut group);
-                // Most requests of a quiet server only look whether there is something to do.
+                // On a quiet server, most requests only poll for work and write nothing.
                 if is_rationed && self.conn.total_changes() > changes {
                     self.ration.spend(std::time::Instant::now());
                 }
@@ -305,8 +303,8 @@ impl Service {
             Err(Undone::Whole(fault)) => {
                 let text = fault.to_string();
                 let mut first = Some(fault);
-                // One error, many callers: the first gets it, the others its words; it is one that
-                // passes for all or for none.
+                // One error, many callers: the first gets the error itself, the others its text. It is retryable for
+                // all of them or for none.
                 let passes = first.as_ref().is_some_and(|f| f.at("").is_retryable());
                 end_all(group, || {
                     Err(first.take().unwrap_or_else(|| {
@@ -334,7 +332,7 @@ impl Service {
         result.map(|_| ())
     }
 
-    /// True when the log of changes grew.
+    /// Returns true if the log of changes grew.
     fn transact(&mut self, group: &mut [Job]) -> std::result::Result<bool, Undone> {
         let now = codec::micros(self.clock.now());
         execute(&self.conn, "BEGIN IMMEDIATE").map_err(Undone::Whole)?;

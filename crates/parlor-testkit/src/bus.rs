@@ -1,9 +1,9 @@
-//! Conformance suite of [`parlor_ports::bus::Bus`]: every promise of the trait as a rule.
+//! Conformance suite of [`parlor_ports::bus::Bus`]: one rule for each promise of the trait.
 //!
-//! An adapter's test module says [`bus_conformance!`](crate::bus_conformance) with an async
-//! function that makes a [`BusUnderTest`]; each rule becomes a test of its own. Where somebody else
-//! can put things into an inbox, [`bus_foreign_conformance!`](crate::bus_foreign_conformance) adds
-//! the rules about what is not an envelope of ours.
+//! An adapter's test module calls [`bus_conformance!`](crate::bus_conformance) with an async function that builds a
+//! [`BusUnderTest`]; each rule becomes its own test. If other programs can publish to an inbox,
+//! [`bus_foreign_conformance!`](crate::bus_foreign_conformance) adds the rules about messages that are not Parlor
+//! envelopes.
 
 use bytes::Bytes;
 use chrono::DateTime;
@@ -28,10 +28,10 @@ use uuid::Uuid;
 
 /// How long a rule waits for something that must happen.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// How long a rule looks for something that must not happen.
+/// How long a rule watches for something that must not happen.
 const SILENCE: Duration = Duration::from_millis(250);
 
-/// Something that is not an envelope, to be put into an inbox past our code.
+/// A message that is not an envelope, to be put into an inbox bypassing our code.
 #[derive(Debug, Clone)]
 pub struct Raw {
     /// Which inbox.
@@ -42,28 +42,28 @@ pub struct Raw {
     pub body: Bytes,
 }
 
-/// Puts something foreign into an inbox and returns when the broker has it.
+/// Puts a foreign message into an inbox and returns once the broker has it.
 pub type Inject = Box<dyn Fn(Raw) -> BoxFuture<'static, ()> + Send + Sync>;
 /// Does what the relay does: sends the outbox rows that are due.
 pub type Relay = Box<dyn Fn() -> BoxFuture<'static, ()> + Send + Sync>;
-/// Removes everything that a topology made.
+/// Removes everything that a topology created.
 pub type Cleanup = Box<dyn Fn(Topology) -> BoxFuture<'static, ()> + Send + Sync>;
 
-/// A bus, and what a rule needs around it.
+/// A bus, and the hooks that the rules need.
 pub struct BusUnderTest {
     /// The adapter. Nothing else uses this instance.
     pub bus: Arc<dyn Bus>,
-    /// A world that no other test uses; all names are made from it.
+    /// A world that no other test uses; all names are derived from it.
     pub world: Slug,
-    /// For adapters that others can reach too.
+    /// For adapters that other programs can publish to.
     pub inject: Option<Inject>,
     /// For adapters that leave replaying to the relay.
     pub relay: Option<Relay>,
-    /// Runs after the rule, whether it held or not.
+    /// Runs after the rule, whether it passed or failed.
     pub cleanup: Cleanup,
 }
 
-/// Runs one rule on a fresh bus, cleans up, then tells how it went.
+/// Runs one rule on a fresh bus, cleans up, then rethrows any panic.
 pub async fn check(
     make: impl AsyncFnOnce() -> BusUnderTest,
     rule: impl AsyncFnOnce(&BusUnderTest),
@@ -114,7 +114,7 @@ macro_rules! bus_conformance {
     };
 }
 
-/// The rules for adapters whose [`BusUnderTest::inject`] is given.
+/// The rules for adapters that provide [`BusUnderTest::inject`].
 #[macro_export]
 macro_rules! bus_foreign_conformance {
     ($make:path) => {
@@ -127,7 +127,7 @@ macro_rules! bus_foreign_conformance {
     };
 }
 
-/// Expands rules to tests; not for use by itself.
+/// Expands rules to tests; not meant to be called directly.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! bus_rules {
@@ -142,7 +142,7 @@ macro_rules! bus_rules {
 }
 
 impl BusUnderTest {
-    /// What the rules declare: three inboxes of one world.
+    /// The topology that the rules declare: three inboxes of one world.
     #[must_use]
     pub fn topology(&self) -> Topology {
         let bind = |name: &str| Binding {
@@ -164,7 +164,7 @@ impl BusUnderTest {
         format!("{}-{name}", self.world)
     }
 
-    /// The `n`th envelope of this test; all are of one conversation.
+    /// The `n`th envelope of this test; all belong to one conversation.
     fn envelope(&self, n: u64) -> Arc<Envelope> {
         let unique = format!("{}/{n}", self.world);
         let id = EventId(Uuid::new_v5(&Uuid::NAMESPACE_OID, unique.as_bytes()));
@@ -237,7 +237,7 @@ impl BusUnderTest {
         .await;
     }
 
-    /// Sends `count` envelopes to ross and puts them all into the dead letters.
+    /// Sends `count` envelopes to ross and dead-letters them all.
     async fn bury(&self, count: u64) -> Box<dyn Subscription> {
         self.declare().await;
         self.send("ross", 0..count).await;
@@ -340,7 +340,7 @@ fn ids_of(deliveries: &[Delivery]) -> Vec<EventId> {
     deliveries.iter().map(id_of).collect()
 }
 
-/// What is published to a declared inbox is handed to its consumer unchanged.
+/// An envelope published to a declared inbox reaches its consumer unchanged.
 pub async fn a_declared_inbox_receives_what_is_published(stage: &BusUnderTest) {
     stage.declare().await;
     let mut subscription = stage.consume(&["ross"], 10).await;
@@ -388,7 +388,7 @@ pub async fn order_holds_within_an_inbox(stage: &BusUnderTest) {
     assert_eq!(seen, stage.ids(0..500));
 }
 
-/// What is said in a session arrives as it was, with its order, which is beside the data on the wire.
+/// A session's line arrives unchanged, including its order, which travels outside the data.
 pub async fn what_is_said_in_a_session_keeps_its_order(stage: &BusUnderTest) {
     stage.declare().await;
     let mut subscription = stage.consume(&["ross"], 10).await;
@@ -427,7 +427,7 @@ pub async fn what_is_said_in_a_session_keeps_its_order(stage: &BusUnderTest) {
     }
 }
 
-/// One result per envelope; one bad address spoils nothing else.
+/// Publishing returns one result per envelope; one bad address doesn't affect the others.
 pub async fn a_batch_tells_of_each_envelope_and_an_undeclared_inbox_is_terminal(
     stage: &BusUnderTest,
 ) {
@@ -461,7 +461,7 @@ pub async fn a_batch_tells_of_each_envelope_and_an_undeclared_inbox_is_terminal(
     );
 }
 
-/// `next` comes back with what is there, never empty, never more than asked for.
+/// `next` returns what is available: never nothing, and never more than requested.
 pub async fn next_waits_for_the_first_and_takes_at_most_max(stage: &BusUnderTest) {
     stage.declare().await;
     let mut subscription = stage.consume(&["ross"], 100).await;
@@ -482,7 +482,7 @@ pub async fn next_waits_for_the_first_and_takes_at_most_max(stage: &BusUnderTest
     assert_eq!(seen, stage.ids(0..10));
 }
 
-/// No more than `prefetch` are out at once, also where there are more inboxes; settling lets more come.
+/// At most `prefetch` deliveries are unsettled at once, across all inboxes; settling lets more through.
 pub async fn prefetch_bounds_what_is_unsettled_over_all_inboxes(stage: &BusUnderTest) {
     stage.declare().await;
     stage.send("ross", 0..10).await;
@@ -506,7 +506,7 @@ pub async fn prefetch_bounds_what_is_unsettled_over_all_inboxes(stage: &BusUnder
     assert_eq!(seen, expected);
 }
 
-/// Acknowledged is gone; what was not acknowledged is not.
+/// Acknowledged deliveries are gone; unacknowledged ones are redelivered.
 pub async fn an_acknowledged_delivery_never_comes_again(stage: &BusUnderTest) {
     stage.declare().await;
     stage.send("ross", 0..6).await;
@@ -525,7 +525,7 @@ pub async fn an_acknowledged_delivery_never_comes_again(stage: &BusUnderTest) {
     nothing_comes(&mut *second).await;
 }
 
-/// Released is handed out again, and says so.
+/// A released delivery comes again, marked as redelivered.
 pub async fn a_released_delivery_comes_again(stage: &BusUnderTest) {
     stage.declare().await;
     stage.send("ross", 0..3).await;
@@ -543,7 +543,7 @@ pub async fn a_released_delivery_comes_again(stage: &BusUnderTest) {
     nothing_comes(&mut *subscription).await;
 }
 
-/// A consumer that goes away takes nothing with it.
+/// No message is lost when a consumer goes away.
 pub async fn dropping_a_subscription_gives_back_what_is_unsettled(stage: &BusUnderTest) {
     stage.declare().await;
     stage.send("ross", 0..5).await;
@@ -556,7 +556,7 @@ pub async fn dropping_a_subscription_gives_back_what_is_unsettled(stage: &BusUnd
     assert_eq!(ids_of(&again), stage.ids(0..5));
 }
 
-/// A settler may outlive its subscription; what it settles then comes again all the same.
+/// A settler may outlive its subscription; deliveries it settles after that are still redelivered.
 pub async fn settling_after_the_subscription_ended_is_harmless(stage: &BusUnderTest) {
     stage.declare().await;
     stage.send("ross", 0..2).await;
@@ -572,15 +572,15 @@ pub async fn settling_after_the_subscription_ended_is_harmless(stage: &BusUnderT
     assert_eq!(ids_of(&take(&mut *second, 2).await), stage.ids(0..2));
 }
 
-/// Two members of a group divide an inbox between them: each gets something, and together they get
-/// everything, though the second one comes while the first one works.
+/// Two members of a group share an inbox: each gets something, and together they get everything, even though the
+/// second joins while the first is working.
 pub async fn consumers_of_a_group_share_an_inbox(stage: &BusUnderTest) {
     const COUNT: u64 = 100;
     stage.declare().await;
     let batch: Vec<_> = (0..COUNT)
         .map(|n| {
             let mut envelope = (*stage.envelope(n)).clone();
-            // What belongs to one conversation may be bound to one member.
+            // The messages of one conversation may be pinned to one member.
             envelope.conversation = ConversationId::derive(envelope.id.0, "of its own");
             OutgoingEnvelope {
                 inbox: stage.inbox("ross"),
@@ -614,7 +614,7 @@ pub async fn consumers_of_a_group_share_an_inbox(stage: &BusUnderTest) {
     assert_eq!(seen, stage.ids(0..COUNT).into_iter().collect());
 }
 
-/// A member goes while it works: what it had settled does not come again, what it had not does.
+/// When a member leaves mid-work, only its unsettled deliveries come again.
 pub async fn a_member_that_goes_leaves_its_work_to_the_others(stage: &BusUnderTest) {
     stage.declare().await;
     let mut one = stage.consume(&["ross"], 100).await;
@@ -629,7 +629,7 @@ pub async fn a_member_that_goes_leaves_its_work_to_the_others(stage: &BusUnderTe
     nothing_comes(&mut *two).await;
 }
 
-/// What comes within a moment, if anything does.
+/// The deliveries that arrive within a short wait, if any.
 async fn some_soon(subscription: &mut dyn Subscription) -> Vec<Delivery> {
     let hurry = Duration::from_millis(50);
     match tokio::time::timeout(hurry, subscription.next(100)).await {
@@ -638,7 +638,7 @@ async fn some_soon(subscription: &mut dyn Subscription) -> Vec<Delivery> {
     }
 }
 
-/// Settlers work from any task, in any order, and lose no count on the way.
+/// Deliveries can be settled from any task and in any order, without throwing off the counts.
 pub async fn deliveries_are_settled_from_another_task_in_any_order(stage: &BusUnderTest) {
     stage.declare().await;
     stage.send("ross", 0..40).await;
@@ -702,9 +702,9 @@ pub async fn a_dead_letter_is_kept_with_its_reason(stage: &BusUnderTest) {
     assert_eq!(again.len(), 3, "listing takes nothing out");
 }
 
-/// Looking takes nothing out, however often somebody looks, at all of them, at some, or for one that is not there.
+/// Listing never removes a dead letter, however often one looks at all, at some, or for one that doesn't exist.
 pub async fn dead_letters_survive_any_number_of_looks(stage: &BusUnderTest) {
-    // A quorum queue deletes what came back more than 20 times.
+    // A quorum queue deletes a message that was requeued more than 20 times.
     const LOOKS: usize = 30;
     let _subscription = stage.bury(4).await;
     let ids: Vec<_> = stage.ids(0..4).iter().map(ToString::to_string).collect();
@@ -720,7 +720,7 @@ pub async fn dead_letters_survive_any_number_of_looks(stage: &BusUnderTest) {
     }
 }
 
-/// Without ids everything of the world is replayed, to where it came from.
+/// Without ids, all of the world's dead letters are replayed to their original inboxes.
 pub async fn dead_letters_are_replayed_to_their_inbox(stage: &BusUnderTest) {
     let mut subscription = stage.bury(3).await;
     assert_eq!(stage.replay(&[]).await, 3);
@@ -736,7 +736,7 @@ pub async fn dead_letters_are_replayed_to_their_inbox(stage: &BusUnderTest) {
     assert_eq!(stage.replay(&[]).await, 0);
 }
 
-/// Ids pick; an id that is not there is no error.
+/// Ids select the letters; an unknown id is not an error.
 pub async fn dead_letters_are_replayed_and_dropped_by_id(stage: &BusUnderTest) {
     let mut subscription = stage.bury(4).await;
     let id = |n| stage.envelope(n).id.to_string();
@@ -754,7 +754,7 @@ pub async fn dead_letters_are_replayed_and_dropped_by_id(stage: &BusUnderTest) {
     nothing_comes(&mut *subscription).await;
 }
 
-/// Depth and consumers are told; an unknown inbox is not an error.
+/// An inbox reports its depth and consumers; an unknown inbox is not an error.
 pub async fn an_inbox_tells_its_depth_and_consumers(stage: &BusUnderTest) {
     stage.declare().await;
     let names = [
@@ -786,7 +786,7 @@ pub async fn an_inbox_tells_its_depth_and_consumers(stage: &BusUnderTest) {
     nothing_comes(&mut *subscription).await;
 }
 
-/// Declaring is idempotent: what waits goes on waiting.
+/// Declaring is idempotent: queued messages stay queued.
 pub async fn declaring_again_changes_nothing(stage: &BusUnderTest) {
     stage.declare().await;
     stage.send("ross", 0..3).await;
@@ -796,7 +796,7 @@ pub async fn declaring_again_changes_nothing(stage: &BusUnderTest) {
     assert_eq!(ids_of(&take(&mut *subscription, 3).await), stage.ids(0..3));
 }
 
-/// A removed inbox takes what waits in it along, and nothing can be sent to it.
+/// Removing an inbox deletes its queued messages, and nothing more can be sent to it.
 pub async fn a_removed_inbox_is_gone_with_what_waits_in_it(stage: &BusUnderTest) {
     stage.declare().await;
     stage.send("ross", 0..3).await;
@@ -820,8 +820,8 @@ pub async fn a_removed_inbox_is_gone_with_what_waits_in_it(stage: &BusUnderTest)
     assert_eq!(ids_of(&take(&mut *subscription, 1).await), stage.ids(3..4));
 }
 
-/// Who listens to several inboxes goes on with the others; what was in hand of the removed one can be
-/// ended, and comes to nothing.
+/// A consumer of several inboxes continues with the others. Unsettled deliveries from the removed inbox can still be
+/// settled, with no effect.
 pub async fn consuming_goes_on_when_an_inbox_is_removed(stage: &BusUnderTest) {
     stage.declare().await;
     let mut subscription = stage.consume(&["ross", "joey"], 10).await;
@@ -837,7 +837,7 @@ pub async fn consuming_goes_on_when_an_inbox_is_removed(stage: &BusUnderTest) {
     let mut missing: HashSet<EventId> = stage.ids(1..3).into_iter().collect();
     while !missing.is_empty() {
         for delivery in take(&mut *subscription, 1).await {
-            // What was in hand when consuming began again comes again.
+            // Deliveries that were unsettled when consuming restarted come again.
             if delivery.inbox == stage.inbox("joey") {
                 missing.remove(&id_of(&delivery));
             }
@@ -846,7 +846,7 @@ pub async fn consuming_goes_on_when_an_inbox_is_removed(stage: &BusUnderTest) {
     }
 }
 
-/// What is forgotten here is there for others.
+/// An inbox that this process forgets still exists for others.
 pub async fn a_forgotten_inbox_stays_where_it_is(stage: &BusUnderTest) {
     stage.declare().await;
     stage.send("ross", 0..2).await;
@@ -858,7 +858,7 @@ pub async fn a_forgotten_inbox_stays_where_it_is(stage: &BusUnderTest) {
     assert_eq!(ids_of(&take(&mut *subscription, 2).await), stage.ids(0..2));
 }
 
-/// A consumer of nothing is a mistake that waiting does not mend.
+/// Subscribing to an undeclared inbox is a mistake that retrying can't fix.
 pub async fn subscribing_to_an_undeclared_inbox_is_terminal(stage: &BusUnderTest) {
     stage.declare().await;
     let inboxes = vec![stage.inbox("ross"), stage.inbox("nobody")];
@@ -880,7 +880,7 @@ pub async fn subscribing_to_an_undeclared_inbox_is_terminal(stage: &BusUnderTest
     );
 }
 
-/// A bus that is there says so.
+/// A reachable bus answers a ping.
 pub async fn it_answers_a_ping(stage: &BusUnderTest) {
     within("a ping", stage.bus.ping())
         .await
@@ -908,7 +908,7 @@ pub async fn closing_ends_next_with_a_terminal_error(stage: &BusUnderTest) {
     assert!(stage.bus.ping().await.is_err(), "a closed bus is not there");
 }
 
-/// A `next` that is dropped while it waits, as in a `select!`, has taken nothing.
+/// Dropping a waiting `next`, as `select!` does, loses no message.
 pub async fn a_cancelled_next_loses_nothing(stage: &BusUnderTest) {
     stage.declare().await;
     let mut subscription = stage.consume(&["ross", "rachel"], 500).await;
@@ -1008,7 +1008,7 @@ fn assert_is_ours(delivery: &Delivery, raw: &Raw) -> ForeignMessage {
     foreign
 }
 
-/// What is not an envelope is handed out as it is, with what is wrong; the consumer goes on.
+/// A message that is not an envelope is delivered as it is, with the reason; the consumer continues.
 pub async fn something_foreign_is_handed_out_as_it_is(stage: &BusUnderTest) {
     stage.declare().await;
     let mut subscription = stage.consume(&["ross"], 10).await;
@@ -1056,7 +1056,7 @@ pub async fn a_foreign_dead_letter_is_kept_byte_for_byte_and_replayed(stage: &Bu
     assert_eq!(content.headers, raw.headers, "no trace of the detour");
 }
 
-/// Of stores that claim a world at the same moment one has it, for all its servers, until it is taken away.
+/// If several stores claim a world at once, one gets it, for all its servers, until it is disowned.
 pub async fn a_world_belongs_to_one_store(stage: &BusUnderTest) {
     let mark = format!("{}.store", stage.world);
     let store = |n: usize| StoreIdentity {
@@ -1087,7 +1087,7 @@ pub async fn a_world_belongs_to_one_store(stage: &BusUnderTest) {
     assert_eq!(bus.disown(&mark).await, Ok(()));
 }
 
-/// A note reaches the queue or topic that it names, as it is.
+/// A note reaches the queue or topic that it names, unchanged.
 pub async fn a_note_reaches_whoever_listens_there(stage: &BusUnderTest) {
     stage.declare().await;
     let mut subscription = stage.consume(&["ross"], 10).await;

@@ -16,17 +16,17 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// No rule takes longer, on a slow machine either.
+/// The time limit for each rule, even on a slow machine.
 pub const DEADLINE: Duration = Duration::from_secs(30);
-/// A lease or window that ends while a rule watches.
+/// A lease or window short enough to expire during a rule.
 const SHORT: Duration = Duration::from_millis(300);
-/// One that does not.
+/// A lease or window that outlasts a rule.
 const LONG: Duration = Duration::from_secs(600);
 
-/// Runs one rule on a cache that was just made.
+/// Runs one rule on a fresh cache.
 ///
 /// # Panics
-/// When the cache breaks the rule, or takes longer than [`DEADLINE`].
+/// Panics if the cache breaks the rule, or takes longer than [`DEADLINE`].
 pub async fn check<F: Future<Output = ()>>(
     cache: Arc<dyn Cache>,
     rule: impl FnOnce(Arc<dyn Cache>) -> F,
@@ -115,25 +115,25 @@ async fn got(cache: &Arc<dyn Cache>, through: u32, count: u32) -> Option<Vec<Ses
     got.expect("lines can be asked for")
 }
 
-/// What is added comes back, every field of it.
+/// Added lines come back with every field intact.
 pub async fn lines_come_back_as_they_were_oldest_first(cache: Arc<dyn Cache>) {
     assert_eq!(got(&cache, 1, 5).await, None);
     add(&cache, 1..=4).await;
     assert_eq!(got(&cache, 4, 4).await, Some(lines(1..=4)));
     assert_eq!(got(&cache, 4, 2).await, Some(lines(3..=4)));
-    // The session begins with its first line.
+    // Asking for more lines than exist stops at the session's first line.
     assert_eq!(got(&cache, 4, 100).await, Some(lines(1..=4)));
     assert_eq!(got(&cache, 4, 0).await, Some(Vec::new()));
 }
 
-/// Later lines are left out, and a line that is not there yet is missing.
+/// Later lines are left out, and asking for a line that isn't there yet is a miss.
 pub async fn lines_end_with_the_one_asked_for(cache: Arc<dyn Cache>) {
     add(&cache, 1..=4).await;
     assert_eq!(got(&cache, 3, 2).await, Some(lines(2..=3)));
     assert_eq!(got(&cache, 5, 2).await, None);
 }
 
-/// One that is missing makes the whole answer worthless.
+/// One missing line makes the whole lookup a miss.
 pub async fn a_gap_sends_to_the_store(cache: Arc<dyn Cache>) {
     add(&cache, [5, 6, 8]).await;
     assert_eq!(got(&cache, 6, 2).await, Some(lines(5..=6)));
@@ -153,7 +153,7 @@ pub async fn lines_added_in_any_order_are_in_order(cache: Arc<dyn Cache>) {
     assert_eq!(got(&cache, 12, 3).await, Some(lines(10..=12)));
 }
 
-/// Adding what is there changes nothing; another text takes its place.
+/// Adding the same line again changes nothing; a different text replaces the old one.
 pub async fn a_line_again_takes_its_place(cache: Arc<dyn Cache>) {
     add(&cache, 1..=3).await;
     add(&cache, 1..=3).await;
@@ -180,7 +180,7 @@ pub async fn the_newest_lines_stay(cache: Arc<dyn Cache>) {
     assert_eq!(got(&cache, 10, 1).await, None);
 }
 
-/// Nobody sees another session's lines or holders.
+/// Sessions don't see each other's lines or holders.
 pub async fn sessions_are_apart(cache: Arc<dyn Cache>) {
     add(&cache, 1..=2).await;
     assert_eq!(cache.lines(session(2), 2, 2).await, Ok(None));
@@ -195,7 +195,7 @@ pub async fn sessions_are_apart(cache: Arc<dyn Cache>) {
     assert_eq!(holders, Ok(vec![vec![], vec![holder(1)]]));
 }
 
-/// Lines and holders go, of these sessions alone.
+/// Forgetting removes the lines and holders of the given sessions only.
 pub async fn what_is_forgotten_is_gone(cache: Arc<dyn Cache>) {
     add(&cache, 1..=2).await;
     let other = cache.add_lines(&of(2, lines(1..=1))).await;
@@ -209,7 +209,7 @@ pub async fn what_is_forgotten_is_gone(cache: Arc<dyn Cache>) {
     assert_eq!(cache.forget(&[]).await, Ok(()));
 }
 
-/// Each once, however often it says so.
+/// Each holder is listed once, however often it registers.
 pub async fn a_session_has_the_holders_that_hold_it(cache: Arc<dyn Cache>) {
     assert_eq!(cache.holders(&[]).await, Ok(Vec::new()));
     for n in [2, 1, 2] {
@@ -228,7 +228,7 @@ pub async fn a_session_has_the_holders_that_hold_it(cache: Arc<dyn Cache>) {
     assert_eq!(holders, Ok(expected));
 }
 
-/// A process that is gone is not told of for long; one that renews its lease is.
+/// A dead process soon stops being listed; one that renews its lease stays.
 pub async fn a_lease_ends_unless_it_is_renewed(cache: Arc<dyn Cache>) {
     for (n, lease) in [(1, SHORT), (2, LONG), (3, SHORT)] {
         let held = cache.hold(&holder(n), &[session(1)], lease).await;
@@ -244,7 +244,7 @@ pub async fn a_lease_ends_unless_it_is_renewed(cache: Arc<dyn Cache>) {
     assert_eq!(others, Ok(1), "who is gone holds nothing");
 }
 
-/// The last one that lets go knows it.
+/// The last holder to release a session learns that it was the last.
 pub async fn a_holder_that_lets_go_is_told_how_many_others_hold_on(cache: Arc<dyn Cache>) {
     for n in [1, 2] {
         let held = cache.hold(&holder(n), &[session(1)], LONG).await;
@@ -256,7 +256,7 @@ pub async fn a_holder_that_lets_go_is_told_how_many_others_hold_on(cache: Arc<dy
     assert_eq!(cache.holders(&[session(1)]).await, Ok(vec![vec![]]));
 }
 
-/// Also of many who count at the same time.
+/// Every increment counts once, even under concurrency.
 pub async fn a_counter_counts_every_time_once(cache: Arc<dyn Cache>) {
     let all = (0..20).map(|_| {
         let cache = Arc::clone(&cache);
@@ -277,7 +277,7 @@ pub async fn a_counter_counts_every_time_once(cache: Arc<dyn Cache>) {
     }
 }
 
-/// Counting does not make the window longer; after it, it begins anew.
+/// Counting doesn't extend the window; the count restarts when it ends.
 pub async fn a_window_ends(cache: Arc<dyn Cache>) {
     let mut last = 0;
     loop {
@@ -293,7 +293,7 @@ pub async fn a_window_ends(cache: Arc<dyn Cache>) {
     }
 }
 
-/// It says that it is there.
+/// A reachable cache answers a ping.
 pub async fn it_answers_a_ping(cache: Arc<dyn Cache>) {
     assert_eq!(cache.ping().await, Ok(()));
 }

@@ -1,4 +1,4 @@
-//! One conformance suite per port. An adapter's test calls it with a constructor and runs it whole.
+//! One conformance suite per port. An adapter's test passes in a constructor and runs the whole suite.
 
 pub mod bus;
 pub mod cache;

@@ -1,5 +1,5 @@
-//! What a process settles, told as it happens: to the terminal where somebody watches it, else line by line in the
-//! log. The log holds no words and nobody's login name.
+//! Reports a process's settled steps as they happen: on the terminal if somebody is watching, otherwise line by line
+//! in the log. The log contains no message text and no login names.
 
 use parlor_model::{
     Conversation, ConversationId, Effects, MoveState, SessionLine, Slug, SpeakerRole,
@@ -11,10 +11,10 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tracing::{Level, enabled, info};
 
-/// What waits to be shown; a terminal that takes nothing misses the rest.
+/// Maximum number of events waiting to be shown; a stalled terminal misses the rest.
 const WAITING_MAX: usize = 256;
 
-/// Tells what a process settles.
+/// Reports a process's settled steps.
 #[derive(Debug, Default)]
 pub struct ActivityLog {
     shown: OnceLock<mpsc::Sender<Happening>>,
@@ -22,19 +22,19 @@ pub struct ActivityLog {
 }
 
 impl ActivityLog {
-    /// From now on what is settled comes here, and not into the log. Only the first who asks gets it.
+    /// Sends future activity to the returned channel instead of the log. Only the first caller receives it.
     pub fn show(&self) -> mpsc::Receiver<Happening> {
         let (sender, receiver) = mpsc::channel(WAITING_MAX);
         let _ = self.shown.set(sender);
         receiver
     }
 
-    /// Whether anybody wants to know: cheap, for those who have much to tell.
+    /// Whether activity is reported at all: a cheap check for callers with a lot to report.
     pub(crate) fn is_wanted(&self) -> bool {
         self.shown.get().is_some() || enabled!(Level::INFO)
     }
 
-    /// These effects were written.
+    /// Reports effects that were written.
     pub(crate) fn settled(&self, effects: &Effects) {
         for conversation in &effects.opened {
             self.tell(|| Happening::Opened(conversation.clone()));
@@ -47,14 +47,14 @@ impl ActivityLog {
         }
     }
 
-    /// A conversation was begun for somebody.
+    /// Reports a conversation that was started on request.
     pub(crate) fn opened(&self, conversation: &Conversation) {
         if self.is_wanted() {
             self.tell(|| Happening::Opened(conversation.clone()));
         }
     }
 
-    /// A line was said in a session of a person with a character.
+    /// Reports a line in a session between a person and a character.
     pub(crate) fn session_line(
         &self,
         session: ConversationId,
@@ -72,7 +72,7 @@ impl ActivityLog {
         info!(%session, character.slug = %character, order = line.order, by, "{what}");
     }
 
-    /// Words were found for a character who answers a person.
+    /// Reports that a character's answer to a person is ready.
     pub(crate) fn answer_found(
         &self,
         session: ConversationId,

@@ -33,7 +33,7 @@ pub struct WorldDirector {
 }
 
 impl WorldDirector {
-    /// Directs what is on `runner`.
+    /// Creates a director for the worlds of `runner`.
     #[must_use]
     pub fn new(runner: Arc<StepRunner>, relay: RelayHandle) -> Self {
         Self { runner, relay }
@@ -45,7 +45,7 @@ impl WorldDirector {
         let store = self.runner.store().clone();
         let begin = async move { store.begin_journeys(run).await };
         if self.relay.write_and_send(sends.clone(), begin).await? {
-            // A run is as many traces as groups, and the request that began it is a part of none.
+            // Each group of a run has its own trace, and the request that began the run belongs to none of them.
             let _ = ActiveSpan::now().map(|here| here.place());
             for group in &sends {
                 let trace = group.envelope.trace_id();
@@ -60,7 +60,7 @@ impl WorldDirector {
         Ok(id)
     }
 
-    /// Writes a step and sends what it sends. False: its guard did not hold.
+    /// Commits a step and sends its outbox rows. Returns false if its guard did not hold.
     async fn commit(&self, effects: Effects) -> PortResult<bool> {
         let (store, sends) = (self.runner.store().clone(), effects.sends.clone());
         let commit = async move {
@@ -126,7 +126,7 @@ impl WorldDirector {
         Ok(result)
     }
 
-    /// The move of this id, where the same wish came before.
+    /// The move with this id, if the same request was made before.
     async fn made_before(
         &self,
         world: &World,
@@ -164,12 +164,12 @@ impl WorldDirector {
     }
 }
 
-/// Latest moves of a character among which one that was asked for before is looked for.
+/// How many of a character's latest moves are searched to recognise a repeated request.
 const LATELY: u64 = 20;
-/// Most who are sent by hand in one message.
+/// Most characters that can be sent by hand in one message.
 const BY_HAND_MAX: usize = 20;
 
-/// Who is to be sent where.
+/// The characters to send, and their destination.
 struct TravelParty {
     go: Vec<Arc<Character>>,
     to: Arc<Stop>,
@@ -209,7 +209,7 @@ impl TravelParty {
         Ok(Self { go, to })
     }
 
-    /// The move, if all are at one place, and not at the one where they are to go.
+    /// Builds the move, provided that all are at the same place and it is not the destination.
     fn made(
         &self,
         world: &World,

@@ -1,9 +1,8 @@
-//! The indexer: puts words of what was said into the full-text index, behind the hot path.
+//! The indexer: adds the words of messages to the full-text index, off the hot path.
 //!
-//! It works in small batches, each a transaction of its own that also says how far it came, so it
-//! may die anywhere and several processes may run one. Idle, a line can be found about a second
-//! after it was said. While much is said it takes only a small part of the time
-//! ([`BUSY_PAUSE`]), and catches up later.
+//! It works in small batches, each a transaction that also records its progress, so it may die at any point and
+//! several processes may each run one. When idle, a line is searchable about a second after it was said. Under load
+//! the indexer uses only a small share of the time ([`BUSY_PAUSE`]) and catches up later.
 
 use crate::retry::Backoff;
 use parlor_model::Clock;
@@ -14,14 +13,14 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
 
-/// Messages of one batch: a writer in between waits for a few milliseconds at most.
+/// Messages per batch, few enough that a concurrent writer waits a few milliseconds at most.
 const BATCH_MAX: u32 = 64;
-/// How often it looks when there is nothing to do.
+/// The polling interval when idle.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// While others commit, a pause this many times as long as the batch before it took: 3 % of the
+/// While others are committing, the pause is this multiple of the last batch's duration: indexing gets 3 % of the
 /// time.
 const BUSY_PAUSE: u32 = 32;
-/// And never a longer one.
+/// The upper limit of that pause.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
 /// The service.
@@ -61,8 +60,8 @@ impl Indexer {
         }
     }
 
-    /// Indexes a batch, and tells how far behind that leaves it. Gives how much it was, and the
-    /// latest change, which shows whether somebody commits.
+    /// Indexes a batch and reports the remaining lag. Returns the number of messages indexed and the latest change,
+    /// which shows whether others are committing.
     async fn look(&self) -> PortResult<(u32, Cursor)> {
         let indexed = self.store.index_words(BATCH_MAX).await?;
         metrics::counter!(metric::WORDS_INDEXED).increment(u64::from(indexed));
@@ -73,14 +72,14 @@ impl Indexer {
     }
 }
 
-/// How long to wait after a batch of this many messages that took so long.
+/// How long to wait after a batch, given its size and duration.
 fn pause(indexed: u32, took: Duration, is_busy: bool) -> Duration {
     if indexed < BATCH_MAX {
         LOOK_EVERY
     } else if is_busy {
         (took * BUSY_PAUSE).min(PAUSE_MAX)
     } else {
-        // Whoever wants to write is let in.
+        // Give writers a turn.
         took
     }
 }

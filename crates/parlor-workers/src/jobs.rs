@@ -10,18 +10,18 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// How often a quiet world is looked at.
+/// How often a quiet world is polled.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 /// What a jobs role needs.
 pub struct JobsOptions {
     /// The world.
     pub world: Slug,
-    /// Its characters travel: it sees to a run of theirs instead.
+    /// The world's characters travel, so the role begins a travel run instead.
     pub travels: bool,
-    /// Goes on for ever; else it sees to one conversation at start.
+    /// Whether to run forever; otherwise the role only ensures one conversation at startup.
     pub always: bool,
-    /// Gives the key of each new conversation.
+    /// Generates the key of each new conversation.
     pub keys: Arc<dyn Fn() -> Uuid + Send + Sync>,
 }
 

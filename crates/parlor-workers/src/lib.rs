@@ -1,10 +1,10 @@
-//! The parts of a server that do the work. A [`worker`] consumes an inbox and takes its events through the [`step`];
-//! the [`relay`] sends what that commits. The [`jobs`] role keeps a world going, the [`director`] carries out what
-//! people ask for, and [`presence`] tells the others that a process is there. Each feature has a module: [`chat`],
-//! [`companions`], [`travel`], [`bots`], [`replay`].
+//! The parts of a server that do the work. A [`worker`] consumes an inbox and runs its events through the [`step`];
+//! the [`relay`] sends what the step commits. The [`jobs`] role keeps a world going, the [`director`] carries out
+//! people's requests, and [`presence`] tells other processes that this one is alive. Each feature has a module:
+//! [`chat`], [`companions`], [`travel`], [`bots`], [`replay`].
 //!
-//! Each role is *options → service → handle → error*: options say what it needs, the service owns
-//! its loop and ends when its token is cancelled, the handle (where there is one) is cheap to clone.
+//! Each role is *options → service → handle → error*: the options say what it needs, the service owns its loop and
+//! ends when its token is cancelled, and the handle (if there is one) is cheap to clone.
 
 pub mod activity;
 pub mod bots;

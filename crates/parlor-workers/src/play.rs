@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Events at most: a world without an exchange limit would play for ever.
+/// Most events to play: a world without an exchange limit would play forever.
 const EVENTS_MAX: usize = 100_000;
 /// Changes read in one go.
 const CHANGES_MAX: u32 = 256;
@@ -23,7 +23,7 @@ pub enum PlayError {
     /// The world does not run here.
     #[error("there is no world '{0}'")]
     UnknownWorld(Slug),
-    /// The wish can't come true.
+    /// The requested conversation can't be opened.
     #[error(transparent)]
     Opening(#[from] OpeningError),
     /// A port failed.
@@ -32,7 +32,7 @@ pub enum PlayError {
     /// An event could not be handled.
     #[error("an event could not be handled: {0}")]
     Refused(String),
-    /// It does not end.
+    /// The conversation does not end.
     #[error(
         "still talking after {EVENTS_MAX} events: give the world an exchange limit ([mechanics.exchange_limit])"
     )]
@@ -66,8 +66,7 @@ pub async fn play(
     go_on(runner, clock, &mut queue, Cursor::START, show).await
 }
 
-/// Handles what is in `queue` and what comes of it, until nothing is left. Changes after `cursor`
-/// are shown.
+/// Handles the events in `queue`, and those they cause, until none is left. Shows the changes after `cursor`.
 ///
 /// # Errors
 /// [`PlayError`].
@@ -102,7 +101,7 @@ pub(crate) async fn go_on(
     Err(PlayError::Endless)
 }
 
-/// A model that asks for time needs real time, whatever the play's clock says.
+/// A model that asks for a delay needs real time, whatever the play's clock says.
 pub(crate) async fn wait_for(row: &OutboxRow, runner: &StepRunner) {
     let wait = (row.due_at - runner.clock().now()).to_std();
     tokio::time::sleep(wait.unwrap_or_default()).await;
@@ -123,7 +122,7 @@ pub(crate) async fn show_changes(
     }
 }
 
-/// Rows by the time they are due, those of the same time in the order they came.
+/// Rows ordered by due time, then by arrival.
 #[derive(Debug, Default)]
 pub(crate) struct DueQueue {
     rows: BTreeMap<(i64, usize), OutboxRow>,
@@ -150,7 +149,7 @@ impl DueQueue {
         due.into_values().map(|row| row.envelope).collect()
     }
 
-    /// Takes out the first row that fits.
+    /// Removes and returns the first matching row.
     pub(crate) fn take(&mut self, fits: impl Fn(&OutboxRow) -> bool) -> Option<OutboxRow> {
         let key = *self.rows.iter().find(|(_, row)| fits(row))?.0;
         self.rows.remove(&key)

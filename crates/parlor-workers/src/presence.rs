@@ -1,4 +1,4 @@
-//! Telling the others that this process is there: once a second, what it is and what goes through it.
+//! Announces this process to the others: once a second it reports what it is and its traffic.
 
 use crate::step::StepRunner;
 use parlor_ports::PortResult;
@@ -9,14 +9,14 @@ use tokio::time::MissedTickBehavior;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// Longest that a process waits, at its end, until the others know of it.
+/// Longest that a stopping process waits for its departure to be recorded.
 const FAREWELL_MAX: Duration = Duration::from_secs(1);
 
-/// What a process tells of itself.
+/// What a process reports about itself.
 pub struct PresenceOptions {
-    /// Its place: a supervisor's choice, or a random one.
+    /// The process's id: chosen by a supervisor, or random.
     pub id: Uuid,
-    /// What it is. Its figures are filled in with each beat.
+    /// Describes the process. The figures are filled in at each heartbeat.
     pub report: RoleReport,
 }
 
@@ -27,14 +27,13 @@ pub struct PresenceRole {
 }
 
 impl PresenceRole {
-    /// Tells of a process that steps on `runner`.
+    /// Creates the role for a process whose steps run on `runner`.
     #[must_use]
     pub fn new(options: PresenceOptions, runner: Arc<StepRunner>) -> Self {
         Self { options, runner }
     }
 
-    /// Runs until cancelled. A store that is away is no reason to stop: then nobody hears of this
-    /// process for a while.
+    /// Runs until cancelled. An unavailable store does not stop it; the process just goes unreported for a while.
     pub async fn run(mut self, cancel: CancellationToken) {
         let mut beat = tokio::time::interval(BEAT_EVERY);
         beat.set_missed_tick_behavior(MissedTickBehavior::Delay);

@@ -1,5 +1,5 @@
-//! What a character would be asked for a line, without asking: the event that leads to the line is
-//! decided once more, and its prompt is given out instead of being spoken.
+//! Previews the prompt for a character's line without calling the dialect: the event that leads to the line is
+//! decided again, and its prompt is returned instead of spoken.
 
 use parlor_engine::{Decision, Engine, Scene, WordSource};
 use parlor_model::Name;
@@ -13,28 +13,28 @@ use parlor_ports::PortError;
 use parlor_ports::store::{MessageCursor, SceneRequest, Store};
 use std::sync::Arc;
 
-/// Messages that are looked through for a line: asides stand between lines.
+/// Most messages searched for a line; asides come between the lines.
 const LOOKED_THROUGH: u32 = 500;
 
-/// Which line of a conversation.
+/// Selects a line of a conversation.
 #[derive(Debug, Clone)]
 pub struct LineChoice {
     /// The conversation.
     pub conversation: ConversationId,
-    /// The order of the line; left out: the next one, or the last of a conversation that is over.
+    /// The line's order. Defaults to the next line, or to the last if the conversation is over.
     pub line: Option<u32>,
-    /// Who would speak; left out: whoever's turn it is.
+    /// The speaker. Defaults to the character whose turn it is.
     pub speaker: Option<Arc<Character>>,
 }
 
-/// What was found.
+/// The prompt that was found for a line.
 #[derive(Debug, Clone)]
 pub struct PromptPreview {
-    /// What the speaker would speak from.
+    /// The prompt that the speaker would get.
     pub prompt: Box<Prompt>,
     /// The order of the line; 0 for an aside.
     pub order: u32,
-    /// The line has been said; this is what it was made from.
+    /// Whether the line has already been said, from this prompt.
     pub is_past: bool,
 }
 
@@ -44,7 +44,7 @@ pub enum PreviewError {
     /// The store has no such conversation.
     #[error("the store has no conversation {0}")]
     UnknownConversation(ConversationId),
-    /// The conversation is of another world.
+    /// The conversation belongs to another world.
     #[error("conversation {0} belongs to the world '{1}': name its file with --world")]
     OtherWorld(ConversationId, String),
     /// There is no such line, or it can't come next.
@@ -52,13 +52,13 @@ pub enum PreviewError {
     NoSuchLine {
         /// Lines that were said.
         said: u32,
-        /// The last that can be asked for.
+        /// The last line that can be previewed.
         next: u32,
     },
     /// The cast has nobody of this name any more.
     #[error("'{0}' is not in the cast of this world file")]
     NotInCast(String),
-    /// Nobody would ask for words.
+    /// The line would not use a prompt.
     #[error("no words would be asked for: {0}")]
     NoPrompt(String),
     /// The store failed.
@@ -158,7 +158,7 @@ fn event_of(
     })
 }
 
-/// What the store knows for the event, as it was before the line.
+/// Loads the event's scene as it was before the line.
 async fn scene(
     engine: &Engine,
     store: &dyn Store,

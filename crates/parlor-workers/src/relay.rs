@@ -1,8 +1,8 @@
-//! The way from the outbox to the bus.
+//! Moves rows from the outbox to the bus.
 //!
-//! The committing process hands its rows to its [`RelayHandle`], which sends what is due and holds
-//! the rest until its time. Nobody reads the table on this path. The [`Relay`] service reads it: it
-//! finds rows that were put back (a paused world) and rows whose process is gone.
+//! The committing process hands its rows to its [`RelayHandle`], which sends those that are due and holds the rest
+//! until they are. This path never reads the table. The [`Relay`] service does: it finds rows that were put back (a
+//! paused world) and rows whose process is gone.
 
 use crate::step::StepRunner;
 use crate::step::spans::about;
@@ -20,25 +20,25 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
-/// Rows that wait for their time in memory; beyond it, committing waits. One conversation has one
-/// row on its way, so this is the number of paced conversations that one process carries.
+/// Most rows held in memory until they are due; beyond that, committing blocks. A conversation has one row in
+/// flight, so this is how many paced conversations one process can carry.
 const WAITING_MAX: usize = 1_000_000;
 /// Rows sent in one go.
 const BATCH_MAX: usize = 512;
-/// Batches on their way to the relay; whoever has more to send later waits.
+/// Most batches queued for the relay; further senders of delayed rows block.
 const BATCHES_MAX: usize = 64;
-/// How long a row may be in hand, once due, before its process counts as gone. Sending it a second
-/// time is harmless, so this only has to be longer than a busy process usually takes.
+/// How long a process may hold a due row before it is presumed dead. Sending a row twice is harmless, so this only
+/// has to be longer than a busy process usually takes.
 const IN_HAND_MAX: Duration = Duration::from_secs(5);
-/// How often the table is looked at.
+/// How often the table is polled.
 const SWEEP_EVERY: Duration = Duration::from_millis(250);
-/// How often the table is searched for rows whose process is gone. Where rows stay in it while their
-/// deliveries wait there may be very many, and only the beginning has rows of a process before.
+/// How often the table is searched for rows whose process is gone. If rows stay in the table while their deliveries
+/// wait, there may be very many, and a previous process's rows exist only at startup.
 const SEARCH_EVERY: Duration = Duration::from_secs(1);
 const SEARCH_EVERY_WHERE_ROWS_STAY: Duration = Duration::from_secs(10);
-/// A new process takes over at once what the one before it left, and what falls due soon after.
+/// A new process immediately takes over its predecessor's rows, and those that fall due within this time.
 const TAKEOVER: Duration = Duration::from_secs(5);
-/// How often rows that were sent are cleared when no commit takes them along.
+/// How often sent rows are cleared when no commit clears them.
 const TIDY_EVERY: Duration = Duration::from_millis(50);
 
 /// Sends rows. Cheap to clone.
@@ -56,7 +56,7 @@ struct RelayState {
 /// What a relay does besides sending what it is handed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RelayOptions {
-    /// Looks through the table for rows of these worlds that nobody sends. Empty: never.
+    /// The worlds whose outbox is swept for rows that nobody is sending. Empty disables sweeping.
     pub sweeps: Vec<Slug>,
 }
 
@@ -97,7 +97,7 @@ impl Relay {
         )
     }
 
-    /// Runs until cancelled. What still waits in memory then is in the table, for the next relay.
+    /// Runs until cancelled. Rows still waiting in memory are also in the table, for the next relay.
     pub async fn run(mut self, cancel: CancellationToken) {
         let runner = self.shared.runner.clone();
         let mut waiting = BinaryHeap::new();
@@ -157,8 +157,8 @@ impl Relay {
         }
     }
 
-    /// Sends rows that nobody sends: parked ones each time, those of processes that are gone each
-    /// time that a search is due.
+    /// Sends rows that nobody else is sending: parked rows on every sweep, and rows of dead processes whenever a
+    /// search is due.
     async fn sweep(&mut self) {
         let runner = self.shared.runner.clone();
         let now = runner.clock().now();
@@ -201,8 +201,8 @@ impl Relay {
         due
     }
 
-    /// Which rows are nobody's. Where the bus keeps nothing, a row stays in the table while its
-    /// delivery waits, so only rows from before this process are, as soon as they are due.
+    /// Selects the abandoned rows. With a non-durable bus a row stays in the table while its delivery waits, so only
+    /// rows from before this process started count as abandoned, as soon as they are due.
     fn abandoned(&self, now: DateTime<Utc>) -> AbandonedFilter {
         if self.shared.runner.outbox_is_the_durability() {
             AbandonedFilter {
@@ -222,8 +222,8 @@ fn told(cleared: PortResult<()>) {
 }
 
 impl RelayHandle {
-    /// Sends rows: those that are due before it returns, the others at their time. What can't be
-    /// sent now is in the table and is sent later.
+    /// Sends due rows before returning, and the others when they fall due. Rows that can't be sent now stay in the
+    /// table and are sent later.
     pub async fn send(&self, rows: Vec<OutboxRow>) {
         let now = self.shared.runner.clock().now();
         let (due, later): (Vec<_>, Vec<_>) = rows.into_iter().partition(|row| row.due_at <= now);
@@ -231,16 +231,16 @@ impl RelayHandle {
             self.shared.publish(due).await;
         }
         if !later.is_empty() {
-            // Where the relay has ended they stay in the table for the next one.
+            // If the relay has ended, the rows stay in the table for the next one.
             let _ = self.later.send(later).await;
         }
     }
 }
 
 impl RelayHandle {
-    /// Has `write` write rows and sends them if it did, also when whoever asked is gone before that: where the
-    /// bus keeps nothing, a row that is on disk and was not sent would wait for the next start. True: they were
-    /// written; nobody waits for the bus.
+    /// Runs `write` and sends the rows if it wrote them, even if the caller is cancelled first: with a non-durable
+    /// bus, a row that is on disk but unsent would wait for the next start. Returns true if the rows were written;
+    /// does not wait for the bus.
     pub(crate) async fn write_and_send(
         &self,
         rows: Vec<OutboxRow>,
@@ -258,8 +258,8 @@ impl RelayHandle {
             .unwrap_or_else(|error| Err(PortError::terminal("it could not be written", error)))
     }
 
-    /// Sends rows that are in no outbox; what became of each, in order. Only for a bus that keeps what it
-    /// has taken: what it has not is the caller's still.
+    /// Sends rows that are not in the outbox and returns a result for each, in order. Only for a durable bus: rows
+    /// that it did not accept remain the caller's responsibility.
     pub async fn send_unwritten(&self, rows: Vec<OutboxRow>) -> Vec<PortResult<()>> {
         self.shared.send(&outgoing(rows)).await
     }
@@ -285,7 +285,7 @@ impl RelayState {
             match result {
                 Ok(()) if durable => sent.push(outgoing.envelope.id),
                 Ok(()) => {}
-                // Nobody is there any more, and their inbox is gone.
+                // The recipient has left, and their inbox is gone.
                 Err(error) if !error.is_retryable() && self.is_for_nobody(&outgoing.envelope) => {
                     sent.push(outgoing.envelope.id);
                 }
@@ -302,7 +302,7 @@ impl RelayState {
         self.runner.sent(sent);
     }
 
-    /// Delivers what was written before names on the bus got another prefix, and is known by none of today's.
+    /// Delivers rows written before the prefix of bus names changed, whose inbox matches no current name.
     async fn deliver_renamed(
         &self,
         batch: &mut [OutgoingEnvelope],
@@ -345,7 +345,7 @@ impl RelayState {
         results
     }
 
-    /// Sends. What goes to the inbox of a conversation to which somebody else listens goes by itself.
+    /// Sends a batch. Envelopes for a conversation inbox that another process consumes are sent one by one.
     async fn deliver(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
         let worlds = self.runner.worlds();
         let mut apart = Vec::new();
@@ -375,8 +375,8 @@ impl RelayState {
         results
     }
 
-    /// Sends to the inbox of a conversation, and makes it if it is not there. Where the conversation is over
-    /// nobody waits for it, and it counts as sent.
+    /// Sends to a conversation's inbox, creating the inbox if needed. If the conversation is over, nobody is waiting
+    /// for the envelope and it counts as sent.
     async fn send_to_conversation(
         &self,
         world: &World,
@@ -416,7 +416,7 @@ impl RelayState {
         }
     }
 
-    /// Tells traces of what was sent.
+    /// Records a span for each envelope that was sent.
     fn tell(
         &self,
         tracer: &dyn Tracer,
@@ -466,7 +466,7 @@ impl PartialOrd for ByDue {
 
 impl Ord for ByDue {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        // The envelopes are somewhere else in memory: they are only looked at where it matters.
+        // The envelopes are elsewhere in memory, so they are only read to break a tie.
         let first = self.0.due_at.cmp(&other.0.due_at);
         first.then_with(|| self.0.envelope.id.cmp(&other.0.envelope.id))
     }

@@ -1,4 +1,4 @@
-//! Waiting longer each time something fails.
+//! Backoff: waits longer after each failure.
 
 use parlor_model::{Dice, Roll};
 use parlor_ports::metric;
@@ -8,8 +8,8 @@ use uuid::Uuid;
 const FIRST: Duration = Duration::from_millis(50);
 const LONGEST: Duration = Duration::from_secs(3);
 
-/// Exponential backoff with full jitter: the n-th wait is uniform in 0..=min(50 ms · 2^n, 3 s), so
-/// that many who lost the same server don't come back in step.
+/// Exponential backoff with full jitter: the n-th wait is uniform in 0..=min(50 ms · 2^n, 3 s), so that clients that
+/// lost the same server don't all retry at once.
 #[derive(Debug)]
 pub struct Backoff {
     ceiling: Duration,
@@ -17,7 +17,7 @@ pub struct Backoff {
 }
 
 impl Backoff {
-    /// Starts anew. `salt` makes different waiters wait differently.
+    /// Starts at the shortest wait. `salt` gives each waiter different jitter.
     #[must_use]
     pub fn new(salt: Uuid) -> Self {
         Self {
@@ -33,7 +33,7 @@ impl Backoff {
         wait
     }
 
-    /// Waits before the next try of `what`, and counts it.
+    /// Waits before the next try of `what`, and counts the retry.
     pub async fn wait(&mut self, what: &'static str) {
         metrics::counter!(metric::RETRIES, "kind" => what).increment(1);
         let wait = self.next_wait();

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use tokio::sync::Mutex;
 
-/// The inboxes of conversations that somebody in this process listens to.
+/// The conversation inboxes that this process consumes.
 #[derive(Debug, Default)]
 pub(crate) struct ServedInboxes(pub(crate) Mutex<HashSet<String>>);
 
@@ -16,7 +16,7 @@ impl ServedInboxes {
         self.0.lock().await.contains(inbox)
     }
 
-    /// Makes inboxes, waits for `send`, and leaves them to those who listen there.
+    /// Declares inboxes, awaits `send`, then forgets those that this process doesn't consume.
     pub(crate) async fn lend<T>(
         &self,
         bus: &Arc<dyn Bus>,

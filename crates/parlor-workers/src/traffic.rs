@@ -1,4 +1,4 @@
-//! What goes through a process, counted by inbox and by world. One lock a batch.
+//! Counts a process's traffic by inbox and by world, taking one lock per batch.
 
 use foldhash::HashMap;
 use parking_lot::Mutex;
@@ -25,7 +25,7 @@ struct Counters {
 
 #[derive(Debug, Default)]
 struct InboxCounters {
-    /// Now.
+    /// The current count.
     unacked: u64,
     /// Since the last sample.
     published: u64,
@@ -36,17 +36,17 @@ struct InboxCounters {
 struct WorldCounters {
     /// Since the last sample.
     stored: u64,
-    /// How long each sample took and what it held, the latest first.
+    /// Each sample's duration and count, latest first.
     samples: VecDeque<(Duration, u64)>,
 }
 
 impl Traffic {
-    /// These inboxes were sent something, each time that they are named.
+    /// Counts one published message for each occurrence of an inbox.
     pub fn published<'a>(&self, inboxes: impl Iterator<Item = &'a str>) {
         self.each(inboxes, |inbox| inbox.published += 1);
     }
 
-    /// Something was taken from these inboxes.
+    /// Counts deliveries from these inboxes.
     pub fn delivered<'a>(&self, inboxes: impl Iterator<Item = &'a str>) {
         self.each(inboxes, |inbox| {
             inbox.delivered += 1;
@@ -54,14 +54,14 @@ impl Traffic {
         });
     }
 
-    /// What was taken from these inboxes was settled.
+    /// Counts deliveries from these inboxes as settled.
     pub fn settled<'a>(&self, inboxes: impl Iterator<Item = &'a str>) {
         self.each(inboxes, |inbox| {
             inbox.unacked = inbox.unacked.saturating_sub(1);
         });
     }
 
-    /// Messages of a world were stored.
+    /// Counts stored messages of a world.
     pub fn stored(&self, world: &Slug, messages: u64) {
         if messages == 0 {
             return;
@@ -76,7 +76,7 @@ impl Traffic {
         }
     }
 
-    /// What went on since the last sample (nothing, for the first), and begins a new one.
+    /// Returns the traffic since the last sample (none on the first call), and starts a new sample.
     pub fn sample(&self) -> (Vec<InboxTraffic>, Vec<StoreRate>) {
         let mut counters = self.0.lock();
         let now = Instant::now();
@@ -145,7 +145,7 @@ impl WorldCounters {
     }
 }
 
-/// How many per second, to two digits after the point.
+/// The rate per second, rounded to two decimal places.
 #[expect(
     clippy::cast_precision_loss,
     reason = "counts of a minute are far below 2^52"

@@ -1,8 +1,8 @@
-//! Looks after journeys where places run as processes of their own: nobody goes to a place that is down, and a
-//! group whose move waits for one goes on from elsewhere. Who waits there arrives when it is back.
+//! Keeps journeys going when places run as separate processes: nobody travels to a place that is down, and a group
+//! whose move is waiting for one continues from elsewhere. The waiting characters arrive when the place is back.
 //!
-//! A process is alive while it goes on telling of itself. That is told by this process's clock alone, so clocks
-//! of other machines may differ.
+//! A process is alive while it keeps sending heartbeats. That is judged by this process's clock alone, so other
+//! machines' clocks may differ.
 
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;
@@ -18,11 +18,11 @@ use tokio::time::MissedTickBehavior;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// Roles that are looked at, at most.
+/// Most roles read per check.
 const ROLES_MAX: u32 = 10_000;
-/// With this many more roles one look comes a second later, since every place looks.
+/// Each additional this many roles delays a check by a second, because every place runs the check.
 const ROLES_PER_SECOND: usize = 64;
-/// Groups that go on from elsewhere with one look, at most.
+/// Most groups rerouted per check.
 const GROUPS_MAX: u32 = 1_000;
 
 /// The service of one process, for one world.
@@ -30,14 +30,14 @@ pub struct PlaceWatch {
     world: Slug,
     runner: Arc<StepRunner>,
     relay: RelayHandle,
-    /// When it began to look.
+    /// When watching began.
     since: DateTime<Utc>,
-    /// What each process told last, and when that was new here.
+    /// Each process's latest heartbeat, and when this process first saw it.
     heard: HashMap<Uuid, (Option<DateTime<Utc>>, DateTime<Utc>)>,
 }
 
 impl PlaceWatch {
-    /// Watches the places of a world for the places that act on `runner`.
+    /// Watches the places of a world on behalf of the places that run on `runner`.
     #[must_use]
     pub fn new(world: Slug, runner: Arc<StepRunner>, relay: RelayHandle) -> Self {
         Self {
@@ -70,10 +70,10 @@ impl PlaceWatch {
         }
     }
 
-    /// Looks once which places are down, and relieves the groups that wait for them.
+    /// Checks once which places are down, and reroutes the groups that are waiting for them.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     pub async fn look(&mut self) -> PortResult<()> {
         let Some(world) = self.runner.worlds().get(&self.world) else {
             return Ok(());
@@ -81,7 +81,7 @@ impl PlaceWatch {
         let roles = self.runner.store().roles(ROLES_MAX).await?;
         let now = self.runner.clock().now();
         let living: Vec<_> = self.living(&roles, now);
-        // Who has just begun knows nobody yet.
+        // A watcher that has just started has not seen any heartbeats yet.
         if now - self.since <= LATE_AFTER {
             return Ok(());
         }
@@ -99,7 +99,7 @@ impl PlaceWatch {
         self.relieve(&world, &down).await
     }
 
-    /// Those that still tell of themselves.
+    /// The roles that are still sending heartbeats.
     fn living<'r>(&mut self, roles: &'r [RoleRecord], now: DateTime<Utc>) -> Vec<&'r RoleRecord> {
         let before = std::mem::take(&mut self.heard);
         let mut living = Vec::new();

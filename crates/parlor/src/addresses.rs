@@ -6,10 +6,10 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 /// Where a server listens unless it is told otherwise.
 pub(crate) const USUAL: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8000);
 
-/// Reads where to listen. A port alone is of this machine alone.
+/// Parses a listen address. A bare port means loopback only.
 ///
 /// # Errors
-/// A sentence that says what would be right.
+/// Returns a sentence that lists the valid forms.
 pub(crate) fn listen(text: &str) -> Result<SocketAddr, String> {
     let bare = text
         .trim()
@@ -26,7 +26,7 @@ pub(crate) fn listen(text: &str) -> Result<SocketAddr, String> {
     })
 }
 
-/// The same for a setting, which may be a number.
+/// Parses a listen address from a setting, which may be a number.
 pub(crate) fn listen_setting<'de, D: Deserializer<'de>>(
     setting: D,
 ) -> Result<SocketAddr, D::Error> {
@@ -37,7 +37,7 @@ pub(crate) fn listen_setting<'de, D: Deserializer<'de>>(
     listen(&text).map_err(serde::de::Error::custom)
 }
 
-/// The URL of a server that somebody names by it, by host and port, or by its port.
+/// The URL of a server given as a URL, a host and port, or just a port.
 pub(crate) fn url(text: &str) -> String {
     match text.trim_start_matches(':').parse::<u16>() {
         Ok(port) => url_of(SocketAddr::new(USUAL.ip(), port)),
@@ -46,7 +46,7 @@ pub(crate) fn url(text: &str) -> String {
     }
 }
 
-/// Where this machine finds a server that listens so.
+/// The URL at which this machine reaches a server that listens on `listen`.
 pub(crate) fn url_of(listen: SocketAddr) -> String {
     let ip = match listen.ip() {
         IpAddr::V4(Ipv4Addr::UNSPECIFIED) => USUAL.ip(),

@@ -1,4 +1,4 @@
-//! The data directory: the server's alone, with all that is in it.
+//! The data directory, which with all its contents is private to the server.
 
 use parlor_ports::private;
 use std::fs::{self, Metadata, Permissions};
@@ -8,20 +8,20 @@ use std::path::Path;
 
 /// The file that a server holds locked while it uses the embedded default.
 pub(crate) const LOCK_FILE: &str = "server.lock";
-/// How the names of all files begin that Parlor keeps there.
+/// The name prefixes of all files that Parlor keeps there.
 const OURS: [&str; 3] = ["parlor.db", LOCK_FILE, "signing-key.pem"];
 const OURS_ALONE: u32 = 0o700;
 const OTHERS: u32 = 0o077;
-/// Everybody may put files there, and take away their own alone, as in `/tmp`.
+/// The sticky bit: anyone may add files but delete only their own, as in `/tmp`.
 const SHARED: u32 = 0o1000;
-/// Set-group-ID, and writable for the group: how a volume of Kubernetes comes.
+/// Set-group-ID and group-writable, which is how Kubernetes mounts a volume.
 const VOLUME: u32 = 0o2020;
 
-/// Makes it where it is missing. One that is there stays as somebody wanted it; where that lets others in, they
-/// hear of it.
+/// Creates the directory if it is missing. An existing one keeps the permissions it was given, with a warning if
+/// they let others in.
 ///
 /// # Errors
-/// It can't be made, or read.
+/// Fails if the directory can't be created or read.
 pub(crate) fn make(dir: &Path) -> io::Result<()> {
     if !dir.exists() {
         return private::create_dir(dir);
@@ -45,7 +45,7 @@ pub(crate) fn make(dir: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Closes a directory to others that an earlier version has made, if there is one and that can be done.
+/// Makes a directory private if an earlier version created it, where that is possible.
 pub(crate) fn mend(dir: &Path) {
     let is_open = |known: &Metadata| known.mode() & OTHERS != 0;
     let Some(known) = dir.metadata().ok().filter(is_open) else {
@@ -58,9 +58,9 @@ pub(crate) fn mend(dir: &Path) {
     }
 }
 
-/// Earlier versions let the umask decide. So such a directory has the rights that the umask gives, nothing but
-/// Parlor's files is in it, and others may read one of them: files of today are closed to them, whoever made the
-/// directory.
+/// Whether an earlier version created the directory. Those left permissions to the umask, so such a directory has
+/// the umask's permissions and holds only Parlor's files, at least one of them readable by others. Current versions
+/// make their files private, whoever created the directory.
 fn was_made_by_parlor(dir: &Path, known: &Metadata) -> io::Result<bool> {
     if known.mode() & 0o7777 != 0o777 & !umask() {
         return Ok(false);
@@ -79,7 +79,7 @@ fn was_made_by_parlor(dir: &Path, known: &Metadata) -> io::Result<bool> {
     Ok(is_old)
 }
 
-/// Rights that new files and directories don't get. Asking the system for it would change it for a moment.
+/// The process's umask, read from `/proc` because the system call would change it for a moment.
 fn umask() -> u32 {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
     let mask = status.lines().find_map(|line| line.strip_prefix("Umask:"));

@@ -1,4 +1,4 @@
-//! What ends a play before its time: nobody reads it any more, or its models were asked often enough.
+//! Ends a play early, when nobody reads its output any more or its limit of model calls is reached.
 
 use crate::{ExitStatus, reader};
 use anyhow::Result;
@@ -30,7 +30,7 @@ pub(crate) struct EarlyEnd {
 }
 
 enum Reason {
-    /// What is played can't be printed.
+    /// The play can't be printed.
     Unprinted(anyhow::Error),
     /// No more calls are allowed.
     CallsSpent(u64),
@@ -46,7 +46,7 @@ impl EarlyEnd {
         })
     }
 
-    /// Takes note of what became of a line; the first that can't be printed is the last.
+    /// Takes the result of printing a line; the first failure ends the play.
     pub(crate) fn printed(&self, written: Result<()>) {
         if let Err(error) = written {
             self.end(Reason::Unprinted(error));
@@ -58,10 +58,10 @@ impl EarlyEnd {
         self.over.cancel();
     }
 
-    /// Plays to the end, or to an early one.
+    /// Runs the play until it finishes or ends early.
     ///
     /// # Errors
-    /// Those of the play; it can't be printed.
+    /// Returns the play's own errors, or fails if it can't be printed.
     pub(crate) async fn run(&self, play: impl Future<Output = Result<()>>) -> Result<ExitStatus> {
         let played = tokio::select! {
             biased;
@@ -73,7 +73,7 @@ impl EarlyEnd {
                 return Err(error.context("the play can't be printed"));
             }
             Some(Reason::CallsSpent(max)) => {
-                // Whoever closed the terminal need not read it.
+                // Ignore a failure: the terminal may have been closed.
                 let _ = writeln!(
                     io::stderr(),
                     "stopped after {max} calls to language models: --max-calls N allows more, 0 any number"
@@ -84,13 +84,13 @@ impl EarlyEnd {
         Ok(ExitStatus::Well)
     }
 
-    /// A model that is asked only as long as the play goes on.
+    /// Wraps a model so that it is only called while the play continues.
     pub(crate) fn around(self: &Arc<Self>, model: Arc<dyn Model>) -> Arc<dyn Model> {
         let end = self.clone();
         Arc::new(CountedModel { model, end })
     }
 
-    /// Requests that one more call may make; `None` once there is none.
+    /// How many requests the next call may make; `None` once the limit is used up.
     fn allow(&self, wanted: u32) -> Option<u32> {
         let Some(max) = self.calls_max else {
             return Some(wanted);

@@ -2,7 +2,7 @@
 
 use uuid::Uuid;
 
-/// A random id, for what callers start without naming it.
+/// A random id, for anything that a caller starts without giving one.
 pub(crate) fn random_id() -> Uuid {
     #[expect(
         clippy::disallowed_methods,

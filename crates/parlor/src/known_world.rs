@@ -1,4 +1,4 @@
-//! Worlds that a command names with `--world`, also where only the store knows them any more.
+//! Resolves the worlds that a command names with `--world`, including those that only the store still knows.
 
 use crate::worlds;
 use anyhow::bail;
@@ -10,22 +10,22 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Roles that are asked for their worlds.
+/// Most roles read to find their worlds.
 const ROLES_MAX: u32 = 1_000;
 
-/// A world that is there.
+/// A world that exists.
 pub(crate) struct KnownWorld {
     /// Its slug.
     pub(crate) name: Slug,
-    /// What its file says; `None` where that is not here.
+    /// The world as loaded from its file; `None` if the file is not available.
     pub(crate) file: Option<Arc<World>>,
 }
 
-/// Finds a world: by its file, as a bundled one, or by the name under which the store has something of it.
-/// Where a file `NAME.toml` is here, NAME does as well.
+/// Finds a world by its file, as a bundled world, or by a name under which the store has data for it. If a file
+/// `NAME.toml` is in the working directory, NAME works too.
 ///
 /// # Errors
-/// There is no such world, with what may have been meant; the store is away.
+/// Fails with suggestions if there is no such world, or fails if the store is unavailable.
 pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     store: &S,
     name: &str,

@@ -30,7 +30,7 @@ use telemetry::log_file::LogFile;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// What shells make of SIGPIPE, by which other programs end when nobody reads them any more.
+/// The exit status that shells report for SIGPIPE, which ends other programs when their output is closed.
 const BROKEN_PIPE: u8 = 128 + 13;
 
 /// How a command ended, for the shell: 0 all is well, 1 it found something wrong, 2 it could not
@@ -44,7 +44,7 @@ fn main() -> ExitCode {
     let cli = spelling::command_line();
     // Every HTTP client of this process needs it, whether it speaks TLS or not.
     parlor_dialect::llm::install_tls();
-    // Threads get it from the one that starts them.
+    // Threads inherit the niceness of the thread that starts them.
     if let Command::Run(args) = &cli.command
         && let Err(error) = rustix::process::nice(args.nice)
     {
@@ -241,7 +241,7 @@ async fn with_settings(
     }
 }
 
-/// The server that a command asks: the one that is named, or else the one that these settings would start.
+/// The URL of the server that a command talks to: the one given, or else the one that these settings would start.
 fn server_url(named: Option<&str>, flags: &args::SettingsArgs) -> String {
     let listen =
         || config::Config::load(flags).map_or(addresses::USUAL, |config| config.settings.listen);

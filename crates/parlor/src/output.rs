@@ -8,19 +8,19 @@ use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
-/// Opens a new file; an old one only by force.
+/// Creates a file, replacing an existing one only with `force`.
 ///
 /// # Errors
-/// It is there already, or can't be written.
+/// Fails if the file already exists, or can't be written.
 pub(crate) fn create(path: &Path, force: bool) -> anyhow::Result<File> {
     open(path, force, &mut OpenOptions::new())
 }
 
-/// As [`create`], for a file that has what people said: a new one is its owner's alone. One that is replaced keeps
-/// the rights that somebody gave it.
+/// Like [`create`], for a file that holds what people said: a new file is private to its owner. A replaced file
+/// keeps its permissions.
 ///
 /// # Errors
-/// It is there already, or can't be written.
+/// Fails if the file already exists, or can't be written.
 pub(crate) fn create_private(path: &Path, force: bool) -> anyhow::Result<File> {
     open(path, force, OpenOptions::new().mode(private::FILE))
 }
@@ -44,7 +44,7 @@ fn open(path: &Path, force: bool, options: &mut OpenOptions) -> anyhow::Result<F
 /// Writes a line to standard output.
 ///
 /// # Errors
-/// It was closed; unlike `println!` that is no panic.
+/// Fails if standard output is closed, where `println!` would panic.
 pub(crate) fn say(line: &str) -> anyhow::Result<()> {
     let mut out = std::io::stdout().lock();
     writeln!(out, "{line}")?;

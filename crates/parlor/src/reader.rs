@@ -1,15 +1,15 @@
-//! Whoever reads standard output. What prints on and on ends with them: nobody would see the rest, and a
-//! language model would be paid for it.
+//! Detects when the reader of standard output goes away. Commands that keep printing then end: nobody would see the
+//! rest, and a language model would still charge for it.
 
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::io::Errno;
 use std::io;
 use tokio::sync::oneshot;
 
-/// Does `work`, as long as somebody can read what it prints.
+/// Runs `work` for as long as its output can be read.
 ///
 /// # Errors
-/// Its own, or a broken pipe, also while nothing is printed.
+/// Returns the error of `work`, or a broken pipe, even while nothing is being printed.
 pub(crate) async fn while_read<T>(
     work: impl Future<Output = anyhow::Result<T>>,
 ) -> anyhow::Result<T> {
@@ -23,10 +23,10 @@ pub(crate) async fn while_read<T>(
 /// Resolves once the pipe, the connection or the terminal behind standard output is closed. A file never is.
 async fn gone() {
     let (tell, told) = oneshot::channel();
-    // It waits in the kernel, and ends with the process at the latest.
+    // The thread blocks in the kernel, and ends with the process at the latest.
     std::thread::spawn(move || {
         if is_closed_at_last() {
-            // Nobody may be waiting any more.
+            // The receiver may be gone.
             let _ = tell.send(());
         }
     });
@@ -35,7 +35,7 @@ async fn gone() {
     }
 }
 
-/// Waits until nothing can be read there any more; false where that can't be known.
+/// Blocks until standard output is closed. Returns false if that can't be detected.
 fn is_closed_at_last() -> bool {
     let output = io::stdout();
     let closed = PollFlags::ERR | PollFlags::HUP | PollFlags::NVAL;

@@ -33,7 +33,7 @@ impl Terminal {
     pub(crate) fn happening(self, what: &Happening) -> Option<String> {
         match what {
             Happening::Message(message) => Some(self.message(message)),
-            // Somebody's posts are no talk that begins and ends.
+            // A feed is not a conversation that begins and ends.
             Happening::Opened(feed) | Happening::Closed(feed)
                 if feed.kind == ConversationKind::Feed =>
             {
@@ -161,15 +161,15 @@ impl Terminal {
     }
 }
 
-/// Text on one line that is only text: what a character says must not steer the terminal.
+/// Reduces text to one plain line: what a character says must not control the terminal.
 pub(crate) fn plain(text: &str) -> String {
     text.chars()
         .map(|c| if steers(c) { ' ' } else { c })
         .collect()
 }
 
-/// True for what does something to a terminal instead of being seen: control characters, and those that turn
-/// round the order in which others are read (Unicode, "Explicit Directional Embeddings, Overrides and Isolates").
+/// True for characters that control a terminal instead of being displayed: control characters, and those that
+/// reverse the reading order (Unicode, "Explicit Directional Embeddings, Overrides and Isolates").
 pub(crate) fn steers(c: char) -> bool {
     c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
@@ -213,7 +213,7 @@ pub(crate) fn markdown(conversation: &Conversation, messages: &[Message]) -> Str
     text
 }
 
-/// Text as Markdown text: no markup, no HTML.
+/// Escapes text for Markdown, so that it has no markup or HTML.
 fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for c in plain(text).chars() {

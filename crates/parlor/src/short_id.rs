@@ -1,27 +1,27 @@
-//! Conversations by the beginning of their id, as the terminal shows it.
+//! Finds conversations by a prefix of their id, as the terminal shows it.
 
 use anyhow::bail;
 use parlor_model::{Conversation, ConversationId};
 use parlor_ports::store::{ConversationFilter, Store};
 
-/// The latest conversations among which a beginning is looked for.
+/// How many of the latest conversations are searched for a prefix.
 const SEARCHED_MAX: usize = 100_000;
 const READ_AT_ONCE: u32 = 1_000;
-/// Candidates that are named.
+/// Most candidates listed in an error.
 const NAMED_MAX: usize = 5;
-/// Characters that the terminal shows.
+/// The shortest prefix: as many characters as the terminal shows.
 const CHARS_MIN: usize = 4;
 
-/// True for what could be an id or its beginning.
+/// Whether the text could be an id or a prefix of one.
 pub(crate) fn could_be(text: &str) -> bool {
     text.parse::<ConversationId>().is_ok()
         || (text.len() >= CHARS_MIN && text.chars().all(|c| c.is_ascii_hexdigit() || c == '-'))
 }
 
-/// The conversation with this id, or the only one whose id begins so.
+/// The conversation with this id, or the only one whose id has this prefix.
 ///
 /// # Errors
-/// There is none, or there are several; the store is away.
+/// Fails if there is no match or more than one, or if the store is unavailable.
 pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Result<Conversation> {
     let mut found = Vec::new();
     if let Ok(id) = text.parse() {
@@ -47,10 +47,10 @@ pub(crate) fn begins(id: ConversationId, text: &str) -> bool {
     id.to_string().starts_with(&text.to_lowercase())
 }
 
-/// The one of those that were found for `text`, newest first.
+/// The only conversation in `found`, which holds the matches for `text`, newest first.
 ///
 /// # Errors
-/// There is none, or there are several.
+/// Fails if there is no match or more than one.
 pub(crate) fn only(text: &str, mut found: Vec<Conversation>) -> anyhow::Result<Conversation> {
     if found.len() > 1 {
         let line = |one: &Conversation| {

@@ -1,7 +1,7 @@
-//! One way to name a world and a server for every command.
+//! Lets every command accept the same ways of naming a world and a server.
 //!
-//! Some commands take the world as an argument and some as `--world`, and likewise the server. Where a command line is
-//! refused, the other way is tried; one that is understood as it is never gets here.
+//! Some commands take the world as an argument and some as `--world`, and likewise the server. If a command line is
+//! rejected, the other form is tried; a valid command line is never changed.
 
 use crate::cli::Cli;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
@@ -9,10 +9,10 @@ use clap::{Command, CommandFactory, Parser};
 use parlor_model::spelling::suggest;
 use std::ffi::OsString;
 
-/// Words of one command line that are spelled anew, at most.
+/// Most words rewritten in one command line.
 const CHANGES_MAX: usize = 8;
 
-/// The command line of this process; ends it where that can't be read.
+/// Parses this process's command line, and exits if it is invalid.
 pub(crate) fn command_line() -> Cli {
     read(std::env::args_os().collect()).unwrap_or_else(|error| error.exit())
 }
@@ -30,7 +30,7 @@ fn read(mut words: Vec<OsString>) -> Result<Cli, clap::Error> {
     }
 }
 
-/// Changes the word that was refused, if it is another command's way to say something.
+/// Rewrites the rejected word, if it is another command's way of saying the same thing.
 fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
     let (ErrorKind::UnknownArgument, Some(ContextValue::String(refused))) =
         (error.kind(), error.get(ContextKind::InvalidArg))
@@ -76,7 +76,7 @@ fn command_of(words: &[OsString]) -> Command {
     words.iter().skip(1).fold(Cli::command(), inner)
 }
 
-/// Says what a mistyped command may have been, also where it is too short for the parser's own guess.
+/// Suggests what a mistyped command may have been, even if it is too short for the parser's own suggestion.
 fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
     if let Some(ContextValue::String(typed)) = error.get(ContextKind::InvalidSubcommand)
         && error.get(ContextKind::SuggestedSubcommand).is_none()

@@ -12,7 +12,7 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Largest world file that is read at all; the check refuses smaller ones, with a better message.
+/// The largest world file that is read at all. The check has a lower limit, with a better message.
 const FILE_BYTES_MAX: u64 = 64 << 20;
 
 /// What the world file may name: the mechanics of the engine, the dialects of this program, and cards.
@@ -26,17 +26,17 @@ pub(crate) fn vocabulary() -> Vocabulary {
 
 /// A world file, read but not yet checked.
 struct WorldSource {
-    /// For messages.
+    /// The file's name, for messages.
     name: String,
     text: String,
     /// Where the files that it names are; `None` for a bundled one.
     dir: Option<PathBuf>,
 }
 
-/// Reads and checks a world: a path, or the name of a bundled one.
+/// Reads and checks a world, given a path or the name of a bundled world.
 ///
 /// # Errors
-/// There is no such world, or everything that is wrong with it ([`FileProblems`]).
+/// Fails if there is no such world, or with all of its problems ([`FileProblems`]).
 pub(crate) fn load(name: &str) -> anyhow::Result<Arc<World>> {
     let source = find(name)?;
     Ok(Arc::new(parse(&source)?))
@@ -53,7 +53,7 @@ pub(crate) struct WithFiles {
     pub(crate) files: BTreeMap<String, Vec<u8>>,
 }
 
-/// Reads and checks a world, and keeps what it was made of.
+/// Reads and checks a world, and keeps the files that it was built from.
 ///
 /// # Errors
 /// As [`load`].
@@ -76,10 +76,10 @@ pub(crate) fn load_with_files(name: &str) -> anyhow::Result<WithFiles> {
     })
 }
 
-/// Checks a world whose files are in memory; gives the names of those that it names, too.
+/// Checks a world whose files are in memory. Also returns the names of the files that it refers to.
 ///
 /// # Errors
-/// Everything that is wrong with it ([`FileProblems`]).
+/// Fails with all of its problems ([`FileProblems`]).
 pub(crate) fn load_from(
     name: &str,
     text: &str,
@@ -172,9 +172,10 @@ fn parse(source: &WorldSource) -> Result<World, FileProblems> {
     Ok(world)
 }
 
-/// Finds the file that a world's topics come from, beside the world file as all others; gives its name and what it
-/// holds. The file is read again as time goes on, so the world is told where it is. An older place is where `parlor` is
-/// started: what is there, or comes with the program, belongs to the server and not to the world.
+/// Finds a world's topics file, which like all its files is next to the world file, and returns its name and
+/// contents. The file is reread over time, so the world is given its path. The older location is the directory in
+/// which `parlor` is started; a file there, or one bundled with the program, belongs to the server and not to the
+/// world.
 fn find_topics(
     source: &WorldSource,
     world: &mut World,
@@ -212,7 +213,7 @@ fn find_topics(
     Ok(is_ours.then_some((file, bytes)))
 }
 
-/// What is wrong with the source of topics, at its line.
+/// A problem with the source of topics, located at its line in the world file.
 fn problem_of_topics(source: &WorldSource, file: &str, message: String) -> FileProblem {
     let is_it = |line: &str| line.trim_start().starts_with("source") && line.contains(file);
     let (number, column) = (1..)
@@ -252,7 +253,7 @@ pub(crate) fn read_inside(dir: &Path, file: &str) -> Result<Vec<u8>, String> {
     read_bytes(&path).map_err(|e| format!("{e:#}"))
 }
 
-/// A text of whatever encoding.
+/// Reads a text file in any encoding.
 pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
     let bytes = read_bytes(path)?;
     let decoded = encoding::decode(&bytes).with_context(|| format!("'{}'", path.display()))?;

@@ -1,5 +1,5 @@
-//! Consuming: one channel per subscription, or a place on a shared one; its consumers merged, begun again after every
-//! loss.
+//! Consuming: each subscription has its own channel or a slot on a shared one. Its consumers are merged into one
+//! stream and restarted after every connection or channel loss.
 
 use super::fault::{self, NOT_FOUND};
 use super::link::{AmqpConnection, AmqpState};
@@ -23,20 +23,20 @@ use std::{io, mem};
 use tokio::sync::Notify;
 use tokio::time::timeout;
 
-/// Consumers begun at once.
+/// Maximum number of consumers started concurrently.
 const STARTING_MAX: usize = 128;
-/// First pause before consuming is tried again.
+/// Initial backoff before retrying to consume.
 const PAUSE_MIN: Duration = Duration::from_millis(50);
-/// Refusals in a row that may be bad luck: a queue that is removed or made anew at that moment.
+/// Consecutive refusals tolerated as bad luck: the queue may be being removed or recreated just then.
 const UNLUCKY_MAX: u32 = 2;
-/// When a broker that has not begun to deliver by then is told of.
+/// How long the broker may take to start the consumers before the subscription is reported as stalled.
 const BEGINNING_MAX: Duration = Duration::from_secs(10);
 
 /// [`parlor_ports::bus::Subscription`] on AMQP.
 pub(super) struct AmqpSubscription {
     number: u64,
     options: SubscribeOptions,
-    /// Refusals since it consumed last.
+    /// Refusals since consuming last started successfully.
     refused: u32,
     settler: Arc<AmqpSettler>,
     /// `None` between the loss of a channel and the next one.
@@ -48,7 +48,7 @@ struct ChannelConsumer {
     epoch: u64,
     /// Bounded by the prefetch of the channel: the broker sends no more.
     items: SelectAll<BoxStream<'static, ConsumerEvent>>,
-    /// On a channel with others, with the name of the consumer there.
+    /// On a shared channel: the slot and the consumer tag.
     seat: Option<(ChannelSlot, String)>,
 }
 
@@ -80,7 +80,7 @@ impl AmqpSubscription {
         match begun {
             Err(error) if !error.is_retryable() => Err(error),
             Err(error) => {
-                // Whoever takes the first deliveries waits for the broker, as after any other loss.
+                // The first call to `next` waits for the broker, as after any other connection loss.
                 tracing::debug!(bus = "amqp", error = %error, "can't consume yet");
                 Ok(subscription)
             }
@@ -121,7 +121,7 @@ impl AmqpSubscription {
         Ok(())
     }
 
-    /// Waits for as long as the broker takes, and tells of it when that is long.
+    /// Tries to start consuming, without a deadline. Reports a stall if the broker is slow to answer.
     async fn attempt(
         &mut self,
         core: &AmqpState,
@@ -140,7 +140,7 @@ impl AmqpSubscription {
         }
     }
 
-    /// What a failed attempt is for others. A lost connection is told of where it is looked after.
+    /// Converts a failed attempt into a port error. Lost connections are reported by the supervisor.
     fn refusal(&mut self, core: &AmqpState, error: &lapin::Error) -> PortError {
         let told = fault::consuming(&self.options.group, error);
         if fault::code(error).is_some() {
@@ -152,14 +152,14 @@ impl AmqpSubscription {
         told
     }
 
-    /// No longer listens to inboxes that were removed since.
+    /// Drops the inboxes that have been removed in the meantime.
     fn leave_removed(&mut self, core: &AmqpState) {
         let topologies = core.topologies.lock();
         let inboxes = &mut self.options.inboxes;
         inboxes.retain(|inbox| topologies.route(inbox).is_some());
     }
 
-    /// Begins again, for as long as it takes; unless the broker ends the whole connection over it.
+    /// Retries consuming indefinitely, unless the broker closes the whole connection in response.
     async fn resume(&mut self) -> PortResult<()> {
         let core = Arc::clone(&self.settler.core);
         let mut backoff = PAUSE_MIN;
@@ -181,11 +181,11 @@ impl AmqpSubscription {
         self.leave();
     }
 
-    /// Consumes no more, and gives back what is unsettled.
+    /// Stops consuming and requeues the unsettled deliveries.
     fn leave(&mut self) {
-        // The last handle of a channel closes it; the broker then hands out again what is unsettled.
+        // Dropping a channel's last handle closes it; the broker then redelivers its unsettled messages.
         let lane = self.settler.lane.lock().take();
-        // First of all nothing more may come.
+        // Stop new deliveries first.
         self.consuming = None;
         if let Some(lane) = lane {
             lane.end();
@@ -201,7 +201,7 @@ impl Subscription for AmqpSubscription {
                 self.resume().await?;
             }
             if self.options.inboxes.is_empty() {
-                // All that it listened to was removed.
+                // All of its inboxes were removed.
                 self.settler.core.closing.cancelled().await;
                 return Err(fault::closed());
             }
@@ -219,7 +219,7 @@ impl Subscription for AmqpSubscription {
                     consuming.items.next().await
                 } => item,
             };
-            // From here on nothing waits: a cancelled call has taken nothing.
+            // No awaits from here on, so a cancelled call loses no deliveries.
             let max = max.clamp(1, limit);
             let (deliveries, ended) = consuming.gather(&self.settler, first, max, limit);
             if let Some(reason) = ended {
@@ -257,8 +257,8 @@ impl Drop for ChannelConsumer {
 }
 
 impl ChannelConsumer {
-    /// The first item and what else is there, at most `max`, and as long as no more than `limit` are unsettled;
-    /// and why it ended, if it did.
+    /// Collects the first item and any others that are ready, up to `max` deliveries and `limit` unsettled ones.
+    /// Also returns the reason if the consumer ended.
     fn gather(
         &mut self,
         settler: &AmqpSettler,
@@ -277,7 +277,7 @@ impl ChannelConsumer {
                 Some(ConsumerEvent::Came(inbox, message)) => {
                     deliveries.push(self.receive(lane, &inbox, *message))
                 }
-                // It was taken away on purpose; the others go on.
+                // The inbox was removed on purpose; the other consumers continue.
                 Some(ConsumerEvent::Ended(inbox, _)) if !settler.knows(&inbox) => {}
                 Some(ConsumerEvent::Ended(_, reason)) => return (deliveries, Some(reason)),
                 None => return (deliveries, Some("the connection was lost".to_owned())),
@@ -317,10 +317,10 @@ impl ChannelConsumer {
     }
 }
 
-/// Begins to consume all inboxes, on a channel that is opened for it or on one with others.
+/// Starts consuming all inboxes, on a dedicated channel or a shared one.
 ///
-/// It runs on a task of its own. If the client library's call is dropped halfway, the broker keeps a consumer that
-/// nobody reads, and whatever is delivered to it stays there until the connection ends.
+/// Runs in its own task. If the client library's call is dropped halfway, the broker keeps a consumer that nobody
+/// reads, and messages delivered to it are stuck until the connection closes.
 async fn consume(
     core: &AmqpState,
     session: &Arc<AmqpConnection>,
@@ -344,8 +344,8 @@ async fn consume_alone(
     options: &SubscribeOptions,
 ) -> lapin::Result<(ChannelConsumer, Channel)> {
     let channel = session.connection.create_channel().await?;
-    // Each consumer has its share. A limit of the whole channel (`global`) is refused by quorum queues, so it is
-    // kept by who hands out: where shares are rounded up, a few messages wait here.
+    // Each consumer gets a share of the prefetch. Quorum queues refuse a channel-wide (`global`) limit, so `next`
+    // enforces it instead: when shares are rounded up, a few messages wait in this process.
     let consumers = u16::try_from(options.inboxes.len()).unwrap_or(u16::MAX);
     let share = options.prefetch.max(1).div_ceil(consumers.max(1));
     channel
@@ -356,7 +356,7 @@ async fn consume_alone(
         consume_inbox(channel.clone(), inbox.as_str().into(), tag)
     });
     let starting: Vec<_> = starting.collect();
-    // All are waited for, also after one has failed.
+    // Wait for all of them, even if one has failed.
     let begun: Vec<_> = stream::iter(starting)
         .buffered(STARTING_MAX)
         .collect()

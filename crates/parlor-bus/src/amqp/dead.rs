@@ -1,4 +1,4 @@
-//! The dead letters of a world: a durable queue. What is written on them, and what can be done with them.
+//! A world's dead letters, kept in a durable queue: their headers, and listing, replaying and dropping.
 
 use super::link::{AmqpConnection, AmqpState};
 use super::look::{DeadLetterBrowser, UnackedLetter};
@@ -15,14 +15,14 @@ use std::sync::Arc;
 const REASON: &str = "x-parlor-reason";
 const INBOX: &str = "x-parlor-inbox";
 const AT: &str = "x-parlor-at";
-/// What the broker writes on a message that somebody's consumer rejected: a list of tables.
+/// The header the broker adds when another client's consumer rejects a message: a list of tables.
 const BROKER_DEATH: &str = "x-death";
-/// On a copy, the name of the letter whose place it takes; see [`super::look`].
+/// Set on a copy: the name of the letter it replaces. See [`super::look`].
 const COPY: &str = "x-parlor-copy-of";
-/// How often a message came back to a quorum queue; what newer brokers count besides.
+/// How often a message was requeued to a quorum queue, and the extra counter that newer brokers keep.
 const RETURNS: &str = "x-delivery-count";
 const TAKEN: &str = "x-acquired-count";
-/// Headers that tell of the death and are taken off for a replay.
+/// Headers that record the dead-lettering. They are stripped for a replay.
 const TRACES: [&str; 13] = [
     REASON,
     INBOX,
@@ -38,11 +38,11 @@ const TRACES: [&str; 13] = [
     "x-last-death-queue",
     "x-last-death-reason",
 ];
-/// Longest reason on a message, and longest body in a list, in bytes. A frame of headers is small.
+/// Byte limits for the reason header and for a body in a listing. A header frame is small.
 const REASON_BYTES_MAX: usize = 2_000;
 const BODY_BYTES_MAX: usize = 2_000;
 
-/// Why, where and when something was put aside.
+/// Why, where and when a message was dead-lettered.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct DeadMark {
     pub(super) inbox: String,
@@ -51,7 +51,7 @@ pub(super) struct DeadMark {
 }
 
 impl DeadMark {
-    /// The message with this mark among its own headers; its body untouched.
+    /// Returns the message with this mark added to its headers. The body is unchanged.
     pub(super) fn put_on(&self, parcel: &AmqpMessage) -> AmqpMessage {
         let mut headers = without_traces(parcel);
         self.write(&mut headers);
@@ -72,7 +72,7 @@ impl DeadMark {
         );
     }
 
-    /// Reads our mark, or what the broker wrote. `None` for something that was never in an inbox.
+    /// Reads our mark, or else the broker's. `None` for a message that was never in an inbox.
     fn of(parcel: &AmqpMessage, now: DateTime<Utc>) -> Option<Self> {
         let headers = parcel.properties.headers().as_ref()?.inner();
         let text = |name: &str| headers.get(name).and_then(as_text);
@@ -109,15 +109,15 @@ impl DeadMark {
     }
 }
 
-/// How often a message came back to its queue, where the broker counts that.
+/// How often a message was requeued, if the broker counts that.
 pub(super) fn returns(parcel: &AmqpMessage) -> u64 {
     let headers = parcel.properties.headers().as_ref();
     let count = headers.and_then(|headers| headers.inner().get(RETURNS));
     count.and_then(as_count).unwrap_or(0)
 }
 
-/// What tells a letter from others with the same id: where and when it was put aside. The broker tells that by the
-/// second, which is enough for an envelope and for nothing else.
+/// A name that distinguishes letters with the same id: where and when the letter was dead-lettered. The broker's own
+/// timestamp has one-second resolution, which is only enough for envelopes.
 pub(super) fn name_of(parcel: &AmqpMessage, is_envelope: bool) -> Option<String> {
     copied_from(parcel).or_else(|| {
         let is_ours = text_of(parcel, AT).is_some();
@@ -126,12 +126,12 @@ pub(super) fn name_of(parcel: &AmqpMessage, is_envelope: bool) -> Option<String>
     })
 }
 
-/// Of a copy, the name of the letter whose place it takes.
+/// For a copy, the name of the letter it replaces.
 pub(super) fn copied_from(parcel: &AmqpMessage) -> Option<String> {
     text_of(parcel, COPY)
 }
 
-/// A letter once more, to take the place of the one with this name.
+/// Copies a letter, to replace the one with this name.
 pub(super) fn copy(parcel: &AmqpMessage, name: Option<&str>) -> AmqpMessage {
     let mut headers = without_traces(parcel);
     if let Some(mark) = DeadMark::of(parcel, DateTime::UNIX_EPOCH) {
@@ -174,7 +174,7 @@ pub(super) async fn list(
         return Ok(letters);
     };
     while let Some(found) = look.next().await? {
-        // A quorum queue hands out what came back first, and has that in another order.
+        // A quorum queue delivers requeued messages first, and in a different order.
         let came_back = returns(&found.parcel) > 0;
         letters.push(letter(core, world, found));
         if letters.len() >= limit && !came_back {
@@ -210,15 +210,15 @@ fn letter(core: &AmqpState, world: &Slug, found: &UnackedLetter) -> DeadLetter {
     }
 }
 
-/// What becomes of a dead letter that is taken out.
+/// What to do with a dead letter that is removed from the queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum DeadLetterAction {
     Replay,
     Drop,
 }
 
-/// Takes out those with these ids (all when empty). Gives how many. One that can't be replayed,
-/// because nothing says where it came from or that inbox is gone, stays.
+/// Removes the letters with these ids (all if `ids` is empty) and returns the count. A letter that can't be
+/// replayed, because it names no inbox or its inbox is gone, stays in the queue.
 pub(super) async fn take_out(
     core: &AmqpState,
     world: &Slug,
@@ -245,7 +245,7 @@ pub(super) async fn take_out(
     Ok(count)
 }
 
-/// Sends a dead letter to its inbox again, as it was. False when there is no inbox to send it to.
+/// Resends a dead letter to its inbox in its original form. Returns false if there is no such inbox.
 async fn replay(
     core: &AmqpState,
     session: &Arc<AmqpConnection>,

@@ -1,4 +1,4 @@
-//! What went wrong, for people and for the question whether trying again can help.
+//! Turns the client library's errors into readable messages, classified as retryable or terminal.
 
 use lapin::{Error, ErrorKind};
 use parlor_ports::PortError;
@@ -12,7 +12,7 @@ const COMMAND_INVALID: u16 = 503;
 const NOT_ALLOWED: u16 = 530;
 const NOT_IMPLEMENTED: u16 = 540;
 
-/// The broker's reply code, when it was the broker who refused.
+/// The reply code, if the error is a refusal by the broker.
 pub(super) fn code(error: &Error) -> Option<u16> {
     match error.kind() {
         ErrorKind::ProtocolError(refusal) => Some(refusal.get_id()),
@@ -20,12 +20,12 @@ pub(super) fn code(error: &Error) -> Option<u16> {
     }
 }
 
-/// A call on a connection failed: the connection may be back soon.
+/// A retryable error for a failed call: the connection may be back soon.
 pub(super) fn passing(context: &str, error: &Error) -> PortError {
     PortError::retryable(context, error)
 }
 
-/// Connecting failed. `address` holds no password.
+/// The error for a failed connection attempt. `address` contains no password.
 pub(super) fn connecting(address: &str, error: &Error) -> PortError {
     let context = format!("can't connect to RabbitMQ at {address}");
     match code(error) {
@@ -50,7 +50,7 @@ pub(super) fn connecting(address: &str, error: &Error) -> PortError {
 pub(super) fn consuming(group: &str, error: &Error) -> PortError {
     let context = format!("can't consume as '{group}'");
     match code(error) {
-        // Over when the other consumer leaves.
+        // Clears up when the other consumer leaves.
         Some(ACCESS_REFUSED) if error.to_string().contains("exclusive use") => {
             let mend = "somebody else consumes it alone: end that consumer";
             PortError::retryable(&context, format!("{error}: {mend}"))

@@ -1,4 +1,4 @@
-//! The connection and its supervisor: connect, watch, connect again.
+//! The connection and its supervisor, which connects, monitors and reconnects.
 
 use super::fault;
 use super::owner;
@@ -24,30 +24,30 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
-/// Seconds between signs of life; a connection silent for twice that is lost.
+/// Heartbeat interval in seconds. A connection that is silent for twice as long counts as lost.
 const HEARTBEAT_S: u16 = 10;
-/// First and longest pause between attempts to connect; the actual one is anywhere below.
+/// Initial and maximum reconnect backoff. The actual pause is a random fraction of the backoff.
 const BACKOFF_MIN: Duration = Duration::from_millis(50);
 const BACKOFF_MAX: Duration = Duration::from_secs(5);
 /// How long one attempt to connect, and the first connection as a whole, may take.
 const CONNECT_MAX: Duration = Duration::from_secs(10);
-/// How often the state of a connection is looked at, should its events have told nothing.
+/// How often the connection's status is polled, in case its events miss a loss.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// Batches published at once; each has a channel to itself.
+/// Maximum number of batches published concurrently. Each has its own channel.
 pub(super) const PUBLISHERS_MAX: usize = 4;
 
-/// What everything of one bus shares.
+/// State shared by all parts of one bus.
 pub(super) struct AmqpState {
     uri: AMQPUri,
     /// The URL without user and password.
     address: String,
     pub(super) clock: Arc<dyn Clock>,
     pub(super) topologies: Mutex<Topologies>,
-    /// What was claimed here, by its mark; claimed again after a reconnect.
+    /// This bus's claims, keyed by mark. They are renewed after a reconnect.
     pub(super) claims: Mutex<BTreeMap<String, StoreIdentity>>,
     pub(super) closing: CancellationToken,
     pub(super) stalled: StalledConsumers,
-    /// One at a time looks into the dead letters: who looks holds them for a moment.
+    /// Serializes access to the dead letters, because a reader briefly holds them unacknowledged.
     pub(super) reading_dead_letters: tokio::sync::Mutex<()>,
     link: watch::Sender<ConnectionState>,
     jitter: Mutex<Roll>,
@@ -57,14 +57,14 @@ pub(super) struct AmqpState {
 #[derive(Clone)]
 enum ConnectionState {
     Up(Arc<AmqpConnection>),
-    /// Lost, and why.
+    /// Disconnected, with the reason.
     Down(Arc<str>),
 }
 
 /// One connection.
 pub(super) struct AmqpConnection {
     pub(super) connection: Connection,
-    /// For nothing but pings: there may be no other channel to be had.
+    /// Reserved for pings, since no other channel may be available.
     pub(super) pinged: Channel,
     pub(super) shared: SharedChannels,
     lost: CancellationToken,
@@ -72,8 +72,8 @@ pub(super) struct AmqpConnection {
     idle: Mutex<Vec<Channel>>,
 }
 
-/// A confirming channel for one batch. It goes back to the others by [`Publisher::done`]; dropped
-/// without that (an error, a cancelled call) it is closed, for its confirms can't be told apart.
+/// A channel in confirm mode for one batch. [`Publisher::done`] returns it to the pool. If it is dropped instead (an
+/// error, a cancelled call) it is closed, because its pending confirms would mix with the next batch's.
 pub(super) struct Publisher {
     pub(super) channel: Channel,
     session: Arc<AmqpConnection>,
@@ -116,7 +116,7 @@ impl AmqpConnection {
         })
     }
 
-    /// Says that the connection is no good any more.
+    /// Marks the connection as unusable.
     pub(super) fn give_up(&self) {
         self.lost.cancel();
     }
@@ -130,7 +130,7 @@ impl AmqpConnection {
         self.connection.status().blocked()
     }
 
-    /// Waits until the connection is lost; gives why.
+    /// Waits until the connection is lost and returns the reason.
     async fn lost(&self) -> String {
         let mut events = std::pin::pin!(self.connection.events_listener());
         let mut reason = "the connection was lost".to_owned();
@@ -162,7 +162,7 @@ impl AmqpState {
             PortError::terminal("the RabbitMQ URL can't be read", form)
         })?;
         if uri.vhost.is_empty() {
-            // `amqp://host/` means the default one to most clients.
+            // Most clients read `amqp://host/` as the default vhost.
             uri.vhost = "/".to_owned();
         }
         uri.query.heartbeat.get_or_insert(HEARTBEAT_S);
@@ -192,12 +192,12 @@ impl AmqpState {
         &self.uri
     }
 
-    /// A number that no other subscription or consuming channel of this bus had.
+    /// Returns a number that is unique among this bus's subscriptions and consuming channels.
     pub(super) fn next_epoch(&self) -> u64 {
         self.epochs.fetch_add(1, Ordering::Relaxed) + 1
     }
 
-    /// The first connection: tries for [`CONNECT_MAX`], then starts the supervisor.
+    /// Makes the first connection, retrying for up to [`CONNECT_MAX`], then starts the supervisor.
     pub(super) async fn start(self: &Arc<Self>) -> PortResult<()> {
         let deadline = Instant::now() + CONNECT_MAX;
         let mut backoff = BACKOFF_MIN;
@@ -248,7 +248,7 @@ impl AmqpState {
         )
     }
 
-    /// Waits for a moment of the backoff, with full jitter.
+    /// Sleeps for a random fraction of the backoff (full jitter), and doubles the backoff.
     pub(super) async fn pause(&self, backoff: &mut Duration) {
         let wait = backoff.mul_f64(self.jitter.lock().unit());
         *backoff = (*backoff * 2).min(BACKOFF_MAX);
@@ -258,7 +258,7 @@ impl AmqpState {
         }
     }
 
-    /// The connection, waiting for it `patience` at most (`None`: as long as it takes).
+    /// Returns the connection, waiting at most `patience` for it (`None`: indefinitely).
     pub(super) async fn session(
         &self,
         patience: Option<Duration>,
@@ -287,7 +287,8 @@ impl AmqpState {
         PortError::retryable(&format!("RabbitMQ at {} is away", self.address), reason)
     }
 
-    /// Claims again what is ours: the broker may have lost the marks. While it was away somebody may have taken them.
+    /// Renews our claims. The broker may have lost the marks, or another store may have taken them during the
+    /// outage.
     async fn claim_again(&self, session: &AmqpConnection) -> PortResult<()> {
         let claims = self.claims.lock().clone();
         for (mark, store) in &claims {
@@ -299,8 +300,7 @@ impl AmqpState {
         Ok(())
     }
 
-    /// Connects again, for as long as it takes, and declares everything again. `None` when the bus
-    /// is closed meanwhile.
+    /// Reconnects, retrying indefinitely, and redeclares everything. `None` if the bus is closed meanwhile.
     async fn reconnect(&self) -> Option<Arc<AmqpConnection>> {
         let mut backoff = BACKOFF_MIN;
         let mut is_told = false;
@@ -331,8 +331,8 @@ impl AmqpState {
         }
     }
 
-    /// Declares everything that is remembered. A topology that the broker refuses is passed over:
-    /// its users get the error, the others go on.
+    /// Redeclares all remembered topologies. One that the broker refuses is skipped: its users get the error and the
+    /// others continue.
     pub(super) async fn redeclare(&self, session: &AmqpConnection) -> PortResult<()> {
         let all: Vec<Topology> = self.topologies.lock().all();
         for topology in &all {
@@ -347,7 +347,7 @@ impl AmqpState {
         Ok(())
     }
 
-    /// Closes after what is being published is confirmed.
+    /// Closes the connection once in-flight publishes are confirmed.
     pub(super) async fn close(&self) {
         self.closing.cancel();
         let link = self.link.borrow().clone();
@@ -371,7 +371,7 @@ impl AmqpState {
     }
 }
 
-/// Keeps a connection until the bus is closed.
+/// Keeps the bus connected until it is closed.
 async fn supervise(core: Arc<AmqpState>, mut session: Arc<AmqpConnection>) {
     loop {
         let reason = tokio::select! {
@@ -382,7 +382,7 @@ async fn supervise(core: Arc<AmqpState>, mut session: Arc<AmqpConnection>) {
         tracing::warn!(bus = "amqp", address = %core.address, reason = %reason, "connection lost");
         core.link.send_replace(ConnectionState::Down(reason.into()));
         session.give_up();
-        // A half-open connection would wait for its heartbeat: nobody waits for that.
+        // Close in the background: a half-open connection would block until its heartbeat times out.
         tokio::spawn(async move {
             let _ = timeout(CONNECT_MAX, session.connection.close(200, short("lost"))).await;
         });

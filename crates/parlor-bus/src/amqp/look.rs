@@ -1,10 +1,10 @@
-//! Looking into a queue of dead letters without taking anything out.
+//! Browsing a dead-letter queue without consuming it.
 //!
-//! What is got and not acknowledged goes back when the look ends. A quorum queue counts that for each message, and
-//! deletes one that came back too often: after 20 times, or fewer where a policy says so. So a letter that came back
-//! before is renewed: a copy goes to the end of the queue, and then the letter is acknowledged. All letters are
-//! renewed together, which keeps their order. Whoever is killed in between leaves some twice; a copy names its
-//! letter, so the next look takes one of both out.
+//! Messages that are fetched and not acknowledged are requeued when browsing ends. A quorum queue counts the
+//! requeues of each message and deletes it after 20, or fewer if a policy says so. So a letter that has been
+//! requeued before is renewed: a copy is appended to the queue, then the original is acknowledged. All letters are
+//! renewed together, which preserves their order. A process killed in between leaves duplicates; a copy names its
+//! original, so the next browse removes one of the two.
 
 use super::dead;
 use super::fault::{self, NOT_FOUND};
@@ -22,43 +22,43 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// A letter that came back so often is renewed. Few, as the broker tells nobody its limit, and a look that is cut
-/// off counts as well.
+/// A letter is renewed after this many requeues. The number is low because the broker does not expose its limit, and
+/// an interrupted browse counts too.
 const RETURNS_MAX: u64 = 2;
-/// How long the broker may take to give back what was looked at. Quorum queues do that after they have answered.
+/// How long the broker may take to requeue the browsed letters. Quorum queues do so after replying.
 const RETURNING_MAX: Duration = Duration::from_millis(500);
 const RETURNING_EVERY: Duration = Duration::from_millis(2);
-/// Letters, and bytes in them, that are held at once.
+/// Maximum number of letters, and of body bytes, held at once.
 const HELD_MAX: usize = 10_000;
 const HELD_BYTES_MAX: usize = 64 * 1_024 * 1_024;
 
-/// An open look.
+/// One pass over a dead-letter queue.
 pub(super) struct DeadLetterBrowser<'a> {
     session: &'a Arc<AmqpConnection>,
     channel: Channel,
     queue: ShortString,
-    /// How many there were at the start: what comes in later is not looked at.
+    /// Letters left to fetch, counted at the start. Later arrivals are ignored.
     left: u32,
-    /// How many of them there are in the end.
+    /// How many of the initial letters will remain in the queue.
     stay: u32,
-    /// What goes back, or is renewed, in its order.
+    /// The letters to requeue or renew, in queue order.
     held: Vec<UnackedLetter>,
     held_bytes: usize,
-    /// Letters that are held or were taken out, and which of them are copies.
+    /// The letters held or removed so far, and whether each is a copy.
     met: HashMap<Name, bool>,
     renewing: bool,
 }
 
-/// A dead letter in hand.
+/// A dead letter that has been fetched but not acknowledged.
 pub(super) struct UnackedLetter {
     pub(super) id: String,
     pub(super) parcel: AmqpMessage,
     tag: u64,
-    /// What tells it from others with the same id.
+    /// Distinguishes this letter from others with the same id.
     name: Option<String>,
 }
 
-/// A letter's id, and what tells it from others that have the same.
+/// A letter's id, and the name that distinguishes it from others with that id.
 type Name = (String, String);
 
 impl UnackedLetter {
@@ -109,7 +109,7 @@ impl<'a> DeadLetterBrowser<'a> {
         }
     }
 
-    /// The next letter. It goes back in the end, unless it is taken out now.
+    /// Fetches the next letter. It is requeued at the end unless the caller removes it now.
     pub(super) async fn next(&mut self) -> PortResult<Option<&UnackedLetter>> {
         if self.held.len() >= HELD_MAX || self.held_bytes >= HELD_BYTES_MAX {
             self.renew_held().await?;
@@ -139,7 +139,7 @@ impl<'a> DeadLetterBrowser<'a> {
         Ok(None)
     }
 
-    /// Whether it is the copy of a letter that this look has met, or the letter of such a copy.
+    /// Whether the letter is a copy of one already seen in this pass, or the original of such a copy.
     fn is_known(&mut self, letter: &UnackedLetter) -> bool {
         let Some(name) = letter.name() else {
             return false;
@@ -154,7 +154,7 @@ impl<'a> DeadLetterBrowser<'a> {
         }
     }
 
-    /// Takes out the letter that came last.
+    /// Removes the most recently fetched letter from the queue.
     pub(super) async fn take_out(&mut self) -> PortResult<()> {
         let Some(letter) = self.held.pop() else {
             return Ok(());
@@ -164,7 +164,7 @@ impl<'a> DeadLetterBrowser<'a> {
         self.acknowledge(letter.tag, false).await
     }
 
-    /// Puts back what is held.
+    /// Returns the held letters to the queue.
     pub(super) async fn close(mut self) {
         if self.renewing
             && let Err(error) = self.renew_all().await
@@ -185,7 +185,7 @@ impl<'a> DeadLetterBrowser<'a> {
             multiple: true,
             requeue: true,
         };
-        // Newer brokers don't count what is given back; the end of a channel they do.
+        // Newer brokers don't count a nack as a requeue, but they do count a closed channel.
         let _ = self.channel.basic_nack(0, options).await;
         let until = Instant::now() + RETURNING_MAX;
         while Instant::now() < until {
@@ -201,7 +201,7 @@ impl<'a> DeadLetterBrowser<'a> {
         }
     }
 
-    /// Renews what is held, then everything behind it.
+    /// Renews the held letters, then the rest of the queue.
     async fn renew_all(&mut self) -> PortResult<()> {
         self.renew_held().await?;
         while self.next().await?.is_some() {}
@@ -218,7 +218,7 @@ impl<'a> DeadLetterBrowser<'a> {
             *names.entry(name).or_default() += 1;
         }
         let copy = |letter: &UnackedLetter| {
-            // Two of the same name are two letters: nobody may take one for the copy of the other.
+            // Two letters with the same name are distinct: neither may be mistaken for a copy of the other.
             let name = letter.name().filter(|name| names.get(name) == Some(&1));
             OutgoingMessage {
                 exchange: short(""),
@@ -236,7 +236,7 @@ impl<'a> DeadLetterBrowser<'a> {
                 }
             }
         }
-        // What was taken out is acknowledged already.
+        // Removed letters are already acknowledged.
         self.acknowledge(last, true).await?;
         for letter in self.held.drain(..) {
             letter.name().map(|name| self.met.remove(&name));

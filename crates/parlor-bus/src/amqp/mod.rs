@@ -1,18 +1,18 @@
 //! RabbitMQ (AMQP 0-9-1).
 //!
-//! One connection per bus, supervised here: exponential backoff with full jitter, everything
-//! declared again, every subscription consuming again. The client library's own recovery is off.
+//! Each bus has one connection, supervised here: it reconnects with exponential backoff and full jitter, redeclares
+//! everything and restarts every subscription. The client library's own recovery is off.
 //!
-//! - Publishing: persistent messages through the world's exchange, confirmed; `mandatory`, so that
-//!   a missing queue is noticed and made again.
-//! - Consuming: a channel per subscription, but small ones share some (`shared`); its inboxes share the prefetch, for
-//!   quorum queues know none of a whole channel; acknowledgements of a contiguous run are one frame. A [`parlor_ports::bus::DeliveryToken`]'s epoch names the
-//!   channel: a token of an older one settles nothing.
-//! - Dead letters: the queue `{world}-dead-letters`, each with its own headers and body untouched
-//!   and three headers of ours: `x-parlor-reason`, `x-parlor-inbox`, `x-parlor-at`. While one
-//!   process looks into them another one sees fewer.
-//! - On the wire: CloudEvents attributes as headers (`cloudEvents:id`, ..), `traceparent`, JSON as
-//!   body. `ce-`, `ce_` and `cloudEvents_` are read too, in any case.
+//! - Publishing: persistent messages through the world's exchange, with confirms. They are `mandatory`, so a missing
+//!   queue is noticed and recreated.
+//! - Consuming: one channel per subscription, except that small subscriptions share channels (`shared`). A
+//!   subscription's inboxes split its prefetch, because quorum queues have no channel-wide limit. A contiguous run
+//!   of deliveries is acknowledged in one frame. A [`parlor_ports::bus::DeliveryToken`]'s epoch identifies the
+//!   channel: a token from an older channel settles nothing.
+//! - Dead letters: the queue `{world}-dead-letters`. Each letter keeps its headers and body and gains three headers:
+//!   `x-parlor-reason`, `x-parlor-inbox`, `x-parlor-at`. While one process browses them, another sees fewer.
+//! - On the wire: CloudEvents attributes as headers (`cloudEvents:id`, ..), `traceparent`, and a JSON body. The
+//!   prefixes `ce-`, `ce_` and `cloudEvents_` are accepted too, case-insensitively.
 
 mod consume;
 mod dead;
@@ -50,7 +50,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use wire::short;
 
-/// The first version that is tested.
+/// The oldest server version that is tested.
 const OLDEST: &str = "3.10";
 /// How long `ping` waits.
 const PING_MAX: Duration = Duration::from_secs(2);
@@ -61,12 +61,11 @@ pub struct AmqpBus {
 }
 
 impl AmqpBus {
-    /// Connects (`amqp://user:password@host:5672/vhost`, `amqps://..`) and keeps the connection from
-    /// then on.
+    /// Connects (`amqp://user:password@host:5672/vhost`, `amqps://..`) and maintains the connection from then on.
     ///
     /// # Errors
-    /// Terminal when the URL can't be read or the broker refuses user, password or virtual host;
-    /// retryable when there is no connection within ten seconds. The password is in no error.
+    /// Terminal if the URL can't be parsed or the broker refuses the user, password or virtual host; retryable if
+    /// there is no connection within ten seconds. Errors never contain the password.
     pub async fn connect(url: &str, clock: Arc<dyn Clock>) -> PortResult<Self> {
         let core = Arc::new(AmqpState::new(url, clock)?);
         core.start().await?;
@@ -76,7 +75,7 @@ impl AmqpBus {
 
 impl Drop for AmqpBus {
     fn drop(&mut self) {
-        // Ends the supervisor; `close` is the polite way.
+        // Stops the supervisor. `close` is the graceful way to shut down.
         self.core.closing.cancel();
     }
 }
@@ -149,7 +148,7 @@ impl Bus for AmqpBus {
         };
         match publish::send(&session, &[sending]).await.pop() {
             Some(PublishResult::Failed(error)) => Err(error),
-            // Whoever asked is gone.
+            // Unroutable means the requester is gone.
             Some(PublishResult::Confirmed | PublishResult::Unroutable) | None => Ok(()),
         }
     }
@@ -198,7 +197,7 @@ impl Bus for AmqpBus {
     async fn ping(&self) -> PortResult<()> {
         let session = self.core.session(Some(PING_MAX)).await?;
         let context = "RabbitMQ does not answer";
-        // Needs no rights, and changes nothing on a channel that has no consumer.
+        // Needs no permissions, and has no effect on a channel without consumers.
         let asking = session.pinged.basic_qos(1, BasicQosOptions::default());
         match tokio::time::timeout(PING_MAX, asking).await {
             Ok(answer) => answer.map_err(|error| fault::passing(context, &error))?,

@@ -1,9 +1,9 @@
-//! Whose a world's queues are, told by an exchange through which nothing goes.
+//! Records which store owns a world's queues, using an exchange that carries no messages.
 //!
-//! An exchange can be declared again in the same form and in no other, and of several that declare it at the same
-//! moment one is the first. So its form names the store, in the argument for an exchange that does not exist. It
-//! outlives a restart of the broker. Where the store ends with its process, the mark does so too: it hangs on a
-//! queue that goes with the connection.
+//! An exchange can only be redeclared with identical properties, and among concurrent declarations exactly one comes
+//! first. So the exchange names the store in its alternate-exchange argument, which points to a nonexistent
+//! exchange. The mark survives a broker restart. If the store lasts only as long as its process, so does the mark:
+//! it is bound to a queue that is deleted with the connection.
 
 use super::fault::{self, ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED};
 use super::wire::{long, short};
@@ -16,7 +16,7 @@ use parlor_ports::bus::Ownership;
 use parlor_ports::store::StoreIdentity;
 use parlor_ports::{PortError, PortResult};
 
-/// The argument whose value is part of an exchange's form, and is free.
+/// An argument that must match when an exchange is redeclared, and that accepts any value.
 const NAMES_STORE: &str = "alternate-exchange";
 
 /// [`parlor_ports::bus::Bus::claim`].

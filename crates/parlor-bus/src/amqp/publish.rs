@@ -16,25 +16,25 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// How long `publish` waits for a lost connection before it says so.
+/// How long `publish` waits for a lost connection to come back before it fails.
 pub(super) const OUTAGE_MAX: Duration = Duration::from_secs(5);
-/// How long the broker may take to confirm. While it says that it is blocked the time stands still.
+/// How long the broker may take to confirm. Does not expire while the broker reports being blocked.
 const CONFIRM_MAX: Duration = Duration::from_secs(10);
-/// Messages on their way at once; a larger batch goes in several parts.
+/// Maximum number of messages in flight. A larger batch is sent in chunks.
 const IN_FLIGHT_MAX: usize = 1_024;
 
-/// A message and where it goes.
+/// A message and its destination.
 pub(super) struct OutgoingMessage {
     pub(super) exchange: ShortString,
     pub(super) key: ShortString,
     pub(super) parcel: AmqpMessage,
 }
 
-/// What became of one message.
+/// The outcome of publishing one message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum PublishResult {
     Confirmed,
-    /// No queue took it.
+    /// No queue received it.
     Unroutable,
     Failed(PortError),
 }
@@ -92,7 +92,7 @@ async fn send_known(
     send_persistently(core, session, sendings).await
 }
 
-/// Sends; what no queue took is sent once more after the topology was made again.
+/// Sends the messages. Unroutable ones are retried once, after redeclaring the topology.
 pub(super) async fn send_persistently(
     core: &AmqpState,
     session: &Arc<AmqpConnection>,
@@ -122,8 +122,8 @@ pub(super) async fn send_persistently(
     outcomes
 }
 
-/// Sends in order and waits for all confirms. After a failure the rest is not tried, so that order
-/// holds when all of it is sent again.
+/// Sends in order and waits for all confirms. Stops at the first failure, so that order is preserved when the caller
+/// resends everything.
 pub(super) async fn send(
     session: &Arc<AmqpConnection>,
     all: &[OutgoingMessage],
@@ -156,8 +156,8 @@ async fn send_part(
         confirms.push(patiently(session, confirm).await?);
     }
     let mut outcomes = Vec::with_capacity(part.len());
-    // The client pairs returned messages with confirms by guess when the broker confirms several at
-    // once: only the message itself says which one it is.
+    // When the broker confirms several messages at once, the client library guesses which confirm a returned message
+    // belongs to. Only the returned message itself identifies it reliably.
     let mut returned: HashSet<(ShortString, Option<ShortString>)> = HashSet::new();
     for confirm in confirms {
         let confirmation = patiently(session, confirm).await?;
@@ -184,10 +184,10 @@ async fn send_part(
 
 type Handing<'a> = Pin<Box<dyn Future<Output = lapin::Result<PublisherConfirm>> + Send + 'a>>;
 
-/// Puts all messages into the client's queue, in order; the futures end when they are written.
+/// Queues all messages in the client library, in order. The futures resolve when they are written.
 ///
-/// A publish is queued when its future is polled first. Polling each once here, instead of awaiting
-/// one after the other, saves a wake-up of the client's thread per message.
+/// A publish is queued when its future is first polled. Polling each once here, instead of awaiting them one by one,
+/// saves a wake-up of the client's thread per message.
 fn hand_over<'a>(publisher: &'a Publisher, part: &'a [OutgoingMessage]) -> Vec<Handing<'a>> {
     let options = BasicPublishOptions {
         mandatory: true,
@@ -212,8 +212,8 @@ fn hand_over<'a>(publisher: &'a Publisher, part: &'a [OutgoingMessage]) -> Vec<H
         .collect()
 }
 
-/// Waits for the broker. When it takes too long the connection is given up, unless the broker has
-/// said that it is blocked (no memory, no disk): then this waits until it is not.
+/// Waits for the broker's reply and abandons the connection on timeout. If the broker has reported that it is
+/// blocked (out of memory or disk), keeps waiting until it is unblocked.
 async fn patiently<T>(
     session: &AmqpConnection,
     answer: impl Future<Output = lapin::Result<T>>,
@@ -249,7 +249,7 @@ fn unroutable(inbox: &str) -> PortError {
     PortError::terminal(&format!("can't publish to inbox '{inbox}'"), mend)
 }
 
-/// The error for an inbox that nothing declares.
+/// Fails if one of the inboxes is not declared by any topology.
 pub(super) fn unknown(core: &AmqpState, inboxes: &[String]) -> PortResult<()> {
     let topologies = core.topologies.lock();
     let missing = inboxes

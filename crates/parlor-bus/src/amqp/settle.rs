@@ -1,4 +1,4 @@
-//! Ending deliveries: few frames, in the right order, on the right channel.
+//! Settling deliveries: in few frames, in the right order, on the right channel.
 
 use super::dead::DeadMark;
 use super::link::AmqpState;
@@ -19,7 +19,7 @@ use tokio::sync::Notify;
 pub(super) struct AmqpSettler {
     pub(super) core: Arc<AmqpState>,
     pub(super) lane: Mutex<Option<ConsumerChannel>>,
-    /// Something was settled.
+    /// Notified whenever deliveries are settled.
     pub(super) settled: Notify,
 }
 
@@ -30,14 +30,14 @@ pub(super) struct ConsumerChannel {
     tags: Tags,
 }
 
-/// Which delivery tags of a channel are unsettled. A channel numbers the deliveries of all its
-/// consumers 1, 2, 3, ..; we see them in another order, for we take from the consumers in turn.
-/// Where others share the channel, most of them are theirs.
+/// Tracks a channel's unsettled delivery tags. A channel numbers the deliveries of all its consumers 1, 2, 3, ..; we
+/// see them out of order because we poll the consumers in turn. On a shared channel, most tags belong to other
+/// subscriptions.
 #[derive(Debug, Default)]
 struct Tags {
-    /// Handed out, with what came, for the dead letters.
+    /// Deliveries handed to the caller, each with its message in case it is dead-lettered.
     taken: BTreeMap<u64, AmqpMessage>,
-    /// Below `seen` and not taken yet.
+    /// Tags below `seen` that have not been handed to the caller yet.
     gaps: BTreeSet<u64>,
     seen: u64,
     is_shared: bool,
@@ -47,14 +47,14 @@ struct Tags {
 #[derive(Debug, PartialEq, Eq)]
 enum AckFrame {
     One(u64),
-    /// This and every unsettled one below.
+    /// This tag and every unsettled one below it.
     UpTo(u64),
 }
 
 impl Tags {
     fn take(&mut self, tag: u64, parcel: AmqpMessage) {
         if self.is_shared {
-            // Nothing is known of those between.
+            // Gaps can't be tracked: the tags in between may belong to other subscriptions.
         } else if tag > self.seen {
             self.gaps.extend(self.seen + 1..tag);
             self.seen = tag;
@@ -64,7 +64,7 @@ impl Tags {
         self.taken.insert(tag, parcel);
     }
 
-    /// The lowest tag that may not be acknowledged.
+    /// The lowest tag that a cumulative acknowledgement must not cover.
     fn floor(&self) -> u64 {
         if self.is_shared {
             return 0;
@@ -77,8 +77,8 @@ impl Tags {
         taken.min(gap).min(self.seen + 1)
     }
 
-    /// Takes these tags out and gives the fewest frames that acknowledge them: everything below the
-    /// lowest unsettled one needs a single frame.
+    /// Removes these tags and returns the fewest frames that acknowledge them: one frame covers all tags below the
+    /// lowest unsettled one.
     fn acknowledge(&mut self, mut tags: Vec<u64>) -> Vec<AckFrame> {
         tags.retain(|tag| self.taken.remove(tag).is_some());
         tags.sort_unstable();
@@ -107,7 +107,7 @@ impl ConsumerChannel {
         }
     }
 
-    /// Gives back what is handed out and not settled. A channel of one's own does that when it closes.
+    /// Requeues the unsettled deliveries. A dedicated channel does that by itself when it closes.
     pub(super) fn end(mut self) {
         if self.tags.is_shared {
             let taken: Vec<u64> = self.tags.taken.keys().copied().collect();
@@ -119,13 +119,13 @@ impl ConsumerChannel {
         self.tags.take(tag, parcel);
     }
 
-    /// Deliveries that are handed out and not settled.
+    /// The number of deliveries handed to the caller and not yet settled.
     pub(super) fn unsettled(&self) -> usize {
         self.tags.taken.len()
     }
 
-    /// Queues the frames. The first poll of a frame's future does that; nobody needs to know when
-    /// it is written: a frame that is lost with its connection means that the delivery comes again.
+    /// Queues the frames by polling each future once. There is no need to wait for the write: if a frame is lost
+    /// with its connection, the message is redelivered.
     fn acknowledge(&mut self, tags: Vec<u64>) {
         for frame in self.tags.acknowledge(tags) {
             let (tag, multiple) = match frame {
@@ -150,7 +150,7 @@ impl ConsumerChannel {
     }
 }
 
-/// A delivery on its way to the dead letters.
+/// A delivery waiting to be dead-lettered.
 struct RejectedDelivery {
     epoch: u64,
     tag: u64,
@@ -189,8 +189,8 @@ impl AmqpSettler {
         lane.as_ref().is_some_and(|lane| lane.unsettled() >= limit)
     }
 
-    /// Acknowledges and releases; gives what must be kept first. Frames are queued under the lock,
-    /// so that no frame overtakes one that covers more.
+    /// Acknowledges and releases deliveries, and returns those that must be dead-lettered first. Frames are queued
+    /// under the lock, so that none overtakes a frame that covers more tags.
     fn settle_now(&self, ends: Vec<(Delivery, Verdict)>) -> Vec<RejectedDelivery> {
         let mut lane = self.lane.lock();
         let Some(lane) = lane.as_mut() else {
@@ -239,7 +239,7 @@ impl AmqpSettler {
         }
     }
 
-    /// Keeps dead letters, then acknowledges them; releases those that could not be kept.
+    /// Publishes the dead letters, then acknowledges the deliveries. Releases any whose publish failed.
     async fn bury(&self, doomed: Vec<RejectedDelivery>) -> PortResult<()> {
         let (ends, sendings): (Vec<_>, Vec<_>) = doomed
             .into_iter()

@@ -1,12 +1,12 @@
-//! Channels that many small subscriptions share.
+//! Channels shared by many small subscriptions.
 //!
-//! A connection has only this many channels (2,047 by default), and a gateway has a subscription for every bot that is
-//! connected to it. So a subscription to one inbox that takes few messages at a time is a consumer on a channel with
-//! others. Its bound is its own, and what it leaves unsettled goes back when its consumer has ended: a channel of one's
-//! own would just be closed.
+//! A connection has a limited number of channels (2,047 by default), and a gateway has a subscription for every
+//! connected bot. So a subscription to a single inbox with a small prefetch becomes a consumer on a shared channel.
+//! It keeps its own prefetch limit, and its unsettled deliveries are requeued when its consumer ends, whereas a
+//! dedicated channel would simply be closed.
 //!
-//! The broker closes a channel over anything that it refuses, and all who are on it begin again. So an inbox that was
-//! refused gets a channel of its own from then on.
+//! The broker closes a channel whenever it refuses something, which restarts all consumers on it. So an inbox that
+//! was refused gets a dedicated channel from then on.
 
 use super::wire::short;
 use futures::{FutureExt, Stream, StreamExt};
@@ -21,13 +21,13 @@ use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
 
-/// Most consumers on one channel: 20,000 need five.
+/// Maximum consumers per channel: 20,000 consumers need five channels.
 const CONSUMERS_MAX: usize = 4_096;
-/// Who takes more at a time has a channel alone, where one frame acknowledges many messages.
+/// A larger prefetch gets a dedicated channel, where one frame can acknowledge many messages.
 const PREFETCH_MAX: u16 = 64;
-/// How long the broker may take to end a consumer.
+/// How long the broker may take to cancel a consumer.
 const LEAVING_MAX: Duration = Duration::from_secs(10);
-/// One message, to be handed out again.
+/// Requeues a single message.
 const GIVEN_BACK: BasicNackOptions = BasicNackOptions {
     multiple: false,
     requeue: true,
@@ -43,20 +43,20 @@ pub(super) struct SharedChannels {
 
 struct SharedChannel {
     channel: Channel,
-    /// All consumers on it have this bound.
+    /// The prefetch limit of every consumer on this channel.
     prefetch: u16,
-    /// Each of them holds a clone.
+    /// Each consumer holds a clone.
     users: Arc<()>,
 }
 
-/// A place on a shared channel, until it is dropped.
+/// A slot on a shared channel, freed on drop.
 pub(super) struct ChannelSlot {
     pub(super) channel: Channel,
     _user: Arc<()>,
 }
 
 impl SharedChannels {
-    /// Whether a subscription is one of those that share.
+    /// Whether a subscription qualifies for a shared channel.
     pub(super) fn suits(&self, options: &SubscribeOptions) -> bool {
         let [inbox] = &options.inboxes[..] else {
             return false;
@@ -69,7 +69,7 @@ impl SharedChannels {
         self.apart.lock().insert(inbox.to_owned());
     }
 
-    /// A place on a channel whose consumers have this bound.
+    /// Returns a slot on a channel with this prefetch limit.
     pub(super) async fn seat(
         &self,
         connection: &Connection,
@@ -107,8 +107,8 @@ impl SharedChannel {
 }
 
 impl ChannelSlot {
-    /// Ends the consumer of this name and gives back what has come and is `waiting`, which ends with the consumer.
-    /// What is sent on the channel from here on comes after that.
+    /// Cancels the named consumer and requeues the deliveries in `waiting`, a stream that ends with the consumer.
+    /// Anything sent on the channel afterwards is ordered after the cancellation.
     pub(super) fn leave(self, consumer: String, waiting: impl Stream<Item = u64> + Send + 'static) {
         let Ok(runtime) = Handle::try_current() else {
             return;
@@ -132,7 +132,7 @@ impl ChannelSlot {
             Ok::<_, lapin::Error>(())
         };
         runtime.spawn(async move {
-            // Where the channel is gone, everything has gone back with it.
+            // If the channel is gone, the broker has already requeued everything.
             if let Ok(Err(error)) = timeout(LEAVING_MAX, giving_back).await {
                 tracing::debug!(bus = "amqp", error = %error, "a consumer ended with its channel");
             }

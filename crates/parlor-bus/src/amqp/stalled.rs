@@ -1,15 +1,15 @@
-//! Consumers to which the broker gives nothing, and why: a process with one of them is not ready.
+//! Tracks consumers that the broker does not deliver to, and why. A process that has one is not ready.
 
 use parking_lot::Mutex;
 use parlor_ports::PortError;
 use std::collections::BTreeMap;
 
-/// The subscriptions of a bus that can't consume at the moment, by their numbers.
+/// The subscriptions of a bus that currently can't consume, keyed by subscription number.
 #[derive(Debug, Default)]
 pub(super) struct StalledConsumers(Mutex<BTreeMap<u64, PortError>>);
 
 impl StalledConsumers {
-    /// Notes why a subscription gets nothing; the log tells it once.
+    /// Records why a subscription is stalled, and logs it once.
     pub(super) fn note(&self, subscription: u64, why: PortError) {
         let before = self.0.lock().insert(subscription, why.clone());
         if before.is_none() {
@@ -17,12 +17,12 @@ impl StalledConsumers {
         }
     }
 
-    /// The subscription consumes, or has ended. True where it had stalled.
+    /// Call when the subscription resumes or ends. Returns true if it was stalled.
     pub(super) fn clear(&self, subscription: u64) -> bool {
         self.0.lock().remove(&subscription).is_some()
     }
 
-    /// Why one of them gets nothing.
+    /// The error of the first stalled subscription, if any.
     pub(super) fn first(&self) -> Option<PortError> {
         self.0.lock().values().next().cloned()
     }

@@ -1,4 +1,4 @@
-//! What was declared: remembered for the next connection, and the way to each inbox.
+//! Declared topologies, remembered for reconnects, and the route to each inbox.
 
 use super::fault;
 use super::wire::{long, short};
@@ -16,10 +16,10 @@ use parlor_ports::{PortError, PortResult};
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-/// The inbox of a conversation to which nobody has listened for so long (milliseconds) is taken away by the
-/// broker: whoever looked after it is gone. Longer than any outage after which somebody would go on there.
+/// The broker deletes a conversation's inbox after this many milliseconds without a consumer, since its owner must
+/// be gone. This is longer than any outage after which the conversation would be resumed.
 const FORGOTTEN_MS: u32 = 600_000;
-/// Declarations on their way at once.
+/// Maximum number of declarations in flight.
 const DECLARING_MAX: usize = 128;
 
 /// How to reach exactly one inbox.
@@ -47,7 +47,7 @@ impl Topologies {
         self.routes.get(inbox).cloned()
     }
 
-    /// The dead-letter queue of a world, also of one that was not declared here.
+    /// The dead-letter queue of a world, even one that was not declared through this bus.
     pub(super) fn dead_letters_of(&self, world: &Slug) -> ShortString {
         let known = self.all.iter().find(|t| t.world == *world);
         known.map_or_else(
@@ -91,9 +91,8 @@ impl Topologies {
     }
 }
 
-/// A message reaches its inbox through the world's exchange where the key leads there alone; else
-/// (fan-out, patterns, a key that several inboxes share) through the default exchange, by the
-/// queue's name.
+/// Routes a message through the world's exchange if its key matches only that inbox. Otherwise (fan-out, patterns, a
+/// key shared by several inboxes) uses the default exchange and the queue's name.
 fn routes(all: &[Topology]) -> HashMap<String, Arc<QueueRoute>> {
     let mut users: HashMap<(&str, &str), HashSet<&str>> = HashMap::new();
     let mut shared_exchanges: HashSet<&str> = HashSet::from([""]);
@@ -130,7 +129,7 @@ fn routes(all: &[Topology]) -> HashMap<String, Arc<QueueRoute>> {
     routes
 }
 
-/// Makes everything of `topology` that is not there.
+/// Creates whatever is missing from `topology`.
 pub(super) async fn declare(connection: &Connection, topology: &Topology) -> PortResult<()> {
     check_names(topology)?;
     let failed = |error| fault::declaring(topology.world.as_str(), &error);
@@ -154,8 +153,8 @@ pub(super) async fn declare(connection: &Connection, topology: &Topology) -> Por
             let others = &others;
             async move {
                 match declaring.await {
-                    // The broker closes the channel when it refuses one; the others fail for that, some
-                    // before it.
+                    // The broker closes the channel when it refuses one declaration. That fails the others too,
+                    // sometimes before the refusal itself arrives.
                     Err(error) if fault::code(&error).is_none() => {
                         *others.lock() = Some(error);
                         Ok(())
@@ -171,8 +170,8 @@ pub(super) async fn declare(connection: &Connection, topology: &Topology) -> Por
         .map_or(Ok(()), |error| Err(failed(error)))
 }
 
-/// Makes the queue of dead letters. One that is there is taken as it is: somebody may have made it with a limit of its
-/// own. Gives a channel that is open: the broker closes one when it refuses something.
+/// Declares the dead-letter queue. An existing queue is accepted as it is, since it may have been created with its
+/// own limit. Returns an open channel, because the broker closes the original on a refusal.
 async fn declare_dead_letters(
     connection: &Connection,
     channel: Channel,
@@ -194,7 +193,7 @@ async fn declare_dead_letters(
     }
 }
 
-/// Deletes queues, with what is in them.
+/// Deletes queues along with their messages.
 pub(super) async fn delete(connection: &Connection, inboxes: &[String]) -> PortResult<()> {
     let failed = |error| fault::passing("can't delete queues", &error);
     let channel = connection.create_channel().await.map_err(failed)?;
@@ -225,7 +224,7 @@ async fn declare_inbox(
     topology: &Topology,
     binding: &Binding,
 ) -> lapin::Result<()> {
-    // What somebody else's consumer rejects lands in the dead letters too.
+    // Messages rejected by another client's consumer are dead-lettered too.
     let mut arguments = FieldTable::default();
     arguments.insert(short("x-dead-letter-exchange"), long(""));
     arguments.insert(

@@ -1,4 +1,4 @@
-//! Which version a broker is. It says so in its greeting, which the client library keeps to itself.
+//! Reads the broker's version from its greeting, which the client library does not expose.
 
 use lapin::uri::{AMQPScheme, AMQPUri};
 use std::io;
@@ -7,16 +7,16 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-/// How a client of AMQP 0-9-1 begins.
+/// The protocol header that an AMQP 0-9-1 client sends first.
 const HELLO: &[u8] = b"AMQP\0\0\x09\x01";
-/// In the table of the greeting: the length of the name, the name, and that a long text follows.
+/// The version key in the greeting's table: name length, name, and the type tag for a long string.
 const VERSION: &[u8] = b"\x07versionS";
-/// Before a frame's body: type, channel, length.
+/// The frame header: type, channel, length.
 const HEAD_BYTES: usize = 7;
 const GREETING_BYTES_MAX: usize = 64 << 10;
 const ANSWER_MAX: Duration = Duration::from_secs(3);
 
-/// The version; `None` where the broker is asked by TLS, or does not say.
+/// Returns the version, or `None` if the URL uses TLS or the broker does not report it.
 pub(super) async fn ask(uri: &AMQPUri) -> Option<String> {
     if uri.scheme != AMQPScheme::AMQP {
         return None;

@@ -8,9 +8,9 @@ use parlor_model::envelope::CONTENT_TYPE;
 use parlor_ports::bus::ForeignMessage;
 use std::sync::Arc;
 
-/// What we put before attribute names (CloudEvents AMQP binding).
+/// The prefix we write before attribute names (CloudEvents AMQP binding).
 const PREFIX: &str = "cloudEvents:";
-/// What we accept before them: some clients can't write a colon.
+/// The prefixes we accept: some clients can't write a colon.
 const PREFIXES: [&str; 4] = ["cloudevents:", "cloudevents_", "ce-", "ce_"];
 const ATTRIBUTES: [&str; 9] = [
     "specversion",
@@ -27,7 +27,7 @@ const TRACEPARENT: &str = "traceparent";
 /// Delivery mode of a message that a broker keeps on disk.
 pub(super) const PERSISTENT: u8 = 2;
 
-/// A message as it travels.
+/// A message in its wire form.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct AmqpMessage {
     pub(super) properties: BasicProperties,
@@ -94,7 +94,7 @@ pub(super) fn header_texts(properties: &BasicProperties) -> Vec<(String, String)
         .collect()
 }
 
-/// Headers, and where a reply is to go.
+/// The headers, plus `reply-to` and `correlation-id`.
 fn with_reply(properties: &BasicProperties) -> Vec<(String, String)> {
     let mut headers = header_texts(properties);
     let asked = [
@@ -111,7 +111,7 @@ fn with_reply(properties: &BasicProperties) -> Vec<(String, String)> {
     headers
 }
 
-/// Something that is no envelope.
+/// Builds a plain message that is not an envelope.
 pub(super) fn note(correlation: Option<&str>, body: Bytes) -> AmqpMessage {
     let mut properties = BasicProperties::default().with_content_type(short(CONTENT_TYPE));
     if let Some(correlation) = correlation {
@@ -120,7 +120,7 @@ pub(super) fn note(correlation: Option<&str>, body: Bytes) -> AmqpMessage {
     AmqpMessage { properties, body }
 }
 
-/// A header's text, where it is one.
+/// A header's value, if it is a string.
 pub(super) fn as_text(value: &AMQPValue) -> Option<&str> {
     match value {
         AMQPValue::LongString(text) => std::str::from_utf8(text.as_bytes()).ok(),
@@ -129,7 +129,7 @@ pub(super) fn as_text(value: &AMQPValue) -> Option<&str> {
     }
 }
 
-/// A header's number, where it is one.
+/// A header's value, if it is a number.
 pub(super) fn as_count(value: &AMQPValue) -> Option<u64> {
     describe(value).parse().ok()
 }
@@ -151,7 +151,7 @@ fn describe(value: &AMQPValue) -> String {
     }
 }
 
-/// A name that is known to fit AMQP's 255 bytes; what does not is cut.
+/// Converts a name that should fit AMQP's 255 bytes. A longer one is truncated.
 pub(super) fn short(text: &str) -> ShortString {
     let end = text.floor_char_boundary(lapin::types::MAX_SHORT_STRING_LENGTH);
     ShortString::try_new(&text[..end]).unwrap_or_default()

@@ -1,7 +1,7 @@
-//! The bus inside one process: queues in memory.
+//! The in-process bus: queues in memory.
 //!
-//! It keeps nothing over a restart. Its durability is the outbox: the row of an envelope stays in
-//! the store until the delivery is settled, and dead letters are kept by the store too.
+//! Nothing in it survives a restart. Durability comes from the outbox: an envelope's row stays in the store until
+//! its delivery is settled. Dead letters are kept in the store too.
 
 mod queues;
 
@@ -20,13 +20,13 @@ use queues::{PublishRefusal, Queues, WAITING_MAX};
 use std::sync::Arc;
 use tokio::sync::Notify;
 
-/// Longest text of a dead letter's body, in bytes, that is kept to be shown.
+/// Maximum length, in bytes, of the dead-letter body that is kept for display.
 const BODY_BYTES_MAX: usize = 2_000;
 
-/// In-process queues, fast and lean, for everything in one process.
+/// Fast, lightweight queues for running everything in one process.
 ///
-/// An inbox that waits for nobody costs nothing per message elsewhere: a subscription looks only at
-/// inboxes that have something, so it may listen to hundreds of thousands.
+/// Idle inboxes add no per-message cost: a subscription only visits inboxes that have messages, so it can listen to
+/// hundreds of thousands.
 pub struct EmbeddedBus {
     queues: Arc<Mutex<Queues>>,
     store: Arc<dyn OutboxStore>,
@@ -34,7 +34,7 @@ pub struct EmbeddedBus {
 }
 
 impl EmbeddedBus {
-    /// An empty bus whose dead letters `store` keeps.
+    /// Creates an empty bus that keeps its dead letters in `store`.
     #[must_use]
     pub fn new(store: Arc<dyn OutboxStore>, clock: Arc<dyn Clock>) -> Self {
         Self {
@@ -75,12 +75,12 @@ impl Bus for EmbeddedBus {
 
     async fn remove(&self, world: &Slug, inboxes: &[String]) -> PortResult<()> {
         let dropped = self.queues.lock().remove(world, inboxes);
-        // Their rows would be sent again after a restart.
+        // Otherwise their outbox rows would be resent after a restart.
         self.store.clear_outbox(&dropped).await
     }
 
     fn forget(&self, _world: &Slug, _inboxes: &[String]) {
-        // There is one process, and nothing to connect to again.
+        // Nothing to forget: there is only one process, and it never reconnects.
     }
 
     async fn publish(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
@@ -174,7 +174,7 @@ impl Subscription for EmbeddedSubscription {
                     return Ok(deliveries);
                 }
             }
-            // A wake-up between the look and this wait is kept by `Notify`: none is lost.
+            // `Notify` remembers a wake-up between the check above and this wait, so none is lost.
             self.wake.notified().await;
         }
     }

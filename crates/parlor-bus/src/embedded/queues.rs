@@ -1,4 +1,4 @@
-//! The queues of the embedded bus: plain data behind one lock, no waiting in here.
+//! The queues of the embedded bus: plain data behind one lock. Nothing here blocks or awaits.
 
 use foldhash::{HashMap, HashMapExt, HashSet};
 use parlor_model::world::Topology;
@@ -8,13 +8,13 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use tokio::sync::Notify;
 
-/// Envelopes that may wait in all inboxes together. More means that nobody consumes; what does not
-/// fit stays in the outbox.
+/// Maximum number of envelopes queued across all inboxes. Reaching it means that nobody is consuming; the excess
+/// stays in the outbox.
 pub(super) const WAITING_MAX: usize = 1_000_000;
-/// An emptied inbox with more room than this gives it back.
+/// An inbox with a larger capacity than this frees its buffer when it becomes empty.
 const IDLE_CAPACITY_MAX: usize = 64;
 
-/// An envelope in an inbox. `seq` is its place in the order of acceptance.
+/// An envelope in an inbox. `seq` is its position in publish order.
 #[derive(Debug, Clone)]
 pub(super) struct QueuedEnvelope {
     seq: u64,
@@ -28,9 +28,9 @@ struct InboxQueue {
     world: Slug,
     waiting: VecDeque<QueuedEnvelope>,
     consumers: Vec<InboxConsumer>,
-    /// Handed out and not settled.
+    /// The number of unsettled deliveries.
     in_hand: usize,
-    /// It was removed; its place is free once nothing of it is in hand.
+    /// The inbox was removed. Its slot is freed once all its deliveries are settled.
     removed: bool,
 }
 
@@ -42,19 +42,19 @@ struct InboxConsumer {
     listed: bool,
 }
 
-/// What one subscription has and waits for.
+/// The state of one subscription.
 #[derive(Debug)]
 struct Consumer {
     inboxes: Vec<usize>,
     prefetch: usize,
-    /// Inboxes that may have something, each at most once.
+    /// Inboxes that may have messages, each listed at most once.
     ready: VecDeque<usize>,
-    /// Handed out and not settled, by tag.
+    /// Unsettled deliveries, by tag.
     unsettled: HashMap<u64, (usize, QueuedEnvelope)>,
     wake: Arc<Notify>,
 }
 
-/// Why nothing was accepted.
+/// Why a publish was refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum PublishRefusal {
     Undeclared,
@@ -67,7 +67,7 @@ pub(super) enum PublishRefusal {
 pub(super) struct Queues {
     names: HashMap<Arc<str>, usize>,
     inboxes: Vec<InboxQueue>,
-    /// Places of `inboxes` that nobody uses.
+    /// Unused slots in `inboxes`.
     free: Vec<usize>,
     consumers: HashMap<u64, Consumer>,
     waiting: usize,
@@ -86,8 +86,8 @@ impl Queues {
         self.closed
     }
 
-    /// Makes the inboxes that are not there. Gives the one that another world has, if any; then
-    /// nothing was made.
+    /// Creates the missing inboxes. If one belongs to another world, creates nothing and returns that inbox and its
+    /// world.
     pub(super) fn declare(&mut self, topology: &Topology) -> Result<(), (String, Slug)> {
         let taken = topology.inboxes.iter().find_map(|binding| {
             let inbox = &self.inboxes[*self.names.get(binding.inbox.as_str())?];
@@ -124,7 +124,7 @@ impl Queues {
         Ok(())
     }
 
-    /// Takes inboxes of a world away; gives what waited in them.
+    /// Removes inboxes of a world and returns the ids of the envelopes queued in them.
     pub(super) fn remove(&mut self, world: &Slug, names: &[String]) -> Vec<EventId> {
         let mut dropped = Vec::new();
         let mut removed = Vec::new();
@@ -159,7 +159,7 @@ impl Queues {
         dropped
     }
 
-    /// Frees the place of an inbox that was removed, once nothing of it is in hand.
+    /// Frees a removed inbox's slot once it has no unsettled deliveries.
     fn vacate(&mut self, at: usize) {
         if self.inboxes[at].removed && self.inboxes[at].in_hand == 0 {
             self.free.push(at);
@@ -189,7 +189,7 @@ impl Queues {
         Ok(())
     }
 
-    /// Lists the inbox with every consumer of it that does not have it listed.
+    /// Adds the inbox to the ready list of each of its consumers, unless it is already there.
     fn announce(&mut self, inbox: usize) {
         for attached in self.inboxes[inbox]
             .consumers
@@ -204,7 +204,7 @@ impl Queues {
         }
     }
 
-    /// Attaches a consumer; the name of the first inbox that is not declared otherwise.
+    /// Attaches a consumer, or fails with the name of the first undeclared inbox.
     pub(super) fn attach(
         &mut self,
         names: &[String],
@@ -242,7 +242,7 @@ impl Queues {
         Ok(id)
     }
 
-    /// Ends a consumer; what it had goes back to where it was.
+    /// Removes a consumer and requeues its unsettled deliveries in their original order.
     pub(super) fn detach(&mut self, id: u64) {
         let Some(consumer) = self.consumers.remove(&id) else {
             return;
@@ -277,8 +277,8 @@ impl Queues {
         self.announce(inbox);
     }
 
-    /// Up to `max` deliveries, as far as the prefetch allows. Costs O(what it gives): each inbox of
-    /// the ready list gives one and goes to its end.
+    /// Takes up to `max` deliveries, within the prefetch limit. Costs O(deliveries returned): each inbox in the
+    /// ready list yields one and moves to the back.
     pub(super) fn take(&mut self, id: u64, max: usize) -> Vec<Delivery> {
         let Self {
             consumers,
@@ -336,7 +336,7 @@ impl Queues {
         Some(self.inboxes[*inbox].world.clone())
     }
 
-    /// Ends a delivery; with `again` it goes back to its inbox. An unknown one is left alone.
+    /// Settles a delivery, requeuing it if `again` is set. Unknown tokens are ignored.
     pub(super) fn settle(&mut self, token: DeliveryToken, again: bool) {
         let Some(consumer) = self.consumers.get_mut(&token.epoch) else {
             return;
@@ -366,7 +366,7 @@ impl Queues {
         }
     }
 
-    /// Accepts nothing more and wakes everybody.
+    /// Stops accepting envelopes and wakes all consumers.
     pub(super) fn close(&mut self) {
         self.closed = true;
         for consumer in self.consumers.values() {

@@ -1,5 +1,5 @@
-//! A bus in front of another one, which acts out the faults that are switched on. The broker behind it, and whoever
-//! shares that, notice nothing. It keeps the port's promise that what was accepted is delivered at least once.
+//! A bus wrapper that simulates the faults that are switched on. The real broker and its other clients are
+//! unaffected. The port's guarantee still holds: an accepted message is delivered at least once.
 
 mod subscription;
 
@@ -20,7 +20,7 @@ use parlor_ports::{PortError, PortResult};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How often the switches are looked at by whoever waits for one.
+/// How often a call that waits for a fault to end polls the switches.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// A bus that fails on request.
@@ -29,7 +29,7 @@ pub struct FaultyBus {
     link: BrokerLink,
 }
 
-/// The way to the broker, as the switches have it.
+/// The simulated link to the broker, controlled by the switches.
 #[derive(Clone)]
 struct BrokerLink {
     switches: Arc<FaultSwitches>,
@@ -50,7 +50,7 @@ impl BrokerLink {
         }
     }
 
-    /// What comes before each call: a cut network lets it wait, a broker that is away refuses it.
+    /// Runs before each call: waits while the network is cut, and fails while the broker is unavailable.
     async fn reach(&self) -> PortResult<()> {
         self.until(|| !self.is_on(FaultKind::Cut)).await;
         if self.is_on(FaultKind::BrokerAway) {
@@ -64,7 +64,7 @@ impl BrokerLink {
 }
 
 impl FaultyBus {
-    /// Stands in front of `inner`.
+    /// Wraps `inner`.
     #[must_use]
     pub fn new(inner: Arc<dyn Bus>, switches: Arc<FaultSwitches>) -> Self {
         Self {
@@ -73,8 +73,8 @@ impl FaultyBus {
         }
     }
 
-    /// Nobody sends again what a bus without a disk has refused, so it is taken, and sent when the broker is back. Until
-    /// then it is safe in the outbox.
+    /// Nothing retries a publish that a non-durable bus refused, so the batch is accepted and sent when the broker
+    /// is back. Until then it is safe in the outbox.
     fn publish_later(&self, batch: Vec<OutgoingEnvelope>) {
         let (inner, link) = (self.inner.clone(), self.link.clone());
         tokio::spawn(async move {
@@ -121,7 +121,7 @@ impl Bus for FaultyBus {
         Some(&self.link.switches)
     }
 
-    // All else is as ever, so that one can look at the inboxes while something is wrong.
+    // The remaining calls pass straight through, so the inboxes can be inspected during a fault.
 
     fn capabilities(&self) -> BusCapabilities {
         self.inner.capabilities()

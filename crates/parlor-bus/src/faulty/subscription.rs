@@ -1,4 +1,4 @@
-//! What faults do to messages on their way to a consumer, and to acknowledgements on their way back.
+//! Applies faults to the messages sent to a consumer and to its acknowledgements.
 
 use super::{BrokerLink, LOOK_EVERY};
 use async_trait::async_trait;
@@ -8,17 +8,17 @@ use parlor_ports::bus::{Delivery, Settler, Subscription, Verdict};
 use std::sync::Arc;
 use tokio::time::{Instant, sleep, timeout};
 
-/// A delivery on its way.
+/// A delivery that has not reached the consumer yet.
 struct HeldDelivery {
     delivery: Delivery,
-    /// The fault that holds it, and until when.
+    /// The fault that delays it, and until when.
     hit: Option<(FaultKind, Instant)>,
 }
 
 pub(super) struct FaultySubscription {
     inner: Box<dyn Subscription>,
     link: BrokerLink,
-    /// At most as many as may be unsettled.
+    /// Bounded by the limit on unsettled deliveries.
     held: Vec<HeldDelivery>,
 }
 
@@ -45,7 +45,7 @@ impl FaultySubscription {
         self.held.push(HeldDelivery { delivery, hit });
     }
 
-    /// Takes those that are not held any more; one that was lost goes back to the broker.
+    /// Returns the deliveries whose delay is over. Lost ones are released to the broker instead.
     fn arrived(&mut self, max: usize) -> Vec<Delivery> {
         let (now, link) = (Instant::now(), &self.link);
         let is_free = |held: &mut HeldDelivery| {
@@ -107,7 +107,7 @@ struct FaultySettler {
 
 #[async_trait]
 impl Settler for FaultySettler {
-    /// A broker that is away hears no acknowledgement, and hands the message out again.
+    /// An unavailable broker misses the acknowledgement and redelivers the message.
     async fn settle(&self, mut ends: Vec<(Delivery, Verdict)>) -> PortResult<()> {
         if self.link.reach().await.is_err() {
             ends.iter_mut()

@@ -3,14 +3,14 @@
 use parlor_ports::{PortError, PortResult};
 use rdkafka::ClientConfig;
 
-/// What a record's key, and by it its partition, is made from.
+/// What a record's key, and therefore its partition, is derived from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum PartitionKey {
     Conversation,
     Inbox,
 }
 
-/// What the URL says.
+/// The settings parsed from the URL.
 #[derive(Debug, Clone)]
 pub(super) struct KafkaSettings {
     /// Hosts and ports; no password.
@@ -18,14 +18,14 @@ pub(super) struct KafkaSettings {
     pub(super) partitions: i32,
     pub(super) replication: i32,
     pub(super) key: PartitionKey,
-    /// For the client library, such as `security.protocol`.
+    /// Settings passed through to the client library, such as `security.protocol`.
     native: Vec<(String, String)>,
 }
 
 const FORM: &str = "use kafka://host:port,host:port?partitions=3&replication=3, and settings of \
                     librdkafka such as security.protocol=SSL";
 const PARTITIONS_MAX: i32 = 1_000;
-/// What the promises of the bus rest on.
+/// Settings that can't be overridden, because the bus's guarantees depend on them.
 const FIXED: [&str; 12] = [
     "acks",
     "auto.offset.reset",
@@ -46,7 +46,7 @@ fn refused(what: impl std::fmt::Display) -> PortError {
 }
 
 impl KafkaSettings {
-    /// Reads the URL. No error holds a value: it may be a password.
+    /// Parses the URL. Errors never include a value, since it may be a password.
     pub(super) fn parse(url: &str) -> PortResult<Self> {
         let rest = url
             .strip_prefix("kafka://")
@@ -121,7 +121,7 @@ impl KafkaSettings {
         Ok(())
     }
 
-    /// What all clients have in common.
+    /// The configuration common to all clients.
     fn client(&self) -> ClientConfig {
         let mut config = ClientConfig::new();
         config
@@ -149,7 +149,7 @@ impl KafkaSettings {
         config
             .set("enable.idempotence", "true")
             .set("acks", "all")
-            // What is sent while a request is on its way goes together with the next one anyway.
+            // Records sent while a request is in flight are batched into the next one anyway.
             .set("linger.ms", "0")
             .set("message.timeout.ms", timeout.as_millis().to_string());
         self.finish(config)
@@ -176,7 +176,7 @@ impl KafkaSettings {
         self.finish(config)
     }
 
-    /// Reads partitions that it names itself, up to their end.
+    /// Configuration for a client that assigns itself partitions and reads them to the end.
     pub(super) fn reader(&self) -> ClientConfig {
         let mut config = self.consumer("parlor-reader");
         config.set("enable.partition.eof", "true");
@@ -202,7 +202,7 @@ fn decoded(text: &str) -> PortResult<String> {
     String::from_utf8(bytes).map_err(|_| refused("it is not UTF-8"))
 }
 
-/// True for settings that librdkafka only knows together with OpenSSL.
+/// True for settings that librdkafka only supports when built with OpenSSL.
 fn needs_tls(name: &str, value: &str) -> bool {
     name.starts_with("ssl.")
         || (name == "security.protocol" && value.to_ascii_uppercase().ends_with("SSL"))

@@ -1,5 +1,5 @@
-//! Consuming: a member of a group on a thread of its own, as the client library wants to be asked
-//! all the time, also while nobody takes what came.
+//! Consuming: each group member runs on its own thread, because the client library must be polled continuously, even
+//! while nobody takes the received records.
 
 use super::core::{ANSWER_MAX, KafkaState};
 use super::lanes::{Commit, Lanes, Place};
@@ -23,33 +23,33 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-/// How long the library is asked in vain before anything else is looked at.
+/// How long one poll waits for a record before the loop does its other work.
 const POLL: Duration = Duration::from_millis(20);
-/// What is settled is committed together, at most this late.
+/// Settled offsets are committed in batches, with at most this delay.
 const COMMIT_EVERY: Duration = Duration::from_millis(20);
-/// What may wait here beyond what is handed out.
+/// Limits on the records buffered here, not counting those already handed out.
 const WAITING_MAX: usize = 4_096;
 const WAITING_BYTES_MAX: usize = 16 * 1_024 * 1_024;
-/// While too much waits nothing is taken from the library; after this many pauses the brokers are
-/// told to send no more, as the library must be asked again.
+/// Polling stops while the buffer is full. After this many waits the partitions are paused instead, because the
+/// library must be polled again.
 const PAUSE: Duration = Duration::from_millis(20);
 const PAUSES_MAX: usize = 50;
-/// How long work in flight may take to end when its partition goes to another member.
+/// How long in-flight work may take to finish when its partition moves to another member.
 const REVOKE_STEP: Duration = Duration::from_millis(50);
 const REVOKE_STEPS: usize = 20;
 
-/// What the thread, the subscription and its settlers share. Never hold `lanes` while calling the
-/// library: it calls back.
+/// State shared by the thread, the subscription and its settlers. Never hold `lanes` while calling the library,
+/// because it calls back.
 pub(super) struct ConsumerState {
     pub(super) core: Arc<KafkaState>,
     pub(super) lanes: Mutex<Lanes>,
-    /// Something is to be handed out, or the thread has ended.
+    /// Notified when there are records to hand out, or the thread has ended.
     pub(super) came: Notify,
-    /// Something was taken or settled.
+    /// Notified when records are handed out or settled.
     pub(super) moved: Condvar,
     stop: CancellationToken,
     failed: Mutex<Option<PortError>>,
-    /// What stands when the subscription ends.
+    /// The final offsets, saved when the subscription ends.
     last: Mutex<Vec<Commit>>,
     group: String,
 }
@@ -91,7 +91,7 @@ impl KafkaSubscription {
             .name("kafka-consumer".to_owned())
             .spawn(move || {
                 let _told_when_gone = ended;
-                // Dropped before that: it leaves its group.
+                // Dropped before the guard above, so it has left its group when the end is signalled.
                 let consumer = consumer;
                 poll(&polling, &consumer, &runtime);
                 finish(&polling, &consumer);
@@ -143,7 +143,7 @@ impl Drop for KafkaSubscription {
     }
 }
 
-/// Asks the library until the subscription ends.
+/// Polls the library until the subscription ends.
 fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runtime: &Handle) {
     let mut committed = Instant::now();
     let mut paused = false;
@@ -182,7 +182,7 @@ fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runt
     }
 }
 
-/// Commits what stands. The consumer leaves its group when it is dropped, after this.
+/// Commits the final offsets. The consumer leaves its group afterwards, when it is dropped.
 fn finish(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>) {
     let mut commits = std::mem::take(&mut *shared.last.lock());
     let mut lanes = shared.lanes.lock();
@@ -207,7 +207,7 @@ fn wait_for_room(shared: &ConsumerState) -> bool {
     false
 }
 
-/// Tells the brokers to send no more, or to go on. False when that could not be told.
+/// Pauses or resumes all assigned partitions. Returns false on failure.
 fn hold(consumer: &BaseConsumer<RebalanceListener>, stop: bool) -> bool {
     let told = consumer.assignment().and_then(|all| {
         if stop {
@@ -266,7 +266,7 @@ fn commit<C: ConsumerContext>(consumer: &BaseConsumer<C>, commits: &[Commit], mo
     }
 }
 
-/// Hears of rebalances; called on the polling thread, inside of `poll`.
+/// Handles rebalances. Called on the polling thread, from inside `poll`.
 pub(super) struct RebalanceListener(Arc<ConsumerState>);
 
 fn places(list: &TopicPartitionList) -> Vec<Place> {
@@ -288,8 +288,8 @@ impl ClientContext for RebalanceListener {
 }
 
 impl ConsumerContext for RebalanceListener {
-    /// Partitions go: what is out of them gets a moment to be settled, then it is given up, and
-    /// comes again to whoever has the partition next.
+    /// On revocation, deliveries in progress get a moment to be settled. The rest are abandoned, and redelivered to
+    /// the partition's next owner.
     fn pre_rebalance(&self, consumer: &BaseConsumer<Self>, rebalance: &Rebalance<'_>) {
         let Rebalance::Revoke(list) = rebalance else {
             return;
@@ -307,7 +307,7 @@ impl ConsumerContext for RebalanceListener {
         }
         let given_up = lanes.out_of(&going);
         let mut commits = lanes.take_commits(Some(&going));
-        // At the end of the subscription: later they would put back what the next member commits.
+        // Commit an ended subscription's final offsets now: later they would undo the next member's commits.
         let mut last = shared.last.lock();
         commits.extend(last.extract_if(.., |commit| going.contains(&commit.place)));
         drop(last);
@@ -330,7 +330,7 @@ impl ConsumerContext for RebalanceListener {
         shared.came.notify_one();
     }
 
-    /// Partitions come, with what their last owner had settled out of order.
+    /// On assignment, loads the offsets that each partition's previous owner settled out of order.
     fn post_rebalance(&self, consumer: &BaseConsumer<Self>, rebalance: &Rebalance<'_>) {
         let held = consumer
             .assignment()

@@ -1,4 +1,4 @@
-//! What all parts of the bus share: clients, what was declared, and the end.
+//! State shared by all parts of the bus: the clients, the declared topics and the shutdown signal.
 
 use super::config::KafkaSettings;
 use super::fault;
@@ -22,22 +22,22 @@ use tokio_util::task::TaskTracker;
 
 /// How long `connect` looks for a broker.
 const CONNECT_MAX: Duration = Duration::from_secs(10);
-/// How long a question to the brokers waits.
+/// Timeout for a request to the brokers.
 pub(super) const ANSWER_MAX: Duration = Duration::from_secs(5);
-/// How long sending waits through an outage before it says so.
+/// How long a send waits through an outage before it fails.
 pub(super) const SEND_MAX: Duration = Duration::from_secs(10);
 
 pub(super) struct KafkaState {
     pub(super) settings: KafkaSettings,
     pub(super) clock: Arc<dyn Clock>,
-    /// The one that sends; see [`KafkaState::replace`].
+    /// The current producer; see [`KafkaState::replace`].
     producer: Mutex<FutureProducer<Watcher>>,
     pub(super) admin: AdminClient<DefaultClientContext>,
-    /// Asks for metadata, offsets and groups; consumes nothing.
+    /// Queries metadata, offsets and groups; consumes nothing.
     pub(super) asker: Arc<BaseConsumer>,
     pub(super) topics: Mutex<Topics>,
     pub(super) closing: CancellationToken,
-    /// The threads of subscriptions, by tasks that wait for them.
+    /// Tracks the subscriptions' threads, through one waiting task each.
     pub(super) consuming: TaskTracker,
     pub(super) refusal: Arc<Mutex<Option<String>>>,
     pub(super) reading_dead_letters: tokio::sync::Mutex<()>,
@@ -45,10 +45,10 @@ pub(super) struct KafkaState {
     epochs: AtomicU64,
 }
 
-/// Hears what a client says by itself.
+/// Receives a client's error and log callbacks.
 #[derive(Clone)]
 pub(super) struct Watcher {
-    /// The last refusal of user or certificate.
+    /// The last authentication or certificate error.
     refusal: Arc<Mutex<Option<String>>>,
 }
 
@@ -105,10 +105,9 @@ impl KafkaState {
         self.producer.lock().clone()
     }
 
-    /// Puts another producer in the place of one that has given up for good. The library does that
-    /// when broker and producer disagree about what was sent last, as may happen when a broker
-    /// crashes; from then on such a producer refuses everything. Whoever sends tries again, and
-    /// what arrives twice is recognised by its reader.
+    /// Replaces a producer that has hit a fatal error. The library raises one when broker and producer disagree
+    /// about what was sent last, which can happen when a broker crashes; the producer then refuses every send.
+    /// Senders retry, and consumers detect the duplicates.
     pub(super) fn replace(&self, dead: &FutureProducer<Watcher>) {
         let Some((code, reason)) = dead.client().fatal_error() else {
             return;
@@ -143,7 +142,7 @@ impl KafkaState {
         }
     }
 
-    /// Finds a broker.
+    /// Checks that a broker can be reached.
     pub(super) async fn find(&self) -> PortResult<()> {
         let answer = self.ask(|asker| asker.client().fetch_metadata(Some(PROBE), CONNECT_MAX));
         let Err(error) = answer.await else {
@@ -168,7 +167,7 @@ impl KafkaState {
             .map_err(|error| fault::of("Kafka does not answer", &error))
     }
 
-    /// Runs a call that waits for an answer where waiting does no harm.
+    /// Runs a blocking request on the blocking thread pool.
     pub(super) async fn ask<T: Send + 'static>(
         &self,
         question: impl FnOnce(&BaseConsumer) -> Result<T, KafkaError> + Send + 'static,
@@ -199,5 +198,5 @@ impl KafkaState {
     }
 }
 
-/// A topic that every Kafka with a consumer has; asked about because asking about all is dear.
+/// A topic that exists on any cluster with a consumer. Used as a probe, since listing all is expensive.
 const PROBE: &str = "__consumer_offsets";

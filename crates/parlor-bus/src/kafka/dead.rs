@@ -1,5 +1,5 @@
-//! The dead letters of a world: a compacted topic of one partition. A letter's key is its inbox and
-//! id; a record without value under that key takes it out, and the broker forgets both in time.
+//! A world's dead letters: a compacted topic with one partition. A letter's key is its inbox and id. A tombstone
+//! with that key removes the letter, and the broker eventually discards both.
 
 use super::core::KafkaState;
 use super::fault;
@@ -17,26 +17,26 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 const REASON: &str = "x-parlor-reason";
 const INBOX: &str = "x-parlor-inbox";
 const AT: &str = "x-parlor-at";
-/// The key that the record had.
+/// The record's original key.
 const KEY: &str = "x-parlor-key";
 const MARKS: [&str; 4] = [REASON, INBOX, AT, KEY];
-/// Longest reason on a record, and longest body in a list, in bytes.
+/// Byte limits for the reason header and for a body in a listing.
 const REASON_BYTES_MAX: usize = 2_000;
 const BODY_BYTES_MAX: usize = 2_000;
-/// Longest record that is kept whole, in bytes. What others send may be as long as a record can be, and would be
-/// too long with what is written on it here.
+/// The largest record that is kept whole, in bytes. Other producers may send records of the maximum size, which
+/// would no longer fit once our headers are added.
 const WHOLE_BYTES_MAX: usize = 900_000;
-/// Letters looked at in one go; when there are more, the oldest are seen first.
+/// Maximum bytes of letters loaded at once. If there are more, the oldest are loaded first.
 const LOOK_BYTES_MAX: usize = 64 * 1_024 * 1_024;
 
-/// A letter that lies in the topic.
+/// A letter stored in the topic.
 struct DeadRecord {
     id: String,
     key: Vec<u8>,
     parcel: KafkaRecord,
 }
 
-/// Keeps letters; one result for each.
+/// Publishes dead letters and returns one result for each.
 pub(super) async fn keep(
     core: &KafkaState,
     doomed: Vec<(Delivery, KafkaRecord, String)>,
@@ -99,12 +99,12 @@ fn marked(
         parcel.headers.push((KEY.to_owned(), Some(key)));
     }
     parcel.key = Some(format!("{}/{id}", delivery.inbox).into_bytes());
-    // A record without value would take the letter out.
+    // A record without a value would be a tombstone.
     parcel.body.get_or_insert_default();
     parcel
 }
 
-/// As it was before it died, and the inbox that it was in.
+/// Returns the record as it was before it was dead-lettered, and its original inbox.
 fn unmarked(mut parcel: KafkaRecord) -> (KafkaRecord, Option<String>) {
     let inbox = parcel.text(INBOX).map(str::to_owned);
     if inbox.is_some() {
@@ -133,12 +133,12 @@ async fn look(core: &KafkaState, world: &Slug) -> PortResult<(String, Vec<DeadRe
 }
 
 fn read(reader: &BaseConsumer, topic: &str) -> Result<Vec<DeadRecord>, KafkaError> {
-    // By when they were put aside last, and where each key lies.
+    // Letters by their latest offset, and each key's offset.
     let mut letters: BTreeMap<i64, DeadRecord> = BTreeMap::new();
     let mut by_key: HashMap<Vec<u8>, i64> = HashMap::new();
     let mut bytes = 0;
     scan(reader, topic, |offset, parcel| {
-        // What others put here without a key has its place for one.
+        // A record that another producer wrote without a key uses its offset as the key.
         let key = parcel
             .key
             .clone()
@@ -194,15 +194,15 @@ fn letter(world: &Slug, found: DeadRecord, now: DateTime<Utc>) -> DeadLetter {
     }
 }
 
-/// What becomes of a dead letter that is taken out.
+/// What to do with a dead letter that is removed from the queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum DeadLetterAction {
     Replay,
     Drop,
 }
 
-/// Takes out those with these ids (all when empty). Gives how many. One that can't be replayed,
-/// because nothing says where it came from or that inbox is not declared, stays.
+/// Removes the letters with these ids (all if `ids` is empty) and returns the count. A letter that can't be
+/// replayed, because it names no inbox or its inbox is not declared, stays in the topic.
 pub(super) async fn take_out(
     core: &KafkaState,
     world: &Slug,

@@ -1,4 +1,4 @@
-//! What went wrong, for people and for the question whether trying again can help.
+//! Turns the client library's errors into readable messages, classified as retryable or terminal.
 
 use super::core::ANSWER_MAX;
 use parlor_ports::PortError;
@@ -6,10 +6,10 @@ use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// Pause before a question is put again.
+/// Pause before a request is retried.
 const AGAIN_AFTER: Duration = Duration::from_millis(50);
 
-/// What a second try with the same settings can't mend.
+/// Whether retrying with the same settings is pointless.
 fn is_final(code: RDKafkaErrorCode) -> bool {
     use RDKafkaErrorCode as Code;
     matches!(
@@ -28,8 +28,8 @@ fn is_final(code: RDKafkaErrorCode) -> bool {
     )
 }
 
-/// A partition or a group has nobody who answers for it at the moment: it was made just now, or its
-/// broker changed.
+/// Whether a partition or group temporarily has no leader or coordinator, because it was just created or its broker
+/// changed.
 fn is_passing(code: RDKafkaErrorCode) -> bool {
     use RDKafkaErrorCode as Code;
     matches!(
@@ -43,7 +43,7 @@ fn is_passing(code: RDKafkaErrorCode) -> bool {
     )
 }
 
-/// A topic that was there a moment ago was removed meanwhile.
+/// Whether the error means that a topic was removed in the meantime.
 fn is_gone(code: RDKafkaErrorCode) -> bool {
     use RDKafkaErrorCode as Code;
     matches!(
@@ -52,13 +52,13 @@ fn is_gone(code: RDKafkaErrorCode) -> bool {
     )
 }
 
-/// Puts a question again for a few seconds while nobody answers for a partition or a group. Blocks.
+/// Retries a request for a few seconds while a partition or group has no leader or coordinator. Blocks.
 pub(super) fn until_led<T>(ask: impl FnMut() -> Result<T, KafkaError>) -> Result<T, KafkaError> {
     again_while(is_passing, ask)
 }
 
-/// Like [`until_led`], for a question that first finds out which topics there are: one that is
-/// removed before the second half is no longer found by the next try.
+/// Like [`until_led`], for a request that lists the topics first. If a topic is removed after the listing, the retry
+/// no longer finds it.
 pub(super) fn until_settled<T>(
     ask: impl FnMut() -> Result<T, KafkaError>,
 ) -> Result<T, KafkaError> {
@@ -84,7 +84,7 @@ fn again_while<T>(
     }
 }
 
-/// A call failed.
+/// Converts the error of a failed call.
 pub(super) fn of(context: &str, error: &KafkaError) -> PortError {
     match error.rdkafka_error_code() {
         Some(code) if is_final(code) => PortError::terminal(context, plain(error)),
@@ -92,7 +92,7 @@ pub(super) fn of(context: &str, error: &KafkaError) -> PortError {
     }
 }
 
-/// A broker refused a topic.
+/// Converts the error code with which a broker refused a topic.
 pub(super) fn of_code(context: &str, code: RDKafkaErrorCode) -> PortError {
     if is_final(code) {
         PortError::terminal(context, code)
@@ -101,7 +101,7 @@ pub(super) fn of_code(context: &str, code: RDKafkaErrorCode) -> PortError {
     }
 }
 
-/// A client could not be made: a setting is wrong. Its value may be a password and is not shown.
+/// The error for a client with an invalid setting. The value is not shown: it may be a password.
 pub(super) fn creating(error: &KafkaError) -> PortError {
     let context = "the settings in the Kafka URL";
     match error {

@@ -13,18 +13,18 @@ pub(super) type Place = (Arc<str>, i32);
 #[derive(Debug)]
 pub(super) struct UnsettledRecord {
     pub(super) parcel: KafkaRecord,
-    /// It is with a consumer; otherwise it waits here.
+    /// True if handed out to the caller, false if still buffered here.
     pub(super) out: bool,
 }
 
-/// A partition, from its assignment to its revocation: given to us again it is another lane.
+/// A partition from its assignment to its revocation. If it is assigned again, it gets a new lane.
 #[derive(Debug)]
 struct AssignedPartition {
     place: Place,
     offsets: Offsets<UnsettledRecord>,
 }
 
-/// What is committed: offset and metadata of a partition.
+/// The offset and metadata to commit for a partition.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Commit {
     pub(super) place: Place,
@@ -39,7 +39,7 @@ pub(super) struct Lanes {
     lanes: HashMap<u32, AssignedPartition>,
     by_place: HashMap<Place, u32>,
     next_lane: u32,
-    /// Lane, offset, and whether it was out before.
+    /// Lane, offset, and whether the record was delivered before.
     waiting: VecDeque<(u32, i64, bool)>,
     waiting_bytes: usize,
     out: usize,
@@ -60,7 +60,7 @@ impl Lanes {
         }
     }
 
-    /// A partition is ours from now on; `metadata` is that of its last commit.
+    /// Adds a newly assigned partition. `metadata` comes from its last commit.
     pub(super) fn assign(&mut self, place: Place, metadata: &str) {
         self.revoke(&place);
         let lane = self.next_lane;
@@ -71,7 +71,7 @@ impl Lanes {
             .insert(lane, AssignedPartition { place, offsets });
     }
 
-    /// A partition is ours no more; what is unsettled of it comes again, to whoever has it then.
+    /// Drops a revoked partition. Its unsettled records are redelivered to the next owner.
     pub(super) fn revoke(&mut self, place: &Place) {
         let Some(number) = self.by_place.remove(place) else {
             return;
@@ -96,7 +96,7 @@ impl Lanes {
     }
 
     pub(super) fn receive(&mut self, place: &Place, offset: i64, parcel: KafkaRecord) {
-        // What comes for a partition that was taken away was on its way: it comes to its new owner.
+        // A record for a revoked partition was already in flight. The new owner will receive it.
         let Some(&number) = self.by_place.get(place) else {
             return;
         };
@@ -115,7 +115,7 @@ impl Lanes {
         (self.waiting.len(), self.waiting_bytes)
     }
 
-    /// How many of these partitions are with a consumer.
+    /// How many records of these partitions are handed out and unsettled.
     pub(super) fn out_of(&self, places: &[Place]) -> usize {
         let lanes = places.iter().filter_map(|place| self.by_place.get(place));
         let lanes = lanes.filter_map(|number| self.lanes.get(number));
@@ -124,7 +124,7 @@ impl Lanes {
             .sum()
     }
 
-    /// Hands out up to `max`, as far as the prefetch goes.
+    /// Hands out up to `max` records, within the prefetch limit.
     pub(super) fn hand_out(&mut self, max: usize) -> Vec<Delivery> {
         let room = self.prefetch.saturating_sub(self.out).min(max);
         let mut deliveries = Vec::with_capacity(room.min(self.waiting.len()));
@@ -189,7 +189,7 @@ impl Lanes {
         lane.offsets.get(offset).map(|held| held.parcel.clone())
     }
 
-    /// What is new to commit: of all partitions, or of some.
+    /// Takes the pending commits, of all partitions or only the given ones.
     pub(super) fn take_commits(&mut self, of: Option<&[Place]>) -> Vec<Commit> {
         let lanes = self.lanes.values_mut();
         let lanes = lanes.filter(|lane| of.is_none_or(|places| places.contains(&lane.place)));
@@ -206,7 +206,7 @@ impl Lanes {
             .collect()
     }
 
-    /// What stands, whether it was committed or not: for the end.
+    /// Every partition's current offset, even if already committed. Used for the final commit.
     pub(super) fn last_commits(&mut self) -> Vec<Commit> {
         for lane in self.lanes.values_mut() {
             lane.offsets.commit_again();
@@ -214,7 +214,7 @@ impl Lanes {
         self.take_commits(None)
     }
 
-    /// Hands out no more of these; what is out may still be settled.
+    /// Stops handing out records of these partitions. Those already handed out can still be settled.
     pub(super) fn withhold(&mut self, places: &[Place]) {
         let numbers: Vec<u32> = places
             .iter()
@@ -223,7 +223,7 @@ impl Lanes {
         self.waiting.retain(|(lane, ..)| !numbers.contains(lane));
     }
 
-    /// These commits may have failed: they are due again.
+    /// Marks these partitions to be committed again, because their commit may have failed.
     pub(super) fn commit_again<'a>(&mut self, places: impl Iterator<Item = (&'a str, i32)>) {
         for (topic, partition) in places {
             let number = self.by_place.get(&(Arc::from(topic), partition));

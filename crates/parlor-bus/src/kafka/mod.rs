@@ -1,18 +1,18 @@
 //! Apache Kafka.
 //!
-//! - An inbox is a topic, made on demand. A record's key is its conversation (or its inbox, by
-//!   `key=inbox`), so that what belongs to one conversation keeps its order.
-//! - Publishing: an idempotent producer that waits until all copies are written.
-//! - Consuming: a member of the group that the subscription names, cooperatively rebalanced. What is
-//!   settled is committed a moment later; an unsettled record is never covered. What is settled
-//!   out of order is told in the commit's metadata, so that it does not come again. A
-//!   [`parlor_ports::bus::DeliveryToken`] names subscription, assignment of a partition, and
-//!   offset: one of an assignment that has ended settles nothing.
-//! - Depth: how far the group is behind. Consumers: its members.
-//! - Dead letters: the compacted topic that the world's topology names.
-//! - On the wire: CloudEvents in binary mode (`ce_id`, ..), `traceparent`, JSON as value.
+//! - An inbox is a topic, created on demand. A record's key is its conversation (or its inbox, with `key=inbox`), so
+//!   the records of one conversation stay in order.
+//! - Publishing: an idempotent producer that waits for all replicas.
+//! - Consuming: a member of the subscription's group, with cooperative rebalancing. Settled records are committed
+//!   shortly afterwards, and a commit never covers an unsettled record. Records settled out of order are listed in
+//!   the commit's metadata, so they are not redelivered. A [`parlor_ports::bus::DeliveryToken`] identifies the
+//!   subscription, the partition assignment and the offset: a token from an assignment that has ended settles
+//!   nothing.
+//! - Depth: the group's lag. Consumers: its members.
+//! - Dead letters: the compacted topic named in the world's topology.
+//! - On the wire: CloudEvents in binary mode (`ce_id`, ..), `traceparent`, and a JSON value.
 //!
-//! The client library, librdkafka, connects again by itself.
+//! The client library, librdkafka, reconnects by itself.
 
 mod config;
 mod consume;
@@ -50,12 +50,12 @@ pub struct KafkaBus {
 }
 
 impl KafkaBus {
-    /// Finds a broker of `kafka://host:port,host:port?partitions=3&replication=3` and keeps in
-    /// touch from then on. Any other setting is one of librdkafka (`security.protocol`, ..).
+    /// Connects to a broker of `kafka://host:port,host:port?partitions=3&replication=3` and stays connected. Any
+    /// other setting is passed to librdkafka (`security.protocol`, ..).
     ///
     /// # Errors
-    /// Terminal when the URL can't be read or the brokers refuse user or certificate; retryable
-    /// when none answers within ten seconds. No password is in any error.
+    /// Terminal if the URL can't be parsed or the brokers refuse the user or certificate; retryable if no broker
+    /// answers within ten seconds. Errors never contain the password.
     pub async fn connect(url: &str, clock: Arc<dyn Clock>) -> PortResult<Self> {
         let core = Arc::new(KafkaState::new(url, clock)?);
         core.find().await?;
@@ -65,7 +65,7 @@ impl KafkaBus {
 
 impl Drop for KafkaBus {
     fn drop(&mut self) {
-        // Ends the consumers; `close` is the polite way.
+        // Stops the consumers. `close` is the graceful way to shut down.
         self.core.closing.cancel();
     }
 }

@@ -1,13 +1,13 @@
-//! Which records of a partition are settled, and what to commit.
+//! Tracks which records of a partition are settled, and what to commit.
 //!
-//! Kafka commits one offset a partition: everything below is done. Records are settled in any
-//! order, so the committed offset is that of the lowest unsettled one, and what is settled above it
-//! is written into the commit's metadata. Whoever gets the partition next skips those.
+//! Kafka commits one offset per partition, meaning that everything below it is done. Records are settled in any
+//! order, so we commit the lowest unsettled offset and list the settled offsets above it in the commit's metadata.
+//! The partition's next owner skips those.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-/// Longest metadata that is written: brokers take 4,096 bytes by default.
+/// Maximum length of the metadata we write. Brokers accept 4,096 bytes by default.
 const METADATA_BYTES_MAX: usize = 3_500;
 const VERSION: &str = "parlor1:";
 
@@ -15,16 +15,16 @@ const VERSION: &str = "parlor1:";
 #[derive(Debug)]
 pub(super) struct Offsets<T> {
     unsettled: BTreeMap<i64, T>,
-    /// Settled, above the lowest unsettled one.
+    /// Settled offsets above the lowest unsettled one.
     settled: BTreeSet<i64>,
-    /// One above the highest that was received; `None` before the first.
+    /// The highest received offset plus one; `None` before the first record.
     next: Option<i64>,
     /// There is something to commit.
     dirty: bool,
 }
 
 impl<T> Offsets<T> {
-    /// With what the metadata of the last commit told.
+    /// Starts with the settled offsets listed in the last commit's metadata.
     pub(super) fn new(metadata: &str) -> Self {
         Self {
             unsettled: BTreeMap::new(),
@@ -34,7 +34,7 @@ impl<T> Offsets<T> {
         }
     }
 
-    /// A record came. False when it is settled already, or was received before.
+    /// Registers a record. Returns false if it is already settled or was received before.
     pub(super) fn receive(&mut self, offset: i64, record: T) -> bool {
         if self.next.is_some_and(|next| offset < next) {
             return false;
@@ -61,7 +61,7 @@ impl<T> Offsets<T> {
         self.unsettled.values()
     }
 
-    /// Gives the record, when it was unsettled.
+    /// Marks the offset as settled and returns its record, if it was unsettled.
     pub(super) fn settle(&mut self, offset: i64) -> Option<T> {
         let record = self.unsettled.remove(&offset)?;
         self.settled.insert(offset);
@@ -76,7 +76,7 @@ impl<T> Offsets<T> {
         }
     }
 
-    /// The offset to commit: no unsettled record lies below.
+    /// The offset to commit: there is no unsettled record below it.
     fn floor(&self) -> Option<i64> {
         let lowest = self.unsettled.first_key_value().map(|(offset, _)| *offset);
         lowest.or(self.next)
@@ -91,14 +91,14 @@ impl<T> Offsets<T> {
         Some((floor, write(floor, &self.settled)))
     }
 
-    /// A commit failed: what it said is to be said again.
+    /// Marks the current offset to be committed again, after a failed commit.
     pub(super) fn commit_again(&mut self) {
         self.dirty = self.next.is_some();
     }
 }
 
-/// Runs as distances: `floor`, then for each run how far it begins after the one before ended, and
-/// its length. What does not fit is left out: those records come again.
+/// Encodes the settled offsets as runs: `floor`, then for each run its distance from the end of the previous one,
+/// and its length. Runs that don't fit are omitted, so their records are redelivered.
 fn write(floor: i64, settled: &BTreeSet<i64>) -> String {
     let mut runs: Vec<(i64, i64)> = Vec::new();
     for &offset in settled {
@@ -125,13 +125,13 @@ fn write(floor: i64, settled: &BTreeSet<i64>) -> String {
     text
 }
 
-/// What [`write`] wrote; nothing where it is somebody else's, or spoilt.
+/// Parses the output of [`write`]. Empty if the metadata is foreign or corrupt.
 pub(super) fn read(metadata: &str) -> BTreeSet<i64> {
     parse(metadata).unwrap_or_default()
 }
 
 fn parse(metadata: &str) -> Option<BTreeSet<i64>> {
-    /// More than any commit of ours can speak of.
+    /// More than any of our commits can list.
     const SETTLED_MAX: i64 = 1 << 20;
     let number = |text: &str| i64::from_str_radix(text, 16).ok().filter(|n| *n >= 0);
     let mut parts = metadata.strip_prefix(VERSION)?.split(',');

@@ -1,5 +1,5 @@
-//! Whose a world's topics are, told by a topic of one partition: of several stores that claim them at the same moment,
-//! the one whose record comes first has them, until a record says that they are nobody's.
+//! Records which store owns a world's topics, using a topic with one partition. If several stores claim them at
+//! once, the one whose record comes first owns them, until a later record releases the claim.
 
 use super::core::KafkaState;
 use super::publish::{self, OutgoingRecord};
@@ -12,10 +12,11 @@ use parlor_ports::{PortError, PortResult};
 use rdkafka::consumer::BaseConsumer;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 
-/// What a record says that belongs to no store.
+/// The value of a record that releases the claim.
 const NOBODYS: &[u8] = b"nobody's";
 
-/// [`parlor_ports::bus::Bus::claim`]. A store that ends with its process leaves no mark: a record would stay.
+/// [`parlor_ports::bus::Bus::claim`]. A store that lasts only as long as its process leaves no mark, because the
+/// record would outlive it.
 pub(super) async fn claim(
     core: &KafkaState,
     mark: &str,
@@ -86,7 +87,7 @@ const WHAT: &str = "can't find out whose the topics are";
 async fn write(core: &KafkaState, mark: &str, said: Vec<u8>) -> PortResult<()> {
     let now = core.clock.now().timestamp_micros();
     let parcel = KafkaRecord {
-        // The broker keeps the last record of each key: all of them.
+        // Compaction keeps the last record per key, so unique keys keep them all.
         key: Some([said.as_slice(), format!(" {now}").as_bytes()].concat()),
         headers: Vec::new(),
         body: Some(said.into()),

@@ -1,4 +1,4 @@
-//! Sending: an idempotent producer that waits for all copies.
+//! Sending: an idempotent producer that waits for all replicas.
 
 use super::config::PartitionKey;
 use super::core::{KafkaState, Watcher};
@@ -11,10 +11,10 @@ use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use rdkafka::producer::{DeliveryFuture, FutureProducer, FutureRecord};
 use std::collections::HashSet;
 
-/// Records on their way at once; a larger batch goes in several parts.
+/// Maximum number of records in flight. A larger batch is sent in chunks.
 const IN_FLIGHT_MAX: usize = 1_024;
 
-/// A record and where it goes.
+/// A record and its topic.
 pub(super) struct OutgoingRecord<'a> {
     pub(super) topic: &'a str,
     pub(super) parcel: KafkaRecord,
@@ -44,7 +44,7 @@ pub(super) async fn publish(core: &KafkaState, batch: &[OutgoingEnvelope]) -> Ve
     results
 }
 
-/// Records of one key lie in one partition, in order.
+/// Records with the same key go to the same partition and stay in order.
 fn key(core: &KafkaState, inbox: &str, envelope: &Envelope) -> String {
     match core.settings.key {
         PartitionKey::Conversation => envelope.conversation.to_string(),

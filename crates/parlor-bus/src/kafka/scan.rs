@@ -1,4 +1,4 @@
-//! Reading a topic of one partition from its beginning to its end.
+//! Reading a single-partition topic from start to end.
 
 use super::core::ANSWER_MAX;
 use super::fault;
@@ -8,8 +8,8 @@ use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 use rdkafka::message::Message;
 use rdkafka::{Offset, TopicPartitionList};
 
-/// Shows each record with its offset, in order; none where there is no such topic. Blocks. The reader is one of
-/// [`super::config::KafkaSettings::reader`].
+/// Calls `see` with each offset and record, in order. A missing topic counts as empty. Blocks. The reader must be
+/// configured by [`super::config::KafkaSettings::reader`].
 pub(super) fn scan(
     reader: &BaseConsumer,
     topic: &str,

@@ -1,4 +1,4 @@
-//! Ending deliveries. What is settled is committed by the consumer's thread a moment later.
+//! Settling deliveries. The consumer's thread commits their offsets shortly afterwards.
 
 use super::consume::ConsumerState;
 use super::dead;

@@ -1,4 +1,4 @@
-//! Topics: what was declared, and making it.
+//! Creating topics, and remembering which ones were declared.
 
 use super::core::{ANSWER_MAX, KafkaState};
 use super::fault;
@@ -11,10 +11,10 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Topics made by one request.
+/// Maximum number of topics created in one request.
 const AT_ONCE: usize = 500;
 const CREATE_MAX: Duration = Duration::from_secs(30);
-/// Kafka's limit of a name.
+/// Kafka's limit on the length of a topic name.
 const NAME_BYTES_MAX: usize = 249;
 
 /// Where an inbox belongs.
@@ -23,11 +23,11 @@ pub(super) struct TopicRoute {
     pub(super) world: Slug,
     pub(super) dead_letters: Arc<str>,
     cast_group: Arc<str>,
-    /// The group by which this bus consumes it, if it does.
+    /// The consumer group with which this bus consumes the inbox, if any.
     group: Option<String>,
 }
 
-/// What was declared.
+/// The topics declared through this bus.
 #[derive(Debug, Default)]
 pub(super) struct Topics {
     routes: HashMap<String, TopicRoute>,
@@ -79,7 +79,7 @@ impl Topics {
         self.routes.get(inbox)
     }
 
-    /// Notes who consumes these.
+    /// Records which group consumes these inboxes.
     pub(super) fn consumed_by(&mut self, inboxes: &[String], group: &str) -> PortResult<()> {
         if let Some(unknown) = inboxes.iter().find(|i| !self.routes.contains_key(*i)) {
             return Err(fault::undeclared(unknown));
@@ -92,7 +92,7 @@ impl Topics {
         Ok(())
     }
 
-    /// The worlds of which this group consumes something.
+    /// The topologies of the worlds in which this group consumes an inbox.
     pub(super) fn consumed(&self, group: &str) -> Vec<Topology> {
         let ours = |world: &Slug| {
             let mut routes = self.routes.values();
@@ -102,7 +102,7 @@ impl Topics {
         worlds.map(|(_, topology)| topology.clone()).collect()
     }
 
-    /// The group that consumes an inbox: ours, or else those that other processes go by.
+    /// The group that consumes an inbox: ours, or else the one that other processes use by convention.
     pub(super) fn groups_of(&self, inbox: &str) -> Vec<String> {
         let route = self.routes.get(inbox);
         if let Some(group) = route.and_then(|route| route.group.clone()) {
@@ -138,7 +138,7 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
             .iter()
             .map(|name| {
                 if *name == topology.dead_letters {
-                    // A key for each letter; the newest record of a key tells whether it is there.
+                    // Each letter has its own key, whose newest record says whether the letter still exists.
                     log(core, name)
                 } else {
                     NewTopic::new(name, partitions, TopicReplication::Fixed(replication))
@@ -165,13 +165,13 @@ fn options() -> AdminOptions {
         .operation_timeout(Some(ANSWER_MAX))
 }
 
-/// A topic that keeps the last record of each key, all in one order.
+/// A compacted topic with one partition: it keeps the last record per key, in a single order.
 fn log<'a>(core: &KafkaState, name: &'a str) -> NewTopic<'a> {
     let replication = TopicReplication::Fixed(core.settings.replication);
     NewTopic::new(name, 1, replication).set("cleanup.policy", "compact")
 }
 
-/// Makes such a topic where it is missing.
+/// Creates a compacted single-partition topic if it is missing.
 pub(super) async fn create_log(core: &KafkaState, name: &str) -> Result<(), RDKafkaErrorCode> {
     let (topics, options) = ([log(core, name)], options());
     let asked = core.admin.create_topics(&topics, &options).await;
@@ -210,7 +210,7 @@ pub(super) async fn remove(core: &KafkaState, world: &Slug, inboxes: &[String]) 
     Ok(())
 }
 
-/// Makes again what is missing of an inbox's world; somebody may have deleted it.
+/// Recreates the missing topics of an inbox's world, in case they were deleted.
 pub(super) async fn declare_again(core: &KafkaState, inbox: &str) -> PortResult<()> {
     let topology = {
         let topics = core.topics.lock();

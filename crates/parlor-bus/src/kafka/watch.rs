@@ -1,4 +1,4 @@
-//! Depth and consumers of inboxes: how far a group is behind, and who is in it.
+//! The depth and consumer count of inboxes: a group's lag and its members.
 
 use super::core::{ANSWER_MAX, KafkaState};
 use super::fault;
@@ -13,12 +13,12 @@ use rdkafka::{Offset, TopicPartitionList};
 use std::collections::HashMap;
 use std::sync::Arc;
 
-/// With more names than this one question about all topics is cheaper than one about each.
+/// Above this many names, one request for all topics is cheaper than one request per topic.
 const SINGLY_MAX: usize = 8;
-/// Clients that ask for the offsets of a group are kept; each costs a connection.
+/// Maximum number of cached clients for querying group offsets. Each holds a connection.
 const OBSERVERS_MAX: usize = 64;
 
-/// A client for each group: Kafka tells a group's offsets only to one that bears its name.
+/// One client per group: Kafka returns a group's offsets only to a client with that group id.
 #[derive(Default)]
 pub(super) struct Observers(Mutex<HashMap<String, Arc<BaseConsumer>>>);
 
@@ -119,7 +119,7 @@ fn look(core: &KafkaState, names: &[String]) -> Result<Vec<InboxStatus>, KafkaEr
     Ok(names.iter().map(status).collect())
 }
 
-/// Groups that may consume an inbox of which nothing was declared here, by their names.
+/// Groups whose names suggest that they may consume an inbox not declared through this bus.
 fn groups_like_ours(core: &KafkaState) -> Result<Vec<String>, KafkaError> {
     let all = core.asker.fetch_group_list(None, ANSWER_MAX)?;
     let names = all.groups().iter().map(|group| group.name().to_owned());
@@ -132,7 +132,7 @@ fn number(offset: Option<&Offset>) -> u64 {
     u64::try_from(raw).unwrap_or(0)
 }
 
-/// How many partitions each of these has; what does not exist is left out.
+/// The partition count of each topic. Missing topics are omitted.
 fn partitions(core: &KafkaState, names: &[String]) -> Result<HashMap<String, i32>, KafkaError> {
     let mut found = HashMap::new();
     let mut note = |topic: &MetadataTopic| {
@@ -167,7 +167,7 @@ fn list<'a>(
     Ok(list)
 }
 
-/// How far the group is behind in each inbox of which it has ever committed something.
+/// The group's lag in each inbox for which it has ever committed an offset.
 fn behind<'a>(
     core: &KafkaState,
     group: &str,
@@ -176,7 +176,7 @@ fn behind<'a>(
     high: &HashMap<(String, i32), Offset>,
 ) -> Result<HashMap<&'a str, u64>, KafkaError> {
     let observer = core.observers.of(core, group)?;
-    // Takes what the client has to tell; nothing is consumed by it.
+    // Serves the client's pending events. It consumes no records.
     drop(observer.poll(std::time::Duration::ZERO));
     let asked = list(inboxes.iter().copied(), Offset::Invalid)?;
     let committed = observer.committed_offsets(asked, ANSWER_MAX)?;
@@ -215,8 +215,8 @@ fn members<'a>(
     let mut counts = HashMap::new();
     let members = groups.groups().iter().filter(|g| g.name() == group);
     for member in members.flat_map(|group| group.members()) {
-        // While the group is being divided anew nothing tells who is to consume what; then all its
-        // members count for what it is known to consume.
+        // During a rebalance the members' subscriptions are unknown, so every member counts for each inbox that the
+        // group is known to consume.
         let topics = subscribed(member.metadata().unwrap_or_default());
         for &(name, _) in inboxes {
             let told = topics.as_ref().map(|topics| topics.contains(&name));

@@ -7,19 +7,19 @@ use parlor_ports::bus::ForeignMessage;
 use rdkafka::message::{Header, Headers, Message, OwnedHeaders};
 use std::sync::Arc;
 
-/// What we put before attribute names (CloudEvents Kafka binding).
+/// The prefix we write before attribute names (CloudEvents Kafka binding).
 const PREFIX: &str = "ce_";
-/// What we accept before them.
+/// The prefixes we accept.
 const PREFIXES: [&str; 4] = ["ce_", "ce-", "cloudevents:", "cloudevents_"];
 const TRACEPARENT: &str = "traceparent";
 const CONTENT_TYPE_HEADER: &str = "content-type";
 
-/// A record as it travels, byte for byte.
+/// A record in its wire form, byte for byte.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct KafkaRecord {
     pub(super) key: Option<Vec<u8>>,
     pub(super) headers: Vec<(String, Option<Vec<u8>>)>,
-    /// Kafka tells an empty value from none.
+    /// Kafka distinguishes an empty value from a null one.
     pub(super) body: Option<Bytes>,
 }
 
@@ -36,7 +36,7 @@ impl KafkaRecord {
         }
     }
 
-    /// The last header of this name, where it is text.
+    /// The last header with this name, if it is valid UTF-8.
     pub(super) fn text(&self, name: &str) -> Option<&str> {
         let found = self.headers.iter().rev().find(|(key, _)| key == name)?;
         std::str::from_utf8(found.1.as_deref()?).ok()
@@ -56,7 +56,7 @@ impl KafkaRecord {
         })
     }
 
-    /// For memory limits.
+    /// The record's size, for memory limits.
     pub(super) fn bytes(&self) -> usize {
         let headers: usize = self
             .headers
@@ -87,7 +87,7 @@ pub(super) fn encode(envelope: &Envelope, key: String) -> KafkaRecord {
     }
 }
 
-/// Something that is no envelope.
+/// Builds a plain message that is not an envelope.
 pub(super) fn note(correlation: Option<&str>, body: Bytes) -> KafkaRecord {
     let text = |value: &str| Some(value.as_bytes().to_vec());
     let mut headers = vec![(CONTENT_TYPE_HEADER.to_owned(), text(CONTENT_TYPE))];

@@ -1,7 +1,7 @@
-//! The connection: made when it is needed, thrown away when it fails.
+//! The connection: opened on demand and discarded when it fails.
 //!
-//! Who calls a server that is away must not wait for it: a call ends within [`CALL_TIME_MAX`], and
-//! after one that failed the link is shut for [`SHUT`], in which calls fail at once.
+//! Callers must not wait for an unavailable server. A call returns within [`CALL_TIME_MAX`], and after a failure all
+//! calls fail immediately for [`SHUT`].
 
 use super::server::{RedisAddress, RedisConnection};
 use parking_lot::Mutex;
@@ -12,29 +12,29 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
-/// How long nobody tries after a failure.
+/// How long calls fail immediately after a failure.
 const SHUT: Duration = Duration::from_millis(250);
-/// How long connecting may take. Nobody waits that long, but the next ones find the connection.
+/// Timeout for connecting. The caller gives up sooner, but later calls can use the connection.
 const CONNECT_TIME_MAX: Duration = Duration::from_secs(5);
-/// Longest cause that is told.
+/// Maximum length of the cause in an error message.
 const CAUSE_CHARS_MAX: usize = 300;
-/// Sessions in one request: while it is carried out, everybody else waits.
+/// Maximum sessions per request: all other clients wait while the server executes it.
 const SESSIONS_MAX: usize = 500;
 
 pub(super) struct RedisLink {
     server: RedisAddress,
     state: Arc<Mutex<LinkState>>,
-    /// Held by the one who connects.
+    /// Held by the task that is connecting.
     connecting: Arc<tokio::sync::Mutex<()>>,
 }
 
 #[derive(Default)]
 struct LinkState {
     connection: Option<RedisConnection>,
-    /// Counts connections, so that a failure of an old one does not end its successor.
+    /// Numbers the connections, so that a failure on an old one does not discard its successor.
     epoch: u64,
     shut_until: Option<Instant>,
-    /// The failure that is in the log already.
+    /// Whether the current outage has already been logged.
     is_away: bool,
 }
 
@@ -47,7 +47,7 @@ impl RedisLink {
         }
     }
 
-    /// How many sessions one request may be about. In a cluster each may be on another node.
+    /// How many sessions one request may cover. In a cluster each may be on a different node.
     pub(super) async fn together(&self, what: &str) -> PortResult<usize> {
         if self.connected().is_none() {
             self.call::<()>(what, &redis::cmd("PING")).await?;
@@ -73,7 +73,7 @@ impl RedisLink {
         call: impl AsyncFnOnce(RedisConnection) -> Result<T, RedisError>,
     ) -> PortResult<T> {
         let failed = |cause: &dyn std::fmt::Display| {
-            // Of many commands together each has an error of its own.
+            // Truncated, because a pipeline reports one error per command.
             let cause: String = cause.to_string().chars().take(CAUSE_CHARS_MAX).collect();
             PortError::retryable(&format!("the cache can't {what}"), cause)
         };
@@ -92,7 +92,7 @@ impl RedisLink {
                 self.is_back();
                 return Ok(value);
             }
-            // It is there and says no: it loads, is full, or only reads.
+            // The server is up but refused: it is loading, full or read-only.
             Ok(Err(error)) if is_an_answer(&error) => return Err(failed(&error)),
             Ok(Err(error)) => failed(&error),
             Err(_) => failed(&"it does not answer"),
@@ -111,7 +111,7 @@ impl RedisLink {
             return Ok(connected);
         }
         let (server, state) = (self.server.clone(), Arc::clone(&self.state));
-        // It goes on when the caller has given up.
+        // Spawned, so that connecting continues after the caller times out.
         let task = tokio::spawn(async move {
             let _turn = turn;
             let connection = timeout(CONNECT_TIME_MAX, server.connect()).await;
@@ -135,7 +135,7 @@ impl RedisLink {
         shut_until.is_some_and(|until| Instant::now() < until)
     }
 
-    /// After a failure of connection `used`; `None`: none could be made.
+    /// Handles a failure of connection `used`. `None` means that connecting itself failed.
     fn shut(&self, used: Option<u64>, error: &PortError) {
         let mut state = self.state.lock();
         if used.is_some_and(|used| used != state.epoch) {
@@ -160,7 +160,7 @@ fn failure(what: &'static str) -> RedisError {
     RedisError::from((ErrorKind::Io, what))
 }
 
-/// What a server can be asked: a command, several that are carried out together, a script.
+/// A request to the server: a command, a pipeline or a script.
 pub(super) trait RedisRequest: Sync {
     fn on<T: FromRedisValue + Send>(
         &self,
@@ -195,7 +195,7 @@ impl RedisRequest for ScriptInvocation<'_> {
     }
 }
 
-/// True for what the server itself answered.
+/// True if the error is a reply from the server itself.
 fn is_an_answer(error: &RedisError) -> bool {
     error.code().is_some() && !error.is_unrecoverable_error()
 }

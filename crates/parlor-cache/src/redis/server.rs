@@ -1,4 +1,4 @@
-//! Where a Redis is and how one connects to it: one node or a cluster, which it says itself, with or without TLS.
+//! Parsing a Redis address and connecting, with or without TLS. The server reports if it is a cluster.
 
 use super::PREFIX;
 use parlor_ports::cache::CALL_TIME_MAX;
@@ -12,11 +12,11 @@ use redis::{
 };
 use std::collections::HashMap;
 
-/// An address that was understood.
+/// A parsed address.
 #[derive(Clone)]
 pub(super) struct RedisAddress {
     info: ConnectionInfo,
-    /// The authorities that its certificate may be of, where they are not those that everybody knows.
+    /// Custom root certificates, used instead of the well-known ones.
     certificates: Option<TlsCertificates>,
 }
 
@@ -28,7 +28,7 @@ pub(super) enum RedisConnection {
 }
 
 impl RedisAddress {
-    /// Reads an address; gives the prefix of all names, too.
+    /// Parses an address. Also returns the key prefix.
     pub(super) fn parse(url: &str) -> PortResult<(Self, String)> {
         let (start, query) = url.split_once('?').unwrap_or((url, ""));
         let (mut prefix, mut authorities, mut rest) = (PREFIX, None, Vec::new());
@@ -44,14 +44,14 @@ impl RedisAddress {
         } else {
             format!("{start}?{}", rest.join("&"))
         };
-        // The error of the library may hold the address, and with it a password.
+        // The library's error may contain the address, and with it the password.
         let info = address.into_connection_info().map_err(|_| {
             let mend = "use redis://user:password@host:6379/0, or rediss://.. with TLS";
             PortError::terminal("cache", format!("the address can't be understood: {mend}"))
         })?;
         let certificates = authorities.map(certificates_in).transpose()?;
         if start.starts_with("rediss:") {
-            // One that was chosen before stays.
+            // A provider that is already installed is kept.
             let _ = rustls::crypto::ring::default_provider().install_default();
         } else if certificates.is_some() {
             let mend = "sslrootcert is for an address that begins with rediss://";
@@ -92,14 +92,14 @@ fn certificates_in(file: &str) -> PortResult<TlsCertificates> {
     })
 }
 
-/// Asks a server what it is, and changes nothing.
+/// A command that asks the server to identify itself, without changing anything.
 pub(super) fn hello() -> Cmd {
     let mut hello = redis::cmd("HELLO");
     hello.arg(2);
     hello
 }
 
-/// Whether a node says that it is one of several. One that may not say so stands alone.
+/// Whether the node reports being in a cluster. One that refuses `HELLO` counts as standalone.
 async fn is_of_cluster(connection: &mut MultiplexedConnection) -> bool {
     let told: RedisResult<HashMap<String, Value>> = hello().query_async(connection).await;
     let mode = told.ok().and_then(|mut told| told.remove("mode"));

@@ -1,14 +1,14 @@
-//! What is wrong with a grammar that parses, before anybody speaks it.
+//! Finds the problems in a grammar that parses, before it is used.
 
 use super::entrance::EntranceName;
 use super::parse::{Action, Rule, RuleNode, SymbolId};
 use super::{Grammar, given, modifier};
 use std::collections::HashSet;
 
-/// Most problems that are told at once.
+/// Maximum number of problems reported at once.
 const PROBLEMS_MAX: usize = 50;
 
-/// Everything that is wrong with `grammar`, each a sentence.
+/// All problems with `grammar`, one sentence each.
 pub(super) fn problems(grammar: &Grammar) -> Vec<String> {
     let mut problems = Vec::new();
     let pushed = pushed_symbols(grammar);
@@ -115,7 +115,7 @@ pub(super) fn pushed_symbols(grammar: &Grammar) -> HashSet<SymbolId> {
     pushed
 }
 
-/// Symbols that can't end: every rule leads on to one of them.
+/// Reports symbols that never terminate, because each of their rules leads to such a symbol.
 fn endless(grammar: &Grammar, pushed: &HashSet<SymbolId>) -> Vec<String> {
     let mut ending: HashSet<SymbolId> = pushed.clone();
     loop {
@@ -148,13 +148,13 @@ fn ends(grammar: &Grammar, rule: &Rule, ending: &HashSet<SymbolId>) -> bool {
             RuleNode::Tag(tag) => tag.symbol,
             RuleNode::Text(_) | RuleNode::Act(_) => None,
         };
-        // An unknown symbol, or a list without rules, is a problem of its own; it ends.
+        // An unknown symbol or an empty list is reported separately, so treat it as terminating.
         all &= id.is_none_or(|id| ending.contains(&id) || grammar.symbol(id).rules.is_empty());
     });
     all
 }
 
-/// Every node of a rule, those inside actions too. The parser bounds the depth.
+/// Visits every node of a rule, including those inside actions. The parser bounds the depth.
 pub(super) fn each_node<'a>(rule: &'a [RuleNode], see: &mut dyn FnMut(&'a RuleNode)) {
     for node in rule {
         see(node);
@@ -181,7 +181,7 @@ fn each_action<'a>(rule: &'a [RuleNode], see: &mut dyn FnMut(&'a Action)) {
     });
 }
 
-/// The known name that is most like `name`, if any is like it.
+/// The known name closest to `name`, if any is close enough.
 fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     known
         .map(|candidate| (strsim::damerau_levenshtein(name, candidate), candidate))

@@ -24,7 +24,7 @@ pub(super) const OCCASIONS: [(&str, Occasion); 5] = [
     ("last", Occasion::Last),
 ];
 
-/// What a symbol's name says: `reply:food@joey`.
+/// The parts of a symbol name such as `reply:food@joey`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct EntranceName<'a> {
     pub(super) occasion: Occasion,
@@ -33,7 +33,7 @@ pub(super) struct EntranceName<'a> {
 }
 
 impl<'a> EntranceName<'a> {
-    /// Reads a symbol's name; `None` when it names no entrance.
+    /// Parses a symbol name. `None` if it is not an entrance.
     pub(super) fn read(name: &'a str) -> Option<Self> {
         let (head, slug) = name
             .split_once('@')
@@ -50,7 +50,7 @@ impl<'a> EntranceName<'a> {
     }
 }
 
-/// One place of the table: for everybody, and for some.
+/// One table entry: the default symbol, and the symbols for specific speakers.
 #[derive(Debug, Clone, Default)]
 struct Entrance {
     everybody: Option<SymbolId>,
@@ -61,7 +61,7 @@ struct Entrance {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Entrances {
     table: HashMap<(Occasion, Option<CueId>), Entrance, BuildHasherDefault<Fnv>>,
-    /// Whatever the occasion.
+    /// The fallback for every occasion.
     origin: Option<SymbolId>,
 }
 
@@ -86,7 +86,7 @@ impl Entrances {
         }
     }
 
-    /// True when every speaker has somewhere to begin on every occasion.
+    /// True if every speaker has an entrance for every occasion.
     pub(super) fn serves_everybody(&self) -> bool {
         let has = |occasion| {
             self.table
@@ -96,16 +96,16 @@ impl Entrances {
         self.origin.is_some() || (has(Occasion::Open) && has(Occasion::Reply))
     }
 
-    /// The slugs that entrances name.
+    /// The slugs that appear in entrance names.
     pub(super) fn slugs(&self) -> impl Iterator<Item = &str> {
         self.table
             .values()
             .flat_map(|entrance| entrance.by_slug.keys().map(|slug| &**slug))
     }
 
-    /// The most specific entrance: occasion before occasion, cue before cue, within a cue the
-    /// speaker's own before everybody's, and without any cue at last. `is_on` is asked only of
-    /// cues that would lead somewhere, because some cost time to find out.
+    /// Finds the most specific entrance. Tries each occasion in order, and within it each cue in order, then no cue.
+    /// The speaker's own symbol wins over the default. `is_on` is called only for cues that have an entrance,
+    /// because some are expensive to evaluate.
     pub(super) fn find(
         &self,
         occasions: &[Occasion],

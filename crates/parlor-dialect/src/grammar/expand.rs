@@ -1,4 +1,4 @@
-//! Speaking: walks the tree of a grammar and rolls at every choice.
+//! Expands a grammar by walking its tree and rolling the dice at every choice.
 
 use super::Grammar;
 use super::given::Facts;
@@ -6,19 +6,19 @@ use super::modifier::{BYTES_MAX, add};
 use super::parse::{Action, RuleNode, SymbolId, Tag};
 use parlor_model::dice::Roll;
 
-/// Deepest expansion of symbols within symbols.
+/// Maximum nesting depth of symbol expansions.
 const DEPTH_MAX: u32 = 100;
-/// Symbols, actions and modifiers in one line. A grammar that branches without end stops here.
+/// Maximum symbols, actions and modifiers per line. Stops a grammar that branches endlessly.
 const STEPS_MAX: usize = 10_000;
-/// Bytes that are written in one step; more count as several. This bounds what actions keep, too.
+/// Writing this many bytes counts as one step. This also bounds the text that actions save.
 const STEP_BYTES: usize = 100;
 
-/// One line in the making.
+/// The state of one line's expansion.
 pub(super) struct Expansion<'a> {
     grammar: &'a Grammar,
     facts: Option<Facts<'a>>,
     roll: &'a mut Roll,
-    /// What actions pushed, the latest last. Finished words, never parsed again.
+    /// The values pushed by actions, newest last. They are expanded text and are never parsed again.
     saved: Vec<(SymbolId, Vec<String>)>,
     out: String,
     steps: usize,
@@ -36,7 +36,7 @@ impl<'a> Expansion<'a> {
         }
     }
 
-    /// The words of `origin`.
+    /// Expands `origin` and returns the text.
     pub(super) fn run(mut self, origin: SymbolId) -> String {
         self.symbol(origin, 0);
         self.out
@@ -47,7 +47,7 @@ impl<'a> Expansion<'a> {
         depth > DEPTH_MAX || self.steps > STEPS_MAX || self.out.len() >= BYTES_MAX
     }
 
-    /// Adds words, as far as the line has room.
+    /// Appends words, up to the line's length limit.
     fn say(&mut self, words: &str) {
         let start = self.out.len();
         add(&mut self.out, words);
@@ -67,7 +67,7 @@ impl<'a> Expansion<'a> {
         }
     }
 
-    /// What was pushed comes first, then what the prompt provides, then the grammar's own rules.
+    /// Pushed values take priority, then the prompt's, then the grammar's own rules.
     fn symbol(&mut self, id: SymbolId, depth: u32) {
         if self.exhausted(depth) {
             return;
@@ -94,7 +94,7 @@ impl<'a> Expansion<'a> {
         }
     }
 
-    /// A provided symbol has words for want of others; an unknown one shows itself.
+    /// A provided symbol falls back to its default words; an unknown one is printed as `((name))`.
     fn nothing(&mut self, id: SymbolId) {
         if let Some(given) = self.grammar.symbol(id).given {
             self.say(given.default_words());
@@ -130,7 +130,7 @@ impl<'a> Expansion<'a> {
         }
     }
 
-    /// Gives the symbol that was pushed.
+    /// Runs an action and returns the symbol it pushed, if any.
     fn act(&mut self, action: &'a Action, depth: u32) -> Option<SymbolId> {
         if self.exhausted(depth) {
             return None;
@@ -161,7 +161,7 @@ impl<'a> Expansion<'a> {
         }
     }
 
-    /// The words of a rule, not said.
+    /// Expands a rule without adding it to the line.
     fn aside(&mut self, rule: &'a [RuleNode], depth: u32) -> String {
         let start = self.out.len();
         self.rule(rule, depth);

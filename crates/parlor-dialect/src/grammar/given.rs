@@ -8,7 +8,7 @@ use parlor_model::text::shorten;
 use parlor_model::{Prompt, PromptLine, Purpose};
 use std::borrow::Cow;
 
-/// Longest text that is quoted to somebody, in characters.
+/// Maximum length of a quotation, in characters.
 const QUOTE_CHARS_MAX: usize = 90;
 
 /// A symbol that the prompt provides.
@@ -29,7 +29,7 @@ pub(super) enum PromptSymbol {
     RecalledWho,
 }
 
-/// Their names, and what they say when neither the prompt nor the grammar has words for them.
+/// Each symbol's name, and its default words if neither the prompt nor the grammar has any.
 pub(super) const ALL: [(&str, PromptSymbol, &str); 13] = [
     ("me", PromptSymbol::Me, "me"),
     ("you", PromptSymbol::You, "everybody"),
@@ -53,7 +53,7 @@ impl PromptSymbol {
             .map(|(_, given, _)| *given)
     }
 
-    /// What it says when nobody has words for it.
+    /// The fallback if neither the prompt nor the grammar has words for this symbol.
     pub(super) fn default_words(self) -> &'static str {
         ALL.iter()
             .find(|(_, given, _)| *given == self)
@@ -61,7 +61,7 @@ impl PromptSymbol {
     }
 }
 
-/// What a prompt provides.
+/// The values that a prompt provides to a grammar.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Facts<'a> {
     prompt: &'a Prompt,
@@ -106,7 +106,7 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// A telling word of something that the other one said before. What grieves them is not played with.
+    /// A distinctive word from one of the other speaker's earlier lines. Lines about grief are skipped.
     pub(super) fn before(&self) -> Option<String> {
         let (last, earlier) = self.prompt.memory.split_last()?;
         let now = self.keyword();
@@ -117,12 +117,12 @@ impl<'a> Facts<'a> {
             .find(|word| Some(word) != now.as_ref())
     }
 
-    /// The older line that fits best.
+    /// The most relevant older line.
     fn recalled(&self) -> Option<&'a PromptLine> {
         self.prompt.recalled.first().map(|recalled| &recalled.line)
     }
 
-    /// True when that line was an angry one, by the one who is spoken to.
+    /// True if the recalled line was angry and came from the addressee.
     pub(super) fn has_grudge(&self, angry: f64) -> bool {
         self.recalled()
             .is_some_and(|line| line.sentiment <= angry && self.prompt.to.contains(&line.from))
@@ -150,7 +150,7 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Somebody else: who is here, who is gossiped about, or whom somebody mentioned.
+    /// A third person: someone who is present, is gossiped about, or was mentioned.
     fn other(&self) -> Option<&'a str> {
         let here = self.prompt.present.iter().map(Name::as_str);
         let quoted = self.quote().map(|quote| quote.who.as_str());
@@ -192,7 +192,7 @@ impl<'a> Facts<'a> {
     }
 }
 
-/// Somebody's words as they stand inside a sentence: without the marks that would end it.
+/// Prepares text for use inside a sentence by removing its trailing punctuation.
 fn in_a_sentence(text: &str) -> Cow<'_, str> {
     let bare = text.trim().trim_end_matches(['.', ',', ';', ':', '!', '?']);
     if bare.chars().nth(QUOTE_CHARS_MAX).is_none() {
@@ -202,7 +202,7 @@ fn in_a_sentence(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// Somebody's words as they stand inside double quotes: shortened, with single quotes of their own.
+/// Prepares text for use inside double quotes: shortens it and makes its own quotes single.
 fn in_quotes(text: &str) -> Cow<'_, str> {
     let bare = text.trim().trim_end_matches([',', ';', ':']);
     if bare.contains(['"', '“', '”']) || bare.chars().nth(QUOTE_CHARS_MAX).is_some() {

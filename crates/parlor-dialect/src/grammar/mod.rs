@@ -1,40 +1,39 @@
-//! Lines from a [Tracery](https://tracery.io) grammar that answers what was said.
+//! Lines from a [Tracery](https://tracery.io) grammar that responds to what was said.
 //!
-//! A grammar is a JSON object: symbol → rule or list of rules. A rule is text with `#symbol#`,
-//! `#symbol.modifier#` and actions `[key:value]`, `[key:#symbol#]`, `[key:POP]`; a backslash makes
-//! `#`, `[`, `]` and `,` ordinary. Modifiers: `capitalize`, `capitalizeAll`, `a`, `s`, `firstS`, `ed`,
-//! `uppercase`, `lowercase`, `inQuotes`, `comma`, `replace(old,new)`. An action without a colon
-//! (`[sighs]`) says and does nothing, as everywhere.
+//! A grammar is a JSON object: symbol → rule or list of rules. A rule is text with `#symbol#`, `#symbol.modifier#`
+//! and actions `[key:value]`, `[key:#symbol#]`, `[key:POP]`; a backslash escapes `#`, `[`, `]` and `,`. Modifiers:
+//! `capitalize`, `capitalizeAll`, `a`, `s`, `firstS`, `ed`, `uppercase`, `lowercase`, `inQuotes`, `comma`,
+//! `replace(old,new)`. An action without a colon (`[sighs]`) outputs nothing and has no effect, as in other Tracery
+//! implementations.
 //!
 //! # Where a line begins
-//! At the most specific symbol that the grammar has, by *occasion*, *cue* and speaker:
-//! `reply:food@joey`, then `reply:food` (then the same for the next cue), `reply@joey`, `reply`,
-//! and at last `origin`. Occasions: `open`, `reply`, `gossip` (else `open`), `aside` (else
-//! `reply`), and `last`, a reply that closes the conversation (else `reply`).
+//! At the grammar's most specific symbol for the *occasion*, *cue* and speaker: `reply:food@joey`, then `reply:food`
+//! (then the same for the next cue), `reply@joey`, `reply`, and finally `origin`. Occasions: `open`, `reply`,
+//! `gossip` (falls back to `open`), `aside` (falls back to `reply`), and `last`, a reply that closes the
+//! conversation (falls back to `reply`).
 //!
 //! # Cues
-//! A symbol `cue:food` lists words and phrases. The cue is on when one stands in the line that is
-//! answered (for an opening in the topic, for gossip in what is passed on). Those of its last
-//! sentence count before others, then longer before shorter, first before later. Built-in cues need
-//! no words: `angry` (an insult, a threat, contempt) comes before all others (but for a phrase of several
-//! words in the last sentence), because anger is answered first; yet before it, four times in ten,
-//! comes `grudge`: something that the one spoken to said in anger some time ago comes to mind.
-//! Behind them come `kind` (praise or affection), `question` (ends with `?`), `shout` (ends with
-//! `!`) and `before` (the other one has said something earlier to come back to, which a line
-//! with words of `cue:grief` is not).
+//! A symbol `cue:food` lists words and phrases. The cue is on if one of them occurs in the line being answered (for
+//! an opening, in the topic; for gossip, in the quoted line). Matches in the last sentence rank first, then longer
+//! before shorter, then earlier before later.
+//!
+//! Built-in cues need no word list. `angry` (an insult, a threat, contempt) ranks above the other cues, except for a
+//! multi-word phrase in the last sentence, because anger is answered first. Four times in ten `grudge` ranks even
+//! higher: the speaker recalls something that the addressee once said in anger. Last come `kind` (praise or
+//! affection), `question` (ends with `?`), `shout` (ends with `!`) and `before` (the other speaker said something
+//! earlier to come back to; lines that match `cue:grief` don't count).
 //!
 //! # Provided symbols
-//! `#me#`, `#you#`, `#topic#`, `#heard#` (the line, shortened), `#keyword#` (its most telling word),
-//! `#before#` (a telling word of what the other one said earlier), `#who#` and `#quote#` (for
-//! gossip), `#catchphrase#`, `#like#`, `#other#` (somebody else who is here or was mentioned),
-//! `#recalled#` (an older line that fits, where the world's `[memory] recall` is more than 0) and
-//! `#recalled_who#` (who said it). A
-//! grammar's own rules of that name speak when the prompt has nothing to provide. What is provided
-//! is data: `#x#` in a heard line stays as it is.
+//! `#me#`, `#you#`, `#topic#`, `#heard#` (the line, shortened), `#keyword#` (its most distinctive word), `#before#`
+//! (a distinctive word from an earlier line of the other speaker), `#who#` and `#quote#` (for gossip),
+//! `#catchphrase#`, `#like#`, `#other#` (someone else who is present or was mentioned), `#recalled#` (a relevant
+//! older line, if the world's `[memory] recall` is above 0) and `#recalled_who#` (who said it). A grammar's own
+//! rules for these names are used when the prompt has no value. Provided values are data: `#x#` in a heard line is
+//! not expanded.
 //!
 //! # Published grammars
-//! A grammar that was written for Tracery has none of this, though its symbols may have these names: `open` for a verb,
-//! `like` for a comparison. It speaks from `origin`, with its own words (`published`).
+//! A grammar written for plain Tracery uses none of this, although its symbols may have the same names: `open` for a
+//! verb, `like` for a comparison. It starts at `origin` and uses only its own rules (`published`).
 
 mod check;
 mod entrance;
@@ -59,18 +58,18 @@ use parlor_ports::error::{PortError, PortResult};
 use parse::{Rule, SymbolId, SymbolTable};
 use words::{CueId, CueIndex, LineAnalysis};
 
-/// Where a line begins whatever the occasion, as in every Tracery grammar.
+/// The start symbol for any occasion, as in every Tracery grammar.
 const ORIGIN: &str = "origin";
-/// Times that a line is rolled again when somebody has just said the same.
+/// How many times a line is rerolled if it repeats a recent one.
 const REPEATS_MAX: usize = 3;
-/// Lines that begin alike for this many bytes are the same to a listener, whatever a slot holds.
+/// Lines that share a prefix of this many bytes sound the same, whatever their slots contain.
 const ALIKE_BYTES: usize = 20;
-/// From here on a line counts as kind to whom it is said to, and below its opposite as angry with them.
+/// Sentiment at or above this counts as kind to the addressee; at or below its negative, as angry.
 const STRONG_FEELING: f64 = 0.5;
-/// How often a grudge comes up where there is one: a friend who speaks of nothing else is no fun.
+/// The probability that an existing grudge comes up: a friend who talks of nothing else is no fun.
 const GRUDGE_CHANCE: f64 = 0.4;
 
-/// Cues that need no words, in the order in which they are answered.
+/// Cues that need no word list, in priority order.
 const BUILT_IN_CUES: [(&str, Feature); 6] = [
     ("grudge", Feature::Grudge),
     ("angry", Feature::Angry),
@@ -80,7 +79,7 @@ const BUILT_IN_CUES: [(&str, Feature); 6] = [
     ("before", Feature::Before),
 ];
 
-/// The cue of lines that nobody comes back to.
+/// The cue that marks lines which are never brought up again.
 const GRIEF: &str = "grief";
 
 #[derive(Debug, Clone, Copy)]
@@ -93,7 +92,7 @@ enum Feature {
     Before,
 }
 
-/// Why a grammar can't be read: every fault that was found.
+/// Every error found while parsing a grammar.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}", .0.join("; "))]
 pub struct InvalidGrammar(pub Vec<String>);
@@ -112,7 +111,7 @@ pub struct Grammar {
 #[derive(Debug, Clone, Default)]
 struct Symbol {
     rules: Vec<Rule>,
-    /// The grammar lists it, with rules or without.
+    /// The grammar lists this symbol, with or without rules.
     defined: bool,
     given: Option<PromptSymbol>,
 }
@@ -121,13 +120,13 @@ impl Grammar {
     /// Compiles the text of a grammar's JSON file.
     ///
     /// # Errors
-    /// [`InvalidGrammar`]: JSON that is none, with line and column; rules that don't parse, with
-    /// symbol, number and column.
+    /// [`InvalidGrammar`] for invalid JSON (with line and column) or for rules that don't parse (with symbol, rule
+    /// number and column).
     pub fn parse(json: &str) -> Result<Self, InvalidGrammar> {
         sheet::read(json).and_then(|sheet| Self::compile(&sheet))
     }
 
-    /// Compiles rules that stand in a world file.
+    /// Compiles rules written inline in a world file.
     ///
     /// # Errors
     /// [`InvalidGrammar`], as above.
@@ -142,14 +141,14 @@ impl Grammar {
         self
     }
 
-    /// What is wrong with it although it parses: unknown symbols, modifiers and cues, nowhere to
-    /// begin, symbols that can never end. Each a sentence.
+    /// Problems in a grammar that parses, one sentence each: unknown symbols, modifiers and cues, a missing start
+    /// symbol, and symbols that never terminate.
     #[must_use]
     pub fn problems(&self) -> Vec<String> {
         check::problems(self)
     }
 
-    /// Slugs of characters that it has lines for, each once.
+    /// The distinct slugs of the characters that the grammar has lines for.
     #[must_use]
     pub fn slugs(&self) -> Vec<&str> {
         let mut slugs: Vec<_> = self.entrances.slugs().collect();
@@ -167,7 +166,7 @@ impl Grammar {
         }
     }
 
-    /// A line for a prompt; `None` when the grammar has nowhere to begin.
+    /// Generates a line for a prompt. `None` if the grammar has no start symbol for it.
     #[must_use]
     pub fn line(&self, prompt: &Prompt) -> Option<String> {
         let facts = Facts::new(prompt, self);
@@ -241,7 +240,7 @@ impl Grammar {
         Ok(grammar)
     }
 
-    /// Lets it begin at `origin` alone and speak with its own words, whatever its symbols are called.
+    /// Makes the grammar start only at `origin` and use only its own rules, whatever its symbols are named.
     fn keep_to_tracery(&mut self) {
         for symbol in &mut self.symbols {
             symbol.given = None;
@@ -312,7 +311,7 @@ impl Grammar {
                 self.entrances.set_origin(id);
             } else if let Some(entrance) = EntranceName::read(&name) {
                 let cue = entrance.cue.map(|cue| self.cue(cue));
-                // An unknown cue is never on; the check tells.
+                // An unknown cue is never on. The grammar check reports it.
                 if cue != Some(None) {
                     self.entrances
                         .add(entrance.occasion, cue.flatten(), entrance.slug, id);
@@ -352,14 +351,14 @@ impl Grammar {
     }
 }
 
-/// The cues among the words and all built-in ones, the strongest first.
+/// The cues matched in the line plus all built-in ones, in priority order.
 fn with_built_in(found: &LineAnalysis) -> Vec<CueId> {
     let mut cues = found.cues.clone();
     for (number, (_, feature)) in (0..).zip(BUILT_IN_CUES) {
         let first = usize::from(found.phrase_last);
         let at = match feature {
             Feature::Grudge => 0,
-            // Behind the grudge.
+            // After the grudge.
             Feature::Angry => first + 1,
             _ => cues.len(),
         };

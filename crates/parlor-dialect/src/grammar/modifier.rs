@@ -1,8 +1,8 @@
-//! Modifiers: what `.name` after a symbol does to its words. Tracery's English ones.
+//! Tracery's English modifiers: `.name` after a symbol transforms its text.
 
 use parlor_model::text::LINE_CHARS_MAX;
 
-/// Bytes of one line; no character has more than four.
+/// Maximum bytes in a line, at up to four per character.
 pub(super) const BYTES_MAX: usize = 4 * LINE_CHARS_MAX;
 
 /// A modifier.
@@ -30,11 +30,11 @@ pub(super) enum Modifier {
     Comma,
     /// Each `.0` becomes `.1`.
     Replace(Box<str>, Box<str>),
-    /// None of ours; shown in the text as Tracery does.
+    /// An unknown modifier. It is printed in the text, as Tracery does.
     Unknown(Box<str>),
 }
 
-/// Their names in a grammar.
+/// The modifiers' names in a grammar.
 pub(super) const NAMES: [&str; 11] = [
     "capitalize",
     "capitalizeAll",
@@ -73,7 +73,7 @@ impl Modifier {
         })
     }
 
-    /// Changes `text`, which is no longer than a line; neither is what comes out.
+    /// Applies the modifier. Neither `text` nor the result is longer than a line.
     pub(super) fn apply(&self, text: &str) -> String {
         let mut words = match self {
             Self::Capitalize => capitalize(text),
@@ -99,7 +99,7 @@ impl Modifier {
     }
 }
 
-/// Adds words to a line, as far as it has room.
+/// Appends words to a line, up to its length limit.
 pub(super) fn add(line: &mut String, words: &str) {
     let room = BYTES_MAX.saturating_sub(line.len());
     line.push_str(&words[..words.floor_char_boundary(room)]);
@@ -145,7 +145,7 @@ fn capitalize_all(text: &str) -> String {
     out
 }
 
-/// By the first letter; `u` followed by `ni` or another `?i` sounds like "you" (a unicorn).
+/// Chooses by the first letter, except that `u?i` (as in "unicorn") sounds like "you" and gets "a".
 fn with_article(text: &str) -> String {
     let mut chars = text.chars().filter(|c| c.is_alphanumeric());
     let first = chars.next().unwrap_or('x');
@@ -158,7 +158,7 @@ fn with_article(text: &str) -> String {
     }
 }
 
-/// A word that ends in `y` after a consonant loses it.
+/// The stem of a word that ends in a consonant plus `y`.
 fn without_y(text: &str) -> Option<&str> {
     let stem = text.strip_suffix('y')?;
     stem.chars()

@@ -1,4 +1,4 @@
-//! From the text of a rule to a tree: done once, so that nothing is parsed while somebody speaks.
+//! Parses a rule's text into a tree. This happens once, so nothing is parsed while generating a line.
 
 use super::modifier::Modifier;
 use std::collections::HashMap;
@@ -10,7 +10,7 @@ pub(super) struct SymbolId(pub(super) u32);
 /// A piece of a rule.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum RuleNode {
-    /// Words.
+    /// Plain text.
     Text(Box<str>),
     /// `#symbol#`.
     Symbol(SymbolId),
@@ -26,35 +26,35 @@ pub(super) type Rule = Box<[RuleNode]>;
 /// A tag with actions before its symbol or modifiers after it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Tag {
-    /// They hold while the symbol is expanded.
+    /// In effect while the symbol is expanded.
     pub(super) actions: Vec<Action>,
-    /// `None` for actions alone.
+    /// `None` if the tag has only actions.
     pub(super) symbol: Option<SymbolId>,
     /// Applied in order.
     pub(super) modifiers: Vec<Modifier>,
 }
 
-/// Something in brackets.
+/// An action in square brackets.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Action {
-    /// `[key:rule,rule]`: from here on the symbol is one of these, as expanded here.
+    /// `[key:rule,rule]`: expands the rules now, and from here on the symbol is one of the results.
     Push(SymbolId, Vec<Rule>),
-    /// `[key:POP]`: what it was before.
+    /// `[key:POP]`: restores the symbol's previous value.
     Pop(SymbolId),
-    /// `[#symbol#]`: for its actions, its words are dropped.
+    /// `[#symbol#]`: expanded only for its actions; its text is discarded.
     Run(Rule),
 }
 
 /// What is wrong with a rule, and where.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct SyntaxError {
-    /// From 1, in characters.
+    /// 1-based, counted in characters.
     pub(super) column: usize,
-    /// What.
+    /// What is wrong.
     pub(super) message: String,
 }
 
-/// Numbers the symbols of a grammar.
+/// Assigns ids to a grammar's symbols.
 #[derive(Debug, Clone, Default)]
 pub(super) struct SymbolTable {
     by_name: HashMap<Box<str>, SymbolId>,
@@ -62,7 +62,7 @@ pub(super) struct SymbolTable {
 }
 
 impl SymbolTable {
-    /// The number of `name`, a new one for a new name.
+    /// Returns the id of `name`, assigning one if the name is new.
     pub(super) fn id(&mut self, name: &str) -> SymbolId {
         if let Some(id) = self.by_name.get(name) {
             return *id;
@@ -73,23 +73,23 @@ impl SymbolTable {
         id
     }
 
-    /// The number of `name`, if it has one.
+    /// The id of `name`, if it has one.
     pub(super) fn find(&self, name: &str) -> Option<SymbolId> {
         self.by_name.get(name).copied()
     }
 
-    /// The name of a number that was given out.
+    /// The name for an id that this table assigned.
     pub(super) fn name(&self, id: SymbolId) -> &str {
         &self.names[id.0 as usize]
     }
 
-    /// All names, in the order of their numbers.
+    /// All names, in id order.
     pub(super) fn all(&self) -> &[Box<str>] {
         &self.names
     }
 }
 
-/// Deepest nesting of tags and actions in one rule.
+/// Maximum nesting depth of tags and actions in one rule.
 const NESTING_MAX: usize = 32;
 
 /// Parses one rule.
@@ -109,7 +109,7 @@ pub(super) fn parse_rule(text: &str, names: &mut SymbolTable) -> Result<Rule, Sy
 
 struct RuleParser<'a> {
     text: &'a str,
-    /// In bytes, always at a character.
+    /// A byte offset, always on a character boundary.
     at: usize,
     names: &'a mut SymbolTable,
     nesting: usize,
@@ -146,7 +146,7 @@ impl RuleParser<'_> {
         result
     }
 
-    /// Up to the end of the text, a `]`, or, inside an action, a `,`; none of them is taken.
+    /// Parses up to the end of the text, a `]`, or a `,` inside an action. The delimiter is not consumed.
     fn nodes(&mut self, in_action: bool) -> Result<Rule, SyntaxError> {
         let mut nodes = Vec::new();
         let mut words = String::new();
@@ -173,7 +173,7 @@ impl RuleParser<'_> {
         Ok(nodes.into())
     }
 
-    /// Takes one character of text; a backslash makes the next one ordinary.
+    /// Consumes one character of text. A backslash escapes the next one.
     fn literal(&mut self, c: char) -> char {
         self.next();
         if c == '\\' {
@@ -252,7 +252,7 @@ impl RuleParser<'_> {
         }
         let key = self.until(&[':', ']', '#', '[']);
         if !key.is_empty() && self.peek() == Some(']') {
-            // Tracery takes it for a call of a function, and has none.
+            // Tracery treats this as a function call, but has no functions.
             self.next();
             return Ok(Action::Run(Rule::default()));
         }
@@ -286,7 +286,7 @@ impl RuleParser<'_> {
         }
     }
 
-    /// The text up to one of `stops`, which is not taken. A backslash makes the next one ordinary.
+    /// Reads up to one of `stops`, without consuming it. A backslash escapes the next character.
     fn until(&mut self, stops: &[char]) -> String {
         let mut text = String::new();
         while let Some(c) = self.peek() {

@@ -1,4 +1,4 @@
-//! Grammars that were written for Tracery, and know nothing of conversations.
+//! Detects grammars that were written for plain Tracery and know nothing about conversations.
 
 use super::check::{each_node, pushed_symbols};
 use super::entrance::{EntranceName, OCCASIONS};
@@ -6,9 +6,9 @@ use super::parse::{RuleNode, SymbolId};
 use super::{Grammar, ORIGIN};
 use std::collections::HashSet;
 
-/// True for a grammar that begins at `origin` and has nothing that only a conversation gives a meaning: no cues, no
-/// speakers, no symbol that the prompt alone provides. Its symbols may still be called `open` or `reply`: there they are
-/// parts of other rules, while a rule for an occasion stands alone.
+/// True for a grammar that starts at `origin` and uses no conversation features: no cues, no speakers, and no symbol
+/// that only the prompt provides. It may still have symbols named `open` or `reply` if other rules use them, whereas
+/// a symbol for an occasion is not used by other rules.
 pub(super) fn is_published(grammar: &Grammar) -> bool {
     let (mut has_origin, mut occasions) = (false, Vec::new());
     for (id, symbol) in grammar.defined() {
@@ -30,7 +30,7 @@ pub(super) fn is_published(grammar: &Grammar) -> bool {
     has_origin && occasions.iter().all(|id| used.contains(id)) && !used.iter().any(is_provided)
 }
 
-/// Symbols that stand in rules of others.
+/// Symbols that are referenced by other symbols' rules.
 fn used_symbols(grammar: &Grammar) -> HashSet<SymbolId> {
     let mut used = HashSet::new();
     for (owner, symbol) in grammar.defined() {

@@ -1,4 +1,4 @@
-//! The JSON form of a grammar, read so that faults keep their place.
+//! Parses a grammar's JSON so that errors keep their position.
 
 use super::InvalidGrammar;
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, SeqAccess, Visitor};
@@ -15,7 +15,7 @@ pub(super) fn read(json: &str) -> Result<Sheet, InvalidGrammar> {
     Ok(raw.0)
 }
 
-/// Reads rules that stand in a world file.
+/// Reads rules written inline in a world file.
 pub(super) fn from_value(rules: &serde_json::Value) -> Result<Sheet, InvalidGrammar> {
     Ok(Symbols::deserialize(rules).map_err(invalid)?.0)
 }

@@ -1,12 +1,12 @@
-//! Words of a heard line: its tokens, the cues among them, and the most telling one.
+//! Analyzes a heard line: its words, the cues they match, and the most distinctive word.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
 use std::ops::RangeInclusive;
 
-/// Bytes of a heard line that are looked at: the last ones, for what was said last counts.
+/// How many bytes of a heard line are analyzed. The end is used, since the last words matter most.
 const HEARD_BYTES_MAX: usize = 2_000;
-/// Words that are repeated to somebody have this many characters.
+/// The allowed length, in characters, of a word that is repeated back to someone.
 const TELLING_CHARS: RangeInclusive<usize> = 3..=24;
 
 /// A cue of one grammar.
@@ -18,13 +18,13 @@ pub(super) struct CueId(pub(super) u16);
 pub(super) struct LineWord<'a> {
     /// Letters and digits, with apostrophes inside.
     pub(super) text: &'a str,
-    /// Counts sentences.
+    /// The index of its sentence.
     pub(super) sentence: u32,
-    /// It is the first of its sentence.
+    /// Whether it is the first word of its sentence.
     pub(super) first: bool,
 }
 
-/// The end of a line that is looked at.
+/// The tail of a line: the part that is analyzed.
 pub(super) fn last_part(line: &str) -> &str {
     let from = line.len().saturating_sub(HEARD_BYTES_MAX);
     let from = (from..line.len())
@@ -52,8 +52,8 @@ pub(super) struct LineWords<'a> {
 }
 
 impl LineWords<'_> {
-    /// Whether a letter or digit is at `at`, and how many bytes the character there has. ASCII is
-    /// told by its byte: this is where most of the time of a line goes.
+    /// Whether the character at `at` is a letter or digit, and its length in bytes. ASCII has a fast path, because
+    /// most of the time per line is spent here.
     fn letter(&self, at: usize) -> (bool, usize) {
         match self.line.as_bytes()[at] {
             byte if byte.is_ascii() => (byte.is_ascii_alphanumeric(), 1),
@@ -64,7 +64,7 @@ impl LineWords<'_> {
         }
     }
 
-    /// Goes to the next word, counting the sentences that end on the way.
+    /// Advances to the next word, counting the sentence ends that it passes.
     fn skip_to_word(&mut self) {
         while self.at < self.line.len() {
             let (letter, width) = self.letter(self.at);
@@ -131,10 +131,10 @@ impl Hasher for Fnv {
     }
 }
 
-/// A map from words.
+/// A map keyed by word.
 pub(super) type WordMap<T> = HashMap<Box<str>, T, BuildHasherDefault<Fnv>>;
 
-/// A phrase that gives a cue, behind its first word.
+/// A phrase that triggers a cue, stored without its first word.
 #[derive(Debug, Clone)]
 struct CuePhrase {
     rest: Vec<Box<str>>,
@@ -142,12 +142,12 @@ struct CuePhrase {
     chars: usize,
 }
 
-/// What was found in a line.
+/// The cues found in a line.
 #[derive(Debug, Clone, Default)]
 pub(super) struct LineAnalysis {
-    /// The strongest first.
+    /// Strongest first.
     pub(super) cues: Vec<CueId>,
-    /// The first is a phrase of several words in the last sentence: nothing is more telling.
+    /// The first cue matched a multi-word phrase in the last sentence, the strongest kind of match.
     pub(super) phrase_last: bool,
 }
 
@@ -158,7 +158,7 @@ pub(super) struct CueIndex {
 }
 
 impl CueIndex {
-    /// `phrase` (one word or several) gives `cue`. False when it holds no word.
+    /// Makes `phrase` (one or more words) trigger `cue`. Returns false if it contains no word.
     pub(super) fn add(&mut self, phrase: &str, cue: CueId) -> bool {
         let lower = phrase.to_lowercase();
         let mut parts = words(&lower).map(|word| Box::<str>::from(word.text));
@@ -175,8 +175,8 @@ impl CueIndex {
         true
     }
 
-    /// The cues in `line`, the strongest first: those of its last sentence before others (that is
-    /// what people answer), then by longer phrase, then by place.
+    /// The cues in `line`, strongest first: those in its last sentence (which is what people answer), then by phrase
+    /// length, then by position.
     pub(super) fn find(&self, line: &str) -> LineAnalysis {
         if self.by_first.is_empty() {
             return LineAnalysis::default();
@@ -199,7 +199,7 @@ impl CueIndex {
                 }
             }
         }
-        // Stable, so equals keep the order of their places.
+        // The sort is stable, so ties stay in order of position.
         hits.sort_by_key(|(elsewhere, shortness, _)| (*elsewhere, *shortness));
         let mut cues = Vec::with_capacity(hits.len());
         for (_, _, phrase) in &hits {
@@ -236,9 +236,8 @@ fn bare(word: &str) -> &str {
         .unwrap_or(word)
 }
 
-/// The word of `line` that tells most of what it is about: none of the commonest, none of
-/// `names`; the longest, the first of the longest. Lower case where only its place made it a
-/// capital.
+/// The word that best indicates what `line` is about: the first longest one that is neither a stop word nor in
+/// `names`. It is lowercased if it was only capitalized because it starts a sentence.
 pub(super) fn telling_word(line: &str, names: &[&str]) -> Option<String> {
     let mut best: Option<(usize, LineWord<'_>)> = None;
     for word in words(last_part(line)) {
@@ -268,7 +267,7 @@ fn is_telling(word: &str, names: &[&str]) -> bool {
             .any(|name| name.split(' ').any(|part| part.eq_ignore_ascii_case(word)))
 }
 
-/// Words that say nothing of what a line is about. Sorted.
+/// Words that say nothing about a line's subject. Sorted.
 #[rustfmt::skip] // one word a line would be a long page
 const STOP_WORDS: [&str; 252] = [
     "about", "above", "absolutely", "actually", "after", "again", "against", "all", "almost",

@@ -1,5 +1,4 @@
-//! A circuit breaker: after too many failures in a row, over some time, nobody is sent to the provider
-//! for a while.
+//! A circuit breaker: after too many consecutive failures over some time, calls to the provider stop for a while.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,18 +10,18 @@ use parlor_model::Clock;
 /// When a breaker opens, and for how long.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BreakerOptions {
-    /// Failures in a row that open it..
+    /// The number of consecutive failures that opens the breaker.
     pub failures: u32,
-    /// ..once the first of them is as old as this: calls that were on their way at the same time run
-    /// out of it at the same time, which says nothing of the next call.
+    /// How long the failures must also have lasted. Concurrent calls time out together, which says nothing about the
+    /// next call.
     pub failing_for: Duration,
-    /// How long it stays open before one call may try.
+    /// How long it stays open before one probe call is allowed.
     pub open_for: Duration,
 }
 
 impl Default for BreakerOptions {
-    /// Ten in a row, and no success for two seconds: a provider that answers now and then stays in
-    /// use, however busy it is; one that is down is left alone.
+    /// Ten consecutive failures and no success for two seconds. A busy provider that answers now and then stays in
+    /// use; one that is down is left alone.
     fn default() -> Self {
         Self {
             failures: 10,
@@ -32,8 +31,8 @@ impl Default for BreakerOptions {
     }
 }
 
-/// Closed, it lets every call through and counts failures in a row. Open, it lets none through.
-/// When its time is over it lets one call try: that one closes it, or opens it anew.
+/// While closed, the breaker admits every call and counts consecutive failures. While open, it admits none. After
+/// the open period it admits one probe call, whose result closes or reopens it.
 pub(super) struct Breaker {
     options: BreakerOptions,
     clock: Arc<dyn Clock>,
@@ -64,12 +63,12 @@ impl FailureStreak {
     }
 }
 
-/// What a breaker's gauge shows.
+/// The state reported by a breaker's gauge.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum BreakerState {
     /// Calls go through.
     Closed,
-    /// One call tries.
+    /// One probe call is in flight.
     Trying,
     /// No call goes through.
     Open,
@@ -96,10 +95,10 @@ impl Breaker {
         }
     }
 
-    /// Lets a call through, or says how long none will be.
+    /// Admits a call, or returns how long calls will be refused.
     ///
     /// # Errors
-    /// How long to wait, at least a moment.
+    /// The time to wait, which is never zero.
     pub(super) fn admit(&self) -> Result<Admission<'_>, Duration> {
         let mut state = self.state.lock();
         let probe = match *state {
@@ -121,7 +120,7 @@ impl Breaker {
         })
     }
 
-    /// How long no call goes through, if so; asks without taking the one try.
+    /// How much longer calls are refused, if at all. Does not use up the probe call.
     pub(super) fn shut_for(&self) -> Option<Duration> {
         match *self.state.lock() {
             BreakerPhase::Open { since } => Some(self.left(since)).filter(|left| !left.is_zero()),
@@ -138,7 +137,7 @@ impl Breaker {
         }
     }
 
-    /// What is left of the time it stays open. A clock that was set back ends it.
+    /// The remaining open time. Zero if the clock was set back.
     fn left(&self, since: DateTime<Utc>) -> Duration {
         match (self.clock.now() - since).to_std() {
             Ok(passed) => self.options.open_for.saturating_sub(passed),
@@ -146,7 +145,7 @@ impl Breaker {
         }
     }
 
-    /// A clock that was set back does not make a run any younger.
+    /// Whether the streak opens the breaker. If the clock was set back, it counts as old enough.
     fn is_too_long(&self, run: FailureStreak, now: DateTime<Utc>) -> bool {
         let lasted = (now - run.since).to_std().unwrap_or(Duration::MAX);
         run.failures >= self.options.failures && lasted >= self.options.failing_for
@@ -173,12 +172,12 @@ impl Breaker {
                     BreakerPhase::Closed(run)
                 }
             }
-            // A call from before it opened: what it learned is old.
+            // The call started before the breaker opened, so its result is stale.
             (old, _, _) => old,
         };
     }
 
-    /// A call that tried was given up: the next one may try.
+    /// The probe call was abandoned, so the next call may probe.
     fn abandon(&self) {
         let mut state = self.state.lock();
         if let BreakerPhase::Trying { since } = *state {
@@ -187,7 +186,7 @@ impl Breaker {
     }
 }
 
-/// A call that was let through. Dropped without being settled it counts as never made.
+/// An admitted call. If it is dropped without being settled, it counts as never made.
 pub(super) struct Admission<'a> {
     breaker: &'a Breaker,
     probe: bool,
@@ -195,7 +194,7 @@ pub(super) struct Admission<'a> {
 }
 
 impl Admission<'_> {
-    /// Says how the call went: `ok` when the provider is up, whatever it answered.
+    /// Records the call's outcome. `ok` means that the provider is up, whatever it answered.
     pub(super) fn settle(mut self, ok: bool) {
         self.settled = true;
         self.breaker.settle(self.probe, ok);

@@ -1,9 +1,9 @@
-//! A world's daily budget, as one process holds it.
+//! One process's view of a world's daily budget.
 //!
-//! Asking the store before every call would cost a round trip a line, so a process sets aside a
-//! *lease*: some calls and tokens at a time, out of which its own calls are paid. What a call did
-//! not need goes back into the lease, what a lease no longer needs goes back to the store. However
-//! many processes share a store, all leases and all that is spent together stay within the limit.
+//! Querying the store before every call would cost a round trip per line, so a process reserves a *lease*: a batch
+//! of calls and tokens from which it pays for its own calls. A call returns its unused share to the lease, and a
+//! lease that is no longer needed is returned to the store. However many processes share a store, their leases and
+//! spending together stay within the limit.
 
 use super::model::{ModelError, ModelFault};
 use chrono::{DateTime, NaiveDate, TimeDelta, Utc};
@@ -15,31 +15,30 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// A lease has at most this many calls..
+/// Maximum number of calls in a lease.
 const LEASE_CALLS_MAX: u64 = 32;
-/// ..and at most this share of the day's limit: what a process that died had set aside is lost.
+/// A lease is at most the daily limit divided by this, because a process that dies loses its lease.
 const LEASE_SHARE: u64 = 100;
-/// A lease that nobody took from for so long goes back.
+/// A lease that is unused for this long is returned to the store.
 const LEASE_IDLE: TimeDelta = TimeDelta::seconds(10);
-/// A budget that was found spent is not asked again for so long.
+/// After finding the budget spent, the store is not queried again for this long.
 const SHUT_FOR: TimeDelta = TimeDelta::seconds(1);
-/// Who waits for a budget looks again after so long, in case it was raised; at midnight at the
-/// latest.
+/// Callers waiting on a spent budget retry after this long in case it was raised, or at midnight if that is sooner.
 const LOOK_AGAIN: Duration = Duration::from_secs(30);
-/// Leases that one call asks for at most.
+/// Maximum number of leases that one call requests.
 const LEASES_MAX: u32 = 16;
-/// How often a store that is away is asked before the call is given up.
+/// How many times an unavailable store is tried before the call fails.
 const STORE_TRIES: u32 = 5;
 const STORE_PAUSE: Duration = Duration::from_millis(200);
 
-/// What is set aside for one call.
+/// The budget reserved for one call.
 #[derive(Debug)]
 pub(super) struct Ticket {
-    /// The day that pays for it.
+    /// The day it is charged to.
     pub(super) day: NaiveDate,
-    /// Requests it may make, 1 or more.
+    /// How many requests it may make, at least 1.
     pub(super) calls: u64,
-    /// What was set aside for it; nothing of what is not limited.
+    /// The amount reserved. Zero for any quantity that has no limit.
     pub(super) aside: UsageAmount,
 }
 
@@ -50,18 +49,18 @@ pub(super) struct WorldBudget {
     store: Arc<dyn UsageStore>,
     clock: Arc<dyn Clock>,
     state: Mutex<BudgetState>,
-    /// One at a time asks the store for more.
+    /// Lets only one task at a time ask the store for a new lease.
     asking: tokio::sync::Mutex<()>,
 }
 
 struct BudgetState {
     day: NaiveDate,
-    /// What is left of the lease. Below zero where something is not limited, or when a reply was
-    /// longer than it was thought to be.
+    /// The remainder of the lease. Negative for a quantity that has no limit, or when a reply was longer than
+    /// estimated.
     lease: UsageCorrection,
     used_at: DateTime<Utc>,
     shut_until: DateTime<Utc>,
-    /// What the store is still to be told, by day.
+    /// Corrections not yet written to the store, by day.
     corrections: BTreeMap<NaiveDate, UsageCorrection>,
 }
 
@@ -89,10 +88,10 @@ impl WorldBudget {
         }
     }
 
-    /// Sets aside up to `calls` requests, at least one, and `tokens` for all of them.
+    /// Reserves up to `calls` requests, at least one, and `tokens` for all of them together.
     ///
     /// # Errors
-    /// [`ModelFault::BudgetSpent`]; [`ModelFault::Unreachable`] when the store can't be asked.
+    /// [`ModelFault::BudgetSpent`], or [`ModelFault::Unreachable`] if the store is unavailable.
     pub(super) async fn admit(&self, calls: u64, tokens: u64) -> Result<Ticket, ModelError> {
         if let Some(ticket) = self.take(calls, tokens) {
             return Ok(ticket);
@@ -101,7 +100,7 @@ impl WorldBudget {
         if let Some(ticket) = self.take(calls, tokens) {
             return Ok(ticket);
         }
-        // Others may take what was just leased: a few rounds, then the store has refused.
+        // Other calls may use up the new lease first. Try a few rounds, then treat it as a refusal.
         for _ in 0..LEASES_MAX {
             let now = self.clock.now();
             let is_shut = now < self.state.lock().shut_until;
@@ -115,7 +114,7 @@ impl WorldBudget {
         Err(self.spent(self.clock.now()))
     }
 
-    /// Takes back what a call did not need, or charges what it needed beyond.
+    /// Refunds a call's unused reservation, or charges the excess.
     pub(super) fn settle(&self, ticket: &Ticket, calls: u64, tokens: u64) {
         let calls_back = signed(ticket.aside.calls) - signed(calls);
         let tokens_back = signed(ticket.aside.tokens) - signed(tokens);
@@ -130,12 +129,12 @@ impl WorldBudget {
         }
     }
 
-    /// Tells the store what it does not know yet: a lease that is over (`all`, or idle, or of a day
-    /// that is over), tokens beyond it, and calls that needed no lease. A correction that fails is
-    /// not repeated: the store may have it.
+    /// Writes pending corrections to the store: an ended lease (with `all`, or if it is idle or from a past day),
+    /// tokens used beyond the lease, and calls that needed no lease. A failed correction is not retried, because the
+    /// store may have applied it.
     ///
     /// # Errors
-    /// When the store is away.
+    /// Fails if the store is unavailable.
     pub(super) async fn flush(&self, all: bool) -> Result<(), PortError> {
         let corrections = {
             let now = self.clock.now();
@@ -159,7 +158,7 @@ impl WorldBudget {
         }
     }
 
-    /// Out of the lease, if it has enough.
+    /// Takes a ticket from the lease, if it has enough left.
     fn take(&self, calls: u64, tokens: u64) -> Option<Ticket> {
         let now = self.clock.now();
         let mut state = self.state.lock();
@@ -190,7 +189,7 @@ impl WorldBudget {
         Some(ticket)
     }
 
-    /// What the lease lacks: the requests, where it has not a single one, and tokens.
+    /// The lease's shortfall: all of `calls` if it has no request left, and the missing tokens.
     fn missing(&self, state: &BudgetState, calls: u64, tokens: u64) -> UsageAmount {
         let lacks_calls = self.limits.calls_max.is_some() && state.lease.calls < 1;
         let lacks_tokens = self.limits.tokens_max.is_some() && state.lease.tokens < signed(tokens);
@@ -206,7 +205,7 @@ impl WorldBudget {
         }
     }
 
-    /// Sets more aside: a whole lease, or where that is too much what is just needed.
+    /// Reserves more from the store: a full lease or, failing that, only what is needed now.
     async fn lease(&self, calls: u64, tokens: u64, day: NaiveDate) -> Result<bool, ModelError> {
         let of = self.of(day);
         let missing = self.missing(&self.state.lock(), calls, tokens);
@@ -229,7 +228,7 @@ impl WorldBudget {
         Ok(false)
     }
 
-    /// What is missing, rounded up to what several calls need.
+    /// The shortfall, rounded up to cover several calls.
     fn whole(&self, missing: UsageAmount, tokens: u64) -> UsageAmount {
         let share = |max: Option<u64>| max.unwrap_or(u64::MAX) / LEASE_SHARE;
         let many = share(self.limits.calls_max).clamp(1, LEASE_CALLS_MAX);
@@ -251,7 +250,7 @@ impl WorldBudget {
             .await?;
         if reserved {
             let mut state = self.state.lock();
-            // At midnight the lease may be one of a day that is over: then it goes back.
+            // The day may have changed in the meantime, in which case the lease is returned.
             if state.day == of.day {
                 state.lease.calls += signed(want.calls);
                 state.lease.tokens += signed(want.tokens);
@@ -301,7 +300,7 @@ impl WorldBudget {
 }
 
 impl BudgetState {
-    /// Has the store told what was spent beyond the lease, and where it is `over` gives it back.
+    /// Queues a correction for any spending beyond the lease. If `over`, also returns the remainder.
     fn tell(&mut self, over: bool) {
         let correction = self.corrections.entry(self.day).or_default();
         for (lease, told) in [
@@ -315,7 +314,7 @@ impl BudgetState {
     }
 }
 
-/// Counts are far below 2^53, whatever a provider says.
+/// Clamps to 2^53: real counts are far below that, whatever a provider reports.
 fn signed(count: u64) -> i64 {
     i64::try_from(count.min(1 << 53)).unwrap_or(i64::MAX)
 }

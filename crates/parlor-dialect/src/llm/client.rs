@@ -36,19 +36,17 @@ pub struct Client {
     options: ClientOptions,
     clock: Arc<dyn Clock>,
     dice: Dice,
-    /// Calls so far; gives each call dice of its own.
+    /// Counts calls, so that each gets its own dice.
     calls: AtomicU64,
 }
 
 impl Client {
-    /// A client for `spec`, with a breaker and slots of its own. `dice` spread the waits between
-    /// attempts.
+    /// Creates a client for `spec` with its own breaker and slots. `dice` adds jitter to the waits between attempts.
     ///
-    /// Several models behind one endpoint are better made by [`super::Clients`], which lets them
-    /// share.
+    /// For several models behind one endpoint use [`super::Clients`], which lets them share both.
     ///
     /// # Errors
-    /// There is no model or no key, or no HTTP client can be made.
+    /// Fails if there is no model or no key, or if the HTTP client can't be created.
     pub fn build(
         spec: &ModelSpec,
         keys: &ProviderKeys,
@@ -92,7 +90,7 @@ impl Client {
         self.transport.error(kind, what, self.clock.now())
     }
 
-    /// Tells the metrics how a call went.
+    /// Records a call's outcome in the metrics.
     fn count(&self, result: &Result<Completion, ModelError>, elapsed: Duration) {
         let provider = self.transport.provider().as_str();
         let model = self.transport.model().to_owned();
@@ -139,7 +137,7 @@ impl Model for Client {
         self.transport.name()
     }
 
-    /// One more than it is to try, as a model may need a second reply with more room.
+    /// One more than configured, because a model may need a second request with a higher token limit.
     fn attempts_max(&self) -> u32 {
         self.options.attempts_max.saturating_add(1)
     }
@@ -185,7 +183,7 @@ impl Model for Client {
     }
 }
 
-/// A call as a span, where it is part of a trace that is wanted.
+/// The span of a call that is part of a sampled trace.
 struct Tale {
     tracer: &'static dyn Tracer,
     place: SpanContext,
@@ -307,8 +305,8 @@ impl ModelCall<'_> {
             .with_retry_after(Some(wait))
     }
 
-    /// How long to wait before the next attempt; `None` when there is none. Without a word from
-    /// the provider it is "full jitter": anything up to a bound that doubles with each attempt.
+    /// How long to wait before the next attempt, or `None` to stop retrying. Unless the provider names a delay, this
+    /// is "full jitter": a random time up to a bound that doubles with each attempt.
     fn wait_after(&mut self, error: &ModelError, attempts: u32) -> Option<Duration> {
         let is_in_vain = matches!(
             error.kind,

@@ -1,4 +1,4 @@
-//! How many tokens a model can read, as its provider tells. Each tells it in another place, and some don't.
+//! Asks the provider for a model's context size. Each reports it in a different place, and some don't.
 
 use super::spec::{NamedModel, Provider};
 use reqwest::RequestBuilder;
@@ -6,16 +6,16 @@ use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use tokio::sync::Mutex;
 
-/// Somebody waits for a line meanwhile.
+/// Short, because someone is waiting for a line.
 const TIME_MAX: Duration = Duration::from_secs(3);
-/// A server on one's own machine is started again with another size; one that was away comes back.
+/// Results expire: a local server may restart with another size, and an unavailable one may come back.
 const KNOWN_FOR: Duration = Duration::from_secs(600);
 const UNKNOWN_FOR: Duration = Duration::from_secs(30);
-/// Lists of models are long.
+/// Model lists can be long.
 const BODY_BYTES_MAX: usize = 8 << 20;
-/// Ollama sets memory aside for all that it is told to read, and tells only what the model was trained for.
+/// Ollama allocates memory for the whole requested context, and reports only the model's trained size.
 const OLLAMA_TOKENS_MAX: u32 = 32_768;
-/// What it is called by vLLM, OpenRouter, Groq, Mistral, llama.cpp, Anthropic and Gemini.
+/// The field names used by vLLM, OpenRouter, Groq, Mistral, llama.cpp, Anthropic and Gemini.
 const NAMES: [&str; 7] = [
     "/max_model_len",
     "/context_length",
@@ -26,12 +26,12 @@ const NAMES: [&str; 7] = [
     "/inputTokenLimit",
 ];
 
-/// What the provider said last, and when it was asked.
+/// The provider's last answer, and when it was asked.
 #[derive(Default)]
 pub(super) struct ReportedContext(Mutex<Option<(Option<u32>, Instant)>>);
 
 impl ReportedContext {
-    /// Asks, unless that was done lately. What was said once holds while nothing else is.
+    /// Asks the provider unless the cached answer is recent. Keeps the old value if there is no new one.
     pub(super) async fn of(&self, model: &NamedModel, http: &reqwest::Client) -> Option<u32> {
         let mut known = self.0.lock().await;
         let before = known.and_then(|(tokens, _)| tokens);
@@ -59,7 +59,7 @@ async fn ask(model: &NamedModel, http: &reqwest::Client) -> Option<u32> {
             let (_, tokens) = facts.find(|(key, _)| key.ends_with(".context_length"))?;
             Some(count(tokens)?.min(OLLAMA_TOKENS_MAX))
         }
-        // OpenAI's own list does not tell.
+        // OpenAI's own model list does not include it.
         Provider::OpenAi if model.url().is_none() => None,
         Provider::OpenAi => {
             let list = body(http.get(format!("{base}/models"))).await;
@@ -67,7 +67,7 @@ async fn ask(model: &NamedModel, http: &reqwest::Client) -> Option<u32> {
             if let Some(tokens) = entry.and_then(told) {
                 return Some(tokens);
             }
-            // llama.cpp lists what the model was trained for, and tells here what it was started with.
+            // llama.cpp's model list has the trained size; `/props` has the size it was started with.
             let props = body(http.get(format!("{}/props", base.trim_end_matches("/v1")))).await;
             let started =
                 props.and_then(|props| count(&props["default_generation_settings"]["n_ctx"]));

@@ -1,4 +1,4 @@
-//! Decisions from a language model: a question with a schema in, a checked JSON value out.
+//! Decisions from a language model: a question with a schema in, a validated JSON value out.
 
 use std::sync::Arc;
 
@@ -9,15 +9,14 @@ use serde_json::Value;
 
 use super::model::{Model, ModelError, ModelFault, ModelRequest, PromptTurn, Schema, TurnRole};
 
-/// Times that a question is asked.
+/// Maximum number of times a question is asked.
 const ASKED_MAX: u32 = 2;
 
-/// Characters of a reply that the model is shown again.
+/// How many characters of an invalid reply are shown back to the model.
 const SHOWN_CHARS_MAX: usize = 2_000;
 
-/// A [`DecisionModel`] that asks a model. The schema goes along twice, as the provider's own structured
-/// output and in the text, for servers that ignore the first; what comes back is checked either
-/// way.
+/// A [`DecisionModel`] that asks a model. The schema is sent twice: as the provider's structured output, and in the
+/// prompt for servers that ignore that. The reply is validated either way.
 pub struct Decider {
     model: Arc<dyn Model>,
     tokens_out_max: u32,
@@ -91,7 +90,7 @@ fn turn(role: TurnRole, text: String) -> PromptTurn {
     }
 }
 
-/// A reply that can't be had. One that can't be read was asked for more than once by the client.
+/// The error for a failed call. An unreadable reply is not retryable: the client has already retried.
 fn unreachable(error: &ModelError) -> DecisionError {
     DecisionError {
         reason: error.message.clone(),
@@ -99,7 +98,7 @@ fn unreachable(error: &ModelError) -> DecisionError {
     }
 }
 
-/// What a decision must stand up to.
+/// The checks that a decision must pass.
 struct DecisionRules<'a> {
     schema: Validator<'a>,
     question: &'a DecisionRequest,
@@ -114,7 +113,7 @@ impl<'a> DecisionRules<'a> {
         Ok(Self { schema, question })
     }
 
-    /// The decision in a reply, or what is wrong with it in words that repeat nothing of it.
+    /// Parses and validates a reply. The error message does not quote the reply.
     fn read(&self, reply: &str) -> Result<Value, String> {
         let json = unfenced(reply);
         let decision: Value = serde_json::from_str(json)
@@ -134,13 +133,13 @@ impl<'a> DecisionRules<'a> {
     }
 }
 
-/// True for a place in a decision that is made of usual names.
+/// True for a JSON pointer that is short and has only ordinary characters.
 fn is_plain(place: &str) -> bool {
     let usual = |c: char| c.is_ascii_alphanumeric() || "/_-".contains(c);
     place.len() <= 100 && place.chars().all(usual)
 }
 
-/// The JSON of a reply: without the code fence around it and the thoughts before it.
+/// Extracts a reply's JSON, dropping a code fence around it and reasoning before it.
 fn unfenced(reply: &str) -> &str {
     let mut text = reply.trim();
     if let Some(rest) = text.strip_prefix("<think>") {

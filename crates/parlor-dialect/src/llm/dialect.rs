@@ -19,31 +19,31 @@ use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use tokio::sync::mpsc;
 
-/// Characters whose cut persona is remembered, so that each is warned of once.
+/// How many characters with a truncated persona are remembered, so that each is warned about once.
 const WARNED_MAX: usize = 1_000;
 /// How often a model is asked for a line before its answers count as garbage.
 const ASKED_MAX: u32 = 2;
 
-/// Characters of a reply in role-play, at most; `reply_tokens_max` usually ends it before.
+/// Maximum length of a role-play reply, in characters. `reply_tokens_max` usually ends it sooner.
 const ROLEPLAY_CHARS_MAX: usize = 12_000;
-/// Tokens of a prompt, at least, whatever a provider reports.
+/// Minimum context size in tokens, whatever the provider reports.
 const CONTEXT_TOKENS_MIN: u32 = 1_024;
 
-/// Who speaks for a character.
+/// Which model speaks for a character.
 #[derive(Clone)]
 enum ModelChoice {
     /// No model is named anywhere.
     Nobody,
     /// This model.
     Model(Arc<dyn Model>),
-    /// One is named that can't be asked, for this reason.
+    /// A model is named but can't be used, for this reason.
     Missing(String),
 }
 
 /// A dialect of kind `llm` of one world.
 pub struct LlmDialect {
     choice: ModelChoice,
-    /// Of characters that have a model of their own, by how it is written.
+    /// The models that individual characters name, keyed by the model string as written.
     own: BTreeMap<String, ModelChoice>,
     cast: Arc<CastNames>,
     limits: PromptLimits,
@@ -54,12 +54,12 @@ pub struct LlmDialect {
 }
 
 impl LlmDialect {
-    /// The dialect `name` of `world`: the model that a character names speaks, else the dialect's,
-    /// else the world's, else the process's. Without `models` nobody does.
+    /// Builds the dialect `name` of `world`. A character uses its own model, else the dialect's, else the world's,
+    /// else the process's. Without `models`, no model is used.
     ///
     /// # Errors
-    /// The world names a model that it may not ask. One that only lacks its key is no error: its
-    /// characters fall back, and the log says why.
+    /// Fails if the world names a model that it may not use. A missing key is not an error: the affected characters
+    /// fall back, and the log says why.
     pub fn build(
         world: &World,
         name: &str,
@@ -89,14 +89,14 @@ impl LlmDialect {
         })
     }
 
-    /// True when a model is named for this character, whether or not it can be asked. Where none
-    /// is, nobody expects one, and what speaks instead is no fallback.
+    /// True if a model is named for this character, whether or not it is usable. If none is named, nobody expects
+    /// one, so the dialect that speaks instead does not count as a fallback.
     #[must_use]
     pub fn speaks_for(&self, character: &Character) -> bool {
         !matches!(self.choice_for(character), ModelChoice::Nobody)
     }
 
-    /// The model of whoever has none of their own.
+    /// The model for characters that don't name their own.
     pub(crate) fn model(&self) -> Option<Arc<dyn Model>> {
         match &self.choice {
             ModelChoice::Model(model) => Some(model.clone()),
@@ -104,7 +104,7 @@ impl LlmDialect {
         }
     }
 
-    /// True when there is any model at all to ask.
+    /// True if at least one model is usable.
     #[must_use]
     pub fn has_models(&self) -> bool {
         std::iter::once(&self.choice)
@@ -141,8 +141,8 @@ impl LlmDialect {
         }
     }
 
-    /// Asks for a line; once more where the reply holds none, or one that was said before. A person can bear to hear
-    /// it again; characters would go on like that.
+    /// Asks for a line, and asks again if the reply has none or repeats an earlier one. A second repeat is accepted
+    /// in a chat with a person, but not between characters, who would keep looping.
     async fn ask(
         &self,
         model: &dyn Model,
@@ -155,7 +155,7 @@ impl LlmDialect {
         let name = &prompt.speaker.name;
         let mut again = None;
         for asked in 1..=ASKED_MAX {
-            // What a first try showed is void, so a second one shows nothing.
+            // The second attempt is not streamed, because the first may already have shown text.
             let watcher = pieces.filter(|_| asked == 1);
             let thinks = model.thinks_aloud();
             let draft = LineDraft::new(&speakers, self.line_chars_max(prompt), thinks, &before);
@@ -174,7 +174,7 @@ impl LlmDialect {
                 Some(line) => return Ok(Utterance::new(line)),
                 None => say_one_line(name),
             };
-            // In a long talk the beginning stays as the provider has it.
+            // In a chat, append to the last turn so that the prefix the provider has cached is unchanged.
             match request.turns.last_mut().filter(|_| prompt.chat.is_some()) {
                 Some(last) => last.text.push_str(&hint),
                 None => request.system.push_str(&hint),
@@ -190,7 +190,7 @@ impl LlmDialect {
             .ok_or_else(|| ModelError::new(ModelFault::Garbage, what))
     }
 
-    /// The limits of a prompt. In talks with people the context is what the provider reports, less the reply.
+    /// The limits of a prompt. In a chat, the context is the size the provider reports minus the reply.
     async fn limits(&self, prompt: &Prompt) -> PromptLimits {
         let mut limits = self.limits;
         if let ModelChoice::Model(model) = self.choice_for(&prompt.speaker)
@@ -245,9 +245,9 @@ impl LlmDialect {
         }
     }
 
-    /// With `on_failure = "wait"` the line waits for whatever time or an operator can mend. What
-    /// would only repeat itself falls back in any case: a model that always talks nonsense must not
-    /// keep a conversation waiting for ever.
+    /// With `on_failure = "wait"`, the line waits out any failure that time or an operator can fix. A failure that
+    /// would only recur always falls back: a model that keeps talking nonsense must not stall a conversation
+    /// forever.
     fn failed(&self, error: ModelError) -> PortError {
         let state = match error.kind {
             ModelFault::BudgetSpent => AnswerState::OutOfBudget,
@@ -264,7 +264,7 @@ impl LlmDialect {
     }
 }
 
-/// What a person has seen of a reply that failed. In a session it stays, and can be continued.
+/// The part of a failed reply that a person has already seen. In a session it is kept and can be continued.
 fn seen_of(draft: &LineDraft<'_>, prompt: &Prompt) -> Option<Utterance> {
     prompt.chat.as_ref().filter(|chat| chat.in_session)?;
     Some(Utterance {
@@ -325,12 +325,11 @@ impl Dialect for LlmDialect {
     }
 }
 
-/// Asks a model for a word as it is asked for lines of `world`: by the same way, with the same settings. Where
-/// its answer shows that lines will be asked for with others, it is asked once more. Gives the word, if there is
-/// one in the reply.
+/// Tests a model by asking for one word, with the code path and settings used for the lines of `world`. Asks again
+/// if the reply shows that later requests will use different settings. Returns the word, if the reply has one.
 ///
 /// # Errors
-/// There would be no lines either.
+/// Fails if requests for lines would fail too.
 pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>, ModelError> {
     let limits = PromptLimits::from(&world.llm);
     let hello = PromptTurn {
@@ -393,7 +392,7 @@ fn can_be_mended(fault: ModelFault) -> bool {
     }
 }
 
-/// What is added for the second try, where the first reply held no line.
+/// The hint added to the second attempt if the first reply had no line.
 fn say_one_line(name: &str) -> String {
     let name = prompt::shown_name(name);
     format!(
@@ -401,7 +400,7 @@ fn say_one_line(name: &str) -> String {
     )
 }
 
-/// The same, where it held one that was said before.
+/// The hint added if the first reply repeated an earlier line.
 fn say_something_else(name: &str) -> String {
     let name = prompt::shown_name(name);
     format!(

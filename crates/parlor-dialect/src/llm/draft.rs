@@ -1,5 +1,5 @@
-//! A line while a model writes it: cleaned as it grows, shown to whoever watches, and ended as soon as it can't
-//! become any longer.
+//! A line that a model is still writing: cleaned as it grows, streamed to a watcher, and ended as soon as it can't
+//! get any longer.
 
 use super::clean::{Speakers, Stream, broken_off, clean};
 use super::model::{Completion, ReplySink, ThinksAloud};
@@ -8,14 +8,14 @@ use std::ops::ControlFlow;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 
-/// The line that a reply is to become.
+/// Builds a line from a streaming reply.
 pub(super) struct LineDraft<'a> {
     speakers: &'a Speakers,
     chars_max: usize,
     thinks: ThinksAloud,
     before: &'a SaidBefore,
     stream: Stream<'a>,
-    /// Who watches, and pieces that found no room yet: one who can't keep up gets larger ones.
+    /// The watcher, and the text that did not fit in its channel yet. A slow watcher gets larger pieces.
     watcher: Option<&'a mpsc::Sender<String>>,
     unsent: String,
     line: Option<String>,
@@ -40,13 +40,13 @@ impl<'a> LineDraft<'a> {
         }
     }
 
-    /// The same, shown to somebody while it grows.
+    /// Streams the line to `watcher` as it grows.
     pub(super) fn watched_by(mut self, watcher: Option<&'a mpsc::Sender<String>>) -> Self {
         self.watcher = watcher;
         self
     }
 
-    /// The line of the whole reply; `None` where there is none in it.
+    /// Returns the line of the complete reply, or `None` if it has none.
     pub(super) fn finish(mut self, reply: &Completion) -> Option<String> {
         let line = self.line.take();
         let line = line.or_else(|| {
@@ -58,7 +58,7 @@ impl<'a> LineDraft<'a> {
             })
         })?;
         if !self.before.has(&line) {
-            // What was held back is no secret any more.
+            // The text that was held back can be sent now.
             let shown = self.stream.shown();
             let sent = &shown[..shown.len() - self.unsent.len()];
             if let Some(rest) = line.strip_prefix(sent) {
@@ -69,21 +69,21 @@ impl<'a> LineDraft<'a> {
         Some(line)
     }
 
-    /// What somebody has seen of a reply that failed, as a line that breaks off.
+    /// The part of a failed reply that the watcher has seen, as a truncated line.
     pub(super) fn seen(&self) -> Option<String> {
         let shown = self.stream.shown();
         let is_seen = self.watcher.is_some() && self.unsent.len() < shown.len();
         is_seen.then(|| broken_off(shown, shown, self.chars_max))
     }
 
-    /// Shows what can be shown now: nothing that may turn out to be said again.
+    /// Sends the pending text, unless the line may still turn out to be a repeat.
     fn pass_on(&mut self) {
         if !self.before.may_become(self.stream.shown()) {
             self.send();
         }
     }
 
-    /// Nobody waits for a watcher.
+    /// Sends the pending text without waiting for the watcher.
     fn send(&mut self) {
         let Some(watcher) = self.watcher.filter(|_| !self.unsent.is_empty()) else {
             return;

@@ -1,7 +1,7 @@
-//! What a provider's failure means: from the client library's errors to a [`ModelError`].
+//! Maps the client library's errors to a [`ModelError`].
 //!
-//! Bodies of replies are read for the words that providers document (`code`, `type`, `status`,
-//! `reason`) and for nothing else; what people wrote is never part of an error.
+//! Response bodies are read only for the fields that providers document (`code`, `type`, `status`, `reason`). Text
+//! that people wrote never appears in an error.
 
 use std::error::Error as _;
 use std::io;
@@ -16,15 +16,15 @@ use super::keys::ProviderKey;
 use super::model::{ModelError, ModelFault};
 use super::provider_error::{self, ProviderError, retry_after};
 
-/// Whom an error is about, and when.
+/// Which model an error is about, and when it happened.
 pub(super) struct ErrorContext<'a> {
     /// Provider and model.
     pub(super) name: &'a str,
     /// Host and port.
     pub(super) host: &'a str,
-    /// The key that was sent; no error repeats it.
+    /// The key that was sent, so that it can be kept out of errors.
     pub(super) key: Option<&'a ProviderKey>,
-    /// When, for a `Retry-After` that names a date.
+    /// The current time, for a `Retry-After` that holds a date.
     pub(super) now: DateTime<Utc>,
 }
 
@@ -34,7 +34,7 @@ impl ErrorContext<'_> {
         ModelError::new(kind, format!("{} at {} {what}", self.name, self.host))
     }
 
-    /// What went wrong, from the library's error.
+    /// Converts the client library's error.
     pub(super) fn fault(&self, error: &genai::Error) -> ModelError {
         match error {
             genai::Error::HttpError {
@@ -95,7 +95,7 @@ impl ErrorContext<'_> {
         self.error(ModelFault::Garbage, "sent a reply that can't be read")
     }
 
-    /// What went wrong with a connection.
+    /// Converts a connection error.
     pub(super) fn connection(&self, error: &reqwest::Error) -> ModelError {
         if error.is_timeout() {
             return self.error(ModelFault::Timeout, "did not answer in time");
@@ -115,7 +115,7 @@ impl ErrorContext<'_> {
         )
     }
 
-    /// What a failed status means.
+    /// Converts an HTTP error status.
     pub(super) fn status(&self, status: StatusCode, body: &str, headers: &HeaderMap) -> ModelError {
         let said = ProviderError::read(body);
         let kind = kind_of(status, &said);
@@ -130,7 +130,7 @@ impl ErrorContext<'_> {
         self.error(kind, &what).with_retry_after(wait)
     }
 
-    /// A reply in good order with an error in it: a filter's, or the provider's own.
+    /// Converts a successful response whose body holds an error: a content filter's or the provider's own.
     pub(super) fn refusal_or(&self, body: &Value) -> ModelError {
         if is_refusal(body) {
             return self.error(ModelFault::Refused, "withheld its reply (content filter)");
@@ -142,7 +142,7 @@ impl ErrorContext<'_> {
     }
 }
 
-/// What the provider says is wrong with a request that it has turned away unread.
+/// The provider's explanation for rejecting a request as invalid.
 pub(super) fn complaint(error: &genai::Error) -> Option<String> {
     let (status, body) = match error {
         genai::Error::HttpError { status, body, .. } => (*status, body),
@@ -159,7 +159,7 @@ pub(super) fn complaint(error: &genai::Error) -> Option<String> {
     complaint_of(status, body)
 }
 
-/// The same, from the answer itself.
+/// Like `complaint`, from the response's status and body.
 pub(super) fn complaint_of(status: StatusCode, body: &str) -> Option<String> {
     let is_about_it = matches!(status.as_u16(), 400 | 422);
     is_about_it.then(|| provider_error::complaint(body))
@@ -172,7 +172,7 @@ pub(super) fn is_refusal(body: &Value) -> bool {
     blocked.or(refused).is_some_and(Value::is_string)
 }
 
-/// The kind of a failed status; what the provider said sharpens a 4xx.
+/// Classifies an HTTP error status. The provider's error body refines a 4xx.
 fn kind_of(status: StatusCode, said: &ProviderError) -> ModelFault {
     match status.as_u16() {
         402 => ModelFault::BudgetSpent,
@@ -191,7 +191,7 @@ fn kind_of(status: StatusCode, said: &ProviderError) -> ModelFault {
     }
 }
 
-/// How to mend a failed status.
+/// The remedy to suggest for an HTTP error status.
 fn advice(kind: ModelFault) -> &'static str {
     match kind {
         ModelFault::BadKey => "set a key that it takes",
@@ -205,7 +205,7 @@ fn advice(kind: ModelFault) -> &'static str {
     }
 }
 
-/// The system's error at the bottom of a connection's error.
+/// The innermost I/O error behind a connection error.
 fn system_error(error: &reqwest::Error) -> Option<io::ErrorKind> {
     let mut source = error.source();
     let mut found = None;

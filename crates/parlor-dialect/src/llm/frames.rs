@@ -1,5 +1,5 @@
-//! What the events of a stream tell besides the words: that a filter withheld them, what they cost so far, and that
-//! none comes any more. The library tells of costs at the end, and not every stream is read to its end.
+//! What a stream's events report besides text: a content filter's refusal, the token usage so far, and that the
+//! stream has gone silent. The library only reports usage at the end, and not every stream is read that far.
 
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -9,12 +9,12 @@ use parking_lot::Mutex;
 use serde_json::Value;
 use tokio::time::{Instant, Sleep};
 
-/// Inside a string of the reply the quotes would be escaped.
+/// These can't match inside the reply's text, where the quotes would be escaped.
 const REFUSALS: [&str; 3] = ["\"blockReason\"", "\"refusal\":\"", "\"refusal\": \""];
 const USAGES: [&str; 2] = ["\"usageMetadata\"", "\"usage\""];
 
-/// How long the next words of a stream are waited for. Words come by the thousand: they only move the end on, and
-/// the timer is looked at when it rings.
+/// The idle timeout of a stream. Pieces arrive by the thousand, so each only moves the deadline, which is checked
+/// when the timer fires.
 pub(super) struct StreamTimeout {
     timer: Pin<Box<Sleep>>,
     until: Instant,
@@ -27,7 +27,7 @@ impl StreamTimeout {
         Self { timer, until }
     }
 
-    /// Begins anew.
+    /// Restarts the timeout.
     pub(super) fn renew(&mut self, patience: Duration) {
         self.until = Instant::now() + patience;
         if self.until < self.timer.deadline() {
@@ -35,7 +35,7 @@ impl StreamTimeout {
         }
     }
 
-    /// Resolves when it has come to its end.
+    /// Resolves when the timeout expires.
     pub(super) async fn ends(&mut self) {
         loop {
             self.timer.as_mut().await;
@@ -47,12 +47,12 @@ impl StreamTimeout {
     }
 }
 
-/// What the events of one stream have told.
+/// What one stream's events have reported.
 #[derive(Default)]
 pub(super) struct StreamState {
     any: AtomicBool,
     refused: AtomicBool,
-    /// The latest one that counts tokens.
+    /// The latest event with token counts.
     counted: Mutex<String>,
 }
 
@@ -60,12 +60,12 @@ pub(super) struct StreamState {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct TokensSoFar {
     pub(super) read: Option<u64>,
-    /// Thoughts among them.
+    /// Includes reasoning tokens.
     pub(super) written: u64,
 }
 
 impl StreamState {
-    /// Looks at one.
+    /// Inspects one event.
     pub(super) fn see(&self, data: &str) {
         let has = |marks: &[&str]| marks.iter().any(|mark| data.contains(mark));
         if !data.is_empty() {
@@ -79,17 +79,17 @@ impl StreamState {
         }
     }
 
-    /// True when there was not a single one.
+    /// True if no event has arrived.
     pub(super) fn are_none(&self) -> bool {
         !self.any.load(Ordering::Relaxed)
     }
 
-    /// True when one says that a filter withheld the reply.
+    /// True if an event said that a filter withheld the reply.
     pub(super) fn tell_of_refusal(&self) -> bool {
         self.refused.load(Ordering::Relaxed)
     }
 
-    /// What was counted so far: by Gemini in every event, by Anthropic in the first, by OpenAI at the end.
+    /// The usage so far. Gemini reports it in every event, Anthropic in the first, OpenAI at the end.
     pub(super) fn tokens(&self) -> TokensSoFar {
         let frame: Value = serde_json::from_str(&self.counted.lock()).unwrap_or_default();
         let places = ["/usageMetadata", "/message/usage", "/usage"];

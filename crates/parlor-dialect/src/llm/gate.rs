@@ -1,4 +1,4 @@
-//! The way in to one endpoint: how many go through at once, and whether anybody does.
+//! Admission to one endpoint: a concurrency limit and a circuit breaker.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use super::spec::{NamedModel, Provider};
 
 /// Slots and breaker of one endpoint. Models behind the same endpoint share one.
 pub(super) struct Gate {
-    /// Fair: who came first goes first.
+    /// Fair: first come, first served.
     pub(super) slots: Semaphore,
     pub(super) breaker: Breaker,
     provider: Provider,
@@ -43,7 +43,7 @@ impl Gate {
         .set(self.breaker.state().as_gauge());
     }
 
-    /// Counts one call as on its way until what it gives is dropped.
+    /// Counts a call as in flight until the returned permit is dropped.
     pub(super) fn pass(&self) -> CallPermit {
         let on_its_way = gauge!(
             metric::MODEL_IN_FLIGHT,
@@ -55,7 +55,7 @@ impl Gate {
     }
 }
 
-/// A call that is on its way.
+/// A call in flight.
 pub(super) struct CallPermit(metrics::Gauge);
 
 impl Drop for CallPermit {

@@ -1,4 +1,4 @@
-//! The HTTP client that a model is asked with, and its TLS.
+//! The HTTP client for model requests, and its TLS setup.
 
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use reqwest::redirect::Policy;
@@ -10,23 +10,23 @@ use super::spec::{NamedModel, Provider};
 /// The version of Anthropic's API that the requests are written for.
 const ANTHROPIC_VERSION: &str = "2023-06-01";
 
-/// Idle connections that are kept to one provider.
+/// Maximum number of idle connections per provider.
 const IDLE_CONNECTIONS_MAX: usize = 256;
 
-/// Makes ring the TLS provider of this process, unless one is set already. A binary calls it at its
-/// start: every `reqwest` client in it needs one as soon as this crate is part of it.
+/// Installs ring as the process's TLS provider, unless one is already set. A binary calls this at startup: once it
+/// links this crate, each of its `reqwest` clients needs a provider.
 pub fn install_tls() {
-    // An error says that another one is set: that one serves as well.
+    // An error means that another provider is already set, which works just as well.
     let _ = rustls::crypto::ring::default_provider().install_default();
 }
 
-/// Why a client can't be made. Never repeats a key.
+/// Why a client can't be created. Never includes a key.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ClientBuildError {
-    /// `none` is no model.
+    /// The model is `none`.
     #[error("there is no model to ask: the model is 'none'")]
     NoModel,
-    /// The provider's own address is asked with a key, and there is none.
+    /// The provider's official endpoint needs a key, and none is set.
     #[error("{model} needs a key: set {variable}, or {variable}_FILE to a file that holds it")]
     NoKey {
         /// The model.
@@ -37,14 +37,14 @@ pub enum ClientBuildError {
     /// More models than one process may talk to.
     #[error("there are {0} models already; name fewer different ones")]
     TooMany(usize),
-    /// The HTTP client can't be made.
+    /// The HTTP client can't be created.
     #[error("the HTTP client can't be made: {0}")]
     Http(String),
 }
 
-/// A client for `model`. The key is a default header of it, marked as sensitive: nothing above it
-/// ever holds the key. Redirects are not followed, so that the key goes nowhere else, and nothing
-/// is unpacked, so that a small reply stays small.
+/// Builds a client for `model`. The key is a default header marked as sensitive, so higher layers never hold it.
+/// Redirects are not followed, so the key can't leak elsewhere, and responses are not decompressed, so a small
+/// response stays small.
 pub(super) fn client(
     model: &NamedModel,
     key: Option<&ProviderKey>,
@@ -66,8 +66,7 @@ pub(super) fn client(
     builder.build().map_err(|error| broken(error.to_string()))
 }
 
-/// Mozilla's roots and ring, as for every other connection of Parlor; the TLS provider of the
-/// process is not asked.
+/// Uses Mozilla's roots and ring, like all of Parlor's connections, rather than the process's default TLS provider.
 fn tls() -> Result<rustls::ClientConfig, rustls::Error> {
     let roots = rustls::RootCertStore {
         roots: webpki_roots::TLS_SERVER_ROOTS.to_vec(),
@@ -105,7 +104,7 @@ fn headers(provider: Provider, key: Option<&ProviderKey>) -> Result<HeaderMap, C
     Ok(headers)
 }
 
-/// True for this machine: a proxy of the surroundings has no business there.
+/// True for the local machine, which should not be reached through the environment's proxy.
 fn is_near(host: &str) -> bool {
     let name = host.rsplit_once(':').map_or(host, |(name, port)| {
         if port.chars().all(|c| c.is_ascii_digit()) {

@@ -6,18 +6,18 @@ use std::io::Read;
 
 use super::spec::Provider;
 
-/// Bytes that a key has at most.
+/// Maximum length of a key, in bytes.
 const KEY_BYTES_MAX: usize = 4_096;
 
-/// A provider's key. It prints as `***` wherever it is printed.
+/// A provider's key. It always prints as `***`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ProviderKey(String);
 
 impl ProviderKey {
-    /// A key, if `text` can be sent in a header.
+    /// Creates a key, if `text` can be sent in a header.
     ///
     /// # Errors
-    /// What is wrong with it, without repeating it.
+    /// Says what is wrong with the key, without including it.
     pub fn new(text: &str) -> Result<Self, &'static str> {
         let text = text.trim_end_matches(['\n', '\r']);
         if text.is_empty() {
@@ -37,7 +37,7 @@ impl ProviderKey {
         &self.0
     }
 
-    /// True when `text` gives the key away.
+    /// True if `text` contains the key.
     pub(crate) fn is_in(&self, text: &str) -> bool {
         text.contains(&self.0)
     }
@@ -67,10 +67,10 @@ struct KeyEntry {
     from: String,
 }
 
-/// Why the keys can't be read. Never repeats a key.
+/// Why the keys can't be read. Never includes a key.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum KeyError {
-    /// A key that can't be one.
+    /// A value that is not a valid key.
     #[error("{from} holds no usable key: {why}")]
     Unusable {
         /// The variable or file.
@@ -85,7 +85,7 @@ pub enum KeyError {
         variable: String,
         /// The file it names.
         file: String,
-        /// What the system said.
+        /// The operating system's error.
         why: String,
     },
     /// A key given twice.
@@ -94,12 +94,12 @@ pub enum KeyError {
 }
 
 impl ProviderKeys {
-    /// The keys that `lookup` knows (the process's environment, asked by name): each provider's
-    /// [`Provider::key_variable`], or the file that the same variable with `_FILE` names. What is
-    /// empty counts as not set; line breaks at the end of a file are cut off.
+    /// Reads the keys through `lookup`, which returns an environment variable by name: each provider's
+    /// [`Provider::key_variable`], or the file named by the same variable with `_FILE`. Empty values count as unset,
+    /// and trailing line breaks in a file are trimmed.
     ///
     /// # Errors
-    /// A file can't be read, or what is there can't be a key.
+    /// Fails if a file can't be read or a value is not a valid key.
     pub fn from_lookup(lookup: impl Fn(&str) -> Option<String>) -> Result<Self, KeyError> {
         let mut keys = Self::default();
         for provider in Provider::ALL {
@@ -123,7 +123,7 @@ impl ProviderKeys {
         Ok(keys)
     }
 
-    /// The same, with one more key.
+    /// Adds a key.
     #[must_use]
     pub fn with(mut self, provider: Provider, key: ProviderKey, from: &str) -> Self {
         let from = from.to_owned();
@@ -137,7 +137,7 @@ impl ProviderKeys {
         self.held.get(&provider).map(|held| &held.key)
     }
 
-    /// Which variable the key of `provider` came from, to tell people.
+    /// Which variable the key of `provider` came from, for display.
     #[must_use]
     pub fn origin(&self, provider: Provider) -> Option<&str> {
         self.held.get(&provider).map(|held| held.from.as_str())
@@ -153,7 +153,7 @@ impl ProviderKeys {
     }
 }
 
-/// The text of a file, as far as a key can be long.
+/// Reads a file, up to just over the maximum length of a key.
 fn read_short(path: &str) -> Result<String, String> {
     let file = std::fs::File::open(path).map_err(|error| error.to_string())?;
     let mut text = String::new();

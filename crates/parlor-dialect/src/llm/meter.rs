@@ -1,7 +1,7 @@
-//! The books of language models: every call is counted, and made only if its world can pay for it.
+//! Usage accounting for language models: every call is counted, and made only if its world can pay for it.
 //!
-//! One [`UsageMeter`] keeps the books of a process; [`UsageMeter::metered`] puts it before a model for one
-//! world. What is counted goes to the store about once a second, in one go.
+//! Each process has one [`UsageMeter`], and [`UsageMeter::metered`] wraps a model with it for one world. The counts
+//! are written to the store in one batch about once a second.
 
 use super::budget::{Ticket, WorldBudget};
 use super::model::{
@@ -25,19 +25,19 @@ use tokio::runtime::Handle;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-/// How often the store is told.
+/// How often the counts are written to the store.
 const FLUSH_EVERY: Duration = Duration::from_secs(1);
-/// No call is taken to have read or written more tokens, whatever the provider says.
+/// Caps the tokens that one call is counted as reading or writing, whatever the provider reports.
 const TOKENS_MAX: u64 = 10_000_000;
-/// Figures that wait for the store at most; beyond it they are left out.
+/// Maximum number of usage entries waiting to be written. Further entries are dropped.
 const FIGURES_MAX: usize = 10_000;
 
-/// How long an answer waits until its person's figures are written.
+/// How long an answer waits for its person's usage to be written.
 const COUNTED_WITHIN: Duration = Duration::from_millis(500);
 
 type Figures = HashMap<(BudgetDay, String), Usage>;
 
-/// The books of a process.
+/// A process's usage accounting.
 pub struct UsageMeter {
     store: Arc<dyn UsageStore>,
     clock: Arc<dyn Clock>,
@@ -47,13 +47,13 @@ pub struct UsageMeter {
 }
 
 impl UsageMeter {
-    /// Empty books that end up in `store`.
+    /// Creates an empty meter that writes to `store`.
     #[must_use]
     pub fn new(store: Arc<dyn UsageStore>, clock: Arc<dyn Clock>) -> Arc<Self> {
         Self::with_rules(store, clock, SpendingRules::default())
     }
 
-    /// The same with prices, and a budget for each person.
+    /// Like `new`, with prices and a budget for each person.
     #[must_use]
     pub fn with_rules(
         store: Arc<dyn UsageStore>,
@@ -69,7 +69,7 @@ impl UsageMeter {
         })
     }
 
-    /// `model`, counted for `world` and within its budget. All models of a world share its budget.
+    /// Wraps `model` so that its calls count against the budget of `world`, which all its models share.
     #[must_use]
     pub fn metered(self: &Arc<Self>, model: Arc<dyn Model>, world: &World) -> Arc<dyn Model> {
         let limits = DailyLimits {
@@ -90,8 +90,7 @@ impl UsageMeter {
         })
     }
 
-    /// Tells the store about once a second until cancelled, and then once more, giving back what was
-    /// set aside.
+    /// Flushes to the store about once a second. When cancelled, flushes once more and returns the reserved budget.
     pub async fn run(self: Arc<Self>, cancel: CancellationToken) {
         while !cancel.is_cancelled() {
             tokio::select! {
@@ -102,7 +101,7 @@ impl UsageMeter {
         self.close().await;
     }
 
-    /// Tells the store everything and gives back what was set aside.
+    /// Writes all counts to the store and returns the reserved budget.
     pub async fn close(&self) {
         self.tell(true).await;
     }
@@ -144,7 +143,7 @@ impl UsageMeter {
     }
 }
 
-/// A model, counted and within a budget.
+/// A model whose calls are counted and limited by a budget.
 struct MeteredModel {
     model: Arc<dyn Model>,
     world: Slug,
@@ -161,7 +160,7 @@ impl MeteredModel {
         self.meter.count(of, self.model.name(), change);
     }
 
-    /// Lets a call begin, within the budgets of its person and of the world.
+    /// Admits a call if the person's and the world's budgets allow it.
     async fn admit(
         &self,
         request: &ModelRequest,
@@ -253,7 +252,7 @@ impl Model for MeteredModel {
         };
         paying.settle(&result);
         if let Some(counting) = paying.counting.take() {
-            // Whoever has the answer finds it in their usage; a store that is away does not hold it up.
+            // Wait so that the person's usage includes this answer, but not long if the store is unavailable.
             let _ = tokio::time::timeout(COUNTED_WITHIN, counting).await;
         }
         result
@@ -267,16 +266,16 @@ impl Model for MeteredModel {
     }
 }
 
-/// What has come of a call so far.
+/// A call's progress so far.
 #[derive(Default)]
 struct PartialReply {
     /// Requests after the first.
     again: AtomicU64,
-    /// Tokens of the pieces, about.
+    /// The estimated tokens received.
     tokens: AtomicU64,
 }
 
-/// Counts what it hands on.
+/// Counts the pieces that it forwards.
 struct CountingSink<'a> {
     sink: &'a mut dyn ReplySink,
     heard: &'a PartialReply,
@@ -298,13 +297,13 @@ impl ReplySink for CountingSink<'_> {
     }
 }
 
-/// A call that is being made. Given up half-way, it counts with what has come until then; where nobody
-/// heard it grow, with all that was set aside: the provider may have got every request.
+/// A call in progress. If it is abandoned, it is charged for what has arrived so far. Without a sink it is charged
+/// its full reservation, because the provider may have received every request.
 struct MeteredCall<'a> {
     metered: &'a MeteredModel,
     ticket: Option<Ticket>,
     person: Option<PersonCall>,
-    /// Writes the person's figures.
+    /// The task that writes the person's usage.
     counting: Option<JoinHandle<()>>,
     tokens_in: u64,
     heard: Option<&'a PartialReply>,
@@ -336,7 +335,7 @@ impl MeteredCall<'_> {
         (calls, tokens_in + tokens_out)
     }
 
-    /// Counts what was read and written, for the world and for the person.
+    /// Records the tokens read and written, for the world and for the person.
     fn spend(&mut self, ticket: &Ticket, calls: u64, tokens_in: u64, tokens_out: u64) {
         let model = self.metered.name();
         let rules = &self.metered.meter.people.rules;
@@ -352,7 +351,7 @@ impl MeteredCall<'_> {
         }
     }
 
-    /// Tokens that a failed request is charged for: none where the provider turned it away.
+    /// The tokens charged for a failed request: none if the provider rejected it.
     fn read_in_vain(&self, kind: ModelFault) -> u64 {
         match kind {
             ModelFault::Timeout | ModelFault::Garbage | ModelFault::Refused => self.tokens_in,
@@ -383,7 +382,7 @@ impl Drop for MeteredCall<'_> {
     }
 }
 
-/// Tokens that a request has at most, about.
+/// An estimated upper bound on a request's tokens.
 fn tokens_of(request: &ModelRequest) -> u64 {
     let texts = request.turns.iter().map(|turn| turn.text.as_str());
     let counted: usize = texts.chain([request.system.as_str()]).map(estimate).sum();

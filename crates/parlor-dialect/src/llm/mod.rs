@@ -1,19 +1,19 @@
 //! Language models: how Parlor talks to them.
 //!
-//! - [`model`]: what a model is to the rest: request, completion, error;
-//! - [`ModelSpec`]: which model, as people name it; [`ProviderKeys`]: what it is asked with;
-//! - [`Client`]: a model behind a provider's API, with deadline, retries, breaker and slots, and what it
-//!   has learnt of the model (`settings`); [`Clients`]: one for each model of a process;
-//! - [`UsageMeter`]: the books: what was asked for, within the budgets of the worlds;
-//! - [`decide`]: decisions with a schema, checked;
-//! - [`prompt`]: what a model is asked for a line; [`clean`]: the line that its reply holds;
-//! - [`dialect`]: the dialect that puts these together; [`Models`]: which model a world may ask.
+//! - [`model`]: the interface of a model: request, completion, error;
+//! - [`ModelSpec`]: a model as people name it; [`ProviderKeys`]: the API keys;
+//! - [`Client`]: a model behind a provider's API, with deadline, retries, breaker, slots and what it has learned
+//!   about the model (`settings`); [`Clients`]: one client for each model of a process;
+//! - [`UsageMeter`]: counts usage and enforces the worlds' budgets;
+//! - [`decide`]: decisions validated against a schema;
+//! - [`prompt`]: builds the request for a line; [`clean`]: extracts the line from the reply;
+//! - [`dialect`]: the dialect that combines these; [`Models`]: which models a world may use.
 //!
 //! # What to notice
-//! - A key never prints; errors and logs carry neither keys nor text.
+//! - A key is never printed. Errors and logs contain neither keys nor text.
 //! - Only `transport`, `wire`, `ollama` and `fault` know the client library.
-//! - Nothing is decided by a model's name. Names change by the month.
-//! - What a model replies is data. It decides nothing.
+//! - No behavior depends on a model's name, because names change every month.
+//! - A model's reply is data. It decides nothing.
 
 mod breaker;
 mod budget;

@@ -1,4 +1,4 @@
-//! What a language model is to the rest: a request, a completion, and why there is none.
+//! The interface of a language model: requests, completions and errors.
 
 use std::fmt;
 use std::ops::ControlFlow;
@@ -9,25 +9,25 @@ use parlor_ports::PortError;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// Characters that a [`ModelError`]'s message has at most.
+/// Maximum length of a [`ModelError`]'s message, in characters.
 pub const MESSAGE_CHARS_MAX: usize = 300;
 
-/// What stands before a conversation that begins with the model's own words: providers want a
-/// user's turn first.
+/// Inserted before a conversation that starts with the model's own turn, because providers require a user turn
+/// first.
 pub const OPENING: &str = "[The conversation so far:]";
 
-/// Takes a reply while it grows.
+/// Receives a reply as it streams in.
 pub trait ReplySink: Send {
-    /// Takes the next piece. With [`ControlFlow::Break`] the call ends here: nothing that would come
-    /// later is wanted, and the provider need not write it.
+    /// Receives the next piece. [`ControlFlow::Break`] ends the call: the rest is not needed, so the provider can
+    /// stop generating.
     fn take(&mut self, piece: &str) -> ControlFlow<()>;
 
-    /// The request is made once more and will bring another reply: what was taken is void. False where
-    /// somebody has seen some of it, which can't be taken back; then the call fails.
+    /// Called before the request is retried, which invalidates the pieces received so far. Returns false if someone
+    /// has already seen some of them; the call then fails.
     fn restart(&mut self) -> bool;
 }
 
-/// The same sink for one of several uses.
+/// Reborrows the sink, so that it can be used more than once.
 pub(super) fn reborrowed<'a>(
     sink: &'a mut Option<&mut dyn ReplySink>,
 ) -> Option<&'a mut dyn ReplySink> {
@@ -45,91 +45,91 @@ pub trait Model: Send + Sync {
     /// `gemini:gemini-3.5-flash-lite`.
     fn name(&self) -> &str;
 
-    /// One reply to `request`. A `sink` gets it as it grows; the pieces joined are the completion's text,
-    /// which ends where the sink wants no more. Dropping the future ends the call as well.
+    /// Generates one reply to `request`. A `sink` receives it as it streams in: the joined pieces are the
+    /// completion's text, which ends early if the sink stops it. Dropping the future also ends the call.
     ///
     /// Not idempotent: every call is paid for.
     ///
     /// # Errors
-    /// A [`ModelError`] that says whether trying again can help.
+    /// A [`ModelError`] that says whether retrying can help.
     async fn complete(
         &self,
         request: &ModelRequest,
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError>;
 
-    /// Requests that one call makes at most, where it is not told to make fewer.
+    /// Maximum number of requests per call, unless the caller sets a lower limit.
     fn attempts_max(&self) -> u32 {
         1
     }
 
-    /// Settings of requests that the provider has refused, as its API calls them. They are left out since.
+    /// Request settings that the provider has refused, by their API names. Later requests omit them.
     fn refused_settings(&self) -> Vec<&'static str> {
         Vec::new()
     }
 
-    /// True when the next request brings a setting along of which the provider has said nothing yet: an answer
-    /// has shown that the model needs it.
+    /// True if the next request will include a setting that the provider has not seen yet, because a reply showed
+    /// that the model needs it.
     fn has_untried_settings(&self) -> bool {
         false
     }
 
-    /// Whether it may write its reasoning into a reply, as far as its replies have shown.
+    /// Whether the model may write its reasoning into a reply, judging by its replies so far.
     fn thinks_aloud(&self) -> ThinksAloud {
         ThinksAloud::Perhaps
     }
 
-    /// Tokens that it can read and write in one call, where its provider says so.
+    /// How many tokens the model can read and write in one call, if its provider reports that.
     async fn context_tokens(&self) -> Option<u32> {
         None
     }
 
-    /// Somebody else speaks the line that this model was asked for: for those who keep the books.
+    /// Records, for usage accounting, that a fallback spoke the line this model was asked for.
     fn fell_back(&self) {}
 }
 
-/// Whether a model writes its reasoning into its replies. Where the chat template begins it, only its end
-/// tells it from what is said.
+/// Whether a model writes its reasoning into its replies. If the chat template opens the reasoning, only the end
+/// marker distinguishes it from speech.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ThinksAloud {
     /// Its replies have shown that it does not.
     No,
-    /// One of them has, or a few: enough to show the next before it is whole, not to end it early.
+    /// One or a few replies had no reasoning: enough to stream the next one, but not to end it early.
     Hardly,
-    /// It does, or nothing is known of it: nothing is shown before the end of the reasoning, or of the reply.
+    /// It does, or it is unknown. Nothing is shown until the reasoning or the reply ends.
     Perhaps,
 }
 
-/// What a model is asked.
+/// A request to a model.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct ModelRequest {
     /// Who the model is and what the rules are.
     pub system: String,
-    /// What was said, oldest first; the last turn is the one to answer.
+    /// The conversation, oldest first. The last turn is the one to answer.
     pub turns: Vec<PromptTurn>,
-    /// Tokens the reply may have.
+    /// Maximum number of tokens in the reply.
     pub tokens_out_max: u32,
     /// How freely the model chooses its words, 0 to 2; the provider's default if left out.
     pub temperature: Option<f64>,
-    /// The reply ends before any of these. Providers take four at most.
+    /// Stop sequences: the reply ends before any of them. Providers accept at most four.
     pub stop: Vec<String>,
     /// The shape the reply must have; a server may ignore it.
     pub schema: Option<Schema>,
-    /// Requests that this call may make, where that is fewer than the client would.
+    /// Limits this call to fewer requests than the client would make.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempts_max: Option<u32>,
     /// The account whose budget pays for it.
     #[serde(skip)]
     pub payer: Option<Uuid>,
-    /// The reply may be long: while its words keep coming it has the time of the whole call, not of one attempt.
+    /// The reply may be long: while it keeps streaming, the call's deadline applies, not the attempt's.
     #[serde(skip)]
     pub is_long: bool,
 }
 
 impl ModelRequest {
-    /// The turns as every provider takes them: the first is a user's, then they take turns. Turns
-    /// of the same role in a row become one, on lines of their own; a conversation that begins
-    /// with the model's own words gets [`OPENING`] before them.
+    /// The turns in the form that every provider accepts: a user turn first, then alternating roles. Consecutive
+    /// turns of one role are joined with line breaks, and a conversation that starts with the model's own turn gets
+    /// [`OPENING`] in front.
     #[must_use]
     pub fn alternating(&self) -> Vec<PromptTurn> {
         let mut turns: Vec<PromptTurn> = Vec::with_capacity(self.turns.len() + 1);
@@ -160,8 +160,8 @@ impl ModelRequest {
 pub struct PromptTurn {
     /// Whose turn it is.
     pub role: TurnRole,
-    /// Who spoke, for the caller's own books; providers are not told. The text carries what the
-    /// model is to know.
+    /// Who spoke, for the caller's use only. It is not sent to providers, so the text must contain everything that
+    /// the model needs.
     pub name: Option<String>,
     /// What was said.
     pub text: String,
@@ -177,21 +177,21 @@ pub enum TurnRole {
     Assistant,
 }
 
-/// The shape of a wanted reply.
+/// The required shape of a reply.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Schema {
-    /// A name in letters, digits, `_` and `-`, as providers want one.
+    /// A name made of letters, digits, `_` and `-`, which providers require.
     pub name: String,
     /// A JSON Schema of an object.
     pub schema: serde_json::Value,
 }
 
-/// What a model replied.
+/// A model's reply.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Completion {
-    /// The reply, as it came. Never empty.
+    /// The raw reply. Never empty.
     pub text: String,
-    /// It broke off because there were no tokens left for it.
+    /// The reply was truncated by the token limit.
     pub is_cut: bool,
     /// Tokens read, as the provider counts them; estimated from the text where it doesn't say.
     pub tokens_in: u64,
@@ -207,7 +207,7 @@ pub struct Completion {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ModelFault {
-    /// The provider doesn't take the key, or wants one.
+    /// The provider rejects the key, or requires one.
     BadKey,
     /// The provider has no such model, or not for this key.
     UnknownModel,
@@ -215,7 +215,7 @@ pub enum ModelFault {
     RateLimited,
     /// The provider is overloaded or failed.
     ServerError,
-    /// No whole reply in time.
+    /// The reply did not complete in time.
     Timeout,
     /// No connection, or it broke.
     Unreachable,
@@ -227,7 +227,7 @@ pub enum ModelFault {
     BreakerOpen,
     /// The request is longer than the model can read.
     TooLong,
-    /// The provider can't do anything with the request.
+    /// The provider rejects the request as invalid.
     BadRequest,
     /// A budget is spent: the world's, a person's, or the credit at the provider.
     BudgetSpent,
@@ -291,22 +291,22 @@ impl fmt::Display for ModelFault {
     }
 }
 
-/// Why there is no completion. Its message is one line of at most [`MESSAGE_CHARS_MAX`] characters,
-/// without keys and without the text of requests and replies.
+/// Why a call failed. The message is one line of at most [`MESSAGE_CHARS_MAX`] characters, and contains no keys and
+/// no request or reply text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ModelError {
     /// What kind of failure.
     pub kind: ModelFault,
-    /// What happened where, and how to mend it.
+    /// What happened where, and how to fix it.
     pub message: String,
     /// How long the other side asks to wait, if it does.
     pub retry_after: Option<Duration>,
-    /// Requests that were made in vain.
+    /// How many requests were made before giving up.
     pub requests: u32,
 }
 
 impl ModelError {
-    /// A failure told in one line: control characters become blanks, and what is too long is cut.
+    /// Creates an error with a one-line message: control characters become spaces, and long text is cut.
     #[must_use]
     pub fn new(kind: ModelFault, message: impl fmt::Display) -> Self {
         Self {
@@ -317,14 +317,14 @@ impl ModelError {
         }
     }
 
-    /// The same, with how long to wait.
+    /// Sets how long to wait before retrying.
     #[must_use]
     pub fn with_retry_after(mut self, wait: Option<Duration>) -> Self {
         self.retry_after = wait;
         self
     }
 
-    /// The same, with how many requests were made.
+    /// Sets how many requests were made.
     #[must_use]
     pub fn with_requests(mut self, requests: u32) -> Self {
         self.requests = requests;
@@ -356,8 +356,8 @@ impl From<ModelError> for PortError {
     }
 }
 
-/// `text` in one line: control characters and runs of blanks become one blank, and it is cut at
-/// [`MESSAGE_CHARS_MAX`] characters.
+/// Collapses control characters and runs of whitespace into single spaces, and truncates at [`MESSAGE_CHARS_MAX`]
+/// characters.
 fn one_line(text: &str) -> String {
     let mut line = String::new();
     let mut count = 0;

@@ -13,7 +13,7 @@ use parlor_model::World;
 use std::fmt;
 use std::sync::Arc;
 
-/// Puts something around a model for one world: a budget, a recorder.
+/// Wraps a model for one world, for example with a budget or a recorder.
 pub type Wrap = Arc<dyn Fn(&World, Arc<dyn Model>) -> Arc<dyn Model> + Send + Sync>;
 
 /// The models of this process.
@@ -24,13 +24,13 @@ pub struct Models {
     wrap: Option<Wrap>,
 }
 
-/// Why a world may not ask a model that it names.
+/// Why a world may not use a model that it names.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ModelRefusal {
-    /// It is not the name of a model.
+    /// The text is not a valid model name.
     #[error("{0}")]
     Spec(#[from] SpecError),
-    /// The address is the world file's own idea.
+    /// The world file names an endpoint that the operator has not listed.
     #[error(
         "a world file may not name the address {0}: take the address out of the file, or list it \
          in the setting llm_endpoints if you trust the file"
@@ -39,7 +39,7 @@ pub enum ModelRefusal {
 }
 
 impl Models {
-    /// Models that are asked through `clients`; a world that names none has none.
+    /// Creates the set of models served by `clients`, with no default model.
     #[must_use]
     pub fn new(clients: Clients) -> Self {
         Self {
@@ -50,18 +50,18 @@ impl Models {
         }
     }
 
-    /// The model of worlds that name none.
+    /// Sets the default model, for worlds that name none.
     #[must_use]
     pub fn with_default(mut self, default: ModelSpec) -> Self {
         self.default = default;
         self
     }
 
-    /// Addresses that a world file may name, each as it would stand there after the `@`. One without
-    /// a path is good for every provider's API there.
+    /// Sets the endpoints that a world file may name, each written as it would be after the `@`. One without a path
+    /// allows every provider's API at that address.
     ///
     /// # Errors
-    /// One that is no address.
+    /// Fails if one of them is not a valid address.
     pub fn with_endpoints(mut self, endpoints: &[String]) -> Result<Self, SpecError> {
         for endpoint in endpoints {
             let spec: ModelSpec = format!("openai:any@{endpoint}").parse()?;
@@ -73,20 +73,20 @@ impl Models {
         Ok(self)
     }
 
-    /// What is put around each model of a world.
+    /// Sets the wrapper that is applied to each model of a world.
     #[must_use]
     pub fn with_wrap(mut self, wrap: Wrap) -> Self {
         self.wrap = Some(wrap);
         self
     }
 
-    /// The model of worlds that name none.
+    /// The default model, for worlds that name none.
     #[must_use]
     pub fn default_spec(&self) -> &ModelSpec {
         &self.default
     }
 
-    /// Reads a model's name out of a world file and sees whether the world may ask it.
+    /// Parses a model name from a world file and checks that the world may use it.
     ///
     /// # Errors
     /// [`ModelRefusal`].
@@ -106,18 +106,18 @@ impl Models {
         Ok(spec)
     }
 
-    /// Asks a model on behalf of no world: nothing is put around it.
+    /// Returns a model for use outside any world, without the wrapper.
     ///
     /// # Errors
-    /// It needs a key, or no client can be made.
+    /// Fails if its key is missing or the client can't be created.
     pub fn bare(&self, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
         self.clients.get(spec)
     }
 
-    /// Asks a model on behalf of a world.
+    /// Returns a model wrapped for this world.
     ///
     /// # Errors
-    /// It needs a key, or no client can be made.
+    /// Fails if its key is missing or the client can't be created.
     pub fn get(&self, world: &World, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
         let model = self.clients.get(spec)?;
         Ok(match &self.wrap {

@@ -1,5 +1,5 @@
-//! Ollama's own API. The client library speaks it as well, but has no way to say how long a prompt may be, and Ollama
-//! cuts one that is longer than its default without a word.
+//! Ollama's native API. The client library supports it too, but can't set the context size, and Ollama silently
+//! truncates a prompt that exceeds its default.
 
 use genai::chat::{StopReason, Usage};
 use serde::Deserialize;
@@ -9,11 +9,11 @@ use super::model::{ModelRequest, TurnRole};
 use super::settings::{ROOM_TOKENS, RequestSetting};
 use super::tokens::estimate;
 
-/// Tokens that are asked for at least: what Ollama reads by default. More is always a power of two, since a model is
-/// loaded anew for each length.
+/// The minimum context size to request, which is Ollama's default. Larger sizes are powers of two, because each
+/// change of size reloads the model.
 const CONTEXT_TOKENS_MIN: usize = 4_096;
 
-/// Tokens that the reply to `request` may have.
+/// The token limit for the reply to `request`.
 fn reply_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> u32 {
     let room = if settings.contains(&RequestSetting::Room) {
         ROOM_TOKENS
@@ -23,7 +23,7 @@ fn reply_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> u32 {
     request.tokens_out_max.saturating_add(room)
 }
 
-/// Tokens that a model must be able to read for `request` and its reply.
+/// The context size needed for `request` and its reply.
 pub(super) fn context_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> usize {
     let turns = request.turns.iter().map(|turn| estimate(&turn.text));
     let asked = estimate(&request.system) + turns.sum::<usize>();
@@ -32,7 +32,7 @@ pub(super) fn context_tokens(request: &ModelRequest, settings: &[RequestSetting]
     tokens.checked_next_power_of_two().unwrap_or(tokens)
 }
 
-/// The body of a request for `model`, which is to read so many tokens.
+/// The body of a request to `model`, with a context of `context` tokens.
 pub(super) fn body(
     request: &ModelRequest,
     model: &str,
@@ -76,22 +76,22 @@ pub(super) fn body(
     body
 }
 
-/// One line of an answer; a reply in one piece is one line, too.
+/// One line of a response. A non-streamed response is a single line.
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct OllamaChunk {
     #[serde(default)]
     pub(super) message: OllamaMessage,
-    /// It is the last one.
+    /// Whether this is the last chunk.
     #[serde(default)]
     pub(super) done: bool,
     done_reason: Option<String>,
     prompt_eval_count: Option<i32>,
     eval_count: Option<i32>,
-    /// What went wrong in the middle of it.
+    /// An error reported mid-stream.
     pub(super) error: Option<Value>,
 }
 
-/// What is said in a [`OllamaChunk`].
+/// The message in an [`OllamaChunk`].
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct OllamaMessage {
     #[serde(default)]
@@ -114,7 +114,7 @@ impl OllamaChunk {
     }
 }
 
-/// Cuts an answer into its lines as it comes.
+/// Splits a response into lines as it arrives.
 #[derive(Debug, Default)]
 pub(super) struct ChunkSplitter {
     waiting: Vec<u8>,
@@ -125,12 +125,12 @@ impl ChunkSplitter {
         self.waiting.extend_from_slice(bytes);
     }
 
-    /// Bytes that are no whole line yet.
+    /// The number of buffered bytes that don't form a complete line yet.
     pub(super) fn waiting(&self) -> usize {
         self.waiting.len()
     }
 
-    /// The next whole line; at the end of the answer also one that has no line end.
+    /// The next complete line. At the end of the response, this includes an unterminated one.
     pub(super) fn next(&mut self, is_end: bool) -> Option<Result<OllamaChunk, serde_json::Error>> {
         loop {
             let end = self.waiting.iter().position(|byte| *byte == b'\n');

@@ -4,29 +4,29 @@ use std::time::Duration;
 
 use super::breaker::BreakerOptions;
 
-/// How long a client waits, how often it tries and how much it takes.
+/// A client's timeouts, retries and size limits.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClientOptions {
-    /// One attempt, from the request to the whole reply.
+    /// Timeout for one attempt, from the request to the complete reply.
     pub timeout: Duration,
-    /// One call: all attempts, the waits between them and the wait for a free slot.
+    /// Timeout for one call: all attempts, the waits between them and the wait for a free slot.
     pub deadline: Duration,
-    /// From one piece of a streamed reply to the next, once words have come.
+    /// Timeout between two pieces of a streamed reply, once text has started to arrive.
     pub idle: Duration,
-    /// Until a connection stands.
+    /// Timeout for establishing a connection.
     pub connect_timeout: Duration,
-    /// Attempts of one call, 1 or more.
+    /// Maximum attempts per call, at least 1.
     pub attempts_max: u32,
-    /// Calls on their way to one endpoint at the same time; more wait their turn.
+    /// Maximum concurrent calls to one endpoint. Further calls wait their turn.
     pub concurrency_max: usize,
-    /// Bytes that a reply has at most, what the model thinks aloud included.
+    /// Maximum size of a reply in bytes, including the model's reasoning.
     pub reply_bytes_max: usize,
     /// Upper bound of the first wait between attempts; it doubles with each.
     pub backoff_first: Duration,
     /// Upper bound of every wait between attempts.
     pub backoff_max: Duration,
-    /// How long a `Retry-After` is waited for within a call. One that asks for more ends the call;
-    /// the error then says how long.
+    /// The longest `Retry-After` that a call waits for. A longer one fails the call, and the error carries the
+    /// delay.
     pub retry_after_max: Duration,
     /// When to leave a failing provider alone.
     pub breaker: BreakerOptions,

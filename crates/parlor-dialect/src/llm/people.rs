@@ -1,7 +1,7 @@
 //! What calls cost, and what each person may spend.
 //!
-//! A call begins while its person's budget is not reached, counting the calls that this process has under way. So
-//! a person overdraws it by one call in each process at most.
+//! A call is admitted while its person is under budget, counting the calls that this process has in flight. So a
+//! person overdraws the budget by at most one call per process.
 
 use super::model::{ModelError, ModelFault};
 use chrono::NaiveDate;
@@ -13,29 +13,29 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// What a million tokens of a model cost.
+/// A model's price per million tokens.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TokenPrice {
-    /// That it reads.
+    /// For input tokens.
     #[serde(rename = "in")]
     pub read: f64,
-    /// That it writes.
+    /// For output tokens.
     #[serde(rename = "out")]
     pub written: f64,
 }
 
-/// What the operator says of money.
+/// The operator's prices and spending limits.
 #[derive(Debug, Clone, Default)]
 pub struct SpendingRules {
-    /// By provider and model. One that is not here costs nothing.
+    /// Keyed by provider and model. Unlisted models are free.
     pub prices: BTreeMap<String, TokenPrice>,
     /// What one person may spend in a day.
     pub limits: PersonLimits,
 }
 
 impl SpendingRules {
-    /// What these calls come to.
+    /// The usage and cost of these calls.
     pub(super) fn spending(
         &self,
         model: &str,
@@ -61,15 +61,15 @@ impl SpendingRules {
     }
 }
 
-/// The books of people, as one process keeps them.
+/// One process's per-person usage accounting.
 pub(super) struct PersonBooks {
     store: Arc<dyn UsageStore>,
     pub(super) rules: SpendingRules,
-    /// What the calls that are under way are thought to cost.
+    /// The estimated cost of the calls in flight.
     under_way: Mutex<HashMap<Uuid, Vec<Spending>>>,
 }
 
-/// A call of somebody's that is under way until this is dropped.
+/// A person's call, which counts as in flight until this is dropped.
 pub(super) struct PersonCall {
     books: Arc<PersonBooks>,
     account: Uuid,
@@ -86,10 +86,10 @@ impl PersonBooks {
         })
     }
 
-    /// Lets a call begin that is thought to cost so much.
+    /// Admits a call whose estimated cost is `thought`.
     ///
     /// # Errors
-    /// [`ModelFault::BudgetSpent`]; [`ModelFault::Unreachable`] when the store can't be asked.
+    /// [`ModelFault::BudgetSpent`], or [`ModelFault::Unreachable`] if the store is unavailable.
     pub(super) async fn admit(
         self: &Arc<Self>,
         account: Uuid,
@@ -127,7 +127,7 @@ impl PersonBooks {
 }
 
 impl PersonCall {
-    /// Tells the store what it has cost.
+    /// Writes the call's cost to the store.
     pub(super) async fn count(self, model: String, spent: Spending) {
         let usage = PersonUsage {
             account: self.account,

@@ -15,11 +15,10 @@ use super::options::ClientOptions;
 use super::spec::{ModelSpec, NamedModel};
 use super::successor::ModelWithSuccessor;
 
-/// Different models that one process talks to at most.
+/// Maximum number of distinct models per process.
 pub const MODELS_MAX: usize = 256;
 
-/// The clients of a process, made when they are first asked for. Models behind the same endpoint
-/// share its slots and its breaker.
+/// A process's clients, created on first use. Models behind the same endpoint share its slots and its breaker.
 pub struct Clients {
     keys: ProviderKeys,
     options: ClientOptions,
@@ -35,7 +34,7 @@ struct Made {
 }
 
 impl Clients {
-    /// No client yet.
+    /// Creates an empty pool.
     #[must_use]
     pub fn new(
         keys: ProviderKeys,
@@ -52,7 +51,7 @@ impl Clients {
         }
     }
 
-    /// The keys that the clients ask with.
+    /// The keys that the clients use.
     #[must_use]
     pub fn keys(&self) -> &ProviderKeys {
         &self.keys

@@ -1,4 +1,4 @@
-//! What providers say about an error: their documented words, and how long to wait.
+//! Parses providers' errors: their documented codes, and how long to wait.
 
 use std::time::Duration;
 
@@ -8,13 +8,13 @@ use serde_json::Value;
 
 use super::model::ModelFault;
 
-/// Bytes of an error's body that are looked at.
+/// The largest error body that is parsed, in bytes.
 const BODY_BYTES_READ: usize = 16 * 1024;
 
-/// Characters of a provider's code that an error may repeat.
+/// Maximum length of a provider's code that may be quoted in an error.
 const WORD_CHARS_MAX: usize = 40;
 
-/// Where providers, and servers that imitate them, say what is wrong with a request.
+/// The fields in which providers and compatible servers explain what is wrong with a request.
 const TOLD: [&str; 11] = [
     "error",
     "message",
@@ -29,14 +29,14 @@ const TOLD: [&str; 11] = [
     "errors",
 ];
 
-/// What a provider said about an error, in its documented words.
+/// The documented fields of a provider's error.
 #[derive(Debug, Default)]
 pub(super) struct ProviderError {
     /// `code`, `type`, `status`, `reason`: short identifiers.
     pub(super) words: Vec<String>,
-    /// Everything in it, lower case, to look for what no code tells.
+    /// The message in lower case, searched for failures that have no code.
     text: String,
-    /// How long it asks to wait.
+    /// How long the provider asks us to wait.
     pub(super) retry_delay: Option<Duration>,
 }
 
@@ -45,7 +45,7 @@ impl ProviderError {
         if body.len() > BODY_BYTES_READ {
             return Self::default();
         }
-        // Gemini's array form wraps the one error in a list.
+        // Gemini sometimes wraps the single error in an array.
         match serde_json::from_str::<Value>(body) {
             Ok(Value::Array(mut list)) if !list.is_empty() => Self::of(&list.swap_remove(0)),
             Ok(body) => Self::of(&body),
@@ -84,7 +84,7 @@ impl ProviderError {
         parts.iter().any(|part| self.text.contains(part))
     }
 
-    /// The kind that the words alone tell.
+    /// The kind of failure, judging by the body alone.
     pub(super) fn kind(&self) -> Option<ModelFault> {
         let told = |words: &[&str]| words.iter().any(|word| self.has(word));
         if told(&[
@@ -135,8 +135,8 @@ impl ProviderError {
     }
 }
 
-/// What a provider says is wrong with a request: the field that it names, else all its words about it. What
-/// it repeats of the request is left out: people's words are in there.
+/// What a provider says is wrong with a request: the field it names, or else all of its explanatory text. Echoes of
+/// the request are left out, because they contain people's words.
 pub(super) fn complaint(body: &str) -> String {
     if body.len() > BODY_BYTES_READ {
         return String::new();
@@ -153,7 +153,7 @@ pub(super) fn complaint(body: &str) -> String {
     words
 }
 
-/// Adds what is said about a request, wherever it stands in `value`. Its depth is bounded by the JSON reader.
+/// Collects the explanatory text from anywhere in `value`. The JSON parser bounds the depth.
 fn gather(value: &Value, words: &mut String) {
     match value {
         Value::String(text) => {

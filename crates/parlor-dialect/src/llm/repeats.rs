@@ -1,26 +1,25 @@
-//! A model that says the same again and again. Two characters of one model can go on like that for ever, each repeating
-//! the other.
+//! Detects a model that repeats itself. Two characters using one model can echo each other forever.
 
 use super::clean::Speakers;
 use parlor_model::Prompt;
 
-/// Words that a line has at least to be told from others the first time it comes again: people do say "Yes." twice.
+/// Minimum word count for a line to count as a repeat when it first recurs: people do say "Yes." twice.
 const TELLING_WORDS: usize = 3;
 
-/// In a long talk with a person only what was said in the latest lines is a repetition.
+/// In a chat with a person, only this many recent lines are checked for repeats.
 const CHAT_LINES_MAX: usize = 30;
 
 /// The lines that a new one must not repeat.
 #[derive(Debug, Default)]
 pub(super) struct SaidBefore {
-    /// As they are compared.
+    /// Normalized for comparison.
     lines: Vec<String>,
-    /// Whoever is spoken to is of the cast, and may be of the same model.
+    /// The addressees are in the cast, and may use the same model.
     is_among_characters: bool,
 }
 
 impl SaidBefore {
-    /// What the speaker of a prompt remembers. To a person only the speaker's own lines are repetitions.
+    /// The lines that the prompt's speaker remembers. With a person, only the speaker's own lines count.
     pub(super) fn of(prompt: &Prompt, speakers: &Speakers) -> Self {
         let mut partners = prompt.to.iter().map(|name| name.as_str());
         let heard = prompt.heard().map(|line| line.from.as_str());
@@ -36,7 +35,7 @@ impl SaidBefore {
         }
     }
 
-    /// True for a line that was said before, as often as nobody says it by chance.
+    /// True if the line was said before, too often to be a coincidence.
     pub(super) fn has(&self, line: &str) -> bool {
         let line = key(line);
         let times = self.lines.iter().filter(|said| **said == line).count();
@@ -44,19 +43,19 @@ impl SaidBefore {
         times > usize::from(!is_telling)
     }
 
-    /// True while a line begins like one that was said before.
+    /// True while the partial line is a prefix of an earlier one.
     pub(super) fn may_become(&self, begun: &str) -> bool {
         let begun = key(begun);
         self.lines.iter().any(|said| said.starts_with(&begun))
     }
 
-    /// True where nobody would end it: there is no person who listens.
+    /// True if no person is listening who could break a loop.
     pub(super) fn is_among_characters(&self) -> bool {
         self.is_among_characters
     }
 }
 
-/// A line as it is compared: its words, whatever stands around them.
+/// Normalizes a line for comparison: only its words, in lower case.
 fn key(line: &str) -> String {
     let words = line.split(|c: char| !c.is_alphanumeric());
     let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();

@@ -1,6 +1,6 @@
-//! Which settings a request goes out with. Nothing is taken from a model's name, which would be out of
-//! date within the year: a request has as few settings as it can do with, what its provider refuses is
-//! left out from then on, and what an answer shows of the model is remembered.
+//! Chooses the settings of each request. Nothing is inferred from a model's name, since that would be outdated
+//! within a year. Instead a request uses as few settings as possible, settings that the provider refuses are omitted
+//! from then on, and what replies reveal about the model is remembered.
 
 use super::model::{ModelRequest, ThinksAloud};
 use std::collections::BTreeSet;
@@ -8,37 +8,37 @@ use std::collections::BTreeSet;
 use super::clean::Thoughts;
 use super::spec::{NamedModel, Provider};
 
-/// Tokens of thought in one reply above which a model is told to think less: a line of talk needs few.
+/// A model that uses more reasoning tokens than this in one reply is told to think less: a line needs few.
 const THOUGHT_TOKENS_MANY: u64 = 200;
-/// Tokens that a reply may have on top once a model has used up all of them before it said anything.
+/// Extra reply tokens for a model that has exhausted its limit before saying anything.
 pub(super) const ROOM_TOKENS: u32 = 8_192;
 
-/// Replies without reasoning after which a model is taken to write none.
+/// After this many replies without reasoning, a model is assumed to write none.
 const PLAIN_REPLIES: u32 = 10;
 
-/// A part of a request that a provider may refuse. In this order an error is searched for them: the
-/// names of some are part of other names.
+/// A part of a request that a provider may refuse. Errors are searched for them in this order, because some names
+/// are contained in others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum RequestSetting {
-    /// [`ROOM_TOKENS`] on top of the limit of tokens.
+    /// [`ROOM_TOKENS`] added to the token limit.
     Room,
-    /// To think little.
+    /// Low reasoning effort.
     Effort,
     /// The schema of the reply, which is in the prompt as well.
     Schema,
     Temperature,
-    /// Sequences that end the reply.
+    /// Stop sequences.
     Stop,
-    /// The count of tokens at the end of a stream.
+    /// Token usage at the end of a stream.
     StreamUsage,
     MaxTokens,
-    /// The newer name for it in OpenAI's API.
+    /// The newer name for `MaxTokens` in OpenAI's API.
     MaxCompletionTokens,
     Stream,
 }
 
 impl RequestSetting {
-    /// What it is called in a provider's API.
+    /// The setting's name in a provider's API.
     pub(super) const fn name(self, provider: Provider) -> &'static str {
         match (self, provider) {
             (Self::Effort, Provider::OpenAi) => "reasoning_effort",
@@ -62,7 +62,7 @@ impl RequestSetting {
         }
     }
 
-    /// How words begin that mean it, in lower case and without `_`.
+    /// Prefixes of the words that refer to this setting, in lower case and without `_`.
     const fn stems(self) -> &'static [&'static str] {
         match self {
             Self::Effort => &["think", "reasoning", "effort"],
@@ -100,23 +100,23 @@ impl RequestSetting {
     }
 }
 
-/// What is known of one model. A new one is asked with the fewest settings.
+/// What has been learned about one model. An unknown model gets the fewest settings.
 #[derive(Debug, Default)]
 pub(super) struct AcceptedSettings {
     refused: BTreeSet<RequestSetting>,
-    /// It thinks much where nobody says anything about it.
+    /// The model reasons at length by default.
     thinks: bool,
-    /// Its thoughts have used up all tokens of a reply.
+    /// Its reasoning has used up a reply's whole token limit.
     needs_room: bool,
-    /// Settings that came in because of an answer and that no answer has come to yet.
+    /// Settings that were added in response to a reply, and that no successful request has used yet.
     unproven: BTreeSet<RequestSetting>,
-    /// A stream had no events in it: the next request is for a reply in one piece.
+    /// A stream had no events, so the next request is not streamed.
     whole_next: bool,
-    /// The most telling signs of reasoning in its replies so far.
+    /// The strongest evidence of reasoning in its replies so far.
     thoughts: Thoughts,
-    /// How many there were.
+    /// The number of replies so far.
     replies: u32,
-    /// Tokens that it was last told to read.
+    /// The context size last requested, in tokens.
     context: usize,
 }
 
@@ -132,7 +132,7 @@ impl AcceptedSettings {
         let provider = model.provider();
         let is_free = |setting: &S| !self.refused.contains(setting);
         let streamed = wants_stream && !self.whole_next && is_free(&S::Stream);
-        // OpenAI itself has all its models take the new name; servers that imitate it know the old one.
+        // OpenAI's own models all accept the new name; compatible servers know the old one.
         let limits = match provider {
             Provider::OpenAi if model.url().is_none() => [S::MaxCompletionTokens, S::MaxTokens],
             Provider::OpenAi => [S::MaxTokens, S::MaxCompletionTokens],
@@ -140,7 +140,7 @@ impl AcceptedSettings {
         };
         let wanted = [
             (S::Room, self.needs_room),
-            // Ollama's models think for minutes where nobody says no, and all of them may be told.
+            // Ollama's models think for minutes unless told not to, and all of them accept the setting.
             (S::Effort, self.thinks || provider == Provider::Ollama),
             (S::Schema, request.schema.is_some()),
             (S::Temperature, request.temperature.is_some()),
@@ -155,15 +155,15 @@ impl AcceptedSettings {
         chosen
     }
 
-    /// Learns which of the settings that were `sent` the provider refuses, if its complaint is about one.
-    /// Where it names none, it is one that has just come in.
+    /// Works out from the provider's complaint which of the `sent` settings it refuses, and remembers that. If the
+    /// complaint names none, a newly added setting is blamed.
     pub(super) fn refuse(
         &mut self,
         complaint: &str,
         sent: &[RequestSetting],
         provider: Provider,
     ) -> Option<RequestSetting> {
-        // Anthropic's API can't do without it.
+        // Anthropic's API requires `max_tokens`.
         let can_go = |s: &&RequestSetting| {
             provider != Provider::Anthropic || **s != RequestSetting::MaxTokens
         };
@@ -174,7 +174,7 @@ impl AcceptedSettings {
         Some(refused)
     }
 
-    /// Learns from a reply, for which the model thought so many tokens.
+    /// Learns from a successful reply that used `thought_tokens` for reasoning.
     pub(super) fn answered(&mut self, sent: &[RequestSetting], thought_tokens: u64) {
         self.unproven.retain(|setting| !sent.contains(setting));
         if self.whole_next && !sent.contains(&RequestSetting::Stream) {
@@ -187,13 +187,13 @@ impl AcceptedSettings {
         }
     }
 
-    /// Learns from the words of a reply how the model marks its reasoning.
+    /// Learns from a reply's text how the model marks its reasoning.
     pub(super) fn wrote(&mut self, thoughts: Thoughts) {
         self.thoughts = self.thoughts.max(thoughts);
         self.replies = self.replies.saturating_add(1);
     }
 
-    /// Whether its replies may begin with reasoning. A provider `at_home` keeps that to itself.
+    /// Whether its replies may start with reasoning. Official endpoints (`at_home`) keep it out of the text.
     pub(super) fn thinks_aloud(&self, at_home: bool) -> ThinksAloud {
         match (self.thoughts, self.replies) {
             (Thoughts::Marked | Thoughts::EndAlone, _) => ThinksAloud::Perhaps,
@@ -204,19 +204,19 @@ impl AcceptedSettings {
         }
     }
 
-    /// True when its replies begin with reasoning of which only the end is told.
+    /// True if its replies start with reasoning that has only an end marker.
     pub(super) fn begins_with_thoughts(&self) -> bool {
         self.thoughts == Thoughts::EndAlone
     }
 
-    /// Tokens that it is told to read, where a request needs so many. They never become fewer: the model would be
-    /// loaded anew.
+    /// The context size for a request that needs `needed` tokens. It never shrinks, because that would reload the
+    /// model.
     pub(super) fn context(&mut self, needed: usize) -> usize {
         self.context = self.context.max(needed);
         self.context
     }
 
-    /// Learns that all tokens were used up before anything was said; true when the next request has more.
+    /// Records that the tokens ran out before anything was said. Returns true if the next request gets more.
     pub(super) fn ran_out(&mut self, sent: &[RequestSetting]) -> bool {
         if !self.needs_room {
             self.needs_room = true;
@@ -225,24 +225,24 @@ impl AcceptedSettings {
         !sent.contains(&RequestSetting::Room) && !self.refused.contains(&RequestSetting::Room)
     }
 
-    /// Learns that what was to be a stream had no events in it: perhaps the server knows none.
+    /// Records that a stream had no events: the server may not support streaming.
     pub(super) fn had_no_events(&mut self) {
         self.whole_next = true;
     }
 
-    /// Any other failure: a reply in one piece did not help either.
+    /// Records any other failure. If the request was not streamed, streaming was not the cause.
     pub(super) fn failed(&mut self, sent: &[RequestSetting]) {
         self.whole_next &= sent.contains(&RequestSetting::Stream);
     }
 
-    /// True when a setting has come in that no answer has come to yet.
+    /// True if a newly added setting has been neither accepted nor refused yet.
     pub(super) fn has_untried(&self) -> bool {
         self.unproven
             .iter()
             .any(|setting| !self.refused.contains(setting))
     }
 
-    /// What was refused so far, as the provider's API calls it.
+    /// The settings refused so far, by their names in the provider's API.
     pub(super) fn refused(&self, provider: Provider) -> Vec<&'static str> {
         let names = self.refused.iter().map(|setting| setting.name(provider));
         names.collect()

@@ -1,4 +1,4 @@
-//! Which model: `gemini:gemini-3.5-flash-lite`, `openai:MODEL@http://host/v1`.
+//! Model names such as `gemini:gemini-3.5-flash-lite` and `openai:MODEL@http://host/v1`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,20 +6,20 @@ use std::str::FromStr;
 use reqwest::Url;
 use serde::{Deserialize, Serialize};
 
-/// Characters that a model's name has at most.
+/// Maximum length of a model's name, in characters.
 const MODEL_CHARS_MAX: usize = 200;
 
-/// Bytes that an address has at most.
+/// Maximum length of an address, in bytes.
 const URL_BYTES_MAX: usize = 500;
 
-/// Whose API a model is asked through.
+/// The API through which a model is called.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Provider {
     /// Google's Gemini API.
     Gemini,
-    /// OpenAI's chat completions, and every server that speaks them.
+    /// OpenAI's chat completions API, and every compatible server.
     OpenAi,
-    /// Anthropic's messages.
+    /// Anthropic's Messages API.
     Anthropic,
     /// Ollama's own API.
     Ollama,
@@ -29,7 +29,7 @@ impl Provider {
     /// Every provider.
     pub const ALL: [Self; 4] = [Self::Gemini, Self::OpenAi, Self::Anthropic, Self::Ollama];
 
-    /// The word for it in a [`ModelSpec`].
+    /// The provider's name in a [`ModelSpec`].
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -49,7 +49,7 @@ impl Provider {
         }
     }
 
-    /// The environment variable that its key comes from; with `_FILE` added, one that names a file.
+    /// The environment variable that holds its key. With the suffix `_FILE`, it names a file instead.
     #[must_use]
     pub const fn key_variable(self) -> &'static str {
         match self {
@@ -60,7 +60,7 @@ impl Provider {
         }
     }
 
-    /// Where it is, unless a spec says otherwise.
+    /// The default endpoint, used unless a spec names another.
     const fn home(self) -> &'static str {
         match self {
             Self::Gemini => "https://generativelanguage.googleapis.com/v1beta",
@@ -70,7 +70,7 @@ impl Provider {
         }
     }
 
-    /// The path its API has where an address names none.
+    /// The API's default path, for an address without one.
     const fn path(self) -> &'static str {
         match self {
             Self::Gemini => "/v1beta",
@@ -86,20 +86,20 @@ impl fmt::Display for Provider {
     }
 }
 
-/// A model as settings and world files name it: `none`, or `PROVIDER:MODEL[@URL]`.
+/// A model as named in settings and world files: `none`, or `PROVIDER:MODEL[@URL]`.
 ///
-/// Reading what [`Display`](fmt::Display) wrote gives the same spec.
+/// Parsing the [`Display`](fmt::Display) output gives the same spec.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum ModelSpec {
     /// No model: dialects of kind `llm` fall back.
     #[default]
     None,
-    /// This one.
+    /// A specific model.
     Named(NamedModel),
 }
 
-/// A model of a provider, at its home or at another address.
+/// A provider's model, at the default endpoint or another address.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct NamedModel {
     provider: Provider,
@@ -108,7 +108,7 @@ pub struct NamedModel {
     url: Option<String>,
 }
 
-/// Why a text names no model.
+/// Why a string is not a valid model spec.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SpecError {
     /// Neither `none` nor `PROVIDER:MODEL`.
@@ -117,13 +117,13 @@ pub enum SpecError {
          ollama:MODEL, and where it is not at the provider's own address, @http://host after it"
     )]
     Form(String),
-    /// Not a provider.
+    /// Unknown provider.
     #[error("there is no provider '{0}'; the providers are gemini, openai, anthropic and ollama")]
     Provider(String),
-    /// Not a model's name.
+    /// Invalid model name.
     #[error("'{0}' is no model's name: {1}")]
     Model(String, &'static str),
-    /// Not an address. The address is not repeated: it may hold a password.
+    /// Invalid address. It is not included in the message, since it may contain a password.
     #[error("the address after @ {0}")]
     Url(String),
 }
@@ -146,7 +146,7 @@ impl ModelSpec {
 }
 
 impl NamedModel {
-    /// Whose API it is asked through.
+    /// The API through which the model is called.
     #[must_use]
     pub fn provider(&self) -> Provider {
         self.provider
@@ -158,7 +158,7 @@ impl NamedModel {
         &self.model
     }
 
-    /// Another model at the same place; `None` where `name` can't be one's.
+    /// Another model at the same endpoint. `None` if `name` is invalid.
     pub(super) fn renamed(&self, name: &str) -> Option<Self> {
         check_model(self.provider, name).ok()?;
         let model = name.to_owned();
@@ -180,8 +180,8 @@ impl NamedModel {
         format!("{}:{}", self.provider, self.model)
     }
 
-    /// What all its calls begin with: the named address or the provider's own, without a slash at
-    /// the end. An address without a path gets the path that the provider's API has.
+    /// The base URL of all calls: the named address or the provider's default, without a trailing slash. An address
+    /// without a path gets the API's default path.
     #[must_use]
     pub fn base(&self) -> String {
         let Some(url) = &self.url else {
@@ -266,7 +266,7 @@ impl fmt::Display for NamedModel {
     }
 }
 
-/// The name and, after the first `@`, the address.
+/// Splits at the first `@` into name and address.
 fn split_url(text: &str) -> Result<(&str, Option<&str>), SpecError> {
     match text.split_once('@') {
         None => Ok((text, None)),
@@ -304,7 +304,7 @@ fn check_model(provider: Provider, model: &str) -> Result<(), SpecError> {
     Ok(())
 }
 
-/// The address in its usual form, without a slash at the end.
+/// Validates and normalizes an address, removing any trailing slash.
 fn check_url(text: &str) -> Result<String, SpecError> {
     let wrong = |why: &str| SpecError::Url(why.to_owned());
     if text.len() > URL_BYTES_MAX {
@@ -322,7 +322,7 @@ fn check_url(text: &str) -> Result<String, SpecError> {
     Ok(url.as_str().trim_end_matches('/').to_owned())
 }
 
-/// `text` as an error may repeat it.
+/// `text`, made safe to quote in an error.
 fn shown(text: &str) -> String {
     text.chars()
         .filter(|c| !c.is_control())

@@ -1,4 +1,4 @@
-//! The default model, and who speaks once its provider has it no longer: programs outlive models.
+//! The default model, and its replacement once the provider retires it: programs outlive models.
 
 use super::http::ClientBuildError;
 use super::model::{
@@ -15,34 +15,34 @@ use super::keys::ProviderKeys;
 use super::options::ClientOptions;
 use super::spec::NamedModel;
 
-/// The model of those who set a key for Gemini and name none: stable, quick, and cheap enough for talk.
+/// Used when a Gemini key is set and no model is named: stable, fast, and cheap enough for chat.
 pub const DEFAULT_MODEL: &str = "gemini:gemini-3.5-flash-lite";
 
-/// What it was before, under a name that Google never gave out; files that took it from our manual still name it.
+/// The previous default, a name that Google never released. Files copied from our manual still use it.
 const OLD_DEFAULT_MODEL: &str = "gemini:gemini-3-flash";
 
-/// Bytes of a list of models, at most.
+/// Maximum size of a model list, in bytes.
 const LIST_BYTES_MAX: usize = 4 << 20;
-/// Names that Google keeps pointing at something of this kind, the better one first.
+/// Aliases that Google keeps pointed at a current model of this kind, preferred one first.
 const STANDING_NAMES: [&str; 2] = ["gemini-flash-lite-latest", "gemini-flash-latest"];
 
 /// Makes a client for another model of the same provider.
 type BuildClient =
     Box<dyn Fn(&NamedModel) -> Result<Arc<dyn Model>, ClientBuildError> + Send + Sync>;
 
-/// A model in whose place the newest of its kind speaks when the provider says that there is no such model.
+/// A model that is replaced by the newest of its kind when the provider says that it does not exist.
 pub(super) struct ModelWithSuccessor {
     first: Arc<dyn Model>,
     named: NamedModel,
     keys: ProviderKeys,
     options: ClientOptions,
     build: BuildClient,
-    /// Set once the list of models was read; empty where none of them fits.
+    /// Set once the model list has been read. Holds `None` if no listed model is suitable.
     successor: OnceCell<Option<Arc<dyn Model>>>,
 }
 
 impl ModelWithSuccessor {
-    /// True for a model that this program has chosen by itself, wherever it is asked.
+    /// True for a model that Parlor picks by default, at any address.
     pub(super) fn is_for(model: &NamedModel) -> bool {
         [DEFAULT_MODEL, OLD_DEFAULT_MODEL].contains(&model.name().as_str())
     }
@@ -68,7 +68,7 @@ impl ModelWithSuccessor {
         successor.unwrap_or(&self.first)
     }
 
-    /// The successor, looked for once. Where the list can't be had, the next call looks again.
+    /// The successor, looked up once. If the list can't be fetched, the next call tries again.
     async fn succeeded(&self) -> Option<&Arc<dyn Model>> {
         let found = self.successor.get_or_try_init(|| self.find()).await;
         match found {
@@ -169,7 +169,7 @@ impl Model for ModelWithSuccessor {
     }
 }
 
-/// What `GET /v1beta/models` of Gemini's API answers.
+/// The response to `GET /v1beta/models` in Gemini's API.
 #[derive(Deserialize)]
 struct GeminiModelList {
     #[serde(default)]
@@ -184,8 +184,8 @@ struct GeminiModel {
     supported_generation_methods: Option<Vec<String>>,
 }
 
-/// The newest stable "flash" that writes text, of two as new the cheaper one; not `gone` again. Google names
-/// stable models by version and kind alone: previews, and those for pictures or voices, have more to their names.
+/// The newest stable "flash" model that generates text, other than `gone`. On a tie the cheaper one wins. Google
+/// names stable models by version and kind only; previews and image or voice models have longer names.
 fn newest<'l>(listed: &'l [GeminiModel], gone: &str) -> Option<&'l str> {
     let writes = |model: &&GeminiModel| {
         let methods = model.supported_generation_methods.as_ref();
@@ -201,7 +201,7 @@ fn newest<'l>(listed: &'l [GeminiModel], gone: &str) -> Option<&'l str> {
     newest.max().map(|(_, name)| name).or_else(standing)
 }
 
-/// Version, and whether it is the cheaper kind; `None` for what is no stable "flash".
+/// The version, and whether it is the cheaper kind. `None` unless it is a stable "flash" model.
 fn age(name: &str) -> Option<(u32, u32, bool)> {
     let (version, kind) = name.strip_prefix("gemini-")?.split_once('-')?;
     let (major, minor) = version.split_once('.').unwrap_or((version, "0"));

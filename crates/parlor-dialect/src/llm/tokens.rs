@@ -1,14 +1,14 @@
-//! How many tokens a text has, at most: an estimate that is made to be too high rather than too low.
+//! An upper estimate of a text's token count, designed to err on the high side.
 //!
-//! Every provider cuts texts in a way of its own, so an exact count for one is a guess for the
-//! others; `docs/decisions/language-models.md` says what was measured and why there is no tokenizer here.
+//! Every provider tokenizes differently, so an exact count for one is only a guess for the others.
+//! `docs/decisions/language-models.md` has the measurements and explains why there is no tokenizer here.
 
-/// Tokens of a text, rounded up: more than the tokenizers of today's models make of it, for prose in
-/// any script. One pass, no allocation.
+/// Estimates a text's tokens. For prose in any script, the result is higher than what current models' tokenizers
+/// produce. One pass, no allocation.
 ///
-/// A run of ASCII letters costs one token for each four letters begun, and one for each letter after
-/// the twelfth. Digits and signs cost one each; spaces are free, other white space costs one. Other letters cost one each, what is written
-/// without spaces (Chinese, Japanese, Korean) two, and what lies outside the basic plane (emoji)
+/// A run of ASCII letters costs one token per four letters, rounded up, and one for each letter after the twelfth.
+/// Digits and symbols cost one each; spaces are free and other whitespace costs one. Other letters cost one each,
+/// scripts written without spaces (Chinese, Japanese, Korean) two, and characters outside the basic plane (emoji)
 /// three.
 #[must_use]
 pub fn estimate(text: &str) -> usize {
@@ -33,8 +33,7 @@ pub fn estimate(text: &str) -> usize {
     tokens
 }
 
-/// The start of `text` that has at most `tokens_max` tokens, cut between words where that is
-/// possible.
+/// The prefix of `text` that fits in `tokens_max` tokens, cut at a word boundary if possible.
 #[must_use]
 pub fn head(text: &str, tokens_max: usize) -> &str {
     if estimate(text) <= tokens_max {

@@ -1,7 +1,7 @@
-//! One attempt: a request through the `genai` crate, a reply out of it.
+//! One attempt: sends a request through the `genai` crate and reads the reply.
 //!
-//! The crate writes the providers' request bodies and reads their replies. Address, key, timeouts
-//! and limits are ours, and so is the choice of settings.
+//! The crate builds the providers' request bodies and parses their replies. The address, key, timeouts, limits and
+//! choice of settings are handled here.
 
 use super::http::ClientBuildError;
 use super::model::{ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud, reborrowed};
@@ -31,28 +31,28 @@ use super::spec::{NamedModel, Provider};
 use super::tokens::estimate;
 use super::wire;
 
-/// The type of a request's body.
+/// The content type of a request's body.
 const JSON: &str = "application/json";
 
-/// What one attempt gave.
+/// The result of a successful attempt.
 pub(super) struct Reply {
     pub(super) text: String,
-    /// It broke off for lack of tokens.
+    /// The reply was truncated by the token limit.
     pub(super) is_cut: bool,
-    /// Tokens read and written, where the provider says so.
+    /// Tokens read and written, if the provider reports them.
     pub(super) tokens_in: Option<u64>,
     pub(super) tokens_out: Option<u64>,
 }
 
 impl Reply {
-    /// Tokens that were written and are not in the text, about.
+    /// An estimate of the output tokens that are not in the text.
     fn thought_tokens(&self) -> u64 {
         let said = estimate(&self.text) as u64;
         self.tokens_out.unwrap_or_default().saturating_sub(said)
     }
 }
 
-/// Why one attempt gave nothing.
+/// Why an attempt failed.
 pub(super) struct AttemptError {
     pub(super) error: ModelError,
     pub(super) next: NextAttempt,
@@ -68,17 +68,18 @@ impl From<ModelError> for AttemptError {
 /// What a failed attempt means for the next one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum NextAttempt {
-    /// The kind of the error tells.
+    /// Depends on the kind of error.
     AsUsual,
-    /// At once, without a setting that the provider refused. It has read nothing and charges nothing.
+    /// Retry immediately, without a setting that the provider refused. The refused request was not processed or
+    /// charged.
     WithoutSetting,
-    /// At once, with more tokens.
+    /// Retry immediately, with a higher token limit.
     WithRoom,
-    /// It would only fail again, and cost as much.
+    /// Don't retry: it would fail again and cost as much.
     Never,
 }
 
-/// A failure, and what it shows of the model.
+/// A failure, and what it reveals about the model.
 struct Miss {
     error: ModelError,
     sign: Option<Sign>,
@@ -87,9 +88,9 @@ struct Miss {
 enum Sign {
     /// What the provider says is wrong with the request.
     Complaint(String),
-    /// All tokens were used up before anything was said.
+    /// The tokens ran out before anything was said.
     RanOut,
-    /// What was to be a stream had no events in it.
+    /// A streamed response had no events.
     NoEvents,
 }
 
@@ -117,7 +118,7 @@ impl Miss {
     }
 }
 
-/// A way to one model.
+/// The connection to one model.
 pub(super) struct Transport {
     model: NamedModel,
     name: String,
@@ -173,29 +174,29 @@ impl Transport {
         self.model.provider()
     }
 
-    /// Tokens that the model can read and write in one call, where its provider says so.
+    /// How many tokens the model can read and write in one call, if its provider reports that.
     pub(super) async fn context_tokens(&self) -> Option<u32> {
         self.context.of(&self.model, &self.http).await
     }
 
-    /// What the provider has refused so far.
+    /// The settings that the provider has refused so far.
     pub(super) fn refused_settings(&self) -> Vec<&'static str> {
         self.accepted.lock().refused(self.provider())
     }
 
-    /// True when the next request has a setting that none had before.
+    /// True if the next request includes a setting that no earlier request had.
     pub(super) fn has_untried_settings(&self) -> bool {
         self.accepted.lock().has_untried()
     }
 
-    /// Whether its replies may begin with reasoning.
+    /// Whether the model's replies may start with reasoning.
     pub(super) fn thinks_aloud(&self) -> ThinksAloud {
         let at_home = self.model.url().is_none() && self.provider() != Provider::Ollama;
         self.accepted.lock().thinks_aloud(at_home)
     }
 
-    /// Asks once, within the time of one attempt and the `left` of the call. The library runs
-    /// without a subscriber: it would log replies. A panic in it is a reply that can't be read.
+    /// Sends one request, bounded by the attempt timeout and by the call's remaining time `left`. The library runs
+    /// without a tracing subscriber, because it would log replies. A panic in it counts as an unreadable reply.
     pub(super) async fn send(
         &self,
         request: &ModelRequest,
@@ -209,7 +210,7 @@ impl Transport {
             .accepted
             .lock()
             .choose(request, &self.model, wants_stream);
-        // A stream sees to it by itself that words begin in time, and keep coming.
+        // A stream enforces its own timeouts for the first piece and between pieces.
         let time_max = if request.is_long && settings.contains(&RequestSetting::Stream) {
             left
         } else {
@@ -226,7 +227,7 @@ impl Transport {
                 return self.stream(request, &settings, sink, &asked).await;
             }
             let reply = self.ask(request, &settings, &asked).await?;
-            // There is nothing after it that could be left out.
+            // The reply is already complete, so a request to stop changes nothing.
             let _ = sink.take(&reply.text);
             Ok(reply)
         };
@@ -246,7 +247,7 @@ impl Transport {
         self.learn(reply, &settings)
     }
 
-    /// Remembers what an attempt with these settings shows of the model.
+    /// Records what an attempt with these settings reveals about the model.
     fn learn(
         &self,
         reply: Result<Reply, Miss>,
@@ -312,7 +313,7 @@ impl Transport {
         settings: &[RequestSetting],
         asked: &ErrorContext<'_>,
     ) -> Result<Reply, Miss> {
-        // The whole body is kept to tell a filter's refusal from an empty reply.
+        // Capture the raw body, to distinguish a filter's refusal from an empty reply.
         let options =
             wire::chat_options(request, &self.model, settings).with_capture_raw_body(true);
         let response = self
@@ -353,7 +354,7 @@ impl Transport {
             .map_err(|error| Miss::of(&error, asked))?
             .stream;
         let (mut text, mut thoughts) = (String::new(), String::new());
-        // Before the first words a model may think; then the others follow soon.
+        // A model may think before its first words. After that, pieces should arrive quickly.
         let mut patience = StreamTimeout::new(self.options.timeout);
         loop {
             let event = tokio::select! {
@@ -399,8 +400,8 @@ impl Transport {
         asked: &ErrorContext<'_>,
     ) -> Result<Reply, Miss> {
         let (stop, refused) = (end.captured_stop_reason.as_ref(), frames.tell_of_refusal());
-        // Where the stream has no mark for its end, the library makes one up when the connection
-        // closes: the reason to stop, or the count of tokens, is then missing.
+        // If a stream has no end marker, the library synthesizes one when the connection closes. The stop reason or
+        // the token count is then missing.
         let whole = match self.provider() {
             Provider::Gemini => stop.is_some() || refused,
             Provider::Ollama => stop.is_some() || end.captured_usage.is_some(),
@@ -438,7 +439,7 @@ impl Transport {
         if text.len() > self.options.reply_bytes_max {
             return Err(too_long(asked).into());
         }
-        // None at all is what servers say that do not count.
+        // Servers that don't count tokens report zero.
         let tokens = |count: Option<i32>| {
             let count = count.and_then(|count| u64::try_from(count).ok());
             count.filter(|count| *count > 0)
@@ -453,7 +454,7 @@ impl Transport {
         })
     }
 
-    /// Asks Ollama, whose streamed replies are like whole ones, only in more lines.
+    /// Calls Ollama, whose streamed replies have the same format as whole ones, only with more lines.
     async fn ask_ollama(
         &self,
         request: &ModelRequest,
@@ -543,8 +544,8 @@ impl Transport {
     }
 }
 
-/// A reply whose rest nobody wants. What it has cost so far is what the provider has told, or about what
-/// has come.
+/// A reply that the sink stopped early. Its usage is what the provider has reported, or an estimate from the text
+/// received.
 fn cut_short(text: String, thoughts: &str, frames: &StreamState) -> Reply {
     let told = frames.tokens();
     let written = (estimate(&text) + estimate(thoughts)) as u64;
@@ -572,7 +573,7 @@ fn too_long(asked: &ErrorContext<'_>) -> ModelError {
     )
 }
 
-/// All texts of a reply in one.
+/// Concatenates all text parts of a reply.
 fn whole_text(response: ChatResponse) -> String {
     response.into_texts().concat()
 }

@@ -1,4 +1,4 @@
-//! A request in the words of the `genai` crate, and where it goes. (Those for Ollama are in `ollama`.)
+//! Converts a request to the `genai` crate's types and builds its URL. (For Ollama, see `ollama`.)
 
 use genai::adapter::AdapterKind;
 use genai::chat::{ChatMessage, ChatOptions, ChatRequest, JsonSpec, ReasoningEffort};
@@ -10,7 +10,7 @@ use super::model::{ModelRequest, TurnRole};
 use super::settings::{ROOM_TOKENS, RequestSetting};
 use super::spec::{NamedModel, Provider};
 
-/// The options of a request: those `settings`, and nothing else.
+/// The options of a request: exactly the given `settings`.
 pub(super) fn chat_options(
     request: &ModelRequest,
     model: &NamedModel,
@@ -53,7 +53,7 @@ pub(super) fn chat_options(
     options.with_extra_body(body)
 }
 
-/// The turns as the library wants them.
+/// The turns in the library's format.
 pub(super) fn chat_request(request: &ModelRequest) -> ChatRequest {
     let messages = request
         .alternating()
@@ -71,7 +71,7 @@ pub(super) fn chat_request(request: &ModelRequest) -> ChatRequest {
     }
 }
 
-/// Where a plain and a streamed request go.
+/// The URLs for a plain and a streamed request.
 pub(super) fn addresses(model: &NamedModel) -> (String, String) {
     let base = model.base();
     let same = |path: &str| (format!("{base}/{path}"), format!("{base}/{path}"));
@@ -89,11 +89,11 @@ pub(super) fn addresses(model: &NamedModel) -> (String, String) {
     }
 }
 
-/// The whole address is given, with no header of the library's: the key is the HTTP client's.
+/// Passes the full URL and none of the library's headers, because the HTTP client holds the key.
 ///
-/// The library chooses settings by a model's name, and what it knows of names is soon out of date. So it
-/// is told a name with which it does as it is told ([`ReasoningEffort::Low`] is "low", nothing is
-/// nothing); the real one goes past it, in the address or by [`chat_options`] in the body.
+/// The library picks settings by model name, and its knowledge of names is soon outdated. So it is given a name for
+/// which it passes settings through unchanged ([`ReasoningEffort::Low`] is "low", unset stays unset). The real name
+/// bypasses it, in the URL or through [`chat_options`] in the body.
 pub(super) fn target(model: &NamedModel, url: String) -> ServiceTarget {
     let (kind, name) = match model.provider() {
         Provider::Gemini => (AdapterKind::Gemini, "gemini-3"),

@@ -1,9 +1,9 @@
-//! The file of a model: how it is written, and how bytes from anywhere are read.
+//! The model file format: writing it, and reading untrusted bytes.
 //!
-//! `parlor-markov\n`, a version, the order, the form; then, as it is or compressed by zlib, the tokens, the commonest first; two tries, along and
-//! against the reading direction. Numbers are LEB128. A trie is written level by level: for each
-//! node of the level before how many children it has, for each child the distance of its token to
-//! its elder sibling's and how often it was seen. A space before a token is its first character.
+//! The header is `parlor-markov\n`, a version, the order and the encoding. The rest, plain or zlib-compressed, is
+//! the tokens, most common first, then two tries, forward and backward. Numbers are LEB128. A trie is written level
+//! by level: for each node of the previous level its number of children, and for each child its token as a delta
+//! from the previous sibling's, and its count. A space before a token is stored as its first character.
 
 use super::ngram::{EDGE, NGram, WORDS_MAX};
 use super::tokens::TOKEN_BYTES_MAX;
@@ -13,55 +13,55 @@ use flate2::bufread::ZlibDecoder;
 use flate2::write::ZlibEncoder;
 use std::io::{Read, Write};
 
-/// How every file begins.
+/// The first bytes of every model file.
 pub(super) const MAGIC: &[u8] = b"parlor-markov\n";
-/// The form that is written and read.
+/// The format version that is written and read.
 pub(super) const VERSION: u8 = 1;
-/// Bytes of what stands before the tokens.
+/// The length of the header, in bytes.
 const HEAD_BYTES: usize = MAGIC.len() + 3;
-/// What follows the head stands as it is.
+/// The body is not compressed.
 pub(super) const PLAIN: u8 = 0;
-/// What follows the head is compressed.
+/// The body is compressed.
 const PACKED: u8 = 1;
-/// Most bytes of a model that is not compressed.
+/// Maximum uncompressed size of a model, in bytes.
 const PLAIN_BYTES_MAX: usize = 64 << 20;
-/// Most nodes of a trie, 16 bytes each in memory.
+/// Maximum number of nodes in a trie, at 16 bytes of memory each.
 const NODES_MAX: usize = 8 << 20;
 
-/// Why bytes are no model.
+/// Why the bytes are not a valid model.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidModel {
-    /// Something else.
+    /// Some other kind of file.
     #[error("not a markov model: make one with 'parlor dialect train FILE --out NAME.markov'")]
     NotAModel,
-    /// Another program's.
+    /// An unsupported format version.
     #[error(
         "a markov model of version {0}, and this program reads version {VERSION}: train it again"
     )]
     Version(u8),
-    /// The order is none.
+    /// The order is out of range.
     #[error("a markov model of order {0}, and there are orders 1 to 4")]
     Order(u8),
-    /// It can't be unpacked.
+    /// It can't be decompressed.
     #[error("the markov model can't be unpacked ({0}): copy or train it again")]
     Packing(&'static str),
-    /// The file was cut.
+    /// The file is truncated.
     #[error("the markov model ends too early, at byte {0}: copy or train it again")]
     CutShort(usize),
-    /// The bytes contradict each other.
+    /// The contents are inconsistent.
     #[error("the markov model is damaged at byte {at} ({what}): copy or train it again")]
     Damaged {
-        /// Where, from 0.
+        /// The byte offset, from 0.
         at: usize,
         /// What is wrong there.
         what: &'static str,
     },
 }
 
-/// What a file holds.
+/// The contents of a model file.
 pub(super) struct ModelParts {
     pub(super) order: u8,
-    /// All tokens, one after the other.
+    /// All tokens, concatenated.
     pub(super) text: String,
     /// Where each token ends in `text`.
     pub(super) ends: Vec<u32>,
@@ -78,20 +78,20 @@ pub(super) fn write_words(bytes: &mut Vec<u8>, texts: &[Box<str>]) {
     }
 }
 
-/// Appends a trie of sorted runs, `order + 1` levels deep.
+/// Appends a trie of sorted n-grams, `order + 1` levels deep.
 pub(super) fn write_trie(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], order: u8) {
     for depth in 0..=u32::from(order) {
         write_level(bytes, grams, depth);
     }
 }
 
-/// Writes the nodes at `depth`, grouped by the runs that they go on from.
+/// Writes the nodes at `depth`, grouped by parent.
 fn write_level(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], depth: u32) {
     let same = |places: u32| {
         move |a: &(NGram, u32), b: &(NGram, u32)| (0..places).all(|p| a.0.token(p) == b.0.token(p))
     };
     for family in grams.chunk_by(same(depth)) {
-        // Behind the end of a sentence nothing comes.
+        // Nothing follows the end of a sentence.
         let ended = (1..depth).find(|place| family[0].0.token(*place) == EDGE);
         if let Some(place) = ended {
             if place == depth - 1 {
@@ -107,7 +107,7 @@ fn write_level(bytes: &mut Vec<u8>, grams: &[(NGram, u32)], depth: u32) {
             let count = child
                 .iter()
                 .fold(0u32, |sum, (_, n)| sum.saturating_add(*n));
-            // One bit says "seen once", as most were.
+            // The low bit marks a count above one, since most n-grams are seen only once.
             let distance = u64::from(token - elder) << 1;
             if count <= 1 {
                 write(bytes, distance);
@@ -128,8 +128,8 @@ fn write(bytes: &mut Vec<u8>, mut number: u64) {
     bytes.push(number as u8);
 }
 
-/// Reads a file and looks at every number in it: whatever the bytes are, what comes out is a model
-/// that can be walked, and nothing larger was kept in memory than the bytes have bought.
+/// Reads a file and validates every number in it. Whatever the input, the result is a model that is safe to walk,
+/// and memory use stays in proportion to the input.
 ///
 /// # Errors
 /// [`InvalidModel`].
@@ -151,7 +151,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<ModelParts, InvalidModel> {
     }
 }
 
-/// The same model, compressed; as it is where that would not make it smaller.
+/// Compresses a model, or returns it unchanged if that would not make it smaller.
 pub(super) fn pack(plain: &[u8]) -> Vec<u8> {
     let Some((head, body)) = plain.split_at_checked(HEAD_BYTES) else {
         return plain.to_vec();
@@ -166,7 +166,7 @@ pub(super) fn pack(plain: &[u8]) -> Vec<u8> {
     }
 }
 
-/// A compressed model as it was before, its head included.
+/// Decompresses a model, keeping its header.
 fn unpack(packed: &[u8]) -> Result<Vec<u8>, InvalidModel> {
     let (head, body) = packed
         .split_at_checked(HEAD_BYTES)
@@ -284,7 +284,7 @@ impl ModelFileReader<'_> {
         words: usize,
     ) -> Result<(), InvalidModel> {
         let count = self.number()? as usize;
-        // Each child has a byte of its own at least.
+        // Each child takes at least one byte.
         if count > self.bytes.len() - self.at {
             return Err(InvalidModel::CutShort(self.bytes.len()));
         }

@@ -1,15 +1,14 @@
-//! Lines from a chain of words that was trained from text.
+//! Lines from a Markov chain of words, trained on text.
 //!
-//! [`train`] counts which token follows which run of up to four others, [`file`] keeps the counts,
-//! [`trie`] walks them. A line begins with a telling word of what was heard, if the model knows one:
-//! from there it grows to both sides, against the reading direction until a sentence could have
-//! begun, and along it until one has ended. Where a run was never seen, or only ever went on in one
-//! way, a shorter one is asked.
+//! [`train`] counts which token follows each sequence of up to four others, [`file`] stores the counts, and [`trie`]
+//! walks them. A line starts from a distinctive word of the heard line, if the model knows one, and grows in both
+//! directions: backward to a possible sentence start, and forward to a sentence end. If a sequence was never seen,
+//! or only ever had one continuation, a shorter one is used.
 //!
 //! # Adding a dialect like it
-//! What this one shows: training is apart from speaking; a file of one's own has a magic word and a
-//! version, is written in one place, and is looked at number by number when it is read, because it
-//! may come from anywhere; speaking draws only from the prompt's dice.
+//! This one shows three things. Training is separate from speaking. A custom file format has a magic word and a
+//! version, is written in one place, and is validated number by number when read, because it is untrusted. Speaking
+//! gets its randomness only from the prompt's dice.
 
 mod file;
 mod ngram;
@@ -32,51 +31,51 @@ use tokens::balance;
 use trie::{ROOT, Trie};
 use unicode_segmentation::UnicodeSegmentation;
 
-/// Most tokens of a line, and of its part before the word that it begins with.
+/// Maximum tokens in a line, and in the part before its seed word.
 const TOKENS_MAX: usize = 40;
 const TOKENS_BEFORE_MAX: usize = 15;
-/// Times that a line is drawn again when it found no end, or was said just before.
+/// Maximum attempts at a line. It is redrawn if it reached no sentence end or repeats a recent one.
 const DRAWS_MAX: usize = 4;
-/// Bytes of a heard line that are looked at: the last ones.
+/// How many bytes at the end of a heard line are analyzed.
 const HEARD_BYTES_MAX: usize = 240;
-/// A word that is more than this share of all that was learnt says nothing of what was heard.
+/// A word that makes up more than this share of the training text is too common to be distinctive.
 const TELLING_SHARE_MAX: f64 = 0.01;
-/// How often a line goes on from what was heard, where it can.
+/// The probability that a line is seeded with a heard word, if there is one.
 const ANSWERS: f64 = 0.8;
-/// Words that are drawn from; the rarest tell most.
+/// How many candidate seed words are kept. The rarest are the most distinctive.
 const TELLING_WORDS_MAX: usize = 3;
 
 /// A trained chain, ready to speak.
 #[derive(Debug, Clone)]
 pub struct Markov {
     order: u8,
-    /// All tokens, one after the other; a space before a token is its first character.
+    /// All tokens, concatenated. A space before a token is stored as its first character.
     text: String,
     ends: Vec<u32>,
-    /// The commonest token of each word in lower case.
+    /// Maps each lower-case word to its most common token.
     by_word: HashMap<Box<str>, u32>,
     forward: Trie,
     backward: Trie,
 }
 
-/// True for the bytes of a model's file, whole or not.
+/// True if the bytes start like a model file, whether or not it is complete.
 #[must_use]
 pub fn is_model(bytes: &[u8]) -> bool {
     bytes.starts_with(file::MAGIC)
 }
 
-/// The bytes of a model, compressed for its file.
+/// Compresses a model for writing to a file.
 #[must_use]
 pub fn pack(model: &[u8]) -> Vec<u8> {
     file::pack(model)
 }
 
 impl Markov {
-    /// Reads a model that [`Trainer::finish`] made, compressed or not.
+    /// Reads a model produced by [`Trainer::finish`], compressed or not.
     ///
     /// # Errors
-    /// [`InvalidModel`]: the bytes are none, or damaged. Bytes from anywhere are safe to read, and
-    /// what is read is safe to speak.
+    /// [`InvalidModel`] if the bytes are not a model or are damaged. Untrusted bytes are safe to read, and the
+    /// resulting model is safe to use.
     pub fn read(bytes: &[u8]) -> Result<Self, InvalidModel> {
         let parts = file::read(bytes)?;
         let mut model = Self {
@@ -107,13 +106,13 @@ impl Markov {
         for id in 1..=self.ends.len() as u32 {
             let word = self.word(id).trim_start();
             if word.contains(char::is_alphabetic) {
-                // Tokens are in the order of how common they are: the first stays.
+                // Tokens are sorted by frequency, so keep the first.
                 self.by_word.entry(word.to_lowercase().into()).or_insert(id);
             }
         }
     }
 
-    /// The text of a token, with its space; none for an edge.
+    /// A token's text, including its leading space. Empty for an edge.
     fn word(&self, id: u32) -> &str {
         let Some(at) = (id as usize).checked_sub(1) else {
             return "";
@@ -132,7 +131,7 @@ impl Markov {
         let telling = self.telling_words(heard(prompt).unwrap_or_default());
         let mut line = String::new();
         for draw in 0..DRAWS_MAX {
-            // A word that leads nowhere new is given up after a while.
+            // After two draws, give up on the seed word.
             let start = Some(&telling)
                 .filter(|telling| !telling.is_empty() && draw < 2 && roll.chance(ANSWERS))
                 .and_then(|telling| roll.pick(telling).copied());
@@ -160,7 +159,7 @@ impl Markov {
         found.into_iter().map(|(_, id)| id).collect()
     }
 
-    /// Tokens of a sentence, and whether it came to an end.
+    /// Generates a sentence's tokens. Also returns whether it reached a sentence end.
     fn sentence(&self, start: Option<u32>, roll: &mut Roll) -> (Vec<u32>, bool) {
         let mut tokens = Vec::with_capacity(TOKENS_MAX);
         if let Some(start) = start {
@@ -203,7 +202,7 @@ impl Markov {
     }
 }
 
-/// What the line is to go on from: what is answered or passed on; for an opening the topic.
+/// The text that the line responds to: the line answered or quoted, or the topic for an opening.
 fn heard(prompt: &Prompt) -> Option<&str> {
     match &prompt.purpose {
         Purpose::Open => prompt.topic.as_deref(),

@@ -1,16 +1,16 @@
 //! Tokens by their numbers, and runs of them as keys.
 
-/// Most distinct tokens; later ones are not learnt.
+/// Maximum number of distinct tokens. Further ones are not learned.
 pub(super) const WORDS_MAX: usize = 1 << 20;
 
-/// Where a sentence begins and ends.
+/// The token that marks the start and end of a sentence.
 pub(super) const EDGE: u32 = 0;
 
 /// Bits of a token in a key. Five tokens fit.
 const TOKEN_BITS: u32 = 24;
 
-/// A run of up to five tokens: the first in the highest of 24-bit fields, [`EDGE`] behind the end
-/// of a sentence.
+/// Up to five tokens in 24-bit fields, the first in the highest. Positions after the end of a sentence hold
+/// [`EDGE`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct NGram(u128);
 
@@ -23,7 +23,7 @@ impl NGram {
         Self(key)
     }
 
-    /// The token at a place from 0 to 4.
+    /// The token at a position from 0 to 4.
     pub(super) fn token(self, place: u32) -> u32 {
         let field = self.0 >> (TOKEN_BITS * (4 - place));
         u32::try_from(field & ((1 << TOKEN_BITS) - 1)).unwrap_or(EDGE)
@@ -36,7 +36,7 @@ impl NGram {
         }))
     }
 
-    /// Spreads keys evenly, for choosing some of them: Fibonacci hashing of both halves.
+    /// An even hash for sampling keys: Fibonacci hashing of both halves.
     pub(super) fn spread(self) -> u64 {
         let [low, high] = [self.0 as u64, (self.0 >> 64) as u64];
         (low ^ high.rotate_left(29)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 16

@@ -1,17 +1,17 @@
-//! Text as tokens: sentences and words by the rules of Unicode (UAX #29), and back to text.
+//! Splits text into sentences and tokens by Unicode's rules (UAX #29), and joins them again.
 //!
-//! A token keeps whether white space stood before it, so that a sentence is put together as its
-//! language is written: Chinese without spaces, German with its punctuation where it belongs.
+//! A token records whether whitespace preceded it, so a sentence is reassembled the way its language is written:
+//! Chinese without spaces, German with its punctuation in the right place.
 
 use unicode_segmentation::UnicodeSegmentation;
 
-/// Longest token that is learnt, in bytes. What is longer is a link or noise.
+/// Maximum length of a learned token, in bytes. Anything longer is a link or noise.
 pub(super) const TOKEN_BYTES_MAX: usize = 64;
 
-/// A word, a character of a script that has no spaces, or a mark.
+/// A word, a character of a script without spaces, or a punctuation mark.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct MarkovToken<'a> {
-    /// White space stands before it.
+    /// Whether whitespace precedes it.
     pub(super) spaced: bool,
     /// The characters, never white space.
     pub(super) text: &'a str,
@@ -68,8 +68,8 @@ pub(super) fn is_unspaced(c: char) -> bool {
         | '\u{f900}'..='\u{faff}' | '\u{20000}'..='\u{3ffff}')
 }
 
-/// Takes out quotation marks and brackets that have lost their partner: a chain of words forgets
-/// what it has opened. The bracket of a `:)` stays.
+/// Removes unmatched quotation marks and brackets, since a Markov chain forgets what it has opened. The bracket in
+/// `:)` is kept.
 pub(super) fn balance(line: &str) -> String {
     const PAIRS: [(char, char); 8] = [
         ('"', '"'),

@@ -1,17 +1,17 @@
-//! Learning: counts which tokens follow which, in bounded memory, and writes the model's file.
+//! Training: counts which tokens follow which, in bounded memory, and writes the model file.
 
 use super::file::{self, MAGIC, PLAIN, VERSION};
 use super::ngram::{EDGE, NGram, WORDS_MAX};
 use super::tokens::{TOKEN_BYTES_MAX, is_unspaced, sentences, tokens};
 use std::collections::HashMap;
 
-/// Bytes of all distinct tokens together.
+/// Maximum total size of the distinct tokens, in bytes.
 const WORDS_BYTES_MAX: usize = 16 << 20;
-/// Tokens of one sentence; a longer one is learnt in pieces.
+/// Maximum tokens per sentence. A longer sentence is learned in pieces.
 const SENTENCE_TOKENS_MAX: usize = 60;
-/// Distinct runs of tokens that are kept for each direction. Beyond it the rarest are forgotten.
+/// Maximum distinct n-grams kept per direction. Beyond that, the rarest are dropped.
 const GRAMS_MAX: usize = 1 << 20;
-/// Runs that are collected before they are sorted and counted.
+/// How many n-grams are buffered before they are sorted and counted.
 const CHUNK: usize = 1 << 18;
 
 /// How many tokens the next one depends on: 1 to 4.
@@ -31,32 +31,31 @@ impl MarkovOrder {
         self.0
     }
 
-    /// What a chain that runs against the reading direction depends on: one token less, for it
-    /// only has to lead back to where a sentence could have begun.
+    /// The order of the backward chain: one less, since it only has to reach a possible sentence start.
     fn backward(self) -> u8 {
         self.0.saturating_sub(1).max(1)
     }
 }
 
-/// What was learnt.
+/// Statistics of a training run.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Learnt {
     /// Sentences.
     pub sentences: u64,
     /// Tokens: words and marks.
     pub tokens: u64,
-    /// Different ones.
+    /// Distinct tokens.
     pub words: usize,
-    /// Sentences that were passed over, as they hold something too long or the vocabulary is full.
+    /// Sentences skipped because they contain an overlong token or the vocabulary is full.
     pub passed_over: u64,
-    /// True when the rarest runs of tokens were forgotten to keep the model small.
+    /// True if the rarest n-grams were dropped to keep the model small.
     pub thinned: bool,
 }
 
-/// Why there is no model.
+/// Why training failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TrainError {
-    /// Not one sentence.
+    /// The text has no sentences.
     #[error("there is no sentence to learn from: give a file with text")]
     NoText,
 }
@@ -65,10 +64,10 @@ pub enum TrainError {
 #[derive(Debug)]
 pub struct Trainer {
     words: TokenTable,
-    /// Tokens of scripts without spaces, and all with letters: they tell which order suits.
+    /// Counts of letters in scripts without spaces, and of all letters. They determine the default order.
     unspaced: u64,
     lettered: u64,
-    /// The sentences' tokens, each sentence behind an [`EDGE`]; kept only until the order is known.
+    /// The sentences' tokens, each sentence preceded by an [`EDGE`]. Buffered until the order is chosen.
     waiting: Vec<u32>,
     order: Option<MarkovOrder>,
     forward: Grams,
@@ -76,12 +75,11 @@ pub struct Trainer {
     learnt: Learnt,
 }
 
-/// Tokens that are looked at before the order is chosen.
+/// How many tokens are sampled before the order is chosen.
 const WAITING_MAX: usize = 100_000;
 
 impl Trainer {
-    /// `None` takes the order that suits the text: 2, or 4 where it is written without spaces and a
-    /// token is a character.
+    /// `None` picks the order from the text: 2, or 4 for scripts without spaces, where each token is one character.
     #[must_use]
     pub fn new(order: Option<MarkovOrder>) -> Self {
         Self {
@@ -96,7 +94,7 @@ impl Trainer {
         }
     }
 
-    /// Learns from a text: its sentences, each on its own.
+    /// Learns from each sentence of a text separately.
     pub fn add(&mut self, text: &str) {
         for sentence in sentences(text) {
             let tokens = tokens(sentence);
@@ -160,10 +158,10 @@ impl Trainer {
         self.backward.add(&against, order.backward());
     }
 
-    /// The bytes of the model; [`super::pack`] makes them smaller for a file.
+    /// Returns the model's bytes. [`super::pack`] compresses them for a file.
     ///
     /// # Errors
-    /// [`TrainError`] when nothing was learnt.
+    /// [`TrainError`] if nothing was learned.
     pub fn finish(mut self) -> Result<(Vec<u8>, Learnt), TrainError> {
         let order = self.settle_order();
         if self.learnt.sentences == 0 {
@@ -186,18 +184,18 @@ impl Trainer {
     }
 }
 
-/// Numbers tokens, from 1.
+/// Assigns ids to tokens, starting at 1.
 #[derive(Debug, Default)]
 struct TokenTable {
     ids: HashMap<Box<str>, u32>,
     counts: Vec<u64>,
     bytes: usize,
-    /// Put together here, so that a look-up makes no new text.
+    /// A reused buffer, so that a lookup does not allocate.
     key: String,
 }
 
 impl TokenTable {
-    /// `None` for a token that is not learnt.
+    /// `None` for a token that can't be learned.
     fn id(&mut self, spaced: bool, text: &str) -> Option<u32> {
         if text.len() > TOKEN_BYTES_MAX {
             return None;
@@ -223,8 +221,7 @@ impl TokenTable {
         Some(id)
     }
 
-    /// The texts, the commonest first, and what each number becomes: small numbers are short in the
-    /// file.
+    /// The token texts, most common first, and a map from old to new ids. Small ids take less file space.
     fn by_frequency(self) -> (Vec<Box<str>>, Vec<u32>) {
         let Self { ids, counts, .. } = self;
         let mut texts: Vec<(u64, Box<str>, u32)> = ids
@@ -241,8 +238,8 @@ impl TokenTable {
     }
 }
 
-/// Counts runs of tokens: a chunk as it comes, and what was sorted and counted before. Keys and counts
-/// lie apart, as a key is wide and padding would cost a third more.
+/// Counts n-grams: the incoming chunk, and the sorted counts so far. Keys and counts are stored separately, because
+/// keys are wide and padding would cost a third more.
 #[derive(Debug, Default)]
 struct Grams {
     chunk: Vec<NGram>,
@@ -252,8 +249,8 @@ struct Grams {
 }
 
 impl Grams {
-    /// Counts every run of `order + 1` tokens of a sentence that begins with an [`EDGE`]; behind its
-    /// end there are edges.
+    /// Counts every n-gram of `order + 1` tokens in a sentence that starts with an [`EDGE`]. The end is padded with
+    /// edges.
     fn add(&mut self, sentence: &[u32], order: u8) {
         for start in 0..sentence.len() {
             let run = sentence[start..].iter().copied();
@@ -264,7 +261,7 @@ impl Grams {
         }
     }
 
-    /// Merges the chunk into what was counted.
+    /// Merges the chunk into the counts.
     fn count_chunk(&mut self) {
         self.chunk.sort_unstable();
         let most = self.keys.len() + self.chunk.len();
@@ -293,8 +290,8 @@ impl Grams {
         self.thin();
     }
 
-    /// Forgets runs that came rarest until three quarters of the most are left; of equally rare
-    /// ones some, spread over all, so that a text without repetitions stays a text.
+    /// Drops the rarest n-grams until three quarters of the maximum are left. Among equally rare ones it drops an
+    /// evenly spread sample, so that a text without repetitions stays usable.
     fn thin(&mut self) {
         let target = GRAMS_MAX / 4 * 3;
         let mut rare = 1;

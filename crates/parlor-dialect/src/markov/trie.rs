@@ -1,38 +1,38 @@
-//! What follows what: a trie of runs of tokens, walked one token at a time.
+//! A trie of token sequences, walked one token at a time.
 //!
-//! A node is a run; its children are the tokens that were seen behind it. Each node knows the node
-//! of the same run without its oldest token (its *suffix*), so that a step is one draw among the
-//! children and at most a few hops, and what was never seen falls back to a shorter memory.
+//! A node is a sequence, and its children are the tokens seen after it. Each node links to the same sequence without
+//! its oldest token (its *suffix*). So a step is one draw among the children plus at most a few hops, and an unseen
+//! sequence falls back to a shorter one.
 
 use super::ngram::EDGE;
 use parlor_model::dice::Roll;
 use std::ops::Range;
 
-/// A node; 0 is the empty run.
+/// A node's index. 0 is the empty sequence.
 pub(super) type Node = u32;
 
-/// The empty run.
+/// The empty sequence.
 pub(super) const ROOT: Node = 0;
-/// Where only one token was ever seen next, the oldest token is forgotten this often: a chain that
-/// never does repeats its text by heart.
+/// The probability of dropping the oldest token when only one continuation was ever seen. Without this, the chain
+/// would recite its training text.
 const FORGETS: f64 = 0.3;
 
-/// A trie; level after level, children of one node beside each other.
+/// A trie stored level by level, with each node's children adjacent.
 #[derive(Debug, Clone)]
 pub(super) struct Trie {
     tokens: Vec<u32>,
-    /// How often the node and its elder siblings were seen.
+    /// The cumulative count of the node and its preceding siblings.
     totals: Vec<u32>,
-    /// Where the children of a node begin; those of the next node are behind them.
+    /// The index of each node's first child. The next node's children follow directly after its own.
     first_child: Vec<u32>,
-    /// The run without its oldest token.
+    /// The node for the same sequence without its oldest token.
     suffix: Vec<Node>,
     /// The first node of each level.
     levels: Vec<u32>,
 }
 
 impl Trie {
-    /// The root alone, as a file is read.
+    /// A trie with only the root, to be filled from a file.
     pub(super) fn new() -> Self {
         Self {
             tokens: vec![EDGE],
@@ -47,7 +47,7 @@ impl Trie {
         self.tokens.len()
     }
 
-    /// Children of `parent` follow. Parents come in the order of their numbers.
+    /// Starts the children of `parent`. Parents must come in index order.
     pub(super) fn begin_children(&mut self, parent: usize) {
         let next = self.tokens.len() as u32;
         if self.levels.last() == Some(&(parent as u32)) {
@@ -56,13 +56,13 @@ impl Trie {
         self.first_child.push(next);
     }
 
-    /// A child; `total` is how often it and its elder siblings were seen.
+    /// Adds a child. `total` is the cumulative count of it and its preceding siblings.
     pub(super) fn push(&mut self, token: u32, total: u32) {
         self.tokens.push(token);
         self.totals.push(total);
     }
 
-    /// All nodes are there: finds the suffix of each.
+    /// Computes each node's suffix link, once all nodes are added.
     pub(super) fn close(&mut self) {
         // Nodes of the last level have no children.
         let end = self.tokens.len() as u32;
@@ -81,14 +81,14 @@ impl Trie {
         self.tokens.get(node).copied().unwrap_or(EDGE)
     }
 
-    /// How many tokens a node's run has.
+    /// The length of a node's sequence.
     pub(super) fn depth(&self, node: usize) -> usize {
         self.levels
             .partition_point(|first| *first as usize <= node)
             .saturating_sub(1)
     }
 
-    /// How often a token was seen at all.
+    /// How often a token was seen in total.
     pub(super) fn count(&self, token: u32) -> u32 {
         self.child(ROOT, token).map_or(0, |node| {
             let elder = match node {
@@ -117,7 +117,7 @@ impl Trie {
         Some(range.start + at as u32)
     }
 
-    /// The longest known run that ends with `token` behind the run of `node`.
+    /// The longest known suffix of the sequence of `node` followed by `token`.
     pub(super) fn advance(&self, mut node: Node, token: u32) -> Node {
         loop {
             if let Some(child) = self.child(node, token) {
@@ -130,13 +130,13 @@ impl Trie {
         }
     }
 
-    /// Draws what follows the run of `node`: the token and the run with it. [`EDGE`] is the end.
+    /// Draws the token that follows `node`, and returns it with the new node. [`EDGE`] means the end.
     pub(super) fn step(&self, mut node: Node, roll: &mut Roll) -> (u32, Node) {
         let is_long = node >= self.levels.get(2).copied().unwrap_or(Node::MAX);
         if is_long && self.children(node).len() == 1 && roll.chance(FORGETS) {
             node = self.suffix[node as usize];
         }
-        // Every hop shortens the run, so this ends.
+        // Every hop shortens the sequence, so the loop terminates.
         while self.children(node).is_empty() && node != ROOT {
             node = self.suffix[node as usize];
         }

@@ -1,37 +1,37 @@
-//! Which stored lines are like a heard one: BM25 over an inverted index.
+//! Finds stored lines that are similar to a heard one: BM25 over an inverted index.
 //!
-//! A term is a word in lower case, or two neighbours of a script that is written without spaces.
-//! The formula: S. Robertson, H. Zaragoza, "The Probabilistic Relevance Framework: BM25 and Beyond"
-//! (2009), with a term counted once per line, as lines are short.
+//! A term is a lower-case word, or two adjacent characters of a script written without spaces. The formula is from
+//! S. Robertson, H. Zaragoza, "The Probabilistic Relevance Framework: BM25 and Beyond" (2009). A term counts once
+//! per line, since lines are short.
 
 use parlor_model::dice::Roll;
 use std::cmp::Ordering;
 use std::collections::HashMap;
 use unicode_segmentation::UnicodeSegmentation;
 
-/// BM25's saturation and its weight of length.
+/// BM25's saturation and length normalization parameters.
 const K1: f32 = 1.2;
 const B: f32 = 0.75;
-/// Terms of a heard line that are looked up, and of a stored one that are indexed.
+/// Maximum number of terms looked up per heard line, and indexed per stored line.
 const TERMS_MAX: usize = 32;
-/// Bytes of a heard line that are looked at: the last ones.
+/// How many bytes at the end of a heard line are analyzed.
 const HEARD_BYTES_MAX: usize = 500;
-/// Terms of a heard line that count: the rarest say what it is about.
+/// Only this many of a heard line's terms are scored: the rarest, which best indicate its subject.
 const RAREST: usize = 8;
-/// Lines that are compared with a heard one.
+/// Maximum number of lines scored against a heard one.
 const CANDIDATES_MAX: usize = 256;
-/// Lines that a search gives at most.
+/// Maximum number of search results.
 const FOUND_MAX: usize = 64;
 
 /// An inverted index of lines.
 #[derive(Debug, Default)]
 pub(super) struct LineIndex {
     terms: HashMap<Box<str>, u32>,
-    /// Where the lines of a term begin in `lines`; those of the next term are behind them.
+    /// Where each term's list starts in `lines`. The next term's list follows directly.
     starts: Vec<u32>,
-    /// Numbers of lines, ascending within a term.
+    /// Line numbers, ascending within each term.
     lines: Vec<u32>,
-    /// Number of terms of each line, by its number; 0 for one that is not indexed.
+    /// The term count of each line, by line number. 0 for a line that is not indexed.
     lengths: Vec<u8>,
     mean_length: f32,
     /// How many lines are indexed.
@@ -39,7 +39,7 @@ pub(super) struct LineIndex {
 }
 
 impl LineIndex {
-    /// Indexes lines, which come by ascending number.
+    /// Indexes lines, which must come in ascending order of number.
     pub(super) fn new<'a>(lines: impl Iterator<Item = (u32, &'a str)>) -> Self {
         let mut index = Self::default();
         // The terms of each line, one line after the other.
@@ -72,7 +72,7 @@ impl LineIndex {
         }
     }
 
-    /// Counting sort by term; within a term the order of the lines stays.
+    /// Counting sort by term. It is stable, so each term's lines stay in order.
     fn group(&mut self, terms: &[u32]) {
         let mut starts = vec![0u32; self.terms.len() + 1];
         for term in terms {
@@ -101,7 +101,7 @@ impl LineIndex {
         &self.lines[self.starts[at] as usize..self.starts[at + 1] as usize]
     }
 
-    /// The lines that are most like `heard`, best first, with how much.
+    /// The lines most similar to `heard`, best first, with their scores.
     pub(super) fn find(&self, heard: &str, roll: &mut Roll) -> Vec<(f32, u32)> {
         let mut lists = self.lists(heard);
         lists.sort_by_key(|lines| lines.len());
@@ -116,7 +116,7 @@ impl LineIndex {
         best(candidates.into_iter().map(|line| (likeness(line), line)))
     }
 
-    /// For each known term of a line the lines that have it.
+    /// For each known term in `heard`, the lines that contain it.
     fn lists(&self, heard: &str) -> Vec<&[u32]> {
         let from = heard.ceil_char_boundary(heard.len().saturating_sub(HEARD_BYTES_MAX));
         let mut terms = Vec::new();
@@ -133,13 +133,13 @@ impl LineIndex {
             .collect()
     }
 
-    /// BM25's weight of a term that this many lines have.
+    /// BM25's weight for a term that occurs in this many lines.
     fn rarity(&self, lines: usize) -> f32 {
         let (all, with) = (self.count as f32, lines as f32);
         (1.0 + (all - with + 0.5) / (with + 0.5)).ln()
     }
 
-    /// BM25's factor for a term that a line of this length has once.
+    /// BM25's factor for a term that occurs once in this line, given the line's length.
     fn saturation(&self, line: u32) -> f32 {
         let length = self.lengths.get(line as usize).copied().unwrap_or(1);
         let relative = f32::from(length) / self.mean_length.max(1.0);
@@ -147,8 +147,7 @@ impl LineIndex {
     }
 }
 
-/// Lines that have the rarest of the terms, each once. Of a term that too many have, some from
-/// anywhere.
+/// The distinct lines that contain the rarest terms. For a term with too many lines, takes a random slice.
 fn candidates(lists: &[&[u32]], roll: &mut Roll) -> Vec<u32> {
     let mut candidates: Vec<u32> = Vec::with_capacity(CANDIDATES_MAX);
     for lines in lists {
@@ -167,7 +166,7 @@ fn candidates(lists: &[&[u32]], roll: &mut Roll) -> Vec<u32> {
     candidates
 }
 
-/// The best, in an order that depends on nothing else.
+/// The best matches, in a deterministic order.
 fn best(likeness: impl Iterator<Item = (f32, u32)>) -> Vec<(f32, u32)> {
     let order =
         |a: &(f32, u32), b: &(f32, u32)| -> Ordering { b.0.total_cmp(&a.0).then(a.1.cmp(&b.1)) };
@@ -180,11 +179,11 @@ fn best(likeness: impl Iterator<Item = (f32, u32)>) -> Vec<(f32, u32)> {
     found
 }
 
-/// Calls `see` with the terms of a text, the first [`TERMS_MAX`].
+/// Calls `see` with the first [`TERMS_MAX`] terms of a text.
 fn each_term(text: &str, see: &mut dyn FnMut(&str)) {
     let mut lower = String::new();
     if text.is_ascii() {
-        // The rules of Unicode come to about this, and take ten times as long.
+        // Unicode segmentation gives about the same result, and takes ten times as long.
         let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '\'');
         for word in words.filter(|word| !word.is_empty()).take(TERMS_MAX) {
             lower.clear();

@@ -1,12 +1,12 @@
-//! Lines from a chat export: says what followed the stored line that is most like the heard one.
+//! Lines from a chat export: replies with whatever followed the stored line most similar to the heard one.
 //!
-//! The file is any export that [`parlor_import`] reads; `parlor dialect import` makes a smaller and
-//! more private one. A line is spoken as it stands. Whose lines: those of the person that the world
-//! file names with `who`, else of the person with the speaker's name, else everybody's.
+//! The file is any export that [`parlor_import`] reads; `parlor dialect import` makes a smaller, more private one.
+//! Lines are spoken verbatim. They come from the person that the world file names in `who`, else from the person
+//! with the speaker's name, else from everybody.
 //!
 //! # Adding a dialect like it
-//! What this one shows: what is costly happens once, when the world is loaded ([`index`]); what is
-//! looked at for one line is bounded, however large the file is.
+//! This one shows two things. Expensive work happens once, when the world is loaded ([`index`]), and the work per
+//! line is bounded, however large the file is.
 
 mod index;
 
@@ -21,33 +21,33 @@ use parlor_ports::error::PortResult;
 use std::collections::HashMap;
 use std::ops::Range;
 
-/// Most lines that are kept; of a longer export the last ones.
+/// Maximum number of lines kept. A longer export keeps its last ones.
 const LINES_MAX: usize = 2_000_000;
-/// Lines that are looked at for one that was not just said.
+/// How many candidates are tried to find a line that was not just said.
 const TRIES_MAX: usize = 32;
-/// Of lines whose likeness is at least this part of the best one's, dice choose.
+/// The dice choose among lines that score at least this fraction of the best score.
 const ALIKE: f32 = 0.8;
-/// Names that an error lists.
+/// Maximum number of names listed in an error.
 const NAMES_LISTED: usize = 8;
 
-/// Why a file can't be spoken from.
+/// Why a file can't be used for replay.
 #[derive(Debug, thiserror::Error)]
 pub enum InvalidReplay {
-    /// It is no export.
+    /// It is not a chat export.
     #[error(transparent)]
     Import(#[from] ImportError),
-    /// Nobody says anything in it.
+    /// It has no messages.
     #[error("there are no messages in it: export a chat in which somebody writes")]
     Empty,
     /// It has more text than can be kept.
     #[error("it has too much text: import the part that matters with 'parlor dialect import'")]
     TooLarge,
-    /// The person named with `who` is not there.
+    /// The person named in `who` is not in the export.
     #[error("nobody in it is called '{who}' (there are {people})")]
     Nobody {
         /// The name.
         who: String,
-        /// Those who are there.
+        /// The people who are in the export.
         people: String,
     },
 }
@@ -60,7 +60,7 @@ struct ReplayLine {
     thread: u32,
 }
 
-/// The lines of an export, in its order.
+/// The lines of an export, in order.
 #[derive(Debug, Default)]
 pub struct ReplayLines {
     text: String,
@@ -73,9 +73,9 @@ impl ReplayLines {
     /// Reads an export.
     ///
     /// # Errors
-    /// [`InvalidReplay`]: it is none, or nobody speaks in it.
+    /// [`InvalidReplay`] if the bytes are not an export or it has no messages.
     pub fn read(bytes: &[u8]) -> Result<Self, InvalidReplay> {
-        // Room for all of it at once: growing would take twice as much for a while.
+        // Allocate everything up front: growing would briefly double the memory use.
         let count = memchr::memchr_iter(b'\n', bytes).count().min(LINES_MAX);
         let mut lines = Self {
             text: String::with_capacity(bytes.len()),
@@ -103,7 +103,7 @@ impl ReplayLines {
         lines.text.shrink_to_fit();
         let surplus = lines.lines.len().saturating_sub(LINES_MAX);
         lines.lines.drain(..surplus);
-        // An export may mix its conversations, and some begin with what was said last.
+        // An export may interleave its conversations, and some list the newest message first.
         if is_in_order {
             lines.lines.sort_by_key(|line| line.thread);
         } else {
@@ -129,7 +129,7 @@ impl ReplayLines {
         id
     }
 
-    /// The person whom `who` means.
+    /// Looks up the person named `who`.
     ///
     /// # Errors
     /// [`InvalidReplay::Nobody`].
@@ -153,7 +153,7 @@ impl ReplayLines {
         &self.text[line.start as usize..(line.start + line.length) as usize]
     }
 
-    /// The line that answers a line: the next of the same conversation, by somebody else.
+    /// The reply to a line: the next line, if it is in the same conversation and from someone else.
     fn answer(&self, line: u32) -> Option<u32> {
         let (this, next) = (
             self.lines.get(line as usize)?,
@@ -168,15 +168,15 @@ impl ReplayLines {
 pub struct Replay {
     lines: ReplayLines,
     index: LineIndex,
-    /// Whose lines are spoken, whoever speaks.
+    /// The person whose lines are used, whichever character speaks.
     who: Option<u32>,
-    /// Lines by who says them: the part of `by_person` for each person.
+    /// Each person's range in `by_person`, which lists the lines by speaker.
     parts: Vec<Range<usize>>,
     by_person: Vec<u32>,
 }
 
 impl Replay {
-    /// Gets lines ready to be spoken, those of `who` alone if somebody is named.
+    /// Indexes the lines for replay. If `who` is given, only that person's lines are spoken.
     ///
     /// # Errors
     /// [`InvalidReplay::Nobody`].
@@ -224,8 +224,8 @@ impl Replay {
         tidy(self.lines.text(line).to_owned())
     }
 
-    /// What answered the lines that are most like the heard one; for an opening a line about the
-    /// topic itself.
+    /// Picks a reply to one of the lines most similar to the heard one. For an opening, picks a line about the topic
+    /// itself.
     fn fitting(
         &self,
         prompt: &Prompt,
@@ -260,7 +260,7 @@ impl Replay {
         roll.pick(&fitting).map(|(_, line)| *line)
     }
 
-    /// Any line of theirs, one that was not just said if there is one among a few.
+    /// A random line by `who`. Tries a few to avoid one that was just said.
     fn any(&self, who: Option<u32>, is_new: &dyn Fn(u32) -> bool, roll: &mut Roll) -> u32 {
         let theirs = who
             .and_then(|who| self.parts.get(who as usize))

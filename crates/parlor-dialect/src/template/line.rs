@@ -1,14 +1,14 @@
-//! One template: its text with holes, and what goes into them.
+//! One template: its text with placeholders, and the values that fill them.
 
 use parlor_model::dice::Roll;
 use parlor_model::text::shorten;
 use parlor_model::{Prompt, Purpose};
 use std::borrow::Cow;
 
-/// Longest text that goes into a hole, in characters.
+/// Maximum length of a placeholder's value, in characters.
 const WORDS_CHARS_MAX: usize = 90;
 
-/// What can stand in brackets.
+/// A variable that can appear in brackets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Variable {
     Topic,
@@ -19,7 +19,7 @@ pub(super) enum Variable {
     Quote,
 }
 
-/// Their names, and what stands there when the prompt has no words for one.
+/// Each variable's name, and its default if the prompt has no value for it.
 pub(super) const VARIABLES: [(&str, Variable, &str); 6] = [
     ("topic", Variable::Topic, "this"),
     ("other", Variable::Other, "everybody"),
@@ -43,7 +43,7 @@ impl LineTemplate {
     /// Parses a template.
     ///
     /// # Errors
-    /// A sentence: what is wrong and what would be right.
+    /// One sentence that says what is wrong and how to fix it.
     pub(super) fn parse(text: &str) -> Result<Self, String> {
         let mut pieces = Vec::new();
         let mut words = String::new();
@@ -75,7 +75,7 @@ impl LineTemplate {
         Ok(Self(pieces.into()))
     }
 
-    /// True when there are words for every hole.
+    /// True if every placeholder has a value.
     pub(super) fn is_whole(&self, words: &HoleValues<'_>) -> bool {
         self.0.iter().all(|piece| match piece {
             TemplatePiece::Text(_) => true,
@@ -83,7 +83,7 @@ impl LineTemplate {
         })
     }
 
-    /// The text with words in its holes.
+    /// The text with its placeholders filled in.
     pub(super) fn fill(&self, words: &HoleValues<'_>) -> String {
         let mut text = String::with_capacity(96);
         for piece in &self.0 {
@@ -105,13 +105,13 @@ impl LineTemplate {
     }
 }
 
-/// True where nothing of a sentence has been said yet.
+/// True if the next word would start a sentence.
 fn starts_sentence(text: &str) -> bool {
     let before = text.trim_end();
     before.is_empty() || (before.len() < text.len() && before.ends_with(['.', '!', '?']))
 }
 
-/// Adds words with a capital letter.
+/// Appends words, capitalizing the first letter.
 fn push_capital(text: &mut String, words: &str) {
     let mut letters = words.chars();
     if let Some(first) = letters.next() {
@@ -135,13 +135,13 @@ fn variable(name: &str) -> Result<Variable, String> {
     })
 }
 
-/// What a prompt has for the holes.
+/// A prompt's values for the placeholders.
 pub(super) struct HoleValues<'a> {
     topic: Option<Cow<'a, str>>,
     other: Option<Cow<'a, str>>,
     me: &'a str,
     like: Option<Cow<'a, str>>,
-    /// Who said what is passed on, and what.
+    /// For gossip: who is quoted, and what they said.
     hearsay: Option<(&'a str, Cow<'a, str>)>,
 }
 
@@ -168,7 +168,7 @@ impl<'a> HoleValues<'a> {
         }
     }
 
-    /// Of a line that is decided already.
+    /// The values for a line whose content is already decided.
     pub(super) fn given(
         topic: &'a str,
         other: &'a str,
@@ -196,7 +196,7 @@ impl<'a> HoleValues<'a> {
     }
 }
 
-/// Without the marks that would end the sentence; `None` when nothing is left.
+/// Strips trailing punctuation. `None` if nothing is left.
 fn in_a_sentence(text: &str) -> Option<Cow<'_, str>> {
     let bare = text.trim().trim_end_matches(['.', ',', ';', ':', '!', '?']);
     if bare.is_empty() {

@@ -43,10 +43,10 @@ use sheet::TemplateSheet;
 use stance::{LineTone, Stance};
 use std::collections::HashMap;
 
-/// What is said for want of a line.
+/// The fallback when there is no line.
 const SILENCE: &str = "…";
 
-/// True for a text that has the form of a template file, whether it is right or not.
+/// True if the text looks like a template file, whether or not it is valid.
 #[must_use]
 pub fn looks_like_templates(text: &str) -> bool {
     sheet::looks_like_templates(text)
@@ -61,15 +61,15 @@ pub struct Templates {
 }
 
 impl Templates {
-    /// Reads a file: JSON where it begins with a brace, else TOML.
+    /// Parses a file: as JSON if it starts with a brace, otherwise as TOML.
     ///
     /// # Errors
-    /// [`InvalidTemplates`]: every mistake, with its place.
+    /// [`InvalidTemplates`], with every mistake and its location.
     pub fn parse(text: &str) -> Result<Self, InvalidTemplates> {
         sheet::read(text).map(Self::of)
     }
 
-    /// Reads templates that stand in a world file.
+    /// Reads templates written inline in a world file.
     ///
     /// # Errors
     /// [`InvalidTemplates`].
@@ -84,7 +84,7 @@ impl Templates {
         }
     }
 
-    /// How most people feel about each topic, -1 to 1: it tells what a speaker thinks of it.
+    /// Sets how most people feel about each topic, from -1 to 1. This shapes a speaker's opinion of it.
     #[must_use]
     pub fn with_topics(mut self, topics: impl Iterator<Item = (String, f64)>) -> Self {
         self.feelings = topics.collect();
@@ -112,8 +112,8 @@ impl Templates {
         said(&lines, &words, prompt, &mut roll)
     }
 
-    /// The lines that suit best: of the stance in the mood, else of the stance, else of a stance that
-    /// commits to nothing, else any.
+    /// The best-matching lines: those of the stance and mood, else of the stance, else of a noncommittal stance,
+    /// else all.
     fn lines(&self, stance: Stance, mood: LineTone) -> Vec<&LineTemplate> {
         let stances = [stance, Stance::Neutral, Stance::Opening];
         let moods = [mood, LineTone::Neutral];
@@ -133,8 +133,8 @@ impl Templates {
     }
 }
 
-/// One of the lines, beginning at any of them: the first that has all its words and was not just
-/// said, else one that was not just said, else the first.
+/// Picks a line, scanning from a random start: the first that has all its values and was not just said, else any
+/// that was not just said, else the first.
 fn said(
     lines: &[&LineTemplate],
     words: &HoleValues<'_>,

@@ -1,4 +1,4 @@
-//! Templates for conversations that are decided whole: many lines, fast.
+//! Templates for conversations that are planned as a whole, optimized for generating many lines.
 
 use super::line::{HoleValues, LineTemplate};
 use super::stance::{LineTone, STANCES, Stance};
@@ -9,16 +9,16 @@ use parlor_ports::dialect::{PhraseRequest, Phrasing};
 /// The tones, in the order of the groups.
 const TONES: [Tone; 3] = Tone::ALL;
 
-/// Templates, laid out so that a line is found without looking.
+/// Templates indexed so that a line can be found without searching.
 #[derive(Debug, Clone)]
 pub struct Phrasebook {
     lines: Vec<LineTemplate>,
-    /// For each stance and tone the lines that suit; never empty.
+    /// The matching lines for each stance and tone. Never empty.
     groups: Vec<Vec<u32>>,
 }
 
 impl Phrasebook {
-    /// Lays templates out.
+    /// Indexes the templates.
     #[must_use]
     pub fn new(templates: &Templates) -> Self {
         let all = templates.sheet.all();
@@ -45,7 +45,7 @@ impl Phrasebook {
         self.lines.len()
     }
 
-    /// True when there are none; templates that were read always have some.
+    /// True if there are no lines. Parsed templates always have some.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.lines.is_empty()
@@ -58,7 +58,7 @@ impl Phrasing for Phrasebook {
         self.lines.iter().map(|line| line.fill(&words)).collect()
     }
 
-    /// Beginning at any of the lines that suit: the first that has all its words and is not among
+    /// Scans the matching lines from a random start, and picks the first that has all its values and is not in
     /// `used`, else the first.
     fn say(&self, phrase: &PhraseRequest<'_>, used: &[u32], roll: &mut Roll) -> (u32, String) {
         let stance = STANCES
@@ -90,7 +90,7 @@ impl Phrasing for Phrasebook {
     }
 }
 
-/// The stance to take where a file has none of its own for what was decided.
+/// The stance to use, falling back to a similar one if the file has no lines for `stance`.
 fn instead(templates: &Templates, stance: Stance) -> Stance {
     let has = |stance| !templates.sheet.all_of(stance).is_empty();
     let others: &[Stance] = match stance {

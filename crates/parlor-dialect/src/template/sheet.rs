@@ -1,12 +1,12 @@
-//! The form of a template file, read so that every mistake has its place.
+//! Parses a template file, reporting every mistake with its location.
 
 use super::line::LineTemplate;
 use super::stance::{LineTone, MOODS, STANCES, Stance};
 use serde_json::Value;
 
-/// Most mistakes that are told at once.
+/// Maximum number of mistakes reported at once.
 const FAULTS_MAX: usize = 50;
-/// Most lines.
+/// Maximum number of lines.
 const LINES_MAX: usize = 100_000;
 
 /// Why templates can't be used: every mistake that was found.
@@ -29,13 +29,13 @@ pub(super) struct TemplateSheet {
 #[derive(Debug, Clone)]
 struct TemplateGroup {
     stance: Stance,
-    /// `None` suits each.
+    /// `None` matches every mood.
     mood: Option<LineTone>,
     lines: Vec<LineTemplate>,
 }
 
 impl TemplateSheet {
-    /// The lines of a stance for a mood, those for any mood among them.
+    /// The lines of a stance for a mood, including those for any mood.
     pub(super) fn lines(&self, stance: Stance, mood: LineTone) -> Vec<&LineTemplate> {
         let fits = |group: &&TemplateGroup| {
             group.stance == stance && group.mood.is_none_or(|its| its == mood)
@@ -83,14 +83,14 @@ pub(super) fn looks_like_templates(text: &str) -> bool {
     tables.keys().filter(is_stance).count() * 2 > tables.len()
 }
 
-/// A TOML error as one line with its place.
+/// Formats a TOML error as one line, with its line number.
 fn toml_fault(text: &str, error: &toml::de::Error) -> String {
     let before = error.span().and_then(|span| text.get(..span.start));
     let line = before.map_or(1, |before| before.matches('\n').count() + 1);
     format!("line {line}: {}", error.message().replace('\n', ", "))
 }
 
-/// Reads templates that stand in a world file.
+/// Reads templates written inline in a world file.
 pub(super) fn from_value(value: &Value) -> Result<TemplateSheet, InvalidTemplates> {
     let Some(tables) = value.as_object() else {
         return Err("no templates: write a table for each stance"

@@ -1,17 +1,17 @@
-//! What a speaker thinks of the topic, and so which lines they have.
+//! A speaker's opinion of the topic, which determines the lines they use.
 
 use parlor_model::dice::Roll;
 use parlor_model::{Prompt, Purpose, SpeechAct};
 
-/// From this mood on somebody is happy, below its opposite unhappy.
+/// A mood at or above this is happy; at or below its negative, unhappy.
 const STRONG_MOOD: f64 = 0.3;
-/// From this opinion on somebody agrees, below its opposite disagrees.
+/// An opinion at or above this agrees; at or below its negative, disagrees.
 const FIRM_OPINION: f64 = 0.15;
-/// How often a lively (extraversion 1) speaker asks back, and how often a quiet one.
+/// The probability of asking a question back, for a quiet speaker and a lively one (extraversion 1).
 const ASKS: (f64, f64) = (0.05, 0.2);
-/// What of an opinion is the speaker's own whim: the same for the same speaker and topic.
+/// The weight of the speaker's whim in an opinion. The whim is fixed for a speaker and topic.
 const WHIM: f64 = 0.5;
-/// What of an opinion changes from line to line.
+/// How much an opinion varies from line to line.
 const WAVERING: f64 = 0.2;
 
 /// A group of lines.
@@ -53,7 +53,7 @@ impl Stance {
     }
 }
 
-/// Their names in a file.
+/// The stances' names in a file.
 pub(super) const STANCES: [(&str, Stance); 13] = [
     ("agree", Stance::Agree),
     ("disagree", Stance::Disagree),
@@ -70,7 +70,7 @@ pub(super) const STANCES: [(&str, Stance); 13] = [
     ("person", Stance::Person),
 ];
 
-/// How a line is meant.
+/// The tone of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LineTone {
     Happy,
@@ -78,7 +78,7 @@ pub(super) enum LineTone {
     Unhappy,
 }
 
-/// Their names in a file; `any` suits each.
+/// The moods' names in a file. `any` matches every mood.
 pub(super) const MOODS: [(&str, Option<LineTone>); 4] = [
     ("happy", Some(LineTone::Happy)),
     ("neutral", Some(LineTone::Neutral)),
@@ -97,7 +97,7 @@ impl From<parlor_model::Mood> for LineTone {
 }
 
 impl LineTone {
-    /// The speaker's, as far as it is known; else how nervous they are by nature leaves it neutral.
+    /// The tone for the speaker's mood, or neutral if the mood is unknown.
     pub(super) fn of(prompt: &Prompt) -> Self {
         match prompt.mood {
             Some(mood) if mood >= STRONG_MOOD => Self::Happy,
@@ -128,8 +128,8 @@ pub(super) fn of(prompt: &Prompt, feeling: Option<f64>, roll: &mut Roll) -> Stan
     }
 }
 
-/// What the speaker thinks of the topic, about -1 to 1: what they like, how most people feel about
-/// it, a whim of their own, and how agreeable and open they are by nature.
+/// The speaker's opinion of the topic, roughly -1 to 1. It combines their likes, how most people feel about it, a
+/// personal whim, and their agreeableness and openness.
 fn opinion(prompt: &Prompt, feeling: Option<f64>) -> f64 {
     let topic = prompt.topic.as_deref().unwrap_or_default();
     let agreeable = trait_of(prompt, "agreeableness") - 0.5;
@@ -152,7 +152,7 @@ fn trait_of(prompt: &Prompt, name: &str) -> f64 {
     prompt.speaker.traits.get(name).copied().unwrap_or(0.5)
 }
 
-/// True when a word of what somebody likes stands in the topic, whatever its case.
+/// True if a word from one of `likes` occurs in the topic, ignoring case.
 fn likes(likes: &[String], topic: &str) -> bool {
     let words = |text: &str| -> Vec<String> {
         text.split(|c: char| !c.is_alphanumeric())

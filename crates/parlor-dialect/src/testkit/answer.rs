@@ -1,4 +1,4 @@
-//! Answers, good and bad, as HTTP responses.
+//! Successful and faulty replies as HTTP responses.
 
 use std::io;
 use std::pin::Pin;
@@ -14,17 +14,17 @@ use serde_json::{Value, json};
 use super::fault::Fault;
 use super::wire::{Asked, Said, Wire};
 
-/// Bytes of an endless reply that is not streamed.
+/// The size of an "endless" reply that is not streamed, in bytes.
 const ENDLESS_BYTES: usize = 2 * 1024 * 1024;
 
-/// How long the first half of a reply is given to go out before the connection is cut.
+/// How long the first half of a reply gets to be flushed before the connection is cut.
 const FLUSHED_WITHIN: Duration = Duration::from_millis(30);
 
 const PAGE: &str = "<!doctype html><html><body><h1>502 Bad Gateway</h1></body></html>";
 
 type BodyStream = Pin<Box<dyn Stream<Item = Result<Bytes, io::Error>> + Send>>;
 
-/// What is done with the pieces of a body: where it ends.
+/// How a partial body ends.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum End {
     Proper,
@@ -32,7 +32,7 @@ enum End {
     Stall,
 }
 
-/// The answer to `asked`: `said`, or the fault in its place.
+/// The response to `asked`: `said`, or the fault instead.
 pub(super) fn answer(
     wire: &'static dyn Wire,
     asked: &Asked,
@@ -84,7 +84,7 @@ pub(super) fn answer(
     }
 }
 
-/// An error in the provider's shape.
+/// An error response in the provider's format.
 pub(super) fn failed(wire: &'static dyn Wire, status: u16) -> Response {
     let body = wire.error(status);
     // Gemini answers a wrong key with 400 and says so in the body.
@@ -130,7 +130,7 @@ fn array(wire: &'static dyn Wire, said: &Said) -> String {
     format!("[{}]", parts.join(",\n"))
 }
 
-/// The first half of a reply, and then what `end` says.
+/// Sends the first half of a reply, then ends as `end` specifies.
 fn half(wire: &'static dyn Wire, asked: &Asked, said: &Said, end: End) -> Response {
     let (kind, text) = if asked.streamed {
         (wire.stream_type(), wire.frames(said).concat())
@@ -141,7 +141,7 @@ fn half(wire: &'static dyn Wire, asked: &Asked, said: &Said, end: End) -> Respon
         .find(|at| text.is_char_boundary(*at))
         .unwrap_or_default();
     let first: BodyStream = Box::pin(stream::iter([Ok(Bytes::from(text[..middle].to_owned()))]));
-    // What is written goes out while the rest is waited for.
+    // The pause lets the first half be flushed.
     let cut = stream::once(async {
         tokio::time::sleep(FLUSHED_WITHIN).await;
         Err(io::Error::new(io::ErrorKind::ConnectionReset, "cut"))
@@ -160,7 +160,7 @@ fn endless(wire: &'static dyn Wire, asked: &Asked, mut said: Said) -> Response {
         return good(wire, asked, &said);
     }
     said.text = "and on ".repeat(64);
-    // All but the end marks, over and over.
+    // Repeat the middle frames forever, and never send the end markers.
     let frames = wire.frames(&said);
     let (first, last) = (frames.len() / 3, frames.len() * 2 / 3);
     let middle: String = frames[first..last].concat();
@@ -178,7 +178,7 @@ fn typed(kind: &'static str, body: Body) -> Response {
     ([(header::CONTENT_TYPE, kind)], body).into_response()
 }
 
-/// A list of models, in Gemini's shape.
+/// A list of models, in Gemini's format.
 pub(super) fn gemini_models(names: &[String]) -> Value {
     let models = names.iter().map(|name| {
         json!({"name": format!("models/{name}"), "supportedGenerationMethods": ["generateContent"]})
@@ -186,7 +186,7 @@ pub(super) fn gemini_models(names: &[String]) -> Value {
     json!({"models": models.collect::<Vec<_>>()})
 }
 
-/// The models that there are, in OpenAI's shape.
+/// The list of models, in OpenAI's format.
 pub(super) fn models() -> Value {
     json!({"object": "list", "data": [
         {"id": "fake", "object": "model", "created": 0, "owned_by": "parlor"},

@@ -1,4 +1,4 @@
-//! Anthropic's messages.
+//! Anthropic's Messages API.
 
 use serde_json::{Value, json};
 
@@ -84,7 +84,7 @@ fn usage(said: &Said) -> Value {
     })
 }
 
-/// An event whose name is its data's type.
+/// An event named after its data's `type`.
 fn named(data: &Value) -> String {
     format!("event: {}\ndata: {data}\n\n", text_at(data, "/type"))
 }

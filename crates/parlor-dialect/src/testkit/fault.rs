@@ -11,17 +11,17 @@ pub enum Fault {
     RateLimited(Option<String>),
     /// This status, with the provider's error body.
     Status(u16),
-    /// This status with this body: a refusal in the words of a real provider.
+    /// This status and body, to reproduce a real provider's refusal.
     Says(u16, Value),
-    /// 200 without a word: all tokens went into thoughts.
+    /// 200 with no text, because reasoning used up all the tokens.
     OutOfTokens,
-    /// 200 with a reply that ends where its tokens did.
+    /// 200 with a reply that is truncated by the token limit.
     CutOff,
-    /// 200 with a good reply in one piece, also where a stream is wanted.
+    /// 200 with a valid non-streamed reply, even if a stream was requested.
     Unstreamed,
-    /// The request is taken and never answered.
+    /// The request is accepted and never answered.
     Silence,
-    /// A reply begins and never goes on.
+    /// A reply starts and then stalls.
     Stall,
     /// The connection is cut half-way through the reply.
     Reset,
@@ -29,18 +29,18 @@ pub enum Fault {
     Html,
     /// 200 with half of the JSON, or half of the stream, and a proper end.
     Truncated,
-    /// 200 with a reply in good order that has no text in it.
+    /// 200 with a well-formed reply that has no text.
     Empty,
     /// The content filter withholds the reply, in the provider's own way.
     Refused,
-    /// A reply in good order that calls itself `text/plain`.
+    /// A well-formed reply with the content type `text/plain`.
     WrongType,
     /// A reply that never ends; plain requests get a long one.
     Endless,
 }
 
-/// Which requests fail, and how: by shares, drawn from a seed and the request's number, so that two
-/// runs fail alike.
+/// Which requests fail, and how. Faults are drawn by probability from a seed and the request's number, so two runs
+/// fail the same way.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Script {
     seed: u64,
@@ -48,7 +48,7 @@ pub struct Script {
 }
 
 impl Script {
-    /// Nothing fails yet.
+    /// Creates a script with no faults.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         Self {
@@ -57,7 +57,7 @@ impl Script {
         }
     }
 
-    /// The same, and a share of 0 to 1 of all requests fails this way. Shares add up to 1 at most.
+    /// Makes a share (0 to 1) of all requests fail this way. The shares must add up to at most 1.
     #[must_use]
     pub fn share(mut self, fault: Fault, share: f64) -> Self {
         self.shares.push((fault, share));

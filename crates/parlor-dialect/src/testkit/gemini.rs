@@ -7,7 +7,7 @@ use super::wire::{Question, Said, Wire, content, event};
 pub(super) struct Gemini;
 
 impl Wire for Gemini {
-    /// Model and streaming stand in the path; the server fills them in.
+    /// The model and streaming mode are in the path, so the server fills them in.
     fn question(&self, body: &Value) -> Question {
         let turns = body["contents"].as_array();
         let last = turns.and_then(|turns| turns.iter().rfind(|turn| turn["role"] == "user"));

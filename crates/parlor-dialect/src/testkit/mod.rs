@@ -28,5 +28,5 @@ pub use fault::{Fault, Script};
 pub use server::FakeProvider;
 pub use wire::Asked;
 
-/// The key that every API of a [`FakeProvider`] takes.
+/// The key that every API of a [`FakeProvider`] accepts.
 pub const FAKE_KEY: &str = "fake_key_that_must_not_leak";

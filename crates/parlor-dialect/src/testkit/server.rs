@@ -25,16 +25,16 @@ use super::wire::{Asked, Said, Wire};
 use super::{anthropic::Anthropic, gemini::Gemini, ollama::Ollama, openai::OpenAi};
 use crate::llm::{ModelSpec, Provider, ProviderKey, ProviderKeys};
 
-/// Requests that are kept; older ones are dropped.
+/// Maximum number of recorded requests. Older ones are dropped.
 const KEPT_MAX: usize = 4_096;
 
 type Speak = Arc<dyn Fn(&Asked) -> String + Send + Sync>;
 type Judge = Arc<dyn Fn(&Asked) -> Option<Fault> + Send + Sync>;
 
-/// A provider on a port of its own. It ends when it is dropped.
+/// A fake provider on its own port. It stops when dropped.
 ///
-/// All four APIs are there at once and want [`FAKE_KEY`], Ollama's only where a key is sent at all.
-/// Unless told otherwise it repeats the end of what the user said.
+/// It serves all four APIs and requires [`FAKE_KEY`]; Ollama's API checks the key only if one is sent. By default it
+/// echoes the end of the user's text.
 pub struct FakeProvider {
     address: SocketAddr,
     shared: Arc<Shared>,
@@ -56,10 +56,10 @@ struct Shared {
 }
 
 impl FakeProvider {
-    /// Starts one on a free port of this machine.
+    /// Starts a provider on a free local port.
     ///
     /// # Panics
-    /// No port can be had.
+    /// Panics if no port can be bound.
     pub async fn start() -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0")
             .await
@@ -80,7 +80,7 @@ impl FakeProvider {
         });
         let app = router(Arc::clone(&shared));
         let task = tokio::spawn(async move {
-            // An error says that the listener is gone: so is the server.
+            // An error means that the listener is gone, which ends the server anyway.
             let _ = axum::serve(listener, app).await;
         });
         Self {
@@ -90,7 +90,7 @@ impl FakeProvider {
         }
     }
 
-    /// Where an API of it begins, as a [`ModelSpec`] names it.
+    /// The base URL of one of its APIs, as written in a [`ModelSpec`].
     #[must_use]
     pub fn url(&self, provider: Provider) -> String {
         let path = match provider {
@@ -101,10 +101,10 @@ impl FakeProvider {
         format!("http://{}{path}", self.address)
     }
 
-    /// A model of it.
+    /// The spec of a model served by this provider.
     ///
     /// # Panics
-    /// `model` can't be a model's name.
+    /// Panics if `model` is not a valid model name.
     #[must_use]
     pub fn spec(&self, provider: Provider, model: &str) -> ModelSpec {
         format!("{provider}:{model}@{}", self.url(provider))
@@ -115,7 +115,7 @@ impl FakeProvider {
     /// Its key, for every provider.
     ///
     /// # Panics
-    /// Never: the key is a good one.
+    /// Never: the key is valid.
     #[must_use]
     pub fn keys(&self) -> ProviderKeys {
         Provider::ALL
@@ -126,13 +126,12 @@ impl FakeProvider {
             })
     }
 
-    /// From now on it says what `speak` says.
+    /// From now on, replies with the result of `speak`.
     pub fn reply_with(&self, speak: impl Fn(&Asked) -> String + Send + Sync + 'static) {
         *self.shared.speak.lock() = Arc::new(speak);
     }
 
-    /// From now on it says `line`, each time with another number in place of `{}`: who says the same again and again
-    /// is not listened to.
+    /// From now on, replies with `line`, replacing `{}` with a counter, because repeated lines are rejected.
     pub fn reply_counting(&self, line: &'static str) {
         let said = AtomicU64::new(0);
         self.reply_with(move |_| {
@@ -141,12 +140,12 @@ impl FakeProvider {
         });
     }
 
-    /// From now on requests fail as `judge` says, by what they ask for; the others as before.
+    /// From now on, `judge` can fail a request based on its content. Other requests behave as before.
     pub fn fail_where(&self, judge: impl Fn(&Asked) -> Option<Fault> + Send + Sync + 'static) {
         *self.shared.judge.lock() = Arc::new(judge);
     }
 
-    /// From now on this many tokens are thought before each reply.
+    /// From now on, each reply reports this many reasoning tokens.
     pub fn think(&self, tokens: usize) {
         self.shared.thoughts.store(tokens, Ordering::SeqCst);
     }
@@ -156,13 +155,12 @@ impl FakeProvider {
         *self.shared.gemini.lock() = names.iter().map(|name| (*name).to_owned()).collect();
     }
 
-    /// From now on requests fail by this script.
+    /// From now on, requests fail according to this script.
     pub fn fail(&self, script: Script) {
         *self.shared.script.lock() = script;
     }
 
-    /// The next requests fail like this, one after the other (`None`: that one goes well), before
-    /// the script has its way again.
+    /// Queues faults for the next requests, one each (`None` succeeds). Afterwards the script applies again.
     pub fn fail_next(&self, faults: impl IntoIterator<Item = Option<Fault>>) {
         self.shared.next.lock().extend(faults);
     }
@@ -172,7 +170,7 @@ impl FakeProvider {
         *self.shared.latency.lock() = latency;
     }
 
-    /// What it was asked, oldest first: the last 4,096 requests, refused ones included.
+    /// The last 4,096 requests, oldest first, including refused ones.
     #[must_use]
     pub fn requests(&self) -> Vec<Asked> {
         self.shared.kept.lock().iter().cloned().collect()
@@ -184,13 +182,13 @@ impl FakeProvider {
         self.shared.count.load(Ordering::SeqCst)
     }
 
-    /// How many requests ran at the same time at most.
+    /// The peak number of concurrent requests.
     #[must_use]
     pub fn concurrent_max(&self) -> usize {
         self.shared.running_max.load(Ordering::SeqCst)
     }
 
-    /// How many requests run now.
+    /// How many requests are running now.
     #[must_use]
     pub fn running(&self) -> usize {
         self.shared.running.load(Ordering::SeqCst)
@@ -220,7 +218,7 @@ impl Shared {
     }
 }
 
-/// A request that runs, until its answer is sent or given up.
+/// Counts a request as running until its response is sent or abandoned.
 struct Running(Arc<Shared>);
 
 impl Running {
@@ -248,7 +246,7 @@ fn router(shared: Arc<Shared>) -> Router {
         .with_state(shared)
 }
 
-/// Address, headers and body of a request.
+/// The URI, headers and body of a request.
 type Got = (Uri, HeaderMap, String);
 
 async fn openai(State(shared): State<Arc<Shared>>, got: Got) -> Response {
@@ -271,7 +269,7 @@ async fn listed(State(shared): State<Arc<Shared>>) -> axum::Json<Value> {
     axum::Json(gemini_models(&shared.gemini.lock()))
 }
 
-/// Takes a request down and answers it. `call` is Gemini's `MODEL:METHOD`.
+/// Records a request and answers it. `call` is Gemini's `MODEL:METHOD`.
 async fn serve(
     shared: Arc<Shared>,
     provider: Provider,
@@ -301,7 +299,7 @@ async fn serve(
     let mut said = said(&asked, speak(&asked));
     said.thought = shared.thoughts.load(Ordering::SeqCst);
     let response = answer(wire, &asked, said, fault.as_ref());
-    // It runs until the last byte is sent.
+    // The request counts as running until the last byte is sent.
     response.map(|body| {
         Body::from_stream(body.into_data_stream().map(move |chunk| {
             let _ = &running;
@@ -310,7 +308,7 @@ async fn serve(
     })
 }
 
-/// A request as it is kept; nothing if its body is not JSON.
+/// Parses a request into its recorded form. `None` if the body is not JSON.
 fn read(
     provider: Provider,
     wire: &dyn Wire,
@@ -372,7 +370,7 @@ fn said(asked: &Asked, text: String) -> Said {
     }
 }
 
-/// The end of what was said, as a question.
+/// Echoes the end of the user's text as a question.
 fn echo(asked: &Asked) -> String {
     let words: Vec<&str> = asked.user.split_whitespace().collect();
     let last = &words[words.len().saturating_sub(8)..];

@@ -1,12 +1,12 @@
-//! What is asked and said, whichever API it is asked through.
+//! Requests and replies, independent of the API that carries them.
 
 use crate::llm::Provider;
 use serde_json::Value;
 
-/// A request as it came, and what it says.
+/// A raw request, and the fields parsed from it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Asked {
-    /// Through which API.
+    /// The API that it came through.
     pub provider: Provider,
     /// Path and query.
     pub path: String,
@@ -18,9 +18,9 @@ pub struct Asked {
     pub model: String,
     /// The system text.
     pub system: String,
-    /// The last text of a user.
+    /// The text of the last user turn.
     pub user: String,
-    /// The schema of the wanted reply; `null` where only JSON is wanted.
+    /// The requested reply schema; `null` if any JSON will do.
     pub schema: Option<Value>,
     /// True when the reply is to be streamed.
     pub streamed: bool,
@@ -47,7 +47,7 @@ pub(super) struct Question {
     pub(super) streamed: bool,
 }
 
-/// What is said to it.
+/// The reply to a request.
 pub(super) struct Said {
     pub(super) model: String,
     pub(super) text: String,
@@ -57,12 +57,12 @@ pub(super) struct Said {
     pub(super) out_of_tokens: bool,
     pub(super) tokens_in: usize,
     pub(super) tokens_out: usize,
-    /// Tokens that were thought on top.
+    /// Additional reasoning tokens.
     pub(super) thought: usize,
 }
 
 impl Said {
-    /// The text in pieces: words with the blank before them.
+    /// The text in pieces: each word with the space after it.
     pub(super) fn pieces(&self) -> impl Iterator<Item = &str> {
         self.text
             .split_inclusive(' ')
@@ -75,7 +75,7 @@ pub(super) trait Wire: Sync {
     /// What a body asks for.
     fn question(&self, body: &Value) -> Question;
 
-    /// A reply in one.
+    /// A non-streamed reply.
     fn whole(&self, said: &Said) -> Value;
 
     /// A reply as a stream, frame by frame, end marks included.
@@ -95,7 +95,7 @@ pub(super) fn event(data: &Value) -> String {
     format!("data: {data}\n\n")
 }
 
-/// The text at `pointer`, or nothing.
+/// The string at `pointer`, or an empty one.
 pub(super) fn text_at(body: &Value, pointer: &str) -> String {
     let text = body.pointer(pointer).and_then(Value::as_str);
     text.unwrap_or_default().to_owned()

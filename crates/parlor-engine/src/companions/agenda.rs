@@ -1,4 +1,4 @@
-//! What can be talked about today, made ready for many draws.
+//! Today's available topics, prepared for many random draws.
 
 use super::Generator;
 use crate::settings::tastes::Taste;
@@ -6,12 +6,12 @@ use chrono::NaiveDate;
 use parlor_model::world::Topic;
 use parlor_model::{Companion, Roll};
 
-/// The topics of a day, by category and weight. A draw looks at the categories, then at one of them.
+/// A day's topics, by category and weight. A draw picks a category, then a topic within it.
 #[derive(Debug, Clone)]
 pub struct Agenda {
     topics: Vec<Topic>,
     categories: Vec<Category>,
-    /// What each of the cast makes of each category.
+    /// Each cast member's taste for each category.
     tastes: Vec<Vec<Taste>>,
 }
 
@@ -19,12 +19,12 @@ pub struct Agenda {
 struct Category {
     /// The sum of the topics' weights.
     total: f64,
-    /// Place in `topics`, and the sum of the weights up to and with it.
+    /// Each topic's index in `topics`, and the cumulative weight up to and including it.
     topics: Vec<(usize, f64)>,
 }
 
 impl Agenda {
-    /// Topics that have not expired by `day` and whose season lasts (where the world minds seasons).
+    /// Collects the topics that have not expired by `day` and, if the world uses seasons, are in season.
     #[must_use]
     pub fn new(generator: &Generator, topics: &[Topic], day: NaiveDate) -> Self {
         let mut agenda = Self {
@@ -109,7 +109,7 @@ impl Agenda {
     }
 }
 
-/// How often a topic comes up; 0 where it is not its time.
+/// A topic's relative frequency; 0 if it has expired or is out of season.
 fn weight(generator: &Generator, topic: &Topic, day: NaiveDate) -> f64 {
     let until = topic.until.as_deref();
     let until = until.and_then(|until| NaiveDate::parse_from_str(until, "%Y-%m-%d").ok());

@@ -39,22 +39,22 @@ use parlor_model::{Character, Companion, Slug, World};
 use std::collections::HashMap;
 use std::sync::Arc;
 
-/// The mechanics of a world with companions; `None`: switched off.
+/// The mechanics of a world with companions. `None` means switched off.
 #[derive(Debug, Clone, Default)]
 pub struct CompanionRules {
     /// Who talks.
     pub group: Group,
     /// What they think.
     pub opinion: Opinion,
-    /// What it does to them.
+    /// How a conversation affects them.
     pub moods: Moods,
     /// The topics.
     pub pool: Pool,
     /// Running away.
     pub runaway: Option<Runaway>,
-    /// Who moves in with somebody new.
+    /// Which companions a new person starts with.
     pub newcomers: Option<Newcomers>,
-    /// Copies that differ.
+    /// Variation between copies of a character.
     pub nuance: Option<Nuance>,
     /// Likes and dislikes.
     pub tastes: Option<Tastes>,
@@ -62,7 +62,7 @@ pub struct CompanionRules {
     pub friendship: Option<Friendship>,
     /// The team.
     pub synergy: Option<Synergy>,
-    /// An activity that mends moods.
+    /// An activity that restores moods.
     pub meditation: Option<Meditation>,
     /// Topics of the season.
     pub seasons: Option<Seasons>,
@@ -73,10 +73,10 @@ pub struct CompanionRules {
 }
 
 impl CompanionRules {
-    /// The rules of a world; `None` where it has no companions.
+    /// A world's rules, or `None` if it has no companions.
     ///
     /// # Errors
-    /// Settings of a mechanic can't be read; a checked world's can.
+    /// Fails if a mechanic's settings can't be parsed, which can't happen in a checked world.
     pub fn of(world: &World) -> Result<Option<Self>, EngineError> {
         let Some(group) = settings::of::<Group>(world)? else {
             return Ok(None);
@@ -120,10 +120,10 @@ struct HouseholdMember {
 }
 
 impl Generator {
-    /// For a world; `None` where it has no companions.
+    /// Creates a world's generator, or `None` if it has no companions.
     ///
     /// # Errors
-    /// Settings of a mechanic can't be read; a checked world's can.
+    /// Fails if a mechanic's settings can't be parsed, which can't happen in a checked world.
     pub fn new(world: &World) -> Result<Option<Self>, EngineError> {
         let Some(rules) = CompanionRules::of(world)? else {
             return Ok(None);
@@ -156,7 +156,7 @@ impl Generator {
         self.cast.get(*self.by_slug.get(&companion.character)?)
     }
 
-    /// Who the companion is; somebody in the middle of everything where the character is gone.
+    /// The companion's traits. They default to average if its character has left the cast.
     fn traits(&self, companion: &Companion) -> Traits {
         let traits = self
             .member(companion)

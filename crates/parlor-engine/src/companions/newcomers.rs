@@ -1,4 +1,4 @@
-//! Who moves in with somebody new.
+//! Chooses the companions that a new person starts with.
 
 use super::CompanionRules;
 use crate::settings::newcomers::Newcomers;
@@ -6,7 +6,7 @@ use parlor_model::world::Origin;
 use parlor_model::{Character, Dice, Mood, NewCompanion, World};
 use std::collections::BTreeMap;
 
-/// This many companions for somebody, each drawn from the whole cast.
+/// Draws `count` companions for a person, each from the whole cast.
 #[must_use]
 pub fn drawn(world: &World, rules: &CompanionRules, count: usize, dice: Dice) -> Vec<NewCompanion> {
     let mut roll = dice.roll("seed");
@@ -14,14 +14,14 @@ pub fn drawn(world: &World, rules: &CompanionRules, count: usize, dice: Dice) ->
     moving_in(cast.map(AsRef::as_ref), rules, dice)
 }
 
-/// Whom people choose among, and who comes along: the cast of the world's file, and nobody's own characters.
+/// The characters that people can start with: the world file's cast, excluding anyone's own characters.
 pub fn candidates(world: &World) -> impl Iterator<Item = &Character> {
     let cast = world.cast.iter().map(AsRef::as_ref);
     cast.filter(|character: &&Character| character.origin == Origin::World)
 }
 
-/// The companions of somebody who chose their first: a copy of that character, and of others who come along,
-/// each of another one while there are any.
+/// The companions of a person who has chosen their first: a copy of that character, plus copies of others. No
+/// character repeats until all have been used.
 #[must_use]
 pub fn around(
     chosen: &Character,
@@ -39,8 +39,8 @@ pub fn around(
     moving_in(order.into_iter().cycle().take(count), rules, dice)
 }
 
-/// Names and states: of several copies of one character each but the first has a number. Whoever comes first
-/// arrives well.
+/// Assigns names and states. Copies of a character after the first get a number. The first companion always arrives
+/// in a neutral mood.
 fn moving_in<'a>(
     cast: impl Iterator<Item = &'a Character>,
     rules: &CompanionRules,
@@ -71,13 +71,13 @@ fn moving_in<'a>(
 }
 
 impl CompanionRules {
-    /// How people come to their companions.
+    /// The rules for a person's first companions.
     #[must_use]
     pub fn newcomers(&self) -> Newcomers {
         self.newcomers.unwrap_or(Newcomers::PLAIN)
     }
 
-    /// Places in a person's team.
+    /// The number of slots in a person's team.
     #[must_use]
     pub fn team_places(&self) -> u8 {
         self.synergy.unwrap_or_default().places

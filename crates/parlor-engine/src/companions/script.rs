@@ -1,19 +1,19 @@
-//! Which sort of line each speaker has, so that lines answer each other.
+//! Chooses the kind of line that each speaker says, so that the lines respond to each other.
 
 use crate::settings::friendship::Friendship;
 use crate::settings::opinion::Side;
 use parlor_model::{Cue, Mood, Roll, SpeechAct};
 
-/// How often a quiet participant (extraversion 0) asks back, and how much oftener a lively one.
+/// The probability that a quiet participant (extraversion 0) asks back, and the increase for a lively one.
 const ASKS: (f64, f64) = (0.08, 0.2);
 
-/// Somebody who takes part, as far as lines go.
+/// The properties of a participant that affect their lines.
 pub(super) struct ScriptSpeaker {
     pub(super) side: Side,
     pub(super) extraversion: f64,
 }
 
-/// What a script is made of.
+/// The inputs of a script.
 pub(super) struct TalkScript<'a> {
     pub(super) voices: &'a [ScriptSpeaker],
     /// Who says each line.
@@ -22,9 +22,9 @@ pub(super) struct TalkScript<'a> {
     pub(super) missing: bool,
     pub(super) conflict: bool,
     pub(super) friendship: Option<&'a Friendship>,
-    /// How two participants stand.
+    /// The bond between two participants.
     pub(super) affinity: &'a dyn Fn(usize, usize) -> f64,
-    /// Whether two participants talked about the same the other day.
+    /// Whether two participants recently talked about the same topic.
     pub(super) again: &'a dyn Fn(usize, usize) -> bool,
 }
 
@@ -84,7 +84,7 @@ impl TalkScript<'_> {
             if let Some(act) = self.of_bond(speaker, to, roll) {
                 return cue(to, act, own);
             }
-            // Who is asked has to answer, and the last line is an ending.
+            // A question needs room for its answer before the closing line.
             if at + 2 < self.order.len() && self.asks(speaker, roll) {
                 return cue(next, SpeechAct::Question, own);
             }
@@ -92,7 +92,7 @@ impl TalkScript<'_> {
         cue(to, self.reaction(speaker, to), own)
     }
 
-    /// What somebody says to what another one thinks.
+    /// How a speaker reacts to another participant's opinion.
     fn reaction(&self, speaker: usize, to: usize) -> SpeechAct {
         let (own, other) = (self.voices[speaker].side, self.voices[to].side);
         match (own, other) {

@@ -10,28 +10,28 @@ use crate::settings::tastes::Taste;
 use chrono::{DateTime, Utc};
 use parlor_model::{Activity, Companion, Cue, Dice, Household, Mood, PastTalk, Tie};
 
-/// Place of extraversion among the traits.
+/// The index of extraversion among the traits.
 const EXTRAVERSION: usize = 2;
-/// Place of neuroticism.
+/// The index of neuroticism.
 const NEUROTICISM: usize = 4;
 
-/// What a run brings about for one person.
+/// The outcome of a run for one person.
 #[derive(Debug, Clone, PartialEq)]
 pub struct HouseholdTurn {
     /// The conversation, or why there is none.
     pub talk: Result<PlannedTalk, Skip>,
-    /// Companions that are not as they were, runaways not among them.
+    /// The companions that changed, excluding runaways.
     pub changes: Vec<CompanionUpdate>,
-    /// Who ran away: places in the household.
+    /// The household indexes of the companions that ran away.
     pub runaways: Vec<usize>,
-    /// How all of them stand to each other, where that has changed.
+    /// All bonds between the companions, if any has changed.
     pub ties: Option<Vec<Tie>>,
-    /// What they talked about lately, where that is remembered and one more came to it.
+    /// Their recent topics including this one, if the world remembers them and there was a conversation.
     pub talks: Option<Vec<PastTalk>>,
 }
 
 impl HouseholdTurn {
-    /// Lets a companion (its place in the household) run away, whatever the dice said.
+    /// Makes the companion at this household index run away, regardless of the dice.
     pub fn send_away(&mut self, place: usize) {
         if !self.runaways.contains(&place) {
             self.changes.retain(|changed| changed.companion != place);
@@ -45,7 +45,7 @@ impl HouseholdTurn {
 pub enum Skip {
     /// There are fewer than two companions.
     TooFewCompanions,
-    /// There are, but fewer than two are free.
+    /// There are enough companions, but fewer than two are free.
     Meditating,
     /// There is nothing to talk about.
     NoTopics,
@@ -62,7 +62,7 @@ impl Skip {
         Self::NotRolledOut,
     ];
 
-    /// Its name in data.
+    /// Its serialized name.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -81,11 +81,11 @@ pub struct PlannedTalk {
     pub topic: String,
     /// Where the topic comes from.
     pub about: About,
-    /// Who takes part, the one who opens first.
+    /// The participants, starting with the one who opens.
     pub participants: Vec<Participant>,
     /// The lines.
     pub cues: Vec<Cue>,
-    /// They fell out.
+    /// True if they had a conflict.
     pub conflict: bool,
     /// Coins that the owner finds.
     pub coins: u32,
@@ -102,33 +102,33 @@ pub enum About {
     RareEvent,
 }
 
-/// Somebody who takes part.
+/// A participant in a conversation.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Participant {
-    /// Place in the household.
+    /// The companion's index in the household.
     pub companion: usize,
     /// What they think of the topic, -1.0 to 1.0.
     pub opinion: f64,
     /// Their side.
     pub side: Side,
-    /// Their mood before it.
+    /// Their mood before the conversation.
     pub before: Mood,
-    /// Their mood after it.
+    /// Their mood after the conversation.
     pub after: Mood,
 }
 
-/// A companion as it is after the turn.
+/// A companion's state after the turn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CompanionUpdate {
-    /// Place in the household.
+    /// The companion's index in the household.
     pub companion: usize,
     /// Its mood.
     pub mood: Mood,
     /// Its strikes.
     pub unhappy_count: u32,
-    /// What it does.
+    /// What it is doing.
     pub activity: Activity,
-    /// Until when.
+    /// When the activity ends.
     pub busy_until: Option<DateTime<Utc>>,
 }
 
@@ -145,7 +145,7 @@ impl CompanionUpdate {
 }
 
 impl Generator {
-    /// One person's turn. `dice` are those of (seed, run, person).
+    /// Decides one person's turn. `dice` are derived from (seed, run, person).
     #[must_use]
     pub fn turn(
         &self,
@@ -189,7 +189,7 @@ impl Generator {
         }
     }
 
-    /// True for who meditates, where that is a rule of the world.
+    /// True if the companion is meditating and the world has that mechanic.
     fn rests(&self, companion: &Companion) -> bool {
         self.rules.meditation.is_some() && companion.activity == Activity::Meditating
     }
@@ -381,7 +381,7 @@ impl Generator {
         }
     }
 
-    /// Opinions after friends were heard, each counted as one of the others.
+    /// The opinions after friends' influence, averaged over the other participants.
     fn swayed(&self, household: &Household, taking_part: &[&Companion], own: &[f64]) -> Vec<f64> {
         let Some(friendship) = &self.rules.friendship else {
             return own.to_vec();

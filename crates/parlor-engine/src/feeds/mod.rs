@@ -1,4 +1,4 @@
-//! Public posts: how one comes about, and what is being talked about.
+//! Public posts: creating them, and finding trends.
 
 pub mod posting;
 pub mod trends;

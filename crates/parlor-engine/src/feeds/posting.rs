@@ -1,4 +1,4 @@
-//! How posts come into being: on whose feed, in which words.
+//! Creating posts: their feed and their words.
 
 use crate::engine::Engine;
 use crate::sentiment;
@@ -13,11 +13,11 @@ use parlor_model::{
 };
 use std::sync::Arc;
 
-/// What a dialect is told of a post, as background.
+/// The background note that a dialect gets for a post.
 const NOTE: &str = "This is a public post for anybody who cares to read it.";
 
 impl Engine {
-    /// A post of `author`'s own, or a reply to `about`.
+    /// An original post by `author`, or a reply to `about`.
     #[must_use]
     pub fn post(
         &self,
@@ -44,7 +44,7 @@ impl Engine {
         }
     }
 
-    /// `about`, passed on by `author`. The same author passes the same post on once: the id says so.
+    /// A repost of `about` by `author`. The id is derived from both, so an author reposts a post only once.
     #[must_use]
     pub fn repost(&self, author: &Character, about: &Post, now: DateTime<Utc>) -> NewPost {
         let original = about.original();
@@ -64,7 +64,7 @@ impl Engine {
         }
     }
 
-    /// What a dialect is given for a post of `author`'s, or a reply to `about`.
+    /// The prompt for a post by `author`, or for a reply to `about`.
     #[must_use]
     pub fn prompt_for_post(
         &self,
@@ -109,7 +109,7 @@ impl Engine {
     }
 }
 
-/// Who found the words of a post (display name): of a repost, the original's author.
+/// The display name of a post's author. For a repost, that is the original's author.
 fn said_by(post: &Post) -> &Name {
     let original = post.message.heard_from.last();
     original.unwrap_or(&post.message.from)
@@ -136,7 +136,7 @@ fn message(
         conversation_id: feed.id,
         parent_id: None,
         conversation_kind: feed.kind,
-        // The store numbers a post.
+        // The store assigns a post's number.
         order: 0,
         from: author.name.clone(),
         to: to.into_iter().collect(),

@@ -1,11 +1,11 @@
-//! What is being talked about: words that are said more often now than is usual.
+//! Trends: words that are used more often now than usual.
 
 use parlor_model::words;
 use std::collections::HashMap;
 
-/// How often one author counts for a word, at most: nobody makes a trend by saying something again and again.
+/// The most times that one author counts toward a word, so that nobody can start a trend by repetition.
 const TIMES_EACH_MAX: u32 = 3;
-/// Shorter words tell nothing.
+/// Shorter words carry no meaning.
 const CHARS_MIN: usize = 2;
 
 /// A text, and who wrote it.
@@ -17,24 +17,24 @@ pub struct AuthoredText<'a> {
     pub text: &'a str,
 }
 
-/// A word that is being talked about.
+/// A trending word.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Trend {
     /// The word, folded: lower case, without accents.
     pub word: String,
-    /// In how many texts it is now, each author counted three times at most.
+    /// How many current texts contain it, counting each author at most three times.
     pub texts: u32,
-    /// By how much it is more than usual. See [`trends`].
+    /// How far above usual that is. See [`trends`].
     pub score: f64,
 }
 
-/// The words of `now` that stand out most against `usual`, at most `limit`, the strongest first; of equals the
-/// first in the alphabet. Fillers ("the", "you"), single characters, and what only one author says are left out.
+/// Returns up to `limit` words of `now` that stand out most against `usual`, strongest first, with ties in
+/// alphabetical order. Fillers ("the", "you"), single characters and words used by only one author are excluded.
 ///
-/// A word that was in `b` of the `m` usual texts is expected in `e = n · b / m` of the `n` texts of now. It is in
-/// `o` of them, and its score is `(o - e) / √(e + 1)`: Pearson's residual for a count, with one added so that a
-/// word never heard before does not stand out without end. What is said less than usual is no trend. Only shares
-/// matter, so both sides may be samples, and a busy hour makes no trend by itself.
+/// A word that was in `b` of the `m` usual texts is expected in `e = n · b / m` of the `n` current texts. If it is
+/// in `o` of them, its score is `(o - e) / √(e + 1)`: Pearson's residual for a count, with one added so that a new
+/// word's score stays finite. A word used less than usual is not a trend. Only proportions matter, so both sides may
+/// be samples, and a busy hour does not create trends by itself.
 #[must_use]
 pub fn trends<'a>(
     now: impl IntoIterator<Item = AuthoredText<'a>>,

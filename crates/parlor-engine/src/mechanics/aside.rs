@@ -1,11 +1,11 @@
-//! **Aside** (`[mechanics.aside]`): one character comments on what others say. For every line said
-//! in a conversation that `by` is not part of, there is a chance that `by` overhears it and makes a
-//! remark. The remark is in the conversation, is answered by nobody and counts for nothing. The last
-//! line of a conversation gets none, for nothing is said after the stop. Nor does a side thread: it
-//! may be behind the very back of `by`, and what is said there reaches nobody else.
+//! **Aside** (`[mechanics.aside]`): one character comments on what others say. For every line in a conversation that
+//! `by` is not part of, there is a chance that `by` overhears it and makes a remark. The remark belongs to the
+//! conversation, but nobody answers it and it does not count as an exchange. The last line of a conversation gets no
+//! remark, because nothing is said after the stop. Nor does a side thread: it may be behind the back of `by`, and
+//! what is said there reaches nobody else.
 //!
-//! With `all` there is no chance about it and no exception: every line of every conversation gets a remark, the
-//! last one and those of side threads as well.
+//! With `all`, the probability and both exceptions are ignored: every line of every conversation gets a remark,
+//! including the last one and those in side threads.
 
 use super::Mechanic;
 use crate::plan::{Plan, PlannedLine, SettledLine, WordSource};

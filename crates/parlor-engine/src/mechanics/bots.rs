@@ -1,12 +1,11 @@
-//! **Bots** (`[mechanics.bots]`): the cast is not in the file. Any number of bots come and go, in any number
-//! of processes; each names itself, is in the directory for as long as it lives, and goes by the rates that
-//! stand here. A bot that is free now and then picks somebody and opens a conversation. Whoever hears a
-//! line has, with the chance `bored`, had enough: the answer is the last line of the conversation. (A program
-//! from outside says itself which line of its bot is the last.) A bot may leave for good; then another one
-//! comes in its place.
+//! **Bots** (`[mechanics.bots]`): the cast is not in the world file. Any number of bots come and go, in any number
+//! of processes. Each names itself, is listed in the directory while it lives, and follows the rates set here. Now
+//! and then a free bot picks someone and opens a conversation. A bot that hears a line has had enough with
+//! probability `bored`, and its answer is then the last line. (An external program decides for itself which line of
+//! its bot is the last.) A bot may leave for good, and another one then replaces it.
 //!
-//! What happens within a conversation is decided here, in the step, by the event's dice. When a bot opens
-//! one, with whom, and when it leaves, is decided by the role that holds it, at its own pace.
+//! What happens within a conversation is decided here, in the step, by the event's dice. The role that runs a bot
+//! decides, at its own pace, when the bot opens a conversation, with whom, and when it leaves.
 
 use super::Mechanic;
 use crate::plan::Plan;
@@ -22,7 +21,7 @@ use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// So many are a crowd: nobody looks at each of them to find somebody who is free.
+/// With more candidates than this, a bot does not scan them all to find a free one.
 const CROWD: usize = 1_000;
 
 /// How bots call themselves.
@@ -134,7 +133,7 @@ impl MechanicSettings for Bots {
 }
 
 impl Mechanic for Bots {
-    /// Whoever is bored says one more line.
+    /// A bored bot says one last line.
     fn decide(&self, _world: &World, scene: &Scene, plan: &mut Plan) {
         let answers = matches!(scene.envelope.body, EventBody::Said(_)) && !scene.speaks_itself;
         if answers && plan.dice.chance("bots.bored", self.bored) {
@@ -160,7 +159,7 @@ const SECOND: [&str; 32] = [
 ];
 
 impl Names {
-    /// A name, drawn by these dice.
+    /// Draws a random name.
     #[must_use]
     pub fn draw(self, roll: &mut Roll) -> Slug {
         let name = match self {
@@ -181,7 +180,7 @@ impl Names {
 }
 
 impl Bots {
-    /// Who of `others` is asked for a conversation, as `busy` tells who is in how many.
+    /// Picks a conversation partner from `others`. `busy` holds the number of conversations each is in.
     #[must_use]
     pub fn pick<'a>(
         &self,
@@ -193,8 +192,8 @@ impl Bots {
         match self.choose {
             Choose::Anybody => roll.pick(others),
             Choose::Free => {
-                // A few tries are fairer to a crowd than a list of all who are free, and cheaper. Where
-                // hardly anybody of a crowd is free, it may find somebody the next time.
+                // A few random tries are fairer to a crowd, and cheaper, than listing everyone who is free. If
+                // hardly anyone in a crowd is free, the next call may succeed.
                 for _ in 0..16 {
                     let one = roll.pick(others)?;
                     if talks(one) == 0 {
@@ -215,7 +214,7 @@ impl Bots {
         }
     }
 
-    /// The chance that something that happens `per_minute` times a minute happens within `span`.
+    /// The probability that an event with a rate of `per_minute` occurs within `span`.
     #[must_use]
     pub fn chance_within(per_minute: f64, span: Duration) -> f64 {
         1.0 - (-per_minute * span.as_secs_f64() / 60.0).exp()

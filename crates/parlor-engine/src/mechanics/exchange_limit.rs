@@ -1,7 +1,7 @@
-//! **Exchange limit** (`[mechanics.exchange_limit]`): a hard stop. A message is an exchange; the
-//! `max`-th is the last of its conversation, and no dialect is asked afterwards. A side thread goes
-//! on from its parent's count, so what one trigger can cause is bounded: a tree in which every line
-//! has at most one answer and one side thread holds at most 2^max - 1 lines.
+//! **Exchange limit** (`[mechanics.exchange_limit]`): a hard stop. Each message is one exchange. The `max`-th is the
+//! last of its conversation, and no dialect is asked afterwards. A side thread continues from its parent's count,
+//! which bounds what one trigger can cause: a tree in which every line has at most one answer and one side thread
+//! holds at most 2^max - 1 lines.
 
 use super::Mechanic;
 use crate::plan::Plan;

@@ -1,10 +1,9 @@
-//! **Gossip** (`[mechanics.gossip]`): whoever is told something may pass it on. For every message
-//! that a character handles there is a chance that it opens a side thread with a random member of
-//! the cast who is not in the conversation, quotes what was just said and by whom, and carries along
-//! where it comes from. The others of the first conversation never hear of it. Anger loosens
-//! tongues: the chance grows linearly to `anger_boost` times at full anger. What is angry is told by what a line
-//! does to the one it is said to ([`crate::treatment`]): an insult, a threat, contempt, most where it is shouted.
-//! Who is sad is angry with nobody.
+//! **Gossip** (`[mechanics.gossip]`): a character who is told something may pass it on. For every message that a
+//! character handles, there is a chance that it opens a side thread with a random cast member outside the
+//! conversation. It quotes what was just said and by whom, and the line records where it came from. The others in
+//! the first conversation never hear of it. Anger loosens tongues: the chance grows linearly, up to `anger_boost`
+//! times at full anger. Anger is measured by how a line treats its addressee ([`crate::treatment`]): an insult, a
+//! threat or contempt, most of all when shouted. Sadness does not count as anger.
 
 use super::Mechanic;
 use crate::plan::{Plan, PlannedLine, WordSource};
@@ -58,13 +57,13 @@ fn default_boost() -> f64 {
 }
 
 impl Gossip {
-    /// The chance that a message as angry as this, 0 to 1, is passed on.
+    /// The chance that a message with this `anger` (0 to 1) is passed on.
     #[must_use]
     pub fn chance(&self, anger: f64) -> f64 {
         (self.probability * (1.0 + (self.anger_boost - 1.0) * anger)).min(1.0)
     }
 
-    /// How angry a message is. Where that makes no difference nobody looks.
+    /// How angry a message is. Not computed if it would make no difference.
     fn anger(&self, message: &Message) -> f64 {
         match self.anger_by {
             _ if self.anger_boost <= 1.0 => 0.0,
@@ -85,7 +84,7 @@ impl Mechanic for Gossip {
         };
         let mut roll = plan.dice.roll(Self::NAME);
         let rolled = roll.unit();
-        // How angry the line is matters to few.
+        // Check the highest possible chance first, so that most lines need no anger score.
         if rolled >= self.chance(1.0) || rolled >= self.chance(self.anger(heard)) {
             return;
         }
@@ -147,7 +146,7 @@ fn side_thread(
     }
 }
 
-/// The chain from the teller back to who said it first.
+/// The chain of names from the teller back to the original speaker.
 fn provenance(teller: &str, heard: &Message) -> Vec<Name> {
     let mut chain = vec![teller.into()];
     if heard.heard_from.is_empty() {

@@ -12,16 +12,16 @@ use crate::settings::{self, MechanicSettings};
 use parlor_model::World;
 use parlor_model::world::check::MechanicEntry;
 
-/// A rule. Both hooks do nothing unless a mechanic says otherwise.
+/// A rule. Both hooks do nothing by default.
 pub trait Mechanic: Send + Sync {
-    /// Adds to what the event leads to, or limits it.
+    /// Extends or limits the plan for an event.
     fn decide(&self, _world: &World, _scene: &Scene, _plan: &mut Plan) {}
 
-    /// Adds to what a line brings about, once it has been put into words.
+    /// Adds to a line's effects, once it has been put into words.
     fn said(&self, _world: &World, _said: &mut SettledLine<'_>) {}
 }
 
-/// A mechanic as the list knows it.
+/// A mechanic's entry in the registry.
 #[derive(Clone, Copy)]
 pub struct MechanicRegistration {
     /// What the file format needs to know.
@@ -32,7 +32,7 @@ pub struct MechanicRegistration {
 /// Reads a mechanic's settings, and gives the mechanic if it acts.
 type BuildMechanic = fn(&serde_json::Value) -> Result<Option<Box<dyn Mechanic>>, serde_json::Error>;
 
-/// Every mechanic there is, in the order in which they are asked.
+/// Every mechanic, in the order in which they are called.
 pub const ALL: &[MechanicRegistration] = &[
     acting::<exchange_limit::ExchangeLimit>(),
     acting::<gossip::Gossip>(),
@@ -118,11 +118,11 @@ pub(crate) fn of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, crate::EngineE
         .collect()
 }
 
-/// True when what is begun in a world ends by itself: conversations by an exchange limit, journeys after so many
+/// True if a world's activity ends by itself: conversations at an exchange limit, journeys after a maximum number of
 /// moves.
 ///
 /// # Errors
-/// Settings can't be read; a checked world's can.
+/// Fails if settings can't be parsed, which can't happen in a checked world.
 pub fn come_to_an_end(world: &World) -> Result<bool, crate::EngineError> {
     let limit = settings::of::<exchange_limit::ExchangeLimit>(world)?;
     let travel = settings::of::<settings::travel::Travel>(world)?;

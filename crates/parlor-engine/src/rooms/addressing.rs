@@ -1,26 +1,26 @@
-//! Whom a line addresses, by its words alone and in any language that sets a name apart by punctuation.
+//! Detects whom a line addresses from its words alone, in any language that sets names off by punctuation.
 
 use parlor_model::room::{Room, RoomMember, SeatNumber};
 use parlor_model::words::{self, is_filler};
 
-/// What ends a clause.
+/// Characters that end a clause.
 const PUNCTUATION: [char; 21] = [
     ',', '.', '!', '?', ':', ';', '\n', '—', '…', '¿', '¡', '，', '。', '！', '？', '、', '：',
     '،', '؟', '।', '；',
 ];
-/// Letters that may stand beside each name in a clause that only calls somebody: "hey", "and", "thanks", "さん".
+/// Maximum letters next to each name in a clause that only calls someone: "hey", "and", "thanks", "さん".
 const BESIDE_CHARS_MAX: usize = 7;
 
-/// The members whom a line names, in the order of the line.
+/// The members that a line names, in order of appearance.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Addressing {
-    /// Spoken to: "Ross, ..", "@ross", ".., Ross?".
+    /// Addressed directly: "Ross, ..", "@ross", ".., Ross?".
     pub(super) called: Vec<SeatNumber>,
     /// Named in any way.
     pub(super) named: Vec<SeatNumber>,
 }
 
-/// A name in a clause: whose, and from which byte to which.
+/// A name in a clause: the member's seat, and the start and end byte offsets.
 type Mention = (SeatNumber, usize, usize);
 
 impl Addressing {
@@ -45,7 +45,7 @@ impl Addressing {
         found
     }
 
-    /// Whom a person means: those called, else the first character at the table who is named.
+    /// A person's addressees: those called directly, or else the first named character who is at the table.
     pub(super) fn of_person(self, room: &Room) -> Vec<SeatNumber> {
         if !self.called.is_empty() {
             return self.called;
@@ -65,7 +65,7 @@ pub(super) fn is_question(text: &str) -> bool {
         .ends_with(['?', '？', '؟'])
 }
 
-/// Who is named in a clause: by all words of their name, or by one that no other name has.
+/// The members named in a clause, by all the words of their name or by one that no other name has.
 fn mentions(names: &[(SeatNumber, Vec<String>)], clause: &str) -> Vec<Mention> {
     let said = words::words(clause);
     let mut found = Vec::new();
@@ -96,7 +96,7 @@ fn mentions(names: &[(SeatNumber, Vec<String>)], clause: &str) -> Vec<Mention> {
     found
 }
 
-/// True where a clause is names, with one short word before each at most.
+/// True if a clause consists of names, each with at most one short word before it.
 fn only_calls(clause: &str, mentions: &[Mention]) -> bool {
     let mut from = 0;
     for (_, start, end) in mentions {
@@ -112,6 +112,6 @@ fn only_calls(clause: &str, mentions: &[Mention]) -> bool {
         from = from.max(*end);
     }
     let after = clause[from..].trim_end();
-    // What is joined to a name, as "さん" is, belongs to it.
+    // A suffix such as "さん" counts as part of the name.
     !after.contains(' ') && after.chars().filter(|c| c.is_alphabetic()).count() <= 2
 }

@@ -1,5 +1,5 @@
-//! Lines that are answered anew or changed after they were said. A line keeps its audience: whoever heard it learns
-//! of the change, and nobody else.
+//! Regenerating and editing lines after they were said. A line keeps its audience: only those who heard it learn of
+//! the change.
 
 use super::{RoomRules, queue, turn_after};
 use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
@@ -7,14 +7,14 @@ use parlor_model::text::printable;
 use parlor_model::{LineEdit, MessageId};
 use uuid::Uuid;
 
-/// Changes that a room's state names.
+/// How many recently changed lines a room's state lists.
 const CHANGED_MAX: usize = 32;
-/// How often a script is asked again that comes up with words which the line has had.
+/// How often a scripted dialect is asked again if it repeats an earlier version of the line.
 const REPEATS_MAX: u32 = 6;
 
 impl RoomRules {
-    /// Changes a line; `None` where it is deleted or has no such version. What was still to be made of words that are
-    /// taken back is dropped.
+    /// Edits a line. `None` if it is deleted or has no such version. Pending turns that depend on retracted words
+    /// are dropped.
     pub fn edit(room: &mut Room, line: &RoomLine, edit: &LineEdit) -> Option<RoomLine> {
         let mut edited = line.edited(edit)?;
         edited.text = printable(edited.text);
@@ -34,7 +34,7 @@ impl RoomRules {
         Some(edited)
     }
 
-    /// Has a person's line answered that has no answer.
+    /// Plans answers to a person's line that has none.
     pub fn answer_again(&self, room: &mut Room, line: &RoomLine, host: Uuid) {
         let answers = |turn: &RoomTurn| turn.kind == RoomTurnKind::Answer && turn.cause == line.id;
         if room.state.turns.iter().any(answers) {
@@ -46,14 +46,14 @@ impl RoomRules {
                 .is_some_and(|member| member.is_person() || member.is_present())
         });
         self.plan_answers(room, &line, true, host);
-        // Other ids, and so other dice, than its first answers had.
+        // New ids, so that the dice differ from those of the first answers.
         let occasion = format!("{} {}", room.id, room.revision);
         for turn in room.state.turns.iter_mut().filter(|turn| answers(turn)) {
             turn.id = MessageId::derive(turn.id.0, &occasion);
         }
     }
 
-    /// Has a character write another version of their line, which answers `cause`.
+    /// Queues a turn in which a character writes another version of their line, which answers `cause`.
     pub fn rewrite(
         room: &mut Room,
         line: &RoomLine,
@@ -75,8 +75,8 @@ impl RoomRules {
         queue(room, turn);
     }
 
-    /// Adds the version that a turn has found. `None` where the turn is not wanted any more, or is taken again with
-    /// other dice because a script has repeated itself.
+    /// Adds the version that a turn produced. `None` if the turn is no longer pending, or is retried with new dice
+    /// because a scripted dialect repeated itself.
     pub fn settle_rewrite(
         room: &mut Room,
         turn: MessageId,
@@ -93,7 +93,7 @@ impl RoomRules {
             return None;
         }
         room.state.turns.remove(place);
-        // A stand-in's words are no version.
+        // A fallback's words don't count as a new version.
         if fallback && !line.fallback {
             return None;
         }

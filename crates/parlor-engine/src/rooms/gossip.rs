@@ -1,4 +1,4 @@
-//! What people say where they have joined in is passed on to characters outside the room.
+//! When people join a conversation, what they say is passed on to characters outside the room.
 
 use super::{RoomRules, is_gentle, queue, turn_after};
 use crate::treatment::Treatment;
@@ -9,11 +9,11 @@ use parlor_model::{Character, Roll};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Characters outside who are told anything of one room, at most.
+/// Maximum number of outside characters who hear gossip from one room.
 const CONFIDANTS_MAX: usize = 32;
 
 impl RoomRules {
-    /// One of those who heard a line may pass it on, where the person's line may still be passed on so often.
+    /// Lets one of the line's listeners pass it on, if the person's line has any of its `times` left.
     pub(super) fn plan_gossip(
         &self,
         room: &mut Room,
@@ -54,8 +54,8 @@ impl RoomRules {
         self.settings.gossip.unwrap_or_else(of_world)
     }
 
-    /// Somebody without a seat who has not heard the line. Companions tell only their owner's others, who are
-    /// members from the beginning.
+    /// Picks a character without a seat who has not heard the line. Companions only tell their owner's other
+    /// companions, who are members from the start.
     fn confidant(&self, room: &mut Room, line: &RoomLine, roll: &mut Roll) -> Option<SeatNumber> {
         let outside = room
             .members

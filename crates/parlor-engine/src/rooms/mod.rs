@@ -25,13 +25,13 @@ use parlor_model::{Character, Dice, LineChanges, MessageId, SpeakerRole, World};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Times that one line of a person is passed on, at most.
+/// Maximum number of times that one line of a person is passed on.
 pub const GOSSIP_LINES_MAX: u32 = 3;
-/// Turns that wait in one room; what is said beyond them gets no answer.
+/// Maximum number of pending turns per room. Lines beyond that get no answer.
 const TURNS_MAX: usize = 32;
-/// Lines after one that speaks of a crisis in which characters only answer.
+/// For this many lines after one that mentions a crisis, characters only answer.
 const GENTLE_LINES: u32 = 20;
-/// From this sentiment down a line is answered, and then neither talked over nor passed on, unless it is an insult.
+/// A line at or below this sentiment is answered, but not discussed further or passed on, unless it is an insult.
 const SAD: f64 = -0.45;
 
 /// The rules of one world's rooms.
@@ -51,11 +51,11 @@ pub struct PersonLine {
     pub seat: SeatNumber,
     /// The words.
     pub text: String,
-    /// Whom they have chosen to address; else the words tell.
+    /// The addressees they chose. If empty, they are inferred from the words.
     pub to: Vec<SeatNumber>,
-    /// Only those hear it.
+    /// Only the addressees hear it.
     pub whisper: bool,
-    /// The process that is to find the answers.
+    /// The process that generates the answers.
     pub host: Uuid,
 }
 
@@ -71,7 +71,8 @@ impl RoomRules {
         }))
     }
 
-    /// Who a member is, unless they are a person, have left the world, or have become somebody else's alone.
+    /// A member's character. `None` if the member is a person, has left the world, or is now private to someone
+    /// else.
     #[must_use]
     pub fn character(&self, room: &Room, member: &RoomMember) -> Option<&Arc<Character>> {
         let found = self.world.character(&member.character.as_ref()?.slug);
@@ -116,7 +117,7 @@ impl RoomRules {
             let lines = if is_crisis { GENTLE_LINES } else { 1 };
             room.state.gentle_until = room.state.gentle_until.max(line.order + lines);
         }
-        // Characters leave room for people, but go on through a whisper that they don't hear.
+        // Characters stop talking when a person speaks, unless it is a whisper that they don't hear.
         let is_interrupted = |turn: &RoomTurn| {
             turn.kind == RoomTurnKind::GoOn && line.audience.contains(&turn.speaker)
         };
@@ -126,14 +127,15 @@ impl RoomRules {
         line
     }
 
-    /// Drops what characters were still to say where this seat would have heard it.
+    /// Drops the pending turns that this seat would have heard.
     pub fn stop(room: &mut Room, seat: SeatNumber) {
         room.state
             .turns
             .retain(|turn| !turn.audience.contains(&seat));
     }
 
-    /// The turn that is next: an answer waits for a person who may hear it, and gossip until the table is quiet.
+    /// The next turn. An answer waits until a person who may hear it is present, and gossip waits until the table is
+    /// quiet.
     #[must_use]
     pub fn next_turn(room: &Room) -> Option<&RoomTurn> {
         let is_gossip = |turn: &&RoomTurn| turn.kind == RoomTurnKind::Gossip;
@@ -144,7 +146,7 @@ impl RoomRules {
         at_table.or_else(|| turns.find(is_gossip))
     }
 
-    /// Who would hear a turn's line now; another version of a line is for all who heard that.
+    /// Who would hear a turn's line now. A new version of a line goes to everyone who heard the original.
     #[must_use]
     pub fn audience(room: &Room, turn: &RoomTurn) -> Vec<SeatNumber> {
         let is_there = |seat: &SeatNumber| {
@@ -155,8 +157,8 @@ impl RoomRules {
         turn.audience.iter().copied().filter(is_there).collect()
     }
 
-    /// Adds the line of a turn, and the turn that follows. `None`, and nothing changes, where the turn is not to be
-    /// taken any more, or not now.
+    /// Adds a turn's line and plans the next turn. Returns `None` and changes nothing if the turn is no longer
+    /// pending, or can't be taken now.
     pub fn settle(
         &self,
         room: &mut Room,
@@ -244,7 +246,7 @@ impl RoomRules {
         let has_company = room
             .present()
             .any(|member| !line.audience.contains(&member.seat));
-        // Whoever has come since is not left to sit through a talk that they can't hear.
+        // Don't make a newcomer sit through a conversation that they can't hear.
         if before.lines_left == 0 || is_busy || is_gentle(room) || (has_company && !line.whisper) {
             return;
         }
@@ -274,7 +276,7 @@ impl RoomRules {
         }
     }
 
-    /// The characters who heard a line of somebody else's.
+    /// The characters who heard a line, other than its speaker.
     fn listeners(&self, room: &Room, line: &RoomLine) -> Vec<(SeatNumber, &Character)> {
         let others = line.audience.iter().filter(|seat| **seat != line.seat);
         let character =
@@ -287,7 +289,7 @@ impl RoomRules {
     }
 }
 
-/// Counts a line, and what it does to the characters whom it is said to.
+/// Counts a line and updates the bonds of the characters that it addresses.
 fn note(room: &mut Room, line: &RoomLine) {
     room.state.lines = line.order;
     room.updated_at = line.at;
@@ -307,7 +309,7 @@ fn note(room: &mut Room, line: &RoomLine) {
     }
 }
 
-/// A turn that follows from a line at once, and from which nothing follows.
+/// A turn that is due immediately after a line, and that leads to no further lines.
 fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uuid) -> RoomTurn {
     RoomTurn {
         id: MessageId::derive(line.id.0, &format!("{kind:?} {speaker} {}", line.order)),
@@ -325,7 +327,7 @@ fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
     }
 }
 
-/// Adds a turn. Where too many wait, the oldest that nobody at the table waits for makes room for it.
+/// Queues a turn. If the queue is full, the oldest turn that nobody present is waiting for is evicted.
 fn queue(room: &mut Room, turn: RoomTurn) {
     if room.state.turns.len() >= TURNS_MAX {
         let Some(idle) = room

@@ -9,7 +9,7 @@ use parlor_model::{Name, Slug};
 use std::borrow::Cow;
 use uuid::Uuid;
 
-/// Why somebody gets no seat.
+/// Why a seat is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SeatRefusal {
     /// All seats for people are taken.
@@ -21,13 +21,13 @@ pub enum SeatRefusal {
 }
 
 impl RoomRules {
-    /// How many characters have a seat in one room, at most.
+    /// The maximum number of seated characters in one room.
     #[must_use]
     pub fn characters_max(&self) -> usize {
         self.settings.characters_max
     }
 
-    /// True where one person sits with characters who have all left the world, as bots do.
+    /// True if one person sits with characters who have all left the world, as bots can.
     #[must_use]
     pub fn is_deserted(&self, room: &Room) -> bool {
         let (people, characters): (Vec<_>, Vec<_>) =
@@ -36,8 +36,8 @@ impl RoomRules {
         people.len() == 1 && !characters.is_empty() && characters.iter().all(is_gone)
     }
 
-    /// The room as characters know it. The only person in it needs no number where they chose no name, and so is
-    /// addressed by none, as in a chat.
+    /// The room as characters see it. If its only person chose no name, their placeholder needs no number, so they
+    /// are not addressed by name, as in a chat.
     #[must_use]
     pub fn for_prompts(room: &Room) -> Cow<'_, Room> {
         let mut known = Cow::Borrowed(room);
@@ -51,10 +51,10 @@ impl RoomRules {
         known
     }
 
-    /// Gives a person a seat, or their old one under the name that they have now.
+    /// Seats a person, or gives them their old seat back under their current name.
     ///
     /// # Errors
-    /// The room is full.
+    /// Fails if the room is full.
     pub fn seat_person(
         &self,
         room: &mut Room,
@@ -74,7 +74,7 @@ impl RoomRules {
             .iter()
             .filter(|member| member.is_person() && member.seat <= seat);
         let guest = format!("{NAMELESS} {}", before.count());
-        // Nobody is taken for a character of the world, who may come in later or be spoken of.
+        // A person must not be mistaken for one of the world's characters, who may join or be mentioned later.
         let is_cast = |name: &str| self.world.find(name).is_some_and(|me| me.is_public());
         let name = free_name(room, seat, name.unwrap_or(&guest), is_cast);
         if let Some(member) = room.member_mut(seat) {
@@ -123,7 +123,7 @@ impl RoomRules {
         seat
     }
 
-    /// Changes what part somebody has. A character who goes says nothing more at the table.
+    /// Changes a member's standing. A character who leaves the table loses their pending turns there.
     pub fn set_standing(room: &mut Room, seat: SeatNumber, standing: MemberStanding) {
         let Some(member) = room.member_mut(seat) else {
             return;
@@ -138,7 +138,7 @@ impl RoomRules {
         }
     }
 
-    /// Characters stop talking among themselves when somebody has come to the table since `before`.
+    /// Stops characters talking among themselves if someone has come to the table since `before`.
     pub fn make_room_for_newcomers(room: &mut Room, before: &Room) {
         let is_new = |member: &RoomMember| {
             !before
@@ -152,8 +152,8 @@ impl RoomRules {
         }
     }
 
-    /// Who has a seat and goes by this number, name or slug, or has this word in their name. Nobody where that could be
-    /// either of two: a whisper must not reach whoever has chosen a name to catch it.
+    /// Finds a seated member by number, name, slug, or a word of their name. `None` if the text is ambiguous: a
+    /// whisper must not reach someone who chose their name to intercept it.
     #[must_use]
     pub fn find_seat(&self, room: &Room, text: &str) -> Option<SeatNumber> {
         let text = text.trim().to_lowercase();
@@ -181,7 +181,7 @@ impl RoomRules {
         if found.is_empty() {
             found.extend(room.seated().filter(has_word));
         }
-        // Of companions that are copies of one character, one may have its name.
+        // Among companions that are copies of one character, one may have exactly that name.
         if found.iter().all(|member| !member.is_person()) && found.len() > 1 {
             found.retain(|member| member.name.to_lowercase() == text);
         }
@@ -210,7 +210,7 @@ fn add(
     room.state.seats
 }
 
-/// The name, with a number where it is taken.
+/// The wanted name, with a number appended if it is taken.
 fn free_name(
     room: &Room,
     seat: SeatNumber,

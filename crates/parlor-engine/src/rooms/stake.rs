@@ -5,28 +5,28 @@ use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::words::{self, is_filler};
 use parlor_model::{Character, Dice};
 
-/// What it takes to answer a person, one whose last line was answered, and to go on after another character.
+/// The stake needed to answer a person, to answer one whose last line was answered, and to follow another character.
 pub(super) const TO_ANSWER: f64 = 0.55;
 pub(super) const TO_ANSWER_AGAIN: f64 = 0.35;
 pub(super) const TO_GO_ON: f64 = 0.5;
 
-/// The line touches what they like or dislike, or speaks of them.
+/// Added if the line mentions the character, or something they like or dislike.
 const TOPIC: f64 = 0.7;
-/// Times how strongly they feel about the speaker, for or against.
+/// Multiplied by how strongly they feel about the speaker, for or against.
 const BOND: f64 = 0.4;
-/// They have been silent for [`LONG_SILENCE`] lines, or have never spoken.
+/// Added in full if they have been silent for [`LONG_SILENCE`] lines, or have never spoken.
 const SILENCE: f64 = 0.25;
 const LONG_SILENCE: u32 = 8;
-/// The speaker was just talking with them.
+/// Added if the speaker was just talking with them.
 const PARTNER: f64 = 0.2;
 const QUESTION: f64 = 0.4;
-/// Times their extraversion, and times a roll.
+/// Multiplied by their extraversion and by a random roll, respectively.
 const TEMPER: f64 = 0.15;
 const WHIM: f64 = 0.25;
-/// Words that begin with as many equal letters are taken for forms of one.
+/// Words that share a prefix of this many letters count as forms of the same word.
 const STEM_CHARS: usize = 5;
 
-/// Who has most at stake, if that reaches the bar.
+/// The listener with the highest stake, if it reaches `bar`.
 pub(super) fn keenest(
     room: &Room,
     line: &RoomLine,

@@ -1,5 +1,5 @@
-//! **Absence** (`[mechanics.absence]`): who has been away for some days is talked about. The topic of
-//! a conversation is then sometimes the owner, who is missed.
+//! **Absence** (`[mechanics.absence]`): companions talk about an owner who has been away for some days. The topic of
+//! a conversation is then sometimes that they miss the owner.
 
 use super::MechanicSettings;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -37,8 +37,8 @@ impl MechanicSettings for Absence {
 }
 
 impl Absence {
-    /// Is this conversation about somebody who was here at `seen_at` the last time? Who never was is
-    /// not missed.
+    /// Draws whether this conversation is about an owner who was last seen at `seen_at`, and returns the topic. An
+    /// owner who never visited is not missed.
     pub fn draw(
         &self,
         seen_at: Option<DateTime<Utc>>,

@@ -1,17 +1,17 @@
-//! Days of the year, as people write them into a world file:
+//! Days of the year, as written in a world file:
 //!
 //! | days | |
 //! | --- | --- |
 //! | `10-31` | a day of every year |
-//! | `12-01..02-29` | from and to, both included; also over the end of the year |
-//! | `easter-2..easter+1` | counted from Easter Sunday |
-//! | `2027-02-06..2027-02-08` | in that year alone |
-//! | `2027-02-06, 2028-01-26` | several |
+//! | `12-01..02-29` | an inclusive range, which may span the end of the year |
+//! | `easter-2..easter+1` | relative to Easter Sunday |
+//! | `2027-02-06..2027-02-08` | in that year only |
+//! | `2027-02-06, 2028-01-26` | a list |
 
 use chrono::{Datelike, Days as Count, NaiveDate};
 use std::cmp::Ordering;
 
-/// What the text of days looks like, as a regular expression.
+/// The syntax of days, as a regular expression.
 pub const PATTERN: &str = concat!(
     r"^((\d{4}-)?(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])|easter([+-]\d{1,3})?)",
     r"(\.\.((\d{4}-)?(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])|easter([+-]\d{1,3})?))?",
@@ -35,12 +35,12 @@ enum Day {
     Yearly(u32, u32),
     /// This many days after Easter Sunday.
     Easter(i64),
-    /// Of one year.
+    /// A date in a specific year.
     Dated(NaiveDate),
 }
 
 impl Days {
-    /// Reads days; `None` for any other text.
+    /// Parses days. `None` if the text is invalid.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         text.split(',')
@@ -49,7 +49,7 @@ impl Days {
             .map(Self)
     }
 
-    /// For how many days that lasts which includes `day`; `None` where none of them does.
+    /// The length in days of the period that includes `day`, or `None` if there is no such period.
     #[must_use]
     pub fn length_around(&self, day: NaiveDate) -> Option<i64> {
         self.0.iter().find_map(|period| period.length_around(day))
@@ -72,7 +72,7 @@ impl Period {
         Some((to - from).num_days() + 1)
     }
 
-    /// Its first and last day where it begins in this year.
+    /// The period's first and last day, if it starts in `year`.
     fn begun_in(self, year: i32) -> Option<(NaiveDate, NaiveDate)> {
         let from = self.from.of_year(year)?;
         let to = match self.to {
@@ -100,8 +100,8 @@ impl Day {
         ((1..=12).contains(&month) && (1..=31).contains(&day)).then_some(Self::Yearly(month, day))
     }
 
-    /// The date in a year; `None` for one that belongs to another. Where a month is shorter, its last day is
-    /// meant.
+    /// The date in `year`, or `None` if it is fixed to another year. A day past the end of its month means the
+    /// month's last day.
     fn of_year(self, year: i32) -> Option<NaiveDate> {
         match self {
             Self::Yearly(month, day) => {

@@ -1,10 +1,9 @@
-//! **Feed** (`[mechanics.feed]`): a small social network. Everybody has a public feed and follows whom they
-//! like. Now and then they post, and read what others did: they like a post, reply to it, pass it on, and
-//! follow or unfollow who wrote it. What they read is chosen by time, or by a recommender whose weights
-//! stand here.
+//! **Feed** (`[mechanics.feed]`): a small social network. Everyone has a public feed and follows whom they like. Now
+//! and then they post, and read other people's posts: they may like one, reply to it, repost it, and follow or
+//! unfollow its author. What they read is ordered by time, or chosen by a recommender whose weights are set here.
 //!
-//! Everything here works on plain data. Who writes and reads, and when, is up to the role that holds bots or to
-//! an experiment.
+//! Everything here works on plain data. The role that runs the bots, or an experiment, decides who writes and reads,
+//! and when.
 
 use super::MechanicSettings;
 pub use parlor_model::feed::By;
@@ -116,15 +115,15 @@ impl MechanicSettings for Feed {
 pub struct CandidatePost {
     /// How long ago it was posted.
     pub age_seconds: f64,
-    /// How much the reader cares for what it says: -1 (can't stand it) to 1 (loves it). See [`interest`].
+    /// How much the reader likes its content: -1 (can't stand it) to 1 (loves it). See [`interest`].
     pub interest: f64,
-    /// How many like it.
+    /// The number of likes.
     pub likes: u32,
-    /// How many replied.
+    /// The number of replies.
     pub replies: u32,
-    /// How many passed it on.
+    /// Number of reposts.
     pub reposts: u32,
-    /// Whether the reader follows who wrote it.
+    /// Whether the reader follows its author.
     pub followed: bool,
 }
 
@@ -137,7 +136,7 @@ pub enum Reaction {
     Like,
     /// Replies.
     Reply,
-    /// Passes it on.
+    /// Reposts it.
     Repost,
 }
 
@@ -164,9 +163,9 @@ impl Feed {
             + weights.closeness * f64::from(u8::from(post.followed))
     }
 
-    /// The order in which a reader sees these posts, as places in `posts`: by time the latest first, by
-    /// interest the one with the highest [`Self::score`]. Of equals the one that stands earlier comes first.
-    /// Whom a reader follows is not looked at by time: the caller gives the posts of those only.
+    /// The order in which a reader sees these posts, as indexes into `posts`: newest first by time, or highest
+    /// [`Self::score`] first by interest. Ties keep their input order. Ordering by time ignores whom the reader
+    /// follows, so the caller passes only the posts of followed authors.
     #[must_use]
     pub fn timeline(&self, posts: &[CandidatePost], by: By) -> Vec<usize> {
         let mut ranked: Vec<(usize, f64)> = posts
@@ -181,9 +180,9 @@ impl Feed {
         ranked.into_iter().map(|(place, _)| place).collect()
     }
 
-    /// What a reader does with a post that interests them so much (-1 to 1). One roll of the dice (see
-    /// [`of_reading`]) decides, so it is one thing at most: passing on goes before replying, and that before
-    /// liking.
+    /// How a reader reacts to a post, given their `interest` (-1 to 1). A single roll of the dice (see
+    /// [`of_reading`]) decides, so there is at most one reaction: reposting takes priority over replying, and
+    /// replying over liking.
     #[must_use]
     #[inline]
     pub fn react(&self, dice: Dice, interest: f64) -> Reaction {
@@ -204,7 +203,7 @@ impl Feed {
         Reaction::Ignore
     }
 
-    /// Whether a reader follows who wrote a post after having read it, if they did so before or not.
+    /// Whether a reader follows a post's author after reading it, given whether they did `before`.
     #[must_use]
     pub fn follows_after(&self, dice: Dice, interest: f64, before: bool) -> bool {
         if before {
@@ -215,24 +214,23 @@ impl Feed {
     }
 }
 
-/// How many times likelier something is for whom it interests so much.
+/// The factor by which `interest` scales the probability of a reaction.
 fn warmth(interest: f64) -> f64 {
     1.0 + interest.clamp(-1.0, 1.0)
 }
 
-/// The dice of `reader` (a slug) reading `post`, in a world with this seed. They are the same each time, so
-/// that nobody thinks better of a post that they see again.
+/// The dice for `reader` (a slug) reading `post`, in a world with this seed. They are the same every time, so seeing
+/// a post again does not change the reader's mind.
 #[must_use]
 pub fn of_reading(seed: u64, reader: &str, post: Uuid) -> Dice {
     Dice::new(seed, EventId::derive(post, reader).0)
 }
 
-/// How much `reader` (a slug) cares for a text, -1 to 1, where nothing else is known of their tastes. Everybody
-/// likes or dislikes every word, once and for all, by the dice of the world; fillers ("the", "you") leave
-/// them cold.
+/// How much `reader` (a slug) likes a text, -1 to 1, when nothing else is known about their tastes. The world's dice
+/// give each reader a fixed like or dislike for every word. Fillers ("the", "you") are ignored.
 ///
-/// It is the sum over the text's words, each between -1 and 1, divided by the root of how many they are, so
-/// that long posts don't leave everybody cold: the sum of n independent tastes spreads as √n.
+/// The result is the sum over the text's words, each between -1 and 1, divided by the square root of their count.
+/// That keeps long posts from leaving everyone cold, since the sum of n independent tastes spreads as √n.
 #[must_use]
 pub fn interest(seed: u64, reader: &str, text: &str) -> f64 {
     let tastes = Dice::new(seed, EventId::derive(Uuid::nil(), reader).0);

@@ -1,7 +1,7 @@
-//! **Friendship** (`[mechanics.friendship]`): companions remember how they got on. With every
-//! conversation on the same side two grow closer, with every one on opposite sides they grow apart. Friends
-//! come to share opinions, and both friends and rivals mention how they stand. What any two talked about the other
-//! day they remember, too, and say so when it comes up again.
+//! **Friendship** (`[mechanics.friendship]`): companions remember how they got on. Two of them grow closer with
+//! every conversation on the same side, and grow apart with every one on opposite sides. Friends come to share
+//! opinions, and both friends and rivals mention their relationship. Any two also remember what they recently talked
+//! about, and say so when it comes up again.
 
 use super::MechanicSettings;
 use parlor_model::Tie;
@@ -46,8 +46,8 @@ impl MechanicSettings for Friendship {
 }
 
 impl Friendship {
-    /// A bond after one more conversation: `agreed` tells whether they were on the same side, `None`
-    /// that at least one of them was on none.
+    /// The bond after one more conversation. `agreed` is whether they were on the same side, or `None` if at least
+    /// one was neutral.
     #[must_use]
     pub fn after(&self, affinity: i8, agreed: Option<bool>) -> i8 {
         let step = match agreed {
@@ -65,13 +65,13 @@ impl Friendship {
         (affinity.abs() >= line).then_some(affinity > 0.0)
     }
 
-    /// Somebody's opinion after they heard what a friend thinks. Rivals are not listened to.
+    /// An opinion after hearing a friend's. Rivals have no influence.
     #[must_use]
     pub fn swayed(&self, own: f64, friends: f64, affinity: f64) -> f64 {
         own + self.pull * affinity.max(0.0) * (friends - own)
     }
 
-    /// Puts a bond down in the list, which is in order.
+    /// Inserts or updates a bond in the sorted list.
     pub fn put(ties: &mut Vec<Tie>, one: u8, other: u8, affinity: i8) {
         let (a, b) = (one.min(other), one.max(other));
         match ties.binary_search_by_key(&(a, b), |tie| (tie.a, tie.b)) {

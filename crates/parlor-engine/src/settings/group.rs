@@ -1,8 +1,8 @@
-//! **Group** (`[mechanics.group]`): companions of one person talk among themselves, a whole
-//! conversation at a time. How many take part is drawn by weight; each of them says a few lines.
+//! **Group** (`[mechanics.group]`): one person's companions talk among themselves, a whole conversation at a time.
+//! The number of participants is drawn by weight, and each says a few lines.
 //!
-//! The order of lines: the first participant opens; after that nobody speaks twice in a row, and who
-//! has more left to say is likelier to be next. For two this means that they take turns.
+//! The first participant opens. After that nobody speaks twice in a row, and a participant with more lines left is
+//! likelier to be next. Two participants therefore take turns.
 
 use super::MechanicSettings;
 use parlor_model::Roll;
@@ -47,7 +47,7 @@ impl MechanicSettings for Group {
 }
 
 impl Group {
-    /// How many take part when `free` could; `None` when they are too few.
+    /// Draws how many of the `free` companions take part. `None` if there are too few.
     #[must_use]
     pub fn size(&self, free: usize, roll: &mut Roll) -> Option<usize> {
         if free < TALKERS_MIN {
@@ -67,8 +67,7 @@ impl Group {
         Some(size.min(free))
     }
 
-    /// `size` of `0..free`, each as likely as the next, in the order of drawing (the first steps of
-    /// Fisher and Yates' shuffle).
+    /// Draws `size` values from `0..free` uniformly, in draw order (a partial Fisher-Yates shuffle).
     #[must_use]
     pub fn draw(free: usize, size: usize, roll: &mut Roll) -> Vec<usize> {
         let mut all: Vec<usize> = (0..free).collect();
@@ -80,7 +79,7 @@ impl Group {
         all
     }
 
-    /// Who says each line, as places among `size` participants; the first is 0.
+    /// The speaker of each line, as an index among `size` participants. The first is 0.
     #[must_use]
     pub fn order(&self, size: usize, roll: &mut Roll) -> Vec<usize> {
         let mut left = self.shares(size, roll);
@@ -98,13 +97,13 @@ impl Group {
         order
     }
 
-    /// How many lines each says.
+    /// How many lines each participant says.
     fn shares(&self, size: usize, roll: &mut Roll) -> Vec<usize> {
         let (min, max) = (self.lines_min as usize, self.lines_max as usize);
         let span = max.saturating_sub(min) + 1;
         let mut shares: Vec<usize> = (0..size).map(|_| min + roll.below(span)).collect();
         if let [first, second] = shares.as_mut_slice() {
-            // Two take turns, so the one who opens says as much as the other, or one line more.
+            // Two participants take turns, so the opener says as many lines as the other, or one more.
             let (more, less) = ((*first).max(*second), (*first).min(*second));
             (*first, *second) = (more, less.max(more - 1));
         }
@@ -112,8 +111,8 @@ impl Group {
     }
 }
 
-/// Who speaks after `last`: one of the others, by what they have left to say; somebody with more
-/// left than all others together must be next, or would speak twice in a row later.
+/// Picks the speaker after `last` from the others, weighted by their remaining lines. Someone with more lines left
+/// than all others together must be next, or they would later speak twice in a row.
 fn follower(last: usize, left: &[usize], total: usize, roll: &mut Roll) -> usize {
     let must = (0..left.len()).find(|who| *who != last && left[*who] * 2 > total);
     if let Some(who) = must {

@@ -1,6 +1,6 @@
-//! **Meditation** (`[mechanics.meditation]`): a person can send a companion to meditate. For some
-//! hours it takes no part in conversations; each run finds its mood mended by some rungs and, on the
-//! way, a strike forgotten. Who meditates does not run away.
+//! **Meditation** (`[mechanics.meditation]`): a person can send a companion to meditate. For some hours it takes no
+//! part in conversations. Each run in that time raises its mood by some rungs and forgives a strike. A meditating
+//! companion does not run away.
 
 use super::MechanicSettings;
 use parlor_model::Mood;

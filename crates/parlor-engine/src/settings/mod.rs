@@ -25,20 +25,20 @@ use crate::EngineError;
 use parlor_model::World;
 use parlor_model::world::check::Needs;
 
-/// A dialect that settings name: their key, its name, and what it must be.
+/// A dialect named in settings: the settings key, the dialect's name, and the requirement it must meet.
 pub(crate) type NamedDialect = (&'static str, String, Needs);
 
-/// What a mechanic's settings struct gives to be listed.
+/// What a mechanic's settings struct must provide to be registered.
 pub(crate) trait MechanicSettings:
     serde::de::DeserializeOwned + schemars::JsonSchema + 'static
 {
     /// The table's name under `[mechanics]`.
     const NAME: &'static str;
-    /// It needs places, and everybody's home.
+    /// The mechanic needs places, and a home for every character.
     const NEEDS_PLACES: bool = false;
-    /// It brings its own cast, so that the file need not have one.
+    /// The mechanic brings its own cast, so the world file need not have one.
     const BRINGS_CAST: bool = false;
-    /// What it makes is some person's own, so the world must be for people who sign in.
+    /// The mechanic's data belongs to individual people, so the world must be one where people sign in.
     const NEEDS_SESSIONS: bool = false;
 
     /// Characters (slugs) that the settings name, each with its key.
@@ -52,10 +52,10 @@ pub(crate) trait MechanicSettings:
     }
 }
 
-/// The settings of a mechanic where the world has it switched on.
+/// A mechanic's settings, if the world has it switched on.
 ///
 /// # Errors
-/// They can't be read; a checked world's can.
+/// Fails if they can't be parsed, which can't happen in a checked world.
 pub(crate) fn of<S: MechanicSettings>(world: &World) -> Result<Option<S>, EngineError> {
     let given = world.mechanics.get(S::NAME);
     given

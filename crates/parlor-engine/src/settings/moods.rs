@@ -1,14 +1,14 @@
-//! **Moods** (`[mechanics.moods]`): what a conversation does to those who took part.
+//! **Moods** (`[mechanics.moods]`): how a conversation affects its participants.
 //!
-//! The ladder is happy, neutral, unhappy. A conversation is a *conflict* when the smaller side (for or
-//! against the topic) is at least `conflict` of all participants; otherwise it went well.
+//! The ladder of moods is happy, neutral, unhappy. A conversation is a *conflict* if the smaller side (for or
+//! against the topic) makes up at least `conflict` of all participants; otherwise it went well.
 //!
-//! - It went well: everybody moves up by `rise` rungs, so that nobody stays unhappy; whoever is happy
-//!   then has their strikes forgotten (`forgive`).
-//! - Conflict: whoever was unhappy already gets a strike. Of the others on the smaller side (of both
-//!   where they are equal) each becomes unhappy by chance, from `hurt_min` for the calm to `hurt_max` for
-//!   the anxious (by neuroticism); where the dice spare all of them, the most anxious does. Who is on
-//!   the larger side, or on none, keeps their mood.
+//! - It went well: everyone moves up `rise` rungs, so nobody stays unhappy. Those who are then happy have their
+//!   strikes forgiven (`forgive`).
+//! - Conflict: anyone who was already unhappy gets a strike. Each of the others on the smaller side (on both sides
+//!   in a tie) becomes unhappy with a probability from `hurt_min` for the calm to `hurt_max` for the anxious (by
+//!   neuroticism). If the dice spare them all and nobody got a strike, the most anxious of them becomes unhappy.
+//!   Those on the larger side, or on neither, keep their mood.
 
 use super::MechanicSettings;
 use crate::settings::opinion::Side;
@@ -52,7 +52,7 @@ impl MechanicSettings for Moods {
     const NAME: &'static str = "moods";
 }
 
-/// Somebody in a conversation, as far as moods go.
+/// The properties of a participant that matter for moods.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct ParticipantMood {
     /// Which side they were on.
@@ -75,7 +75,7 @@ impl Moods {
         share >= self.conflict
     }
 
-    /// Moves moods and strikes; gives whether it was a conflict.
+    /// Updates moods and strikes. Returns whether it was a conflict.
     pub fn settle(&self, feelings: &mut [ParticipantMood], roll: &mut Roll) -> bool {
         if self.is_conflict(feelings.iter().map(|feeling| feeling.side)) {
             self.quarrel(feelings, roll);
@@ -127,7 +127,7 @@ impl Moods {
     }
 }
 
-/// How many are for it, against it, and there in all.
+/// Counts the participants for, against, and in total.
 fn count(sides: impl Iterator<Item = Side>) -> (usize, usize, usize) {
     sides.fold((0, 0, 0), |(fors, againsts, all), side| match side {
         Side::For => (fors + 1, againsts, all + 1),

@@ -1,5 +1,5 @@
-//! **Newcomers** (`[mechanics.newcomers]`): who moves in with somebody new. One companion is chosen, the others
-//! come along. Some have lived through a lot: they arrive unhappy, with strikes, and need somebody.
+//! **Newcomers** (`[mechanics.newcomers]`): the companions that a new person starts with. One is chosen, and the
+//! others come along. Some have been through a lot: they arrive unhappy, with strikes, and need care.
 
 use super::MechanicSettings;
 use parlor_model::{Mood, Roll};
@@ -40,7 +40,7 @@ impl MechanicSettings for Newcomers {
 }
 
 impl Newcomers {
-    /// Where the world has no such rule: as many come along, neither happy nor unhappy.
+    /// For a world without this mechanic: the default number of companions, all in a neutral mood.
     pub(crate) const PLAIN: Self = Self {
         companions: 8,
         unhappy: 0.0,
@@ -48,7 +48,7 @@ impl Newcomers {
         coins: 0,
     };
 
-    /// Mood and strikes of somebody who comes along.
+    /// Draws the mood and strikes of a companion that comes along.
     pub fn state(&self, roll: &mut Roll) -> (Mood, u32) {
         if roll.chance(self.unhappy) {
             (Mood::Unhappy, self.strikes)

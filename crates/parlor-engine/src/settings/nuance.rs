@@ -1,6 +1,6 @@
-//! **Nuance** (`[mechanics.nuance]`): two copies of one character are not alike. Each companion has
-//! the traits of its character, each moved by up to `spread` either way: by dice that know the companion
-//! and nothing else, so that it is somebody of its own for good.
+//! **Nuance** (`[mechanics.nuance]`): no two copies of a character are alike. Each companion has its character's
+//! traits, each shifted by up to `spread` in either direction. The shift depends only on the companion's id, so its
+//! personality never changes.
 
 use super::MechanicSettings;
 use crate::settings::opinion::Traits;

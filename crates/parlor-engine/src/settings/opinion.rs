@@ -28,7 +28,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The Big Five, by the names of the world file.
+/// The Big Five, as named in the world file.
 pub const TRAITS: [&str; 5] = [
     "openness",
     "conscientiousness",
@@ -74,7 +74,7 @@ pub struct TraitWeights {
 }
 
 impl TraitWeights {
-    /// What these traits come to: each around its middle, times its weight.
+    /// The weighted sum of the traits, each centered on its midpoint.
     fn of(&self, traits: &Traits) -> f64 {
         let weights = [
             self.openness,
@@ -143,7 +143,7 @@ pub enum Side {
 }
 
 impl Side {
-    /// One is for it, the other against.
+    /// True if one side is for the topic and the other against.
     #[must_use]
     pub fn opposes(self, other: Self) -> bool {
         matches!(
@@ -154,7 +154,7 @@ impl Side {
 }
 
 impl Opinion {
-    /// What somebody with these traits thinks of a topic, before other mechanics. `whim` is -1 to 1.
+    /// The opinion of someone with these traits on a topic, before other mechanics. `whim` is -1 to 1.
     #[must_use]
     pub fn of(&self, traits: &Traits, category: Option<&str>, sentiment: f64, whim: f64) -> f64 {
         let interest = category.map_or(0.0, |category| self.interest(category).of(traits));
@@ -179,7 +179,7 @@ impl Opinion {
     }
 }
 
-/// The interest that a category of topics belongs to; none for one that is not known.
+/// The default trait weights for a topic category. All zero for an unknown one.
 fn default_interest(category: &str) -> TraitWeights {
     let mut weights = TraitWeights::default();
     match category {

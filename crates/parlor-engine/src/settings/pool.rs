@@ -1,6 +1,6 @@
-//! **Pool** (`[mechanics.pool]`): the topics that everybody talks about. It begins with the world's
-//! `[[topics]]`; a source, if there is one, refreshes it: a file, or a feed by URL. What a
-//! source brought is talked about until it expires. A source that fails leaves the pool as it is.
+//! **Pool** (`[mechanics.pool]`): the topics that everyone talks about. It starts with the world's `[[topics]]`, and
+//! an optional source refreshes it: a file, or a feed by URL. Topics from a source are used until they expire. If
+//! the source fails, the pool stays as it is.
 
 use super::MechanicSettings;
 use chrono::{DateTime, Utc};
@@ -60,7 +60,7 @@ impl Pool {
         listed.copied().unwrap_or(1.0).max(0.0)
     }
 
-    /// Which of a source's topics are talked about when it is asked at `now`.
+    /// The subset of a source's topics to use when it is fetched at `now`.
     #[must_use]
     pub fn part(&self, topics: Vec<Topic>, now: DateTime<Utc>) -> Vec<Topic> {
         let Some(at_once) = self.at_once else {
@@ -70,7 +70,7 @@ impl Pool {
             topics.into_iter().partition(|topic| topic.season.is_some());
         let at_once = at_once as usize;
         if others.len() > at_once {
-            // Whatever order they are in, each part is mixed.
+            // Sort by hash, so that each subset is a mix whatever the source's order.
             others.sort_by_cached_key(|topic| (hash(&topic.text), topic.text.clone()));
             let period = i64::from(self.refresh_hours.max(1)) * 3_600;
             let turn = usize::try_from(now.timestamp() / period).unwrap_or(0);

@@ -1,5 +1,5 @@
-//! **Rare events** (`[mechanics.rare_events]`): now and then a conversation is a special one, and its
-//! owner finds some coins. The topic is one of the event's own, and a notification tells of it.
+//! **Rare events** (`[mechanics.rare_events]`): now and then a conversation is a special one, and its owner finds
+//! some coins. It uses one of the event's own topics, and the owner is notified.
 
 use super::MechanicSettings;
 use parlor_model::Roll;
@@ -44,12 +44,12 @@ impl MechanicSettings for RareEvents {
 pub struct RareEvent<'a> {
     /// Its topic, if it has one of its own.
     pub topic: Option<&'a str>,
-    /// What the owner finds.
+    /// The coins that the owner finds.
     pub coins: u32,
 }
 
 impl RareEvents {
-    /// Is this conversation one?
+    /// Draws whether this conversation is a rare event.
     pub fn draw(&self, roll: &mut Roll) -> Option<RareEvent<'_>> {
         if !roll.chance(self.chance) {
             return None;

@@ -1,6 +1,6 @@
-//! **Rooms** (`[mechanics.rooms]`): signed-in people sit down with several characters and each other, or join in
-//! where characters talk. Each knows only what they witnessed, and whose turn it is is decided without a model
-//! ([`crate::rooms`]). A world in which people talk with characters has rooms without this table.
+//! **Rooms** (`[mechanics.rooms]`): signed-in people sit down with several characters and each other, or join a
+//! conversation between characters. Everyone knows only what they witnessed, and turns are decided without a model
+//! ([`crate::rooms`]). A world with chat has rooms even without this table.
 
 use super::MechanicSettings;
 use crate::EngineError;
@@ -49,10 +49,10 @@ impl Default for Rooms {
 }
 
 impl Rooms {
-    /// The settings of a world that has rooms.
+    /// A world's room settings, or `None` if it has no rooms.
     ///
     /// # Errors
-    /// They can't be read; a checked world's can.
+    /// Fails if they can't be parsed, which can't happen in a checked world.
     pub fn of(world: &World) -> Result<Option<Self>, EngineError> {
         let settings = super::of::<Self>(world)?;
         let settings = settings.or_else(|| world.has_chat().then(Self::default));

@@ -1,5 +1,5 @@
-//! **Runaway** (`[mechanics.runaway]`): who is unhappy and has `strikes` strikes may run away: after
-//! every run, with `chance`. A runaway is won back for coins. That is easy at first, and harder with every
+//! **Runaway** (`[mechanics.runaway]`): an unhappy companion with `strikes` strikes may run away after each run,
+//! with probability `chance`. A runaway can be won back for coins. That is easy at first and gets harder with every
 //! failure: normal, then hard.
 
 use super::MechanicSettings;
@@ -92,7 +92,7 @@ impl MechanicSettings for Runaway {
 }
 
 impl Runaway {
-    /// Does somebody in this state run away now?
+    /// Draws whether a companion in this state runs away now.
     pub fn runs(&self, mood: Mood, unhappy_count: u32, roll: &mut Roll) -> bool {
         mood == Mood::Unhappy && unhappy_count >= self.strikes && roll.chance(self.chance)
     }
@@ -117,12 +117,12 @@ impl Runaway {
         }
     }
 
-    /// Does the attempt succeed?
+    /// Draws whether the attempt succeeds.
     pub fn comes_back(&self, difficulty: Difficulty, roll: &mut Roll) -> bool {
         roll.chance(self.odds(difficulty))
     }
 
-    /// What comes of an attempt to win `name` back.
+    /// The outcome of an attempt to win `name` back.
     pub fn call(&self, name: &str, difficulty: Difficulty, roll: &mut Roll) -> RecoveryAttempt {
         let succeeds = self.comes_back(difficulty, roll);
         let (difficulty_after, text) = if succeeds {
@@ -145,11 +145,11 @@ impl Runaway {
 /// An attempt to win somebody back.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RecoveryAttempt {
-    /// It comes back.
+    /// True if the companion comes back.
     pub succeeds: bool,
     /// What it costs, in coins.
     pub price: u32,
-    /// How hard it is from then on.
+    /// The difficulty of the next attempt.
     pub difficulty: Difficulty,
     /// What happened, in a sentence.
     pub text: String,

@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Seasons and holidays that a world need not name.
+/// Built-in seasons and holidays, which a world need not define.
 const KNOWN: [(&str, &str); 12] = [
     ("spring", "03-01..05-31"),
     ("summer", "06-01..08-31"),
@@ -25,7 +25,7 @@ const KNOWN: [(&str, &str); 12] = [
     ("christmas", "12-18..12-26"),
 ];
 
-/// A season of at most so many days is a holiday.
+/// A season of at most this many days is a holiday.
 const HOLIDAY_DAYS_MAX: i64 = 14;
 
 /// Topics of the season.
@@ -62,8 +62,7 @@ impl MechanicSettings for Seasons {
 }
 
 impl Seasons {
-    /// How many times likelier a topic of this season is on this day: 0 where the season does not last, or is
-    /// none.
+    /// The weight of this season's topics on this day: 0 if it is out of season or the season is unknown.
     #[must_use]
     pub fn weight(&self, season: &str, day: NaiveDate) -> f64 {
         let Some(days) = self.days_of(season) else {

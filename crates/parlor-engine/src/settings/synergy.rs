@@ -1,5 +1,5 @@
-//! **Synergy** (`[mechanics.synergy]`): companions of the team that their owner chose get on better. In a
-//! conversation each member's opinion is drawn towards what the members think on average.
+//! **Synergy** (`[mechanics.synergy]`): the companions on their owner's chosen team get on better. In a
+//! conversation, each member's opinion is pulled toward the members' average.
 
 use super::MechanicSettings;
 use schemars::JsonSchema;
@@ -31,7 +31,7 @@ impl MechanicSettings for Synergy {
 }
 
 impl Synergy {
-    /// Moves the opinions of the members, whose places `in_team` tells.
+    /// Adjusts the opinions of the team members, whose indexes `in_team` identifies.
     pub fn settle(&self, opinions: &mut [f64], in_team: impl Fn(usize) -> bool) {
         let members: Vec<usize> = (0..opinions.len())
             .filter(|place| in_team(*place))

@@ -1,6 +1,6 @@
-//! **Tastes** (`[mechanics.tastes]`): companions have categories of topics that they like and such as
-//! they can't stand. What is liked is talked about more often and thought better of; what is disliked
-//! the other way round. Likes are the character's `likes`, dislikes its `dislikes`.
+//! **Tastes** (`[mechanics.tastes]`): companions like some categories of topics and can't stand others. A liked
+//! category comes up more often and is viewed more favorably; a disliked one is viewed less favorably. They come
+//! from the character's `likes` and `dislikes`.
 
 use super::MechanicSettings;
 use parlor_model::Character;
@@ -36,7 +36,7 @@ impl MechanicSettings for Tastes {
     const NAME: &'static str = "tastes";
 }
 
-/// What somebody makes of a category.
+/// How someone feels about a category.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Taste {
     /// They like it.
@@ -49,7 +49,7 @@ pub enum Taste {
 }
 
 impl Taste {
-    /// What a character makes of a category.
+    /// How a character feels about a category.
     #[must_use]
     pub fn of(character: &Character, category: Option<&str>) -> Self {
         let Some(category) = category else {
@@ -70,7 +70,7 @@ impl Taste {
 }
 
 impl Tastes {
-    /// What it adds to an opinion.
+    /// The amount that a taste adds to an opinion.
     #[must_use]
     pub fn lean(&self, taste: Taste) -> f64 {
         match taste {
@@ -80,7 +80,7 @@ impl Tastes {
         }
     }
 
-    /// How many times likelier a topic is of which `likers` participants like the category.
+    /// How many times likelier a topic is if `likers` participants like its category.
     #[must_use]
     pub fn pull(&self, likers: usize) -> f64 {
         self.draw.powi(i32::try_from(likers).unwrap_or(i32::MAX))

@@ -1,11 +1,11 @@
-//! **Travel** (`[mechanics.travel]`): characters go from place to place. Every place has an inbox. What
-//! arrives there makes something happen: one sentence, and a choice of who goes on, together with whom,
-//! to which other place. Those go in one message. Friends travel together; people go where there is what
-//! they like; whoever has been away from home for long goes home. A run begins with everybody at home,
-//! and so many groups on their way at once; it ends after `max_moves`, or never.
+//! **Travel** (`[mechanics.travel]`): characters move from place to place. Every place has an inbox. An arrival
+//! there makes something happen: one sentence, and a choice of who moves on, with whom, and to which place. That
+//! group travels in one message. Friends travel together, people go where the things they like are, and anyone who
+//! has been away for long goes home. A run starts with everyone at home and a set number of groups on the move at
+//! once. It ends after `max_moves`, or never.
 //!
-//! The rules are in [`crate::travel`]; here are their settings. A language model may decide in their
-//! place (`mind`): what it says must fit who and what is there, else the rules decide.
+//! The rules are in [`crate::travel`]; this module has their settings. A language model may decide instead (`mind`),
+//! but if its decision doesn't match the people and places that are there, the rules decide.
 
 use super::{MechanicSettings, NamedDialect};
 use parlor_model::world::check::Needs;

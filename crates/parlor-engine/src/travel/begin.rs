@@ -1,4 +1,4 @@
-//! A run begins: everybody at home, and groups where people are.
+//! Starts a run: everyone is at home, and groups start from the places where people are.
 
 use super::row;
 use crate::settings::travel::Travel;
@@ -13,7 +13,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The run `id` of a world, by the dice of its seed. The first moves are made one pace after `now`.
+/// Creates run `id` of a world, with dice from `seed`. The first moves are due one pace after `now`.
 #[must_use]
 pub fn begin(
     world: &World,
@@ -57,8 +57,8 @@ pub fn begin(
     run
 }
 
-/// Where groups begin: drawn among the places where people are at home, one for each as many people as
-/// travel together, so that every group finds somebody.
+/// Draws the groups' starting places from people's homes. A place gets one group per `group_max` residents, so that
+/// every group finds someone.
 fn beginnings<'w>(
     world: &'w World,
     travel: &Travel,

@@ -8,17 +8,17 @@ use parlor_model::world::Place;
 use parlor_model::{Character, World};
 use std::sync::Arc;
 
-/// How much likelier a place is that somebody likes to go to.
+/// The extra weight of a place that a character likes to visit.
 const HAUNT: f64 = 3.0;
-/// How much likelier it is for each thing there that they like.
+/// The extra weight for each thing there that they like.
 const DRAWN: f64 = 2.0;
-/// Things that count, at most.
+/// Maximum number of liked things that count.
 const DRAWN_MAX: usize = 3;
-/// How much likelier home is.
+/// The extra weight of home.
 const HOME: f64 = 0.5;
-/// How much likelier somebody sets out who is tired and not at home.
+/// The extra weight for setting out, for someone who is tired and away from home.
 const WEARY: f64 = 4.0;
-/// A stranger comes along this much more seldom than a friend.
+/// A friend is this many times likelier to come along than a stranger.
 const STRANGER: f64 = 8.0;
 
 /// `None` when nobody is here, or no other place has room.
@@ -48,7 +48,7 @@ pub(super) fn choose(stop: &Stop<'_>, travel: &Travel) -> Option<Departure> {
         if n == first {
             continue;
         }
-        // Rolled for everybody, so that one who is full up changes nobody else's dice.
+        // Roll for everyone, so that a full group does not change anyone else's dice.
         let rolled = roll.unit();
         let chance = comes_along(stop, travel, leader, (*here, *other), &aim);
         if go.len() < group_max && rolled < chance {
@@ -117,7 +117,7 @@ fn destination(
         .map(|place| (*place).clone())
 }
 
-/// How much somebody likes to go to a place: at least 1, but nothing draws them to one that is only passed.
+/// How much a character likes going to a place. The base is 1, or 0 for a place that is only a passage.
 fn liking(world: &World, who: &Character, place: &Place) -> f64 {
     let mut liking = if place.is_passage { 0.0 } else { 1.0 };
     if who.haunts.contains(&place.slug) {
@@ -134,7 +134,7 @@ fn liking(world: &World, who: &Character, place: &Place) -> f64 {
     drawn.fold(liking, |sum, _| sum + DRAWN)
 }
 
-/// One of the weights, each as likely as it is heavy.
+/// Picks an index with probability proportional to its weight.
 fn pick(roll: &mut Roll, weights: &[f64]) -> Option<usize> {
     let total: f64 = weights.iter().sum();
     let mut rest = roll.unit() * total;

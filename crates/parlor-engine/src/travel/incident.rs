@@ -8,8 +8,8 @@ use parlor_model::world::Place;
 use parlor_model::{Character, Dice, Incident, Prompt, Purpose, World};
 use std::sync::Arc;
 
-/// What a dialect is given to tell what happens: the place speaks (`#me#`, `open@its-slug`), of those
-/// who go (`#you#`), of one who stays (`#other#`), and of where they go (`#topic#`).
+/// The prompt from which a dialect narrates what happens. The place is the speaker (`#me#`, `open@its-slug`),
+/// `#you#` is those who leave, `#other#` one who stays, and `#topic#` their destination.
 #[must_use]
 pub fn prompt_of(
     world: &World,
@@ -34,8 +34,8 @@ pub fn prompt_of(
     }
 }
 
-/// What happened, from the words that tell it; without words, in plain ones. What stands behind the
-/// last semicolon is what came of it.
+/// Builds the incident from its narration, or from a plain default sentence if there is none. The text after the
+/// last semicolon is the consequence.
 #[must_use]
 pub fn incident_of(place: &Place, departure: &Departure, words: Option<String>) -> Incident {
     let plain = || plain(place, departure);
@@ -64,7 +64,7 @@ pub(super) fn fits(text: &str) -> bool {
     text.split_whitespace().count() <= SCENE_WORDS_MAX && text.chars().count() <= SCENE_CHARS_MAX
 }
 
-/// The sentence, without its end where it is too long with it; `None` where it still is.
+/// The sentence, without its last clause if it is too long. `None` if it is still too long.
 fn fit(text: String) -> Option<String> {
     if fits(&text) {
         return Some(text);
@@ -117,7 +117,7 @@ fn mentions(text: &str, name: &str) -> bool {
     })
 }
 
-/// One line, without what no terminal and no store has a use for.
+/// Folds text into one line, without control characters that no terminal or store can use.
 pub(super) fn one_line(text: String) -> String {
     let text = printable(text);
     text.split_whitespace().collect::<Vec<_>>().join(" ")

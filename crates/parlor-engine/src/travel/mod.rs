@@ -41,11 +41,11 @@ pub struct Stop<'a> {
     pub world: &'a World,
     /// The place.
     pub place: &'a Arc<Place>,
-    /// What arrives.
+    /// The arriving move.
     pub arrival: &'a Move,
-    /// The place as it is.
+    /// The place's current state.
     pub record: &'a PlaceRecord,
-    /// Places (slugs) that are down: nobody goes there.
+    /// The slugs of places that are down. Nobody goes there.
     pub down: &'a [Slug],
     /// The dice of the arrival.
     pub dice: Dice,
@@ -58,29 +58,29 @@ pub enum Onward {
     Refuse(String),
     /// It was handled before, or belongs to a run that is over.
     Nothing,
-    /// They arrive, and nobody goes on.
+    /// The travellers arrive, and nobody moves on.
     Stay,
-    /// Nobody is here who could go on, or no place has room: the group waits.
+    /// Nobody here can move on, or no place has room, so the group waits.
     Wait,
-    /// They arrive, and these go on.
+    /// The travellers arrive, and this departure follows.
     Send(Departure),
 }
 
 /// Who goes where.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Departure {
-    /// Who goes, at least one; who wanted to go first.
+    /// The travellers, at least one, starting with the one who wanted to go.
     pub go: Vec<Arc<Character>>,
-    /// To where.
+    /// The next stop.
     pub to: Arc<Place>,
-    /// The place that they are bound for, where `to` is only on the way there.
+    /// Their final destination, if `to` is only a stop on the way.
     pub bound_for: Option<Arc<Place>>,
-    /// Who is there and stays.
+    /// The characters who stay behind.
     pub stay: Vec<Arc<Character>>,
 }
 
 impl Departure {
-    /// Where they want to go in the end.
+    /// The final destination.
     pub(crate) fn aim(&self) -> &Arc<Place> {
         self.bound_for.as_ref().unwrap_or(&self.to)
     }
@@ -112,7 +112,7 @@ impl Stop<'_> {
         departure.map_or(Onward::Wait, Onward::Send)
     }
 
-    /// Who arrives and is bound for another place goes on there, as far as there is a way.
+    /// Sends arrivals who are bound for another place onward, if there is a route.
     pub(crate) fn passing(&self) -> Option<Departure> {
         let aim = self.arrival.bound_for.as_ref()?;
         let aim = self.world.place(&aim.slug)?;
@@ -127,15 +127,15 @@ impl Stop<'_> {
         (!go.is_empty()).then(|| self.departure(go, to, aim))
     }
 
-    /// Those who are here, by their place in the record. Who has left the cast is not among them.
+    /// The characters here, in the record's order, excluding any who have left the cast.
     pub(crate) fn people(&self) -> Vec<(&Occupant, &Arc<Character>)> {
         let here = self.record.here.iter();
         here.filter_map(|here| Some((here, self.world.character(&here.slug)?)))
             .collect()
     }
 
-    /// Where those come first who are bound for a place. What is passed on the way and is down, or full, is
-    /// gone round; `None` where there is no way at all.
+    /// The next stop on the way to `aim`. An intermediate place that is down or full is bypassed. `None` if there is
+    /// no route at all.
     pub(crate) fn way_to(&self, aim: &Arc<Place>) -> Option<Arc<Place>> {
         let next = self.world.next_stop(self.place, aim);
         [next, aim]
@@ -144,7 +144,7 @@ impl Stop<'_> {
             .cloned()
     }
 
-    /// These leave for `to`, bound for `aim`.
+    /// A departure in which `go` leave for `to`, bound for `aim`.
     pub(crate) fn departure(
         &self,
         go: Vec<Arc<Character>>,
@@ -159,12 +159,12 @@ impl Stop<'_> {
         }
     }
 
-    /// True where a place takes somebody more.
+    /// True if a place has room for one more.
     pub(crate) fn has_room(&self, place: &Place) -> bool {
         self.room_at(place).is_none_or(|room| room > 0)
     }
 
-    /// How many more a place takes; `None`: any number.
+    /// How many more people a place has room for. `None` means unlimited.
     pub(crate) fn room_at(&self, place: &Place) -> Option<usize> {
         if self.down.contains(&place.slug) {
             return Some(0);
@@ -179,7 +179,7 @@ impl Stop<'_> {
         Some(usize::try_from(capacity.saturating_sub(crowd)).unwrap_or(usize::MAX))
     }
 
-    /// Who of these stays, if they go.
+    /// The characters who stay if `go` leave.
     pub(crate) fn stays(&self, go: &[Arc<Character>]) -> Vec<Arc<Character>> {
         let people = self.people().into_iter().map(|(_, character)| character);
         people
@@ -188,7 +188,7 @@ impl Stop<'_> {
             .collect()
     }
 
-    /// What it brings about that they arrive and, where there is a departure, that those go on.
+    /// The effects of the arrival and, if there is one, of the departure that follows.
     #[must_use]
     pub fn settle(
         &self,
@@ -249,7 +249,7 @@ impl Stop<'_> {
     }
 }
 
-/// How tired somebody is who goes to a place.
+/// A character's tiredness after travelling to `to`.
 #[must_use]
 pub fn traveller(world: &World, character: &Character, tired: u32, to: &Slug) -> Traveller {
     let is_home = world

@@ -1,17 +1,17 @@
-//! What happened before an arrival, as a language model is told it: so a plot can go on.
+//! Describes to a language model what happened before an arrival, so that a plot can continue.
 
 use super::incident::list;
 use parlor_model::{Move, Name};
 use std::fmt::Write;
 
-/// Scenes from elsewhere that are told, at most, for each that is remembered of a place.
+/// Maximum scenes from elsewhere, per scene in the place's own window.
 const ELSEWHERE: usize = 3;
-/// Scenes that are told in all, at most.
+/// Maximum scenes in total.
 const SCENES_MAX: usize = 40;
 
-/// The scene that brought those who arrive, the latest `window` scenes of the place, and what else happened to
-/// those who are there. `lately` are moves that left the place or in which one of them travelled, each once,
-/// oldest first. Empty where nothing is known, and where `window` is 0.
+/// Describes the scene that sent the arrivals here, the place's latest `window` scenes, and what else happened to
+/// those present. `lately` holds the moves that left the place or included one of them, without duplicates, oldest
+/// first. Empty if nothing is known or `window` is 0.
 #[must_use]
 pub fn past(arrival: &Move, lately: &[Move], window: u32) -> String {
     let window = usize::try_from(window).unwrap_or(usize::MAX);

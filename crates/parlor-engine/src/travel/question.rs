@@ -1,4 +1,4 @@
-//! What a language model is asked, and what may be made of its answer.
+//! The question to a language model, and how its answer is used.
 
 use super::incident::{fits, list, names, one_line};
 use super::{Departure, Stop};
@@ -11,13 +11,13 @@ use serde_json::{Value, json};
 use std::fmt::Write;
 use std::sync::Arc;
 
-/// What a model chose: names, not yet held against who is there.
+/// A model's choice, as names that have not been checked against who is there.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct TravelChoice {
     /// Who goes (display names).
     pub go: Vec<String>,
-    /// To where (display name).
+    /// The destination (display name).
     pub to: String,
     /// What happens, in one sentence.
     pub scene: String,
@@ -25,10 +25,10 @@ pub struct TravelChoice {
     pub consequence: String,
 }
 
-/// What to ask a model, and what its answer must stand up to.
+/// What to ask a model, and the constraints on its answer.
 #[derive(Debug, Clone, PartialEq)]
 pub struct TravelQuestion {
-    /// The ground that the rules stand on.
+    /// The background: the world, the place and any directions.
     pub setting: String,
     /// Who is here.
     here: String,
@@ -38,22 +38,22 @@ pub struct TravelQuestion {
     pub schema: Value,
     /// Who may go.
     pub people: Vec<String>,
-    /// Where to.
+    /// The possible destinations.
     pub places: Vec<String>,
 }
 
 impl TravelQuestion {
-    /// What is to be decided, after what happened `before` ([`super::past`]).
+    /// The question's text, including what happened `before` ([`super::past`]).
     #[must_use]
     pub fn text(&self, before: &str) -> String {
         [self.here.as_str(), before, self.task.as_str()].concat()
     }
 }
 
-/// Friends of somebody who are named to a model, at most.
+/// Maximum number of a character's friends that are named to a model.
 const FRIENDS_MAX: usize = 8;
 
-/// The question of an arrival.
+/// Builds the question for an arrival.
 #[must_use]
 pub fn question_of(stop: &Stop<'_>, travel: &Travel) -> TravelQuestion {
     let passing = stop.passing();
@@ -149,7 +149,7 @@ fn describe(
     text.push('\n');
 }
 
-/// What there is to know of the way to a place.
+/// A note on the route to a place, if there is anything to say.
 fn way(stop: &Stop<'_>, place: &Place) -> String {
     let via = place.via.as_ref().filter(|via| **via != stop.place.slug);
     match via.and_then(|via| stop.world.place(via)) {
@@ -176,10 +176,10 @@ fn schema(travel: &Travel) -> Value {
 }
 
 impl TravelChoice {
-    /// Reads an answer.
+    /// Parses an answer.
     ///
     /// # Errors
-    /// What is wrong with it, without its words.
+    /// Says what is wrong with the answer, without quoting it.
     pub fn read(answer: &Value) -> Result<Self, String> {
         let choice: Self = serde_json::from_value(answer.clone())
             .map_err(|_| "it lacks go, to, scene or consequence".to_owned())?;
@@ -190,8 +190,8 @@ impl TravelChoice {
         }
     }
 
-    /// What is left of the choice at a place as it is now: those who are still there go, as far as there
-    /// is room where they go. `None` when nobody is left, or it was not a choice.
+    /// Applies the choice to the place's current state: those who are still there leave, up to the room at the next
+    /// stop. `None` if nobody is left or the choice is invalid.
     #[must_use]
     pub fn at(&self, stop: &Stop<'_>, travel: &Travel) -> Option<(Departure, Incident)> {
         let mut places = stop.world.places.iter();

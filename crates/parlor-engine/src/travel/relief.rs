@@ -1,15 +1,15 @@
-//! A group goes on from elsewhere while its own move waits for a place that is down.
+//! A group continues from another place while its own move waits for a place that is down.
 
 use chrono::{DateTime, Utc};
 use parlor_model::world::Place;
 use parlor_model::{Incident, Move, MoveState, MovedBy, Slug, World};
 use std::sync::Arc;
 
-/// The move with which the group of `waits` goes on: it begins anew where most people are (`crowds`: slugs of
-/// places that are up, and how many are there). Those who travel with `waits` are received when their place is
-/// back. `None` while nobody is at a place that is up.
+/// The move with which the group of `waits` continues: it restarts at the most crowded place. `crowds` lists the
+/// slugs of places that are up, with their head counts. The travellers in `waits` arrive once their place is back.
+/// `None` while nobody is at a place that is up.
 ///
-/// Takes `group_max` people out of the crowd, so that the next group finds somebody, too.
+/// Subtracts `group_max` from that crowd, so that the next group finds someone too.
 #[must_use]
 pub fn relief(
     world: &World,
@@ -44,7 +44,7 @@ fn beginning<'w>(
 ) -> Option<&'w Arc<Place>> {
     let crowds = crowds.iter_mut().filter(|(_, people)| *people > 0);
     let (place, people) = crowds.max_by_key(|(_, people)| *people)?;
-    // One is left for whoever finds no better place.
+    // Keep at least one, so that a group with no better place can still start here.
     *people = people.saturating_sub(group_max.into()).max(1);
     world.place(place)
 }

@@ -1,25 +1,25 @@
-//! What was found of lines lately: in a conversation each comes back with the lines after it, and to read one
-//! takes longer than all else that the rules do with it.
+//! Caches recent lines' treatments. In a conversation each line is looked at again with every later one, and
+//! analyzing it takes longer than everything else that the rules do with it.
 
 use super::Treatment;
 use std::cell::RefCell;
 use std::hash::{BuildHasher, RandomState};
 
-/// Lines that a thread remembers, at most.
+/// Maximum number of lines cached per thread.
 const PLACES: usize = 4_096;
 
 thread_local! {
     static KNOWN: RefCell<TreatmentCache> = RefCell::default();
 }
 
-/// One line at each place: a new one takes the place of an old one.
+/// One line per slot: a new line evicts the old one.
 #[derive(Default)]
 struct TreatmentCache {
     hasher: RandomState,
     places: Vec<Option<(u64, Option<Treatment>)>>,
 }
 
-/// What `read` finds of a text that is said to `listener`, which is always the same.
+/// Returns the cached result of `read` for a text said to `listener`. `read` must be deterministic.
 pub(super) fn or_read(
     text: &str,
     listener: &str,

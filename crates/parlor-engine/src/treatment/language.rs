@@ -1,4 +1,4 @@
-//! What the files in `languages/` say, and what a line means by it.
+//! Loads the files in `languages/` and applies their rules to a line.
 
 use super::Treatment;
 use super::pattern::{LISTENER, Lexicon, Pattern, PhraseSet, WordId};
@@ -25,7 +25,7 @@ const FILES: [(&str, &str); 15] = [
     ("zh", include_str!("languages/zh.toml")),
 ];
 
-/// A file. `languages/en.toml` tells what each part is.
+/// A language file. `languages/en.toml` documents each part.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct TreatmentFile {
@@ -54,7 +54,7 @@ struct Hostile {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum PatternMeaning {
     Treatment(Treatment),
-    /// Somebody else is spoken to.
+    /// The line addresses someone else.
     Elsewhere,
 }
 
@@ -73,13 +73,13 @@ pub(super) struct TreatmentRule {
     pub(super) scope: Scope,
 }
 
-/// What one file says.
+/// The rules of one language file.
 #[derive(Debug)]
 pub(super) struct Language {
     rules: Vec<TreatmentRule>,
-    /// The rules that can begin with a word.
+    /// The rules that can start with each word.
     by_first_word: HashMap<WordId, Vec<usize>>,
-    /// Words with which a rule can begin that ends a clause whose beginning may be anything.
+    /// The first words of the rules that match the end of a clause, whatever precedes them.
     endings: HashSet<WordId>,
     around: PhraseSet,
     reported: PhraseSet,
@@ -87,7 +87,7 @@ pub(super) struct Language {
     unless: PhraseSet,
 }
 
-/// All languages that are known.
+/// All known languages.
 #[derive(Debug)]
 pub(super) struct Languages {
     pub(super) vocabulary: Lexicon,
@@ -133,7 +133,7 @@ impl Languages {
         })
     }
 
-    /// The languages that a clause may be in, with their numbers.
+    /// The languages that a clause may be in, with their indexes.
     pub(super) fn of(&self, words: &[WordId]) -> impl Iterator<Item = (usize, &Language)> {
         let first = words
             .first()
@@ -142,7 +142,7 @@ impl Languages {
         self.numbered(ends.fold(first, |bits, more| bits | more))
     }
 
-    /// Those of some languages, a bit for each, in which the words tell what somebody said.
+    /// The subset of the bit set `languages` in which the words are reported speech.
     pub(super) fn that_report(&self, words: &[WordId], languages: u32) -> u32 {
         let reporting = self.numbered(languages);
         let reporting = reporting.filter(|(_, language)| language.reports(words));
@@ -212,14 +212,14 @@ impl Language {
         })
     }
 
-    /// Words that rules begin with: all, or those of what ends a clause.
+    /// The first words of all rules or, with `at_the_end`, only of those that match the end of a clause.
     fn rules(&self, at_the_end: bool) -> impl Iterator<Item = WordId> {
         let rules = self.rules.iter();
         let rules = rules.filter(move |rule| !at_the_end || rule.pattern.is_open_before);
         rules.flat_map(|rule| rule.pattern.first_words())
     }
 
-    /// The rules that make a clause up; `None` where not all of it is understood.
+    /// The rules that together cover a clause. `None` if part of it is not understood.
     pub(super) fn read_clause(&self, words: &[WordId]) -> Option<Vec<&TreatmentRule>> {
         let mut found = Vec::new();
         let mut at = 0;
@@ -240,7 +240,7 @@ impl Language {
         Some(found)
     }
 
-    /// The rule that covers most of the first words, and how many it covers.
+    /// The rule with the longest match at the start of `words`, and the number of words it covers.
     fn longest(&self, words: &[WordId]) -> Option<(&TreatmentRule, usize)> {
         let rules = self.by_first_word.get(words.first()?)?;
         let rules = rules.iter().map(|rule| &self.rules[*rule]);
@@ -263,7 +263,7 @@ impl Language {
         }
     }
 
-    /// The rule that ends a clause whose beginning may be anything.
+    /// The rule that matches the end of a clause, whatever precedes it.
     fn at_the_end(&self, words: &[WordId]) -> Option<&TreatmentRule> {
         let mut places = (1..words.len()).filter(|at| self.endings.contains(&words[*at]));
         places.find_map(|at| {
@@ -276,7 +276,7 @@ impl Language {
         })
     }
 
-    /// True when a clause sets a condition: who says "if you trust them, you are a fool" means anybody.
+    /// True if a clause is conditional: "if you trust them, you are a fool" could mean anybody.
     pub(super) fn is_condition(&self, words: &[WordId]) -> bool {
         let mut rest = words;
         while self.unless.longest(rest).is_none() {
@@ -288,7 +288,7 @@ impl Language {
         true
     }
 
-    /// True when the words tell what somebody said.
+    /// True if the words are reported speech.
     fn reports(&self, words: &[WordId]) -> bool {
         let mut at = 0;
         while at < words.len() {

@@ -1,4 +1,4 @@
-//! A line as patterns see it: words by number, in clauses and sentences, without what it quotes.
+//! A line as patterns see it: word ids in clauses and sentences, with quotations removed.
 
 use super::pattern::{LISTENER, Lexicon, WordId};
 use super::tokens::{LineToken, cut, fold};
@@ -7,17 +7,17 @@ use std::ops::Range;
 
 /// At most this many bytes of a line are read: how somebody is treated shows early.
 const BYTES_MAX: usize = 2_000;
-/// Words that a name has at most.
+/// Maximum number of words in a name.
 const NAME_WORDS_MAX: usize = 3;
 
-/// What stands between two commas, or other marks.
+/// The text between two commas or other punctuation marks.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Clause {
     /// Where its words are in [`TokenizedLine::words`].
     pub(super) words: Range<usize>,
-    /// The number of its sentence.
+    /// The index of its sentence.
     pub(super) sentence: usize,
-    /// Its words have capitals, as a name's do.
+    /// Its words are capitalized, like a name's.
     pub(super) may_be_name: bool,
 }
 
@@ -29,7 +29,7 @@ pub(super) struct TokenizedLine {
 }
 
 impl TokenizedLine {
-    /// Reads a text that is said to `listener`.
+    /// Tokenizes a text that is said to `listener`.
     pub(super) fn read(text: &str, listener: &str, vocabulary: &Lexicon) -> Self {
         let text = &text[..text.floor_char_boundary(BYTES_MAX)];
         let mut names = Vec::new();
@@ -54,12 +54,12 @@ impl TokenizedLine {
 
 struct Tokenizer<'a> {
     vocabulary: &'a Lexicon,
-    /// What the listener is called, word by word.
+    /// The words of the listener's name.
     names: Vec<String>,
     line: TokenizedLine,
     begins_at: usize,
     sentence: usize,
-    /// Words of the clause that begin with a capital.
+    /// The number of capitalized words in the current clause.
     capitals: usize,
 }
 
@@ -113,7 +113,7 @@ impl Tokenizer<'_> {
     }
 }
 
-/// The text without words in quotation marks and quoted paragraphs, with a comma in their place.
+/// Replaces quotations and quoted paragraphs with a comma.
 fn unquoted(text: &str) -> Cow<'_, str> {
     if !may_quote(text) {
         return Cow::Borrowed(text);
@@ -121,7 +121,7 @@ fn unquoted(text: &str) -> Cow<'_, str> {
     let mut own = String::with_capacity(text.len());
     let mut rest = text;
     let mut before = '\n';
-    // Where one single mark has no end, those behind it have none.
+    // If one single quote is never closed, no later one can be.
     let mut may_end = true;
     while let Some(c) = rest.chars().next() {
         let quoted = match c {
@@ -144,7 +144,7 @@ fn unquoted(text: &str) -> Cow<'_, str> {
     Cow::Owned(own)
 }
 
-/// False for most texts: they have no marks but apostrophes within words.
+/// A quick check that rules out most texts, whose only quote marks are apostrophes inside words.
 fn may_quote(text: &str) -> bool {
     let bytes = text.as_bytes();
     let is_within = |at: usize| at > 0 && bytes[at - 1].is_ascii_alphanumeric();
@@ -152,13 +152,13 @@ fn may_quote(text: &str) -> bool {
     places.any(|(at, byte)| match byte {
         b'"' | b'>' => true,
         b'\'' => !is_within(at),
-        // Marks of other scripts are not told apart here.
+        // Any non-ASCII byte could be another script's quotation mark.
         _ => !byte.is_ascii(),
     })
 }
 
-/// How long the quotation is that begins with `open`, its marks included; `None` where none does. One
-/// that is left open goes on to the end.
+/// The length of the quotation that starts with `open`, including its marks. `None` if `open` is not a quotation
+/// mark. An unclosed quotation runs to the end.
 fn quotation(text: &str, open: char) -> Option<usize> {
     let ends: &[char] = match open {
         '"' | '“' | '”' | '„' | '‟' => &['"', '”', '“'],
@@ -174,7 +174,7 @@ fn quotation(text: &str, open: char) -> Option<usize> {
     Some(open.len_utf8() + length)
 }
 
-/// As [`quotation`], for marks that are apostrophes, too: they end nothing within a word.
+/// Like [`quotation`], for marks that double as apostrophes: inside a word they don't close the quote.
 fn single_quotation(text: &str, open: char) -> Option<usize> {
     let inside = &text[open.len_utf8()..];
     let mut ends = inside.match_indices(['\'', '’', '‘']);

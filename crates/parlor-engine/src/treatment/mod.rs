@@ -1,14 +1,12 @@
-//! What a line does to the one it is said to, whatever it is about.
+//! How a line treats its listener, whatever its subject.
 //!
-//! "My mother died" is sad, and treats nobody badly; "you are an idiot" does. So this is told from what
-//! is aimed at the listener alone: an insult, a threat, contempt; praise and affection; thanks and
-//! apologies. What is quoted, said of others or of the speaker, or said to somebody else does not count,
-//! and neither does anything in a language that has no file in `languages/`. Where it can't be told there
-//! is no answer: silence is better than a wrong reading.
+//! "My mother died" is sad but treats nobody badly; "you are an idiot" does. So only what is aimed at the listener
+//! counts: insults, threats and contempt; praise and affection; thanks and apologies. Anything that is quoted, said
+//! about others or the speaker, or said to someone else is ignored, and so is any language without a file in
+//! `languages/`. If in doubt there is no result, which is better than a wrong reading.
 //!
-//! A line is cut into sentences and clauses. A clause counts when all of it is understood: "you are an
-//! idiot, honestly" does, "when you are useless" does not. `languages/en.toml` tells how a file is
-//! written.
+//! A line is split into sentences and clauses. A clause counts if all of it is understood: "you are an idiot,
+//! honestly" counts, "when you are useless" does not. `languages/en.toml` documents the file format.
 
 mod cache;
 mod language;
@@ -25,20 +23,20 @@ use parlor_model::Message;
 pub enum Treatment {
     /// An insult, a threat, contempt.
     Hostile,
-    /// Thanks or an apology: makes up for something, and wins nobody.
+    /// Thanks or an apology. It makes amends, but does not win anyone over.
     Polite,
     /// Praise or affection.
     Kind,
 }
 
 impl Treatment {
-    /// How `text` treats the one called `listener` to whom it is said; `None` where that can't be told.
+    /// How `text` treats its addressee, named `listener`. `None` if that can't be determined.
     #[must_use]
     pub fn of(text: &str, listener: &str) -> Option<Self> {
         Languages::built_in().treatment(text, listener)
     }
 
-    /// How a line treats those to whom it is said.
+    /// How a line treats its addressees.
     #[must_use]
     pub fn of_line(line: &Message) -> Option<Self> {
         let of = |listener: &str| {
@@ -50,7 +48,7 @@ impl Treatment {
         }
     }
 
-    /// The sentiment of a line that does nothing but treat its listener so, -1.0 to 1.0.
+    /// The sentiment of a line that consists only of this treatment, -1.0 to 1.0.
     #[must_use]
     pub fn sentiment(self) -> f64 {
         match self {
@@ -61,7 +59,7 @@ impl Treatment {
     }
 }
 
-/// How angry a line is with those to whom it is said: 0.0 (not at all) to 1.0, where an insult is shouted.
+/// How angry a line is at its addressees, from 0.0 (not at all) to 1.0 (a shouted insult).
 #[must_use]
 pub fn anger(line: &Message) -> f64 {
     match Treatment::of_line(line) {

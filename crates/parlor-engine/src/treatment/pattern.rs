@@ -1,21 +1,21 @@
-//! Patterns of words, as the files in `languages/` write them.
+//! Word patterns, as written in the files in `languages/`.
 
 use super::tokens::{LineToken, cut, fold};
 use foldhash::{HashMap, HashMapExt};
 use std::collections::BTreeMap;
 
-/// A word by its number; 0: one that no file knows.
+/// A word's id. 0 is any word that no file contains.
 pub(super) type WordId = u32;
-/// Stands for what the listener is called.
+/// Stands for the listener's name.
 pub(super) const LISTENER: WordId = 1;
-/// Words that a pattern looks at, at most.
+/// Maximum number of words that a pattern examines.
 const WORDS_MAX: usize = 16;
 
 /// All words of the files.
 #[derive(Debug, Default)]
 pub(super) struct Lexicon {
     numbers: HashMap<Box<str>, WordId>,
-    /// Letters of the longest word of a script that leaves no spaces.
+    /// The length, in characters, of the longest word in a script without spaces.
     dense_max: usize,
 }
 
@@ -27,17 +27,17 @@ impl Lexicon {
         }
     }
 
-    /// All numbers of words are below this.
+    /// An exclusive upper bound on word ids.
     pub(super) fn len(&self) -> usize {
         self.numbers.len() + LISTENER as usize + 1
     }
 
-    /// The number of a word in lower case.
+    /// The id of a lower-case word.
     pub(super) fn word(&self, word: &str) -> Option<WordId> {
         self.numbers.get(word).copied()
     }
 
-    /// Words that nothing parts: always the longest that is known, else one letter.
+    /// Segments a run without spaces, always taking the longest known word, or else one character.
     pub(super) fn split(&self, run: &str) -> Vec<WordId> {
         let mut words = Vec::new();
         let mut rest = run;
@@ -53,7 +53,7 @@ impl Lexicon {
         words
     }
 
-    /// Takes the words of a phrase up.
+    /// Adds a phrase's words to the lexicon.
     fn add(&mut self, phrase: &str) -> Phrase {
         let mut words = Vec::new();
         cut(&fold(phrase), |token| {
@@ -73,13 +73,13 @@ impl Lexicon {
 
 type Phrase = Box<[WordId]>;
 
-/// Phrases of which any may stand in a place.
+/// The alternative phrases for one position.
 #[derive(Debug, Default)]
 pub(super) struct PhraseSet(Vec<Phrase>);
 
 impl PhraseSet {
     /// # Errors
-    /// The phrase that has no words.
+    /// Fails if a phrase has no words.
     pub(super) fn new<'a>(
         phrases: impl IntoIterator<Item = &'a str>,
         vocabulary: &mut Lexicon,
@@ -97,7 +97,7 @@ impl PhraseSet {
         Ok(Self(read))
     }
 
-    /// How long the phrases are that `words` begin with.
+    /// The lengths of the phrases that `words` starts with.
     fn lengths(&self, words: &[WordId]) -> impl Iterator<Item = usize> {
         let first = words.first().copied().unwrap_or_default();
         let from = self.0.partition_point(|phrase| phrase[0] < first);
@@ -107,7 +107,7 @@ impl PhraseSet {
             .map(|phrase| phrase.len())
     }
 
-    /// How long the longest phrase is that `words` begin with.
+    /// The length of the longest phrase that `words` starts with.
     pub(super) fn longest(&self, words: &[WordId]) -> Option<usize> {
         self.lengths(words).max()
     }
@@ -129,13 +129,13 @@ struct Element {
     may_repeat: bool,
 }
 
-/// Places for words, one after the other.
+/// A sequence of positions, each matching certain words.
 #[derive(Debug)]
 pub(super) struct Pattern {
     elements: Vec<Element>,
-    /// Anything may stand before it.
+    /// Anything may precede it.
     pub(super) is_open_before: bool,
-    /// Anything may stand behind it.
+    /// Anything may follow it.
     pub(super) is_open_behind: bool,
 }
 
@@ -183,7 +183,7 @@ impl Pattern {
         })
     }
 
-    /// Words that it can begin with.
+    /// The words that the pattern can start with.
     pub(super) fn first_words(&self) -> impl Iterator<Item = WordId> {
         let needed = self.elements.iter().position(|e| !e.may_be_missing);
         let first = &self.elements[..=needed.unwrap_or(0)];
@@ -192,7 +192,7 @@ impl Pattern {
             .flat_map(|element| element.phrases.first_words())
     }
 
-    /// How many words it covers from the first on, at most; `None` where it doesn't fit.
+    /// The length of the longest match at the start of `words`, or `None` if there is none.
     pub(super) fn length(&self, words: &[WordId]) -> Option<usize> {
         furthest(&self.elements, &words[..words.len().min(WORDS_MAX)])
     }

@@ -1,13 +1,13 @@
-//! What is understood of a line, and what it comes to.
+//! Collects what is understood of a line, and derives its treatment.
 
 use super::Treatment;
 use super::language::{Languages, PatternMeaning, Scope};
 use super::line::TokenizedLine;
 
-/// Languages by their numbers, a bit for each.
+/// A set of languages, one bit per language index.
 type Bits = u32;
 
-/// Something that a clause says.
+/// A pattern match in a clause.
 #[derive(Debug, Clone, Copy)]
 struct ClauseFinding {
     meaning: PatternMeaning,
@@ -20,9 +20,9 @@ struct ClauseFinding {
 struct Sentence {
     /// All of it is understood.
     is_understood: bool,
-    /// It may call somebody by a name that isn't the listener's.
+    /// It may address someone by a name that isn't the listener's.
     calls_others: bool,
-    /// Languages in which it sets a condition, and so speaks of anybody.
+    /// The languages in which it is conditional, and so could mean anybody.
     conditional: Bits,
 }
 
@@ -31,7 +31,7 @@ pub(super) struct LineReading {
     sentences: Vec<Sentence>,
     /// In the order of the clauses.
     findings: Vec<ClauseFinding>,
-    /// Languages in which it is said to others, or tells what others said.
+    /// The languages in which the line addresses someone else, or is reported speech.
     not_aimed: Bits,
 }
 
@@ -76,8 +76,8 @@ impl LineReading {
         }
     }
 
-    /// An insult weighs more than thanks, an apology mends what was said before it, and who insults and
-    /// praises is teasing.
+    /// An insult outweighs thanks, an apology makes up for what was said before it, and an insult combined with
+    /// praise is teasing.
     pub(super) fn treatment(&self) -> Option<Treatment> {
         use Treatment::{Hostile, Kind, Polite};
         let is_whole = self.sentences.iter().all(|sentence| sentence.is_understood);
@@ -96,8 +96,8 @@ impl LineReading {
         })
     }
 
-    /// True when as much around a finding is understood as it asks for, and nothing says that somebody else
-    /// is meant. `is_whole`: all of the line is understood.
+    /// True if as much of the line is understood as the finding's scope requires, and nothing suggests that someone
+    /// else is meant. `is_whole` means that the whole line is understood.
     fn is_aimed(&self, found: &ClauseFinding, is_whole: bool) -> bool {
         let sentence = self.sentences[found.sentence];
         let is_understood = match found.scope {
@@ -110,7 +110,7 @@ impl LineReading {
 }
 
 impl Languages {
-    /// What a text does to `listener`.
+    /// How a text treats `listener`.
     pub(super) fn treatment(&self, text: &str, listener: &str) -> Option<Treatment> {
         let line = TokenizedLine::read(text, listener, &self.vocabulary);
         LineReading::new(&line, self).treatment()

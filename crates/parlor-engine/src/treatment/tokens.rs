@@ -6,7 +6,7 @@ use unicode_normalization::UnicodeNormalization;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum LineToken<'a> {
     Word(&'a str),
-    /// Words that nothing parts, as in Chinese and Japanese.
+    /// A run of words without separators, as in Chinese and Japanese.
     Dense(&'a str),
     /// The end of a clause.
     Pause,
@@ -14,7 +14,7 @@ pub(super) enum LineToken<'a> {
     Stop,
 }
 
-/// Cuts a folded text. An apostrophe or a hyphen within a word parts it as a space does.
+/// Splits a folded text into tokens. An apostrophe or hyphen inside a word separates like a space.
 pub(super) fn cut(text: &str, mut found: impl FnMut(LineToken<'_>)) {
     let mut rest = text;
     let mut before = ' ';
@@ -42,7 +42,7 @@ pub(super) fn cut(text: &str, mut found: impl FnMut(LineToken<'_>)) {
 }
 
 fn is_letter(c: char) -> bool {
-    // Signs that join the letters of Hindi count as letters.
+    // The sign that joins Hindi letters counts as a letter.
     c.is_alphanumeric() || c == '\u{94d}'
 }
 
@@ -51,7 +51,7 @@ fn is_dense(c: char) -> bool {
     matches!(u32::from(c), 0x3005..=0x3007 | 0x3040..=0x30FF | 0x3400..=0x4DBF | 0x4E00..=0x9FFF)
 }
 
-/// A text without what people leave out when they type: accents, vowel points, forms of one letter.
+/// Normalizes away what people omit when typing: accents, vowel points, variants of a letter.
 pub(super) fn fold(text: &str) -> String {
     if text.is_ascii() {
         return text.to_owned();
@@ -73,7 +73,7 @@ pub(super) fn fold(text: &str) -> String {
     folded
 }
 
-/// Accents, vowel points of Arabic, dots under letters of Hindi, what is not seen.
+/// Accents, Arabic vowel points, dots under Hindi letters, and invisible characters.
 fn is_left_out(c: char) -> bool {
     matches!(u32::from(c),
         0x0300..=0x036F | 0x0640 | 0x064B..=0x065F | 0x0670 | 0x093C | 0x200B..=0x200F | 0xFE0F)

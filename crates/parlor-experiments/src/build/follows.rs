@@ -1,4 +1,4 @@
-//! Who follows whom, and whether such a graph can be.
+//! Builds and validates the follow graph.
 
 use super::{Builder, Mistake};
 use crate::file::GraphKind;
@@ -54,7 +54,7 @@ impl Builder<'_> {
     }
 }
 
-/// Why a model can't make a graph of this degree.
+/// Why this kind of graph can't be generated with this degree, if it can't.
 fn unfit(kind: GraphKind, degree: u32, accounts: u32) -> Option<Mistake> {
     let (message, help) = if degree >= accounts {
         (

@@ -1,4 +1,4 @@
-//! What is done to a crowd, and whether it can be.
+//! Builds and validates the interventions.
 
 use super::{Builder, Mistake};
 use crate::file::{InterventionTable, What, WhenTable};
@@ -7,7 +7,7 @@ use crate::plan::{
 };
 
 impl Builder<'_> {
-    /// What is done, and the corrections among the posts.
+    /// Adds the interventions to the experiment. Corrections are added as posts.
     pub(super) fn interventions(&mut self, experiment: &mut Experiment) {
         let file = self.file;
         self.once(
@@ -188,7 +188,7 @@ impl Builder<'_> {
         self.post_named(format!("{at}/post"), name)
     }
 
-    /// Keys that say nothing for what is done would be taken for something.
+    /// Reports keys that this kind of intervention ignores, since readers would assume they have an effect.
     fn superfluous(&mut self, table: &InterventionTable, at: &str) {
         let (what, keys): (_, &[&str]) = match table.what {
             What::Hide => ("hide", &["post"]),

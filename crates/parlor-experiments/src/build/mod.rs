@@ -1,5 +1,5 @@
-//! What a schema can't say of an experiment: that names refer to something, that there is room for what is
-//! asked for. Makes the [`Experiment`].
+//! Builds the [`Experiment`] and checks what a schema can't: that names refer to something, and that the requested
+//! sizes fit the limits.
 
 mod follows;
 mod interventions;
@@ -16,16 +16,16 @@ use parlor_model::spelling::suggest;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Most posts of a run.
+/// Maximum number of posts in a run.
 const POSTS_MAX: f64 = 10e6;
-/// Most times that somebody reads in a run.
+/// Maximum number of feed reads in a run.
 const READS_MAX: f64 = 2e9;
-/// Most measurements of a run.
+/// Maximum number of measurements in a run.
 const MEASURED_MAX: u64 = 10_000;
-/// Most interests of all accounts together: what is kept of them grows with it.
+/// Maximum number of interests across all accounts. Memory use grows with it.
 const INTERESTS_MAX: usize = 50_000_000;
 
-/// Something that is wrong, at a JSON pointer into the file.
+/// A mistake, located by a JSON pointer into the file.
 pub(super) struct Mistake {
     pub(super) pointer: String,
     pub(super) message: String,
@@ -47,12 +47,12 @@ impl Mistake {
     }
 }
 
-/// Builds one experiment and notes what is wrong on the way.
+/// Builds one experiment, collecting mistakes along the way.
 pub(super) struct Builder<'a> {
     file: &'a ExperimentFile,
     files: &'a NamedFiles<'a>,
     profiles: Option<Arc<Profiles>>,
-    /// What groups and profiles have an interest in, and what posts are about.
+    /// The topics that groups and profiles are interested in, and that posts are about.
     topics: Vec<String>,
     mistakes: Vec<Mistake>,
 }
@@ -68,7 +68,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// The experiment, or everything that is wrong. What is wrong in a file that it names is kept with the files.
+    /// Returns the experiment, or all its mistakes. Mistakes in referenced files are recorded in `files`.
     pub(super) fn experiment(mut self) -> Result<Experiment, Vec<Mistake>> {
         if !self.read_profiles() {
             return Err(self.mistakes);
@@ -202,7 +202,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// The place of a post among those of [[posts]].
+    /// The index of a post in [[posts]].
     fn post_named(&mut self, pointer: String, name: &str) -> Option<usize> {
         let names = self.file.posts.iter().map(|post| post.name.as_str());
         let found = names.clone().position(|one| one == name);
@@ -212,7 +212,7 @@ impl<'a> Builder<'a> {
         found
     }
 
-    /// The place of the group that the table at `at` names.
+    /// The index of the group that the table at `at` names.
     fn group_named(
         &mut self,
         experiment: &Experiment,
@@ -232,7 +232,7 @@ impl<'a> Builder<'a> {
         place
     }
 
-    /// The account of this name; `others` are what may have been meant besides accounts.
+    /// Looks up an account by name. `others` are further words to suggest besides account names.
     fn account_named(
         &mut self,
         experiment: &Experiment,
@@ -301,7 +301,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Is there room for what comes of it?
+    /// Checks that the expected posts, reads and interests fit the limits.
     #[expect(clippy::cast_precision_loss, reason = "an estimate")]
     fn room(&mut self, experiment: &Experiment) {
         let whole: f64 = experiment.groups.iter().map(|group| group.share).sum();
@@ -365,7 +365,7 @@ impl<'a> Builder<'a> {
         span
     }
 
-    /// A key that this kind of intervention can't do without.
+    /// Checks that a key required by this kind of intervention is present.
     fn needed<T>(&mut self, value: Option<T>, key: &str, sample: &str, at: &str) -> Option<T> {
         if value.is_none() {
             self.mistakes.push(
@@ -392,12 +392,12 @@ impl<'a> Builder<'a> {
         });
     }
 
-    /// Entries go by their names, so each has its own.
+    /// Checks that names are unique, because entries are referenced by name.
     fn once<'n>(&mut self, list: &str, names: impl Iterator<Item = &'n str>) {
         let mut seen = BTreeSet::new();
         for (index, name) in names.enumerate() {
             if !seen.insert(name) {
-                // A correction stands among the interventions, not among the posts.
+                // A correction is listed among the interventions, not the posts.
                 let own = if list == "posts" {
                     self.file.posts.len()
                 } else {

@@ -1,4 +1,4 @@
-//! Who there is: groups, profiles, and the topics that interest them.
+//! The population: groups, profiles, and the topics that interest them.
 
 use super::{Builder, Mistake};
 use crate::file::GroupTable;
@@ -7,12 +7,12 @@ use parlor_import::profiles::{LineFinding, plain_name};
 use parlor_model::spelling::suggest;
 use std::collections::BTreeSet;
 
-/// Whether two names of groups or topics differ in no more than case and what stands between their words.
+/// Whether two group or topic names differ only in case and word separators.
 pub(super) fn is_same_name(one: &str, other: &str) -> bool {
     one == other || plain_name(one) == plain_name(other)
 }
 
-/// The place of a name; one that is spelt exactly so goes first.
+/// The index of a name. An exact match takes priority.
 fn place_of<'n>(name: &str, mut names: impl Iterator<Item = &'n String> + Clone) -> Option<usize> {
     let exact = names.clone().position(|one| one == name);
     exact.or_else(|| names.position(|one| is_same_name(one, name)))
@@ -34,7 +34,7 @@ impl Builder<'_> {
         self.profiles.is_some()
     }
 
-    /// How many accounts there are, unless a graph says so.
+    /// The number of accounts, unless a graph determines it.
     pub(super) fn accounts(&self) -> u32 {
         let count = self
             .profiles
@@ -45,7 +45,7 @@ impl Builder<'_> {
         })
     }
 
-    /// All that anybody has an interest in, and the empty topic of posts that name none.
+    /// Every topic that someone is interested in, plus the empty topic for posts that name none.
     pub(super) fn topics(&self) -> Vec<String> {
         let interests = self
             .file
@@ -64,7 +64,7 @@ impl Builder<'_> {
         topics.into_iter().collect()
     }
 
-    /// The place of a topic. One that interests nobody would quietly leave everybody cold.
+    /// A topic's index. A topic that interests nobody is a mistake, since it would silently have no effect.
     pub(super) fn topic(&mut self, pointer: String, name: &str) -> usize {
         let place = place_of(name, self.topics.iter());
         if place.is_none() {
@@ -82,7 +82,7 @@ impl Builder<'_> {
         place.unwrap_or(0)
     }
 
-    /// The groups of the file; without any, those that the profiles name.
+    /// The file's groups or, if it has none, those named in the profiles.
     pub(super) fn groups(&mut self) -> Vec<PopulationGroup> {
         let mut tables = self.file.groups.clone();
         if tables.is_empty() {
@@ -154,7 +154,7 @@ impl Builder<'_> {
         })
     }
 
-    /// A model would make up whom it speaks for where a persona is missing that others have.
+    /// Reports accounts that lack a persona when others have one: a model would invent one for them.
     pub(super) fn personas(&self, experiment: &Experiment) {
         let Some((file, roster)) = self
             .file
@@ -170,7 +170,7 @@ impl Builder<'_> {
             return;
         }
         let lacks = accounts.iter().filter(|own| {
-            // Who names no group may be drawn into any.
+            // An account without a group may be assigned to any of them.
             let groups = own.group.map_or(&experiment.groups[..], |group| {
                 std::slice::from_ref(&experiment.groups[roster.groups[group]])
             });

@@ -1,4 +1,4 @@
-//! Who thinks, who takes part and what is asked in surveys, and whether that can be.
+//! Builds and validates the thinking accounts, the participants and the surveys.
 
 use super::{Builder, Mistake};
 use crate::file::{AccountState, ParticipantsTable, QuestionTable, SurveyTable, ThinkingTable};
@@ -6,11 +6,11 @@ use crate::plan::Experiment;
 use crate::questions::{AccountSample, AnswerForm, Participants, Survey, SurveyQuestion, Thinking};
 use std::collections::BTreeSet;
 
-/// How long a person is waited for where the file doesn't say, in milliseconds.
+/// The default time to wait for a person, in milliseconds.
 const WAIT_MS: u64 = 300_000;
-/// Most answers of a run.
+/// Maximum number of answers in a run.
 const ANSWERS_MAX: usize = 10_000_000;
-/// Most characters of the options of a question together: they stand in a prompt.
+/// Maximum total length of a question's options, in characters, because they go into a prompt.
 const OPTION_CHARS_MAX: usize = 400;
 
 impl Builder<'_> {
@@ -105,7 +105,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The accounts that the table at `at` names, in the order of their numbers.
+    /// The accounts that the table at `at` names, sorted by number.
     fn named(
         &mut self,
         experiment: &Experiment,
@@ -251,10 +251,10 @@ impl Builder<'_> {
 }
 
 impl AnswerForm {
-    /// The form of a question that has these options or this scale, or neither.
+    /// The answer form of a question with these options, this scale, or neither.
     ///
     /// # Errors
-    /// What is wrong, and what would be right.
+    /// What is wrong, and how to fix it.
     pub fn new(options: &[String], scale: &[i32]) -> Result<Self, (&'static str, &'static str)> {
         let distinct: BTreeSet<_> = options
             .iter()

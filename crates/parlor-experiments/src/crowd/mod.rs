@@ -1,4 +1,4 @@
-//! The crowd: everybody, what they posted, and what is known of the posts that are followed.
+//! The crowd: its accounts, their posts, and the state of the tracked posts.
 
 mod opinions;
 mod portrait;
@@ -22,27 +22,27 @@ use reading::OfferedPosts;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Most events that are kept of a run.
+/// Maximum number of events recorded per run.
 const EVENTS_MAX: usize = 30_000_000;
-/// Most posts and reposts of a run.
+/// Maximum number of posts and reposts per run.
 const ACTS_MAX: usize = 30_000_000;
 
-/// A post of anybody.
+/// Any account's post.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct CrowdPost {
     pub(super) author: u32,
     pub(super) topic: u16,
-    /// Its place among those that are followed.
+    /// Its index among the tracked posts.
     pub(super) tracked: Option<u16>,
-    /// Its number among those of its sort; its dice go by this.
+    /// Its number among the posts of its kind, which seeds its dice.
     number: u32,
-    /// Its likes, replies and reposts.
+    /// The total of its likes, replies and reposts.
     taken_up: u32,
-    /// What these are worth to a recommender.
+    /// The recommender's score for that total.
     popularity: f64,
 }
 
-/// A post's being posted, or passed on.
+/// The act of posting or reposting a post.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct PostEvent {
     at_ms: u64,
@@ -50,18 +50,18 @@ pub(super) struct PostEvent {
     by: u32,
 }
 
-/// What is known of a post that is followed, besides its fate.
+/// The state of a tracked post, other than its outcome.
 #[derive(Debug, Clone, Default)]
 struct PostTracker {
-    /// Its place among all posts, once it is posted.
+    /// Its index among all posts, once it is posted.
     post: Option<u32>,
-    /// A bit for each account: who has seen it.
+    /// One bit per account: whether it has seen the post.
     seen: Vec<u64>,
-    /// How often each has seen it, where that can be more than once.
+    /// How often each account has seen it, if more than one exposure is possible.
     exposures: HashMap<u32, u32>,
-    /// Nobody sees it any more.
+    /// Whether it is hidden from everyone.
     hidden: bool,
-    /// How often a repost comes about.
+    /// The probability that a repost of it goes through.
     passes: f64,
 }
 
@@ -78,31 +78,31 @@ impl PostTracker {
     }
 }
 
-/// Everybody, and all that they wrote.
+/// All accounts, and everything they wrote.
 pub(super) struct Crowd<'a> {
     plan: &'a Experiment,
     seed: u64,
     /// The rules in force.
     rules: Feed,
     scorer: PostScorer,
-    /// Room for what a reader may be shown.
+    /// A reused buffer for the posts that a reader may be shown.
     offered: OfferedPosts,
     pub(super) people: Population,
     pub(super) graph: Graph,
-    /// The graph of the beginning, once it has changed.
+    /// The initial graph, saved when the graph first changes.
     pub(super) first_graph: Option<Graph>,
     pub(super) opinions: Option<Opinions>,
     timelines: Timelines,
     pub(super) posts: Vec<CrowdPost>,
-    /// What posts say, of those that have words.
+    /// The text of the posts that have any.
     words: HashMap<u32, Arc<str>>,
-    /// What accounts wrote last, of those that have words.
+    /// The latest texts of the accounts that wrote any.
     wrote: HashMap<u32, Vec<Arc<str>>>,
     acts: Vec<PostEvent>,
     watched: Vec<PostTracker>,
-    /// Of each account whether it is muted; empty while nobody is.
+    /// Whether each account is muted. Empty while none is.
     muted: Vec<bool>,
-    /// How often a repost of anything comes about.
+    /// The probability that a repost of any post goes through.
     passes: f64,
     pub(super) deeds: Vec<Deeds>,
     pub(super) diet: Vec<Diet>,
@@ -153,25 +153,25 @@ impl<'a> Crowd<'a> {
         &self.rules
     }
 
-    /// Other rules from now on.
+    /// Replaces the feed rules from now on.
     pub(super) fn set_rules(&mut self, rules: Feed) {
         self.scorer = PostScorer::new(rules.weights);
         self.rules = rules;
     }
 
-    /// True when there is no room for more of it.
+    /// True once the limit on events or on posts and reposts is exceeded.
     pub(super) fn is_full(&self) -> bool {
         self.events.len() > EVENTS_MAX || self.acts.len() > ACTS_MAX
     }
 
-    /// Somebody posts something of their own; `number` counts the occasions to do so.
+    /// An account makes a post of its own. `number` counts the opportunities to post.
     pub(super) fn chat(&mut self, author: u32, topic: usize, number: u32, text: &str, at_ms: u64) {
         self.chatter += 1;
         let post = self.post(author, topic, None, number, text);
         self.spread(author, post, at_ms);
     }
 
-    /// Somebody posts one of the posts that are followed, and `seeds` pass it on at once.
+    /// Publishes a tracked post, which `seeds` repost immediately.
     pub(super) fn launch(&mut self, author: u32, seeds: &[u32], place: usize, at_ms: u64) {
         let (tracked, plan) = (narrow(place), &self.plan.posts[place]);
         let fate = &mut self.fates[place];
@@ -233,7 +233,7 @@ impl<'a> Crowd<'a> {
         post
     }
 
-    /// What somebody posts or passes on reaches their followers.
+    /// Delivers a post or repost to the account's followers.
     fn spread(&mut self, by: u32, post: u32, at_ms: u64) {
         if self.is_muted(by) {
             return;
@@ -247,7 +247,7 @@ impl<'a> Crowd<'a> {
         self.muted.get(account as usize).is_some_and(|muted| *muted)
     }
 
-    /// One follows another from now on, or no longer.
+    /// Makes one account follow or unfollow another.
     pub(super) fn set_follows(
         &mut self,
         follower: u32,
@@ -269,19 +269,19 @@ impl<'a> Crowd<'a> {
         true
     }
 
-    /// Nobody sees what an account posts and passes on.
+    /// Hides an account's posts and reposts from everyone.
     pub(super) fn mute(&mut self, account: u32, at_ms: u64) {
         self.muted.resize(self.deeds.len(), false);
         self.muted[account as usize] = true;
         self.note(at_ms, CrowdEventKind::Mute, Some(account), None, None);
     }
 
-    /// Nobody sees a post any more.
+    /// Hides a tracked post from everyone.
     pub(super) fn hide(&mut self, place: usize) {
         self.watched[place].hidden = true;
     }
 
-    /// From now on a repost of one post, or of any, only comes about this often.
+    /// From now on, a repost of one post, or of any post, goes through only with this probability.
     pub(super) fn slow(&mut self, place: Option<usize>, chance: f64) {
         match place {
             Some(place) => self.watched[place].passes = chance,
@@ -289,7 +289,7 @@ impl<'a> Crowd<'a> {
         }
     }
 
-    /// Keeps an event.
+    /// Records an event.
     pub(super) fn note(
         &mut self,
         at_ms: u64,
@@ -307,7 +307,7 @@ impl<'a> Crowd<'a> {
         });
     }
 
-    /// Whether what a trigger waits for has come about.
+    /// Whether a trigger's conditions are met.
     pub(super) fn meets(&self, when: &CrowdTrigger) -> bool {
         let is_far = when.post.is_none_or(|post| {
             let fate = &self.fates[post];
@@ -322,7 +322,7 @@ impl<'a> Crowd<'a> {
             && when.opinion_below.is_none_or(|most| mean() < most)
     }
 
-    /// The opinions of everybody, and of each group where there are several.
+    /// Opinion statistics for the whole crowd, and for each group if there are several.
     pub(super) fn climate(&self, at_ms: u64) -> Vec<OpinionSample> {
         let measure = |opinions: &Opinions| {
             opinions.measure(at_ms, &self.people.groups, self.plan.groups.len())
@@ -330,7 +330,7 @@ impl<'a> Crowd<'a> {
         self.opinions.as_ref().map(measure).unwrap_or_default()
     }
 
-    /// How far each post is that is followed.
+    /// Samples how far each tracked post has spread.
     pub(super) fn measure(&self, at_ms: u64, into: &mut Vec<ReachSample>) {
         for (post, fate) in self.fates.iter().enumerate() {
             if fate.author.is_none() {
@@ -354,7 +354,7 @@ impl<'a> Crowd<'a> {
     }
 }
 
-/// There are at most a few thousand of what is counted so.
+/// Narrows an index of something of which there are at most a few thousand.
 fn narrow(place: usize) -> u16 {
     u16::try_from(place).unwrap_or(u16::MAX)
 }

@@ -1,5 +1,5 @@
-//! Opinions that move by bounded confidence: Deffuant, Neau, Amblard and Weisbuch, "Mixing beliefs among
-//! interacting agents" (2000). Here only the reader moves, and may be pushed away by what is too far.
+//! Opinions that move by bounded confidence: Deffuant, Neau, Amblard and Weisbuch, "Mixing beliefs among interacting
+//! agents" (2000). Here only the reader moves, and a stance that is too distant may push them away.
 
 use crate::file::OpinionRules;
 use crate::outcome::OpinionSample;
@@ -7,14 +7,14 @@ use crate::plan::Experiment;
 use parlor_import::profiles::plain_name;
 use parlor_model::Dice;
 
-/// From here on an opinion counts as for or against.
+/// Beyond this magnitude an opinion counts as for or against.
 const DECIDED: f32 = 0.5;
 
-/// Everybody's opinion, and which each post speaks for.
+/// Every account's opinion, and each post's stance.
 #[derive(Debug)]
 pub(crate) struct Opinions {
     rules: OpinionRules,
-    /// Only posts of this topic speak for one.
+    /// Only posts on this topic have a stance.
     topic: Option<usize>,
     first: Vec<f32>,
     now: Vec<f32>,
@@ -28,7 +28,7 @@ fn bounded(opinion: f64) -> f32 {
 }
 
 impl Opinions {
-    /// The opinions at the beginning; `None` in an experiment without any.
+    /// Draws the initial opinions. `None` in an experiment without opinions.
     pub(super) fn draw(plan: &Experiment, groups: &[u16], dice: &Dice) -> Option<Self> {
         let rules = plan.behaviour.opinion.clone()?;
         let mut roll = dice.roll("experiment.opinions");
@@ -57,7 +57,7 @@ impl Opinions {
         })
     }
 
-    /// The next post speaks for `stance`, or else for what its author thinks now.
+    /// Records the next post's stance: `stance` if given, otherwise its author's current opinion.
     pub(super) fn note_post(&mut self, author: u32, topic: usize, stance: Option<f64>) {
         let own = self
             .topic
@@ -74,14 +74,14 @@ impl Opinions {
         self.stances[post as usize].map(f64::from)
     }
 
-    /// What it adds to a reader's interest that they agree with a post.
+    /// How much a reader's agreement with a post adds to their interest.
     pub(super) fn agreement(&self, reader: u32, post: u32) -> f64 {
         let nearness = |stance: f64| 1.0 - (stance - self.of(reader)).abs();
         self.stance(post)
             .map_or(0.0, |stance| self.rules.agreement * nearness(stance))
     }
 
-    /// A reader has seen a post.
+    /// Moves a reader's opinion after they have seen a post.
     pub(super) fn sway(&mut self, reader: u32, post: u32) {
         let Some(stance) = self.stance(post) else {
             return;
@@ -102,7 +102,7 @@ impl Opinions {
         self.sum / self.now.len() as f64
     }
 
-    /// Of everybody, and of each of `count` groups where there are several.
+    /// Statistics for the whole crowd, and for each of the `count` groups if there are several.
     pub(super) fn measure(&self, at_ms: u64, groups: &[u16], count: usize) -> Vec<OpinionSample> {
         let whose = std::iter::once(None).chain((0..count).map(Some));
         let empty = |group| OpinionSample {
@@ -134,7 +134,7 @@ impl Opinions {
         samples
     }
 
-    /// Of each account its opinion at the beginning and now.
+    /// Each account's initial and current opinion.
     pub(crate) fn into_pairs(self) -> Vec<(f32, f32)> {
         self.first.into_iter().zip(self.now).collect()
     }

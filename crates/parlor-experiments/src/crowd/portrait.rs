@@ -1,19 +1,19 @@
-//! An account and its timeline as they are told to whoever decides for it.
+//! Describes an account and its timeline to whoever decides for it.
 //!
-//! Nothing here shows how many like a post or who else passed it on. So what an intervention changes elsewhere in
-//! the crowd leaves a question as it was, and its answer can be used again.
+//! The description does not show how many like a post or who else passed it on. So an intervention's effects
+//! elsewhere in the crowd leave a question unchanged, and its answer can be reused.
 
 use super::{Crowd, PostEvent};
 use crate::questions::{AccountPortrait, ShownPost};
 use std::sync::Arc;
 
-/// Interests that a portrait names.
+/// Maximum number of interests named in a portrait.
 const INTERESTS_MAX: usize = 5;
-/// An interest below this is not worth a word.
+/// Interests weaker than this are not mentioned.
 const INTEREST_MIN: f64 = 0.2;
-/// Posts that are followed which an account remembers.
+/// How many tracked posts an account remembers.
 const SEEN_MAX: usize = 3;
-/// Texts of its own that an account remembers.
+/// How many of its own texts an account remembers.
 const WROTE_MAX: usize = 2;
 
 impl Crowd<'_> {
@@ -95,7 +95,7 @@ impl Crowd<'_> {
         }
     }
 
-    /// An account remembers having written this, unless it is empty.
+    /// Remembers that an account wrote this text, unless it is empty.
     pub(super) fn note_words(&mut self, account: u32, text: &str) -> Option<Arc<str>> {
         if text.is_empty() {
             return None;

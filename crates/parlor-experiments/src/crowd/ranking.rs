@@ -1,17 +1,17 @@
-//! The order of a timeline. It is that of `Feed::timeline`, made for a million readers who each look at the best few
-//! of a hundred posts: what does not depend on the post is worked out once, and nothing is sorted.
+//! Ranks a timeline in the same order as `Feed::timeline`, but is optimized for a million readers who each see the
+//! best few of a hundred posts: terms that don't depend on the post are computed once, and nothing is sorted.
 
 use crate::timeline::{LATEST_MAX, UNREAD_MAX};
 use parlor_engine::settings::feed::RankingWeights;
 
-/// Most posts that are offered to a reader.
+/// Maximum number of posts offered to a reader.
 pub(super) const OFFERED_MAX: usize = UNREAD_MAX + LATEST_MAX;
 
 /// `Feed::score` for fixed weights.
 #[derive(Debug)]
 pub(super) struct PostScorer {
     weights: RankingWeights,
-    /// Less so many half-lives a millisecond.
+    /// Half-lives per millisecond, negated.
     ageing: f64,
 }
 
@@ -34,7 +34,7 @@ impl PostScorer {
     }
 }
 
-/// 2^x for x ≤ 0. The latest posts of a large crowd are so new that five terms of the series give every digit.
+/// 2^x for x ≤ 0. A large crowd's latest posts are so new that five series terms give full precision.
 #[inline]
 fn exp2(x: f64) -> f64 {
     if x < -0.002 {
@@ -44,18 +44,18 @@ fn exp2(x: f64) -> f64 {
     1.0 + y + y * y * (0.5 + y * (1.0 / 6.0) + y * y * (1.0 / 24.0))
 }
 
-/// What so many likes, replies and reposts are worth.
+/// The popularity score for this many likes, replies and reposts.
 pub(super) fn popularity(taken_up: u32) -> f64 {
     (1.0 + f64::from(taken_up)).log10()
 }
 
-/// Gives the places of ranks, the highest first, and of equals the earlier.
+/// Yields the indexes of ranks, highest first. Ties go to the earlier index.
 #[derive(Debug)]
 pub(super) struct RankTournament {
-    /// A binary tree from 1 on, each node the higher of its two below. The leaves are numbers in the order of the
-    /// ranks, whose last bits tell the place; 0 for none.
+    /// A binary tree rooted at index 1, in which each node is the larger of its two children. The leaves are
+    /// integers that sort like the ranks, with the index in their low bits; 0 means empty.
     keys: [u64; 2 * LEAVES_MAX],
-    /// How many leaves it has now, and where they begin.
+    /// The current number of leaves, which is also the index of the first one.
     leaves: usize,
 }
 
@@ -71,7 +71,7 @@ impl RankTournament {
         }
     }
 
-    /// Begins with these ranks.
+    /// Starts over with these ranks.
     #[inline]
     pub(super) fn enter(&mut self, ranks: impl ExactSizeIterator<Item = f64>) {
         self.leaves = ranks.len().next_power_of_two();

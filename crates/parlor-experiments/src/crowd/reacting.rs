@@ -1,4 +1,4 @@
-//! What comes of somebody's seeing a post.
+//! What happens when someone sees a post.
 
 use super::ranking::popularity;
 use super::{Crowd, CrowdPost, PostEvent, narrow};
@@ -8,13 +8,13 @@ use parlor_engine::settings::feed::Reaction;
 use parlor_model::Dice;
 use uuid::Uuid;
 
-/// What dice belong to: the reading of a post that is followed, of any other, and an account's threshold.
+/// The kinds of dice: for reading a tracked post, for any other post, and for an account's threshold.
 const TRACKED: u128 = 1;
 const CHATTER: u128 = 2;
 const THRESHOLD: u128 = 3;
 
 impl Crowd<'_> {
-    /// Somebody reads a post, and does with it what the rules and their dice say.
+    /// A reader reads a post and reacts according to the rules and their dice.
     pub(crate) fn meet(&mut self, reader: u32, act: PostEvent, at_ms: u64) {
         let interest = self.interest(reader, act.post);
         let times = self.expose(reader, act, at_ms);
@@ -32,14 +32,14 @@ impl Crowd<'_> {
         }
     }
 
-    /// Somebody who decides otherwise sees a post; gives what the rules would have them do.
+    /// Shows a post to a reader who is not driven by the rules. Returns what the rules would have them do.
     pub(crate) fn show(&mut self, reader: u32, act: PostEvent, at_ms: u64) -> Reaction {
         let interest = self.interest(reader, act.post);
         let times = self.expose(reader, act, at_ms);
         self.by_rules(reader, &self.posts[act.post as usize], interest, times)
     }
 
-    /// Somebody does what was decided for them. False when it doesn't come about.
+    /// Carries out what was decided for a reader. Returns false if it has no effect.
     pub(crate) fn carry_out(
         &mut self,
         reader: u32,
@@ -70,12 +70,12 @@ impl Crowd<'_> {
         true
     }
 
-    /// Whether people follow and unfollow by what they read.
+    /// Whether reading can make people follow or unfollow.
     pub(crate) fn follows_change(&self) -> bool {
         self.rules.follow > 0.0 || self.rules.unfollow > 0.0
     }
 
-    /// What somebody does with a post that they have seen so many times now. They like and reply only the first time.
+    /// A reader's reaction to a post they have now seen `times` times. They only like or reply the first time.
     fn by_rules(&self, reader: u32, post: &CrowdPost, interest: f64, times: u32) -> Reaction {
         let dice = self.dice(reader, post, times);
         let Some(place) = post.tracked.map(usize::from) else {
@@ -108,7 +108,7 @@ impl Crowd<'_> {
         }
     }
 
-    /// Whether so many are a large enough part of those whom a reader follows (Granovetter 1978, Watts 2002).
+    /// Whether `sources` is a large enough share of those a reader follows (Granovetter 1978, Watts 2002).
     fn is_over_threshold(&self, reader: u32, sources: u32) -> bool {
         let own = self
             .plan
@@ -125,7 +125,7 @@ impl Crowd<'_> {
         f64::from(sources) / followed >= threshold
     }
 
-    /// Somebody sees a post; gives how often they have seen it now.
+    /// Records that a reader sees a post, and returns how often they have now seen it.
     pub(super) fn expose(&mut self, reader: u32, act: PostEvent, at_ms: u64) -> u32 {
         let post = self.posts[act.post as usize];
         let group = self.people.groups[reader as usize];
@@ -173,7 +173,7 @@ impl Crowd<'_> {
         1
     }
 
-    /// Whether somebody has seen a post that is followed, and is not its author.
+    /// Whether a reader has seen a tracked post and is not its author.
     pub(crate) fn was_shown(&self, reader: u32, place: usize) -> bool {
         self.watched[place].has_seen(reader) && self.fates[place].author != Some(reader)
     }
@@ -201,7 +201,7 @@ impl Crowd<'_> {
         })
     }
 
-    /// Whether a repost comes about.
+    /// Whether a repost goes through.
     fn passes(&self, post: &CrowdPost, dice: Dice) -> bool {
         let own = post
             .tracked
@@ -248,7 +248,7 @@ impl Crowd<'_> {
         }
     }
 
-    /// The dice of a reader and a post at one of its exposures: the same under all conditions of an experiment.
+    /// The dice for one exposure of a reader to a post. They are the same under all conditions of an experiment.
     fn dice(&self, reader: u32, post: &CrowdPost, times: u32) -> Dice {
         let sort = if post.tracked.is_some() {
             TRACKED
@@ -259,7 +259,7 @@ impl Crowd<'_> {
     }
 }
 
-/// The event of a reader's reading the post of this sort and number for the so manieth time.
+/// The dice key for a reader's `times`-th reading of the post of this kind and number.
 fn key(sort: u128, number: u32, times: u32, reader: u32) -> Uuid {
     Uuid::from_u128(
         sort << 96 | u128::from(times - 1) << 64 | u128::from(number) << 32 | u128::from(reader),

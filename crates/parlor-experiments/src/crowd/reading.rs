@@ -5,17 +5,17 @@ use super::{Crowd, CrowdPost, PostEvent};
 use parlor_engine::settings::feed::By;
 use std::hint::black_box;
 
-/// What a reader may be shown: first what waits for them, then what the recommender found elsewhere.
+/// A reader's candidate posts: first their unread ones, then those the recommender found elsewhere.
 #[derive(Debug, Default)]
 pub(super) struct OfferedPosts {
     acts: Vec<PostEvent>,
-    /// Of those that wait, where they do among the reader's unread posts.
+    /// For each unread candidate, its position among the reader's unread posts.
     places: Vec<u8>,
 }
 
 impl Crowd<'_> {
-    /// The posts that a reader is shown, at most `sees`: by time the latest of whom they follow, by interest the best
-    /// of these and of the latest of anybody.
+    /// Selects up to `sees` posts for a reader. By time, these are the latest from the accounts they follow; by
+    /// interest, the best of those and of anyone's latest.
     pub(crate) fn timeline(
         &mut self,
         reader: u32,
@@ -31,7 +31,7 @@ impl Crowd<'_> {
         self.rank(reader, &offered, at_ms, &mut order);
         for next in &mut order {
             let act = offered.acts[next];
-            // It may be there from several.
+            // The same post may have arrived from several accounts.
             if shown
                 .iter()
                 .fold(false, |is_there, one| is_there | (one.post == act.post))
@@ -51,8 +51,8 @@ impl Crowd<'_> {
         self.offered = offered;
     }
 
-    /// What waits for a reader and fits, and by interest the latest of anybody. Acts and posts lie far apart in memory,
-    /// so each are fetched in a loop of their own, in which the processor waits for all of them at once.
+    /// Collects a reader's eligible unread posts and, when ranking by interest, anyone's latest. Acts and posts are
+    /// far apart in memory, so each is fetched in its own loop, where the cache misses overlap.
     fn gather(&mut self, reader: u32, offered: &mut OfferedPosts) {
         let OfferedPosts { acts, places } = offered;
         acts.clear();
@@ -83,8 +83,8 @@ impl Crowd<'_> {
         }
     }
 
-    /// Fetches from memory what these accounts will need when it is their turn, all at once. In a large crowd, waiting
-    /// for it piece by piece is half of a run.
+    /// Prefetches the memory that these accounts will need on their turn, all at once. In a large crowd, waiting for
+    /// it piece by piece takes half of a run's time.
     pub(crate) fn prefetch(&self, accounts: &[u32]) {
         for account in accounts {
             self.timelines.prefetch(*account);
@@ -102,8 +102,8 @@ impl Crowd<'_> {
         }
     }
 
-    /// Nobody is shown what they wrote or what is taken away, and what they have read only where it may come again
-    /// from somebody whom they follow.
+    /// Whether a post may be shown. Readers never see their own posts or suppressed ones, and see a post again only
+    /// if repeat exposure is allowed and it comes from someone they follow.
     #[inline]
     fn fits(&self, reader: u32, act: PostEvent, is_followed: bool) -> bool {
         let CrowdPost {

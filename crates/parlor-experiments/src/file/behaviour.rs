@@ -65,7 +65,7 @@ impl Behaviour {
         self.rule == Some(SharingRule::Threshold)
     }
 
-    /// How often somebody is shown the same post at most.
+    /// The maximum number of times that someone is shown the same post.
     pub(crate) fn exposures_max(&self) -> u32 {
         if self.has_thresholds() {
             u32::MAX

@@ -1,5 +1,5 @@
-//! The form of an experiment's file: the tables and keys that people write. The doc comments here are the
-//! descriptions of the JSON Schema that editors show, so they speak to authors of experiments.
+//! The format of an experiment file: its tables and keys. The doc comments here become the descriptions in the JSON
+//! Schema that editors show, so they address authors of experiments.
 
 mod behaviour;
 mod questions;
@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 /// `$id` of the schema.
 const SCHEMA_ID: &str = "urn:parlor:experiment.schema.json";
 
-/// What names in a file look like: they name files of the results, and are parts of paths in [sweep].
+/// The pattern for names in a file. They are used in result file names and in paths in [sweep].
 const NAME: &str = "^[a-z0-9]+(-[a-z0-9]+)*$";
 
 /// A crowd of simulated people who read, like, reply and pass on, and what is done to it. Only [experiment]
@@ -378,7 +378,7 @@ pub(super) struct InterventionTable {
     pub(super) stance: Option<f64>,
 }
 
-/// What `[feed]` says where a file doesn't: people are slower than bots, and follow whom they follow.
+/// Defaults for `[feed]`: people are slower than bots, and neither follow nor unfollow on their own.
 pub(super) fn feed_defaults() -> Value {
     json!({ "posts_per_hour": 0.05, "reads_per_hour": 0.5, "follow": 0.0, "unfollow": 0.0 })
 }

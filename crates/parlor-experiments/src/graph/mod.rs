@@ -1,4 +1,4 @@
-//! Who follows whom, and the models by which it is made up.
+//! The follow graph, and the models that generate it.
 
 mod random;
 mod scale_free;
@@ -9,20 +9,20 @@ use crate::plan::GraphPlan;
 use parlor_model::Dice;
 use parlor_model::dice::Roll;
 
-/// Two who know each other. In a scale-free graph the first one came later.
+/// A pair of connected accounts. In a scale-free graph the first is the newer one.
 pub(super) type AccountPair = (u32, u32);
 
-/// A directed graph of who follows whom, in which follows come and go.
+/// A directed follow graph in which follows can be added and removed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Graph {
-    /// Of each account whom it follows, in order of their numbers.
+    /// For each account, the accounts it follows, sorted by number.
     followed: Vec<Vec<u32>>,
-    /// Of each account who follows it.
+    /// Each account's followers.
     followers: Vec<Vec<u32>>,
 }
 
 impl Graph {
-    /// The graph that a plan describes, by these dice.
+    /// Generates the graph that `plan` describes, using `dice`.
     #[must_use]
     pub fn draw(plan: &GraphPlan, accounts: u32, dice: &Dice) -> Self {
         if let Some(edges) = &plan.edges {
@@ -52,7 +52,7 @@ impl Graph {
         Self::of(accounts, follows)
     }
 
-    /// The graph of these follows, each a follower and whom they follow.
+    /// Builds a graph from (follower, followed) pairs.
     fn of(accounts: u32, follows: impl IntoIterator<Item = (u32, u32)>) -> Self {
         let mut graph = Self {
             followed: vec![Vec::new(); accounts as usize],
@@ -68,13 +68,13 @@ impl Graph {
         graph
     }
 
-    /// Whom an account follows, in order.
+    /// The accounts that `account` follows, sorted.
     #[must_use]
     pub fn followed(&self, account: u32) -> &[u32] {
         &self.followed[account as usize]
     }
 
-    /// Who follows an account, in order.
+    /// The followers of `account`, sorted.
     #[must_use]
     pub fn followers(&self, account: u32) -> &[u32] {
         &self.followers[account as usize]
@@ -84,7 +84,7 @@ impl Graph {
     #[must_use]
     pub fn follows(&self, follower: u32, followed: u32) -> bool {
         let list = &self.followed[follower as usize];
-        // Most lists are so short that looking at all of them at once is quicker.
+        // Most lists are short enough that a full scan is faster than a binary search.
         if list.len() <= 32 {
             return list
                 .iter()
@@ -99,7 +99,7 @@ impl Graph {
         self.followed.iter().map(Vec::len).sum()
     }
 
-    /// One follows another from now on, or no longer. False when that changes nothing.
+    /// Adds or removes a follow. Returns false if nothing changed.
     pub(super) fn set(&mut self, follower: u32, followed: u32, follows: bool) -> bool {
         if follower == followed {
             return false;
@@ -109,7 +109,7 @@ impl Graph {
     }
 }
 
-/// Puts `count` entries drawn by the dice to the front (Fisher and Yates, as far as is needed).
+/// Moves `count` random entries to the front (a partial Fisher-Yates shuffle).
 pub(super) fn draw_first(among: &mut [u32], count: usize, roll: &mut Roll) {
     for place in 0..count.min(among.len()) {
         let other = place + roll.below(among.len() - place);
@@ -117,7 +117,7 @@ pub(super) fn draw_first(among: &mut [u32], count: usize, roll: &mut Roll) {
     }
 }
 
-/// Puts a number into a sorted list, or takes it out. False when that changes nothing.
+/// Inserts a number into a sorted list, or removes it. Returns false if nothing changed.
 fn change(list: &mut Vec<u32>, number: u32, is_in: bool) -> bool {
     match (list.binary_search(&number), is_in) {
         (Err(place), true) => list.insert(place, number),
@@ -129,7 +129,7 @@ fn change(list: &mut Vec<u32>, number: u32, is_in: bool) -> bool {
     true
 }
 
-/// Ties as follows: both ways, or with the chance that `mutual` leaves only one.
+/// Turns ties into follows: in both directions with probability `mutual`, otherwise in one.
 fn direct(
     ties: &[AccountPair],
     mutual: f64,

@@ -1,14 +1,14 @@
-//! Random graphs: each pair is tied with the same chance. Erdős and Rényi, "On random graphs I" (1959), in
+//! Random graphs: every pair is tied with the same probability. Erdős and Rényi, "On random graphs I" (1959), in
 //! Gilbert's form G(n, p).
 
 use super::AccountPair;
 use parlor_model::dice::Roll;
 
-/// The ties of a graph in which everybody has `degree` in the mean.
+/// Generates the ties of a graph with mean degree `degree`.
 ///
-/// The pairs are not asked one by one: how many are left out until the next tie follows a geometric
-/// distribution. Batagelj and Brandes, "Efficient generation of large random networks" (2005), algorithm 1; it
-/// takes time in proportion to the ties.
+/// Pairs are not tested one by one: the number skipped before the next tie is drawn from a geometric distribution,
+/// so the time is proportional to the number of ties. Batagelj and Brandes, "Efficient generation of large random
+/// networks" (2005), algorithm 1.
 pub(super) fn ties(accounts: u32, degree: u32, roll: &mut Roll) -> Vec<AccountPair> {
     let chance = f64::from(degree) / f64::from(accounts.saturating_sub(1).max(1));
     if chance >= 1.0 {
@@ -18,7 +18,7 @@ pub(super) fn ties(accounts: u32, degree: u32, roll: &mut Roll) -> Vec<AccountPa
     }
     let left_out = (1.0 - chance).ln();
     let mut ties = Vec::with_capacity(accounts as usize * degree as usize / 2);
-    // Pairs stand in rows: (1, 0), (2, 0), (2, 1), (3, 0), ..
+    // Pairs are enumerated row by row: (1, 0), (2, 0), (2, 1), (3, 0), ..
     let (mut row, mut column) = (1_u64, -1.0_f64);
     loop {
         column += 1.0 + ((1.0 - roll.unit()).ln() / left_out).floor();

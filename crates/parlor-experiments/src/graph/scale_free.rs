@@ -1,14 +1,14 @@
-//! Scale-free graphs: whoever comes ties themselves to those who have many ties already. Barabási and Albert,
+//! Scale-free graphs: new accounts prefer to attach to accounts that already have many ties. Barabási and Albert,
 //! "Emergence of scaling in random networks" (1999).
 
 use super::AccountPair;
 use parlor_model::dice::Roll;
 
-/// The ties of a graph that grows account by account, each newcomer tied to `each` others. It begins as a star
-/// of `each` + 1 accounts, as networkx's `barabasi_albert_graph` does.
+/// Generates ties by adding one account at a time, each tied to `each` others. The graph starts as a star of `each`
+/// + 1 accounts, like networkx's `barabasi_albert_graph`.
 ///
-/// Every account stands in a list as often as it has ties, so that an entry drawn from it is an account drawn
-/// by its ties (Batagelj and Brandes 2005, algorithm 5).
+/// Every account appears in a list once per tie, so a uniform draw from the list picks accounts in proportion to
+/// their degree (Batagelj and Brandes 2005, algorithm 5).
 pub(super) fn ties(accounts: u32, each: u32, roll: &mut Roll) -> Vec<AccountPair> {
     let each = each.clamp(1, accounts.saturating_sub(1).max(1));
     let count = accounts as usize * each as usize;
@@ -18,7 +18,7 @@ pub(super) fn ties(accounts: u32, each: u32, roll: &mut Roll) -> Vec<AccountPair
     for newcomer in 1..accounts {
         chosen.clear();
         if newcomer <= each {
-            // The star: all around the first.
+            // The initial star, centred on the first account.
             chosen.push(0);
         }
         while newcomer > each && chosen.len() < each as usize {

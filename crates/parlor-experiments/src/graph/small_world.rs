@@ -1,13 +1,13 @@
-//! Small worlds: neighbours on a ring, and a few ties that lead far away. Watts and Strogatz, "Collective
-//! dynamics of 'small-world' networks" (1998).
+//! Small-world graphs: neighbours on a ring, plus a few long-range ties. Watts and Strogatz, "Collective dynamics of
+//! 'small-world' networks" (1998).
 
 use super::AccountPair;
 use parlor_model::dice::Roll;
 use std::collections::HashSet;
 
-/// The ties of a ring on which each account is tied to its `degree` nearest, and each tie leads to somebody
-/// drawn by the dice instead with the chance `rewire`. Nobody is tied twice to the same, or to themselves; who
-/// is tied to all keeps the tie as it is.
+/// Ties each account to its `degree` nearest neighbours on a ring, then rewires each tie to a random account with
+/// probability `rewire`. There are no duplicate ties or self-loops; an account that is already tied to everybody
+/// keeps the original tie.
 pub(super) fn ties(accounts: u32, degree: u32, rewire: f64, roll: &mut Roll) -> Vec<AccountPair> {
     let half = degree / 2;
     let near = |one: u32, step: u32| (one, (one + step) % accounts);
@@ -19,7 +19,7 @@ pub(super) fn ties(accounts: u32, degree: u32, rewire: f64, roll: &mut Roll) -> 
         if !roll.chance(rewire) {
             continue;
         }
-        // With as many accounts as ties or fewer it may take long to find a stranger; then it stays.
+        // In a dense graph, finding an unconnected account can take long; if none turns up, the tie stays.
         let stranger = (0..100)
             .map(|_| u32::try_from(roll.below(accounts as usize)).unwrap_or(0))
             .find(|other| *other != tie.0 && !known.contains(&sorted((tie.0, *other))));

@@ -9,22 +9,22 @@ use std::collections::BTreeMap;
 
 const WIDTH: f64 = 500.0;
 const HEIGHT: f64 = 300.0;
-/// Most points of a curve.
+/// Maximum number of points on a curve.
 const POINTS_MAX: usize = 200;
-/// Most differences in one chart.
+/// Maximum number of differences in one chart.
 const BARS_MAX: usize = 20;
 
-/// Round numbers along one side of a chart.
+/// A chart axis with ticks at round numbers.
 struct ChartAxis {
     low: f64,
     high: f64,
     step: f64,
-    /// Where `low` and `high` are in the picture.
+    /// The coordinates of `low` and `high` in the picture.
     ends: (f64, f64),
 }
 
 impl ChartAxis {
-    /// One that has room for these values and for 0.
+    /// An axis that covers these values and 0.
     fn around(values: impl Iterator<Item = f64>, ends: (f64, f64)) -> Self {
         let (low, high) = values.fold((0.0_f64, 0.0_f64), |(low, high), value| {
             (low.min(value), high.max(value))
@@ -49,7 +49,7 @@ impl ChartAxis {
         self.ends.0 + (value - self.low) / (self.high - self.low) * (self.ends.1 - self.ends.0)
     }
 
-    /// The places of the round numbers, each with its label.
+    /// The position and label of each tick.
     fn ticks(&self) -> impl Iterator<Item = (f64, String)> {
         let digits = (0..9)
             .take_while(|digits| self.step * 10_f64.powi(*digits) < 0.999)
@@ -59,7 +59,7 @@ impl ChartAxis {
         values.map(move |value| (self.at(value), format!("{value:.digits$}")))
     }
 
-    /// As the lower side of a chart whose foot is at `foot`.
+    /// Renders this as the horizontal axis of a chart whose bottom is at `foot`.
     fn below(&self, foot: f64, title: &str) -> String {
         let ticks = self.ticks().map(|(x, label)| {
             format!(r##"<path d="M{x:.1} 10V{foot}" stroke="#eee"/><text x="{x:.1}" y="{}" text-anchor="middle">{label}</text>"##, foot + 16.0)
@@ -74,7 +74,7 @@ impl ChartAxis {
     }
 }
 
-/// Hours, mean, and the ends of its interval.
+/// A curve's points: hours, mean, and the lower and upper bound of the interval.
 fn points(curve: &MeanCurve) -> Vec<[f64; 4]> {
     let step = curve.len().div_ceil(POINTS_MAX);
     let kept = curve
@@ -90,7 +90,7 @@ fn points(curve: &MeanCurve) -> Vec<[f64; 4]> {
     points.collect()
 }
 
-/// A measure over time under the first conditions.
+/// Charts a measure over time for the first few conditions.
 pub(super) fn curves(study: &Study, measure: &Measure, all: &BTreeMap<usize, MeanCurve>) -> String {
     let curves: Vec<_> = all
         .iter()
@@ -136,7 +136,7 @@ pub(super) fn curves(study: &Study, measure: &Measure, all: &BTreeMap<usize, Mea
     )
 }
 
-/// Differences in one measure, each a dot on the line of its interval.
+/// Charts the differences in one measure, each as a dot on its interval.
 pub(super) fn differences(
     study: &Study,
     measure: &Measure,

@@ -1,5 +1,5 @@
-//! The results of a study for people: one HTML file with its figures, pictures and a description of the model.
-//! It has no script, and asks for no other file.
+//! A study's report: one self-contained HTML file with figures, charts and a description of the model. It uses no
+//! scripts or other files.
 
 mod chart;
 mod network;
@@ -13,13 +13,13 @@ use crate::plan::Study;
 use indexmap::IndexMap;
 use quick_xml::escape::escape;
 
-/// Most charts over time.
+/// Maximum number of time charts.
 const CURVES_MAX: usize = 24;
-/// Most cascades that are drawn.
+/// Maximum number of cascades drawn.
 const CASCADES_MAX: usize = 12;
-/// Most rows of a table.
+/// Maximum number of rows in a table.
 const ROWS_MAX: usize = 400;
-/// Colours that are told apart with any kind of colour vision (Okabe and Ito).
+/// Colours that are distinguishable with any kind of colour vision (Okabe and Ito).
 const COLOURS: [&str; 8] = [
     "#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#000000", "#999999",
 ];
@@ -32,7 +32,7 @@ figcaption{font-size:14px;color:#444}svg{width:100%;height:auto}svg text{font:12
 .key{display:inline-block;margin-right:1rem}.key i{display:inline-block;width:.8em;height:.8em;margin-right:.3em}\
 .warning{border-left:4px solid #d55e00;padding-left:.8rem}";
 
-/// Gathers the pictures of single runs, and writes the page.
+/// Collects the pictures of individual runs, and writes the page.
 #[derive(Debug, Default)]
 pub struct StudyReport {
     network: Option<String>,
@@ -40,7 +40,7 @@ pub struct StudyReport {
 }
 
 impl StudyReport {
-    /// Draws the network of the first run, and the cascades of the first crowd under each condition.
+    /// Draws the network of the first run, and the cascades of each condition's first repetition.
     pub fn add(&mut self, run: &FinishedRun<'_>) {
         self.network.get_or_insert_with(|| network::follows(run));
         if run.repeat == 0 {
@@ -52,7 +52,7 @@ impl StudyReport {
         }
     }
 
-    /// The page. `warnings` stand at its top.
+    /// Renders the page, with `warnings` at the top.
     #[must_use]
     pub fn html(
         &self,
@@ -111,7 +111,7 @@ fn figures(all: impl Iterator<Item = String>) -> String {
     }
 }
 
-/// A picture of this size with its caption, which is HTML. `title` is for those who can't see it.
+/// A picture of the given size with an HTML caption. `title` is for screen readers.
 fn figure(title: &str, (width, height): (f64, f64), drawing: &str, caption: &str) -> String {
     format!(
         "<figure><svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{}\">\
@@ -124,7 +124,7 @@ fn colour(place: usize) -> &'static str {
     COLOURS[place % COLOURS.len()]
 }
 
-/// What a colour stands for.
+/// A legend entry for a colour.
 fn key(place: usize, name: &str) -> String {
     format!(
         "<span class=\"key\"><i style=\"background:{}\"></i>{}</span>",
@@ -139,7 +139,7 @@ fn condition_name(study: &Study, condition: usize) -> String {
         .unwrap_or_else(|| "all runs".to_owned())
 }
 
-/// `rows` begin with that of the headings.
+/// The first of `rows` holds the headings.
 fn table(caption: &str, rows: &[Vec<String>]) -> String {
     let row = |(number, cells): (usize, &Vec<String>)| {
         let tag = if number == 0 { "th" } else { "td" };
@@ -166,7 +166,7 @@ fn table(caption: &str, rows: &[Vec<String>]) -> String {
     )
 }
 
-/// A table for each post, question and the crowd: a row for each condition, a column for each measure.
+/// One table per post and question, and one for the crowd, with conditions as rows and measures as columns.
 fn means(study: &Study, comparison: &Comparison) -> String {
     let mut subjects: IndexMap<&str, IndexMap<usize, IndexMap<&str, String>>> = IndexMap::new();
     for (condition, measure, estimate) in comparison.means() {

@@ -1,4 +1,4 @@
-//! Networks as SVG: who follows whom, and the tree of a post.
+//! Networks as SVG: the follow graph, and a post's cascade.
 #![expect(
     clippy::cast_precision_loss,
     reason = "counts of accounts, as coordinates"
@@ -13,13 +13,13 @@ use quick_xml::escape::escape;
 use std::f64::consts::TAU;
 
 const SIZE: f64 = 500.0;
-/// Most accounts in the picture of a network.
+/// Maximum number of accounts drawn in a network.
 const NODES_MAX: usize = 200;
-/// Most ties in it.
+/// Maximum number of ties drawn in a network.
 const TIES_MAX: usize = 3_000;
-/// Most accounts in the picture of a cascade.
+/// Maximum number of accounts drawn in a cascade.
 const SHARERS_MAX: usize = 1_000;
-/// How often the accounts are moved.
+/// The number of layout iterations.
 const ROUNDS: u32 = 80;
 
 /// An account in a picture.
@@ -29,7 +29,7 @@ struct DrawnAccount {
     radius: f64,
 }
 
-/// Who follows whom at the beginning: in a large crowd, among those with the most followers.
+/// Draws the initial follow graph; in a large crowd, only the most followed accounts.
 pub(super) fn follows(run: &FinishedRun<'_>) -> String {
     let (graph, count) = (&run.outcome.graph, run.condition().experiment.accounts);
     let mut accounts: Vec<u32> = (0..count).collect();
@@ -67,7 +67,7 @@ pub(super) fn follows(run: &FinishedRun<'_>) -> String {
     )
 }
 
-/// Pairs of places in `accounts` of which one follows the other.
+/// Pairs of indices into `accounts` where one account follows the other.
 fn ties_among(graph: &Graph, accounts: &[u32]) -> Vec<(usize, usize)> {
     let places: HashMap<u32, usize> = accounts.iter().copied().zip(0..).collect();
     let mut ties = Vec::new();
@@ -84,8 +84,8 @@ fn ties_among(graph: &Graph, accounts: &[u32]) -> Vec<(usize, usize)> {
     ties.into_iter().step_by(step).collect()
 }
 
-/// Places at which all push each other away and ties pull: Fruchterman and Reingold, "Graph drawing by
-/// force-directed placement" (1991), with a pull to the middle that keeps the unconnected near.
+/// A layout in which all nodes repel and ties attract: Fruchterman and Reingold, "Graph drawing by force-directed
+/// placement" (1991). A pull towards the centre keeps unconnected nodes close.
 fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
     let ideal = (1.0 / count as f64).sqrt();
     let spiral = |place: usize| {
@@ -126,7 +126,7 @@ fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
         .collect()
 }
 
-/// The tree of a post: its author in the middle, a ring for each step, a sector for each branch.
+/// Draws a post's cascade: the author in the centre, one ring per depth, one sector per branch.
 pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
     let all = run.outcome.posts[post].cascade.sharers();
     let sharers = &all[..all.len().min(SHARERS_MAX)];
@@ -143,7 +143,7 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
             .unwrap_or(0)
             .max(1),
     );
-    // Of each, where the sector of its next child begins.
+    // For each node, where the sector of its next child starts.
     let mut free = vec![0.0; sharers.len()];
     let mut drawn = vec![DrawnAccount {
         account: sharers[0].account,
@@ -183,7 +183,7 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
     draw(run, &drawn, &ties, &title, &about)
 }
 
-/// Accounts, in the colours of their groups, at places from -1 to 1.
+/// Draws accounts in their groups' colours. Coordinates run from -1 to 1.
 fn draw(
     run: &FinishedRun<'_>,
     drawn: &[DrawnAccount],

@@ -1,15 +1,15 @@
-//! What is planned for a run: things whose time is known, and things that wait for something.
+//! A run's schedule: items with a fixed time, and items that wait for a trigger.
 
 use crate::plan::{CrowdTrigger, Experiment};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// Something that is planned. What is due at the same time happens in this order.
+/// A scheduled item. Items due at the same time run in the order of these variants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum AgendaItem {
     Post(usize),
     Intervention(usize),
-    /// From now on something waits for its trigger.
+    /// Arms the trigger of a conditional item.
     Wait(usize),
     Survey(usize),
     Measure,
@@ -19,12 +19,12 @@ pub(super) struct RunAgenda {
     length_ms: u64,
     timed: BinaryHeap<Reverse<(u64, AgendaItem)>>,
     conditional: Vec<(CrowdTrigger, AgendaItem)>,
-    /// Those of `conditional` that wait now.
+    /// Indices of the items in `conditional` whose triggers are armed.
     armed: Vec<usize>,
 }
 
 impl RunAgenda {
-    /// The last measurement is at the end.
+    /// The last measurement is scheduled at the end of the run.
     pub(super) fn of(plan: &Experiment) -> Self {
         let posts = plan.posts.iter().enumerate();
         let posts = posts
@@ -72,7 +72,7 @@ impl RunAgenda {
         self.armed.push(place);
     }
 
-    /// Gives a time to whatever waited for something that has come about.
+    /// Schedules the items whose triggers have fired.
     pub(super) fn release(&mut self, now_ms: u64, has_come: impl Fn(&CrowdTrigger) -> bool) {
         self.armed.retain(|place| {
             let (when, item) = &self.conditional[*place];

@@ -1,8 +1,8 @@
 //! Decisions that a language model or a person makes for an account.
 //!
-//! A decision takes effect a fixed simulated time after it was asked for. Nobody is asked until the oldest open one
-//! is due, and then all open ones are, at once. So many calls are under way together, and the run is the same in
-//! whichever order their replies come.
+//! A decision takes effect a fixed simulated time after it is requested. No question is sent until the oldest open
+//! decision is due; then all open ones are sent together. This keeps many calls in flight at once, and the run does
+//! not depend on the order in which the replies arrive.
 
 use super::{RunStop, Simulation};
 use crate::crowd::PostEvent;
@@ -12,15 +12,15 @@ use crate::questions::{
 };
 use std::collections::VecDeque;
 
-/// Most posts that one question shows.
+/// Maximum number of posts shown in one question.
 const SHOWN_MAX: u32 = 10;
-/// Most questions that are asked at once.
+/// Maximum number of questions in one batch.
 pub(super) const BATCH_MAX: usize = 4_096;
 
 /// What a decision is about.
 enum DecisionSubject {
     Timeline(Vec<PostEvent>),
-    /// A topic, and the number of the occasion.
+    /// A topic, and the sequence number of this chance to post.
     Post(usize, u32),
 }
 
@@ -32,10 +32,10 @@ struct OpenDecision {
 
 /// The decisions of a run.
 pub(super) struct Deliberation {
-    /// The accounts that are held for people, in order.
+    /// The accounts reserved for people, sorted.
     seats: Vec<u32>,
     is_unused: bool,
-    /// The oldest first. The first ones have `answers`, the others `unasked`.
+    /// Oldest first. The leading entries correspond to `answers`, the rest to `unasked`.
     open: VecDeque<OpenDecision>,
     answers: VecDeque<CrowdAnswer>,
     unasked: Vec<CrowdQuestion>,
@@ -59,7 +59,7 @@ impl Deliberation {
         }
     }
 
-    /// Whether everybody follows the rules.
+    /// Whether every account is rule-driven.
     pub(super) fn is_unused(&self) -> bool {
         self.is_unused
     }
@@ -93,7 +93,7 @@ impl Simulation<'_> {
             return;
         }
         let acts = self.shown.clone();
-        // As they were before they read.
+        // Capture the account's portrait before it sees these posts.
         let mut question = self.question(account, CrowdTask::Write(String::new()));
         question.task = CrowdTask::Read {
             posts: acts.iter().map(|act| self.crowd.shown(*act)).collect(),
@@ -106,7 +106,7 @@ impl Simulation<'_> {
         self.open(account, DecisionSubject::Timeline(acts), question);
     }
 
-    /// What would take effect after the end is not asked.
+    /// Queues a decision, unless it would take effect after the run ends.
     fn open(&mut self, account: u32, subject: DecisionSubject, question: CrowdQuestion) {
         let due_ms = self.now_ms + self.plan.thinking.takes_ms;
         if due_ms < self.plan.length_ms {
@@ -119,7 +119,7 @@ impl Simulation<'_> {
         }
     }
 
-    /// The oldest open decision takes effect.
+    /// Applies the oldest open decision.
     pub(super) fn decide(&mut self) -> Result<(), RunStop> {
         let all = &mut self.deliberation;
         if all.answers.is_empty() {
@@ -166,7 +166,7 @@ impl Simulation<'_> {
         Ok(())
     }
 
-    /// Each deed is done once to a post, however often it is named.
+    /// Applies each action to a post only once, even if it is listed several times.
     fn act(&mut self, decision: &DecisionRecord, acts: &[PostEvent], actions: Vec<ReaderAction>) {
         let mut done = Vec::with_capacity(actions.len());
         for ReaderAction { post, deed, text } in actions {

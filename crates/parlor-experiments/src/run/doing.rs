@@ -1,4 +1,4 @@
-//! What the experimenter does to a crowd: posts that are followed, and interventions.
+//! What the experimenter does to a crowd: tracked posts and interventions.
 
 use super::Simulation;
 use crate::graph::draw_first;
@@ -34,7 +34,8 @@ impl Simulation<'_> {
         self.crowd.launch(author, &seeds, place, at_ms);
     }
 
-    /// Who wrote a post, or would now. A post and its correction are never by the same account, whichever comes first.
+    /// A post's author, or who it would be if posted now. A post and its correction never have the same author,
+    /// whichever comes first.
     fn author_of(&self, place: usize) -> Option<u32> {
         let post = &self.plan.posts[place];
         let others: Vec<u32> = match post.corrects {
@@ -58,7 +59,7 @@ impl Simulation<'_> {
         self.crowd.fates[place].author.or_else(picked)
     }
 
-    /// Does what is to be done. True when people now act more or less often.
+    /// Applies an intervention. Returns true if the rate of activity may have changed.
     pub(super) fn intervene(&mut self, place: usize, at_ms: u64) -> bool {
         let intervention = &self.plan.interventions[place];
         let about = u32::try_from(place).ok();
@@ -94,13 +95,13 @@ impl Simulation<'_> {
         false
     }
 
-    /// An account gets followers, drawn from all who don't follow it yet.
+    /// Gives an account new followers, drawn from those who don't follow it yet.
     fn gain(&mut self, account: u32, followers: u32, name: &str, at_ms: u64) {
         let mut roll = self.dice.roll(&format!("experiment.gain.{name}.{account}"));
         let all = self.plan.accounts;
         let strangers = (all - 1) as usize - self.crowd.graph.followers(account).len();
         let mut left = strangers.min(followers as usize);
-        // Drawn at random until the strangers are few; then one after the other.
+        // Draw at random until few non-followers are left, then take them in order.
         let mut tries = left * 20;
         while left > 0 && tries > 0 {
             let one = u32::try_from(roll.below(all as usize)).unwrap_or(0);
@@ -115,7 +116,7 @@ impl Simulation<'_> {
         }
     }
 
-    /// An account loses followers.
+    /// Removes random followers from an account.
     fn lose(&mut self, account: u32, followers: u32, name: &str, at_ms: u64) {
         let mut roll = self.dice.roll(&format!("experiment.lose.{name}.{account}"));
         let mut all = self.crowd.graph.followers(account).to_vec();
@@ -126,7 +127,7 @@ impl Simulation<'_> {
         }
     }
 
-    /// Dice of their own for each, so that one that is left out changes nothing for the others.
+    /// Each selection has its own dice, so leaving one out does not affect the others.
     fn pick(&self, who: &AccountSelection, not: &[u32], what: &str, name: &str) -> Vec<u32> {
         let mut roll = self.dice.roll(&format!("experiment.{what}.{name}"));
         self.crowd

@@ -1,4 +1,4 @@
-//! One run of an experiment, from its first hour to its last.
+//! One run of an experiment, from start to finish.
 
 mod agenda;
 mod deciding;
@@ -15,23 +15,23 @@ use parlor_model::Dice;
 use parlor_model::dice::Roll;
 use uuid::Uuid;
 
-/// In a crowd larger than a processor's cache holds, what the next so many accounts need is fetched together.
+/// In a crowd too large for the CPU cache, data for the next `LOOK_AHEAD` accounts is prefetched together.
 const CACHED_ACCOUNTS_MAX: u32 = 20_000;
 const LOOK_AHEAD: usize = 32;
 
-/// Why a run was given up.
+/// The error for a run that outgrew its limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
     "more happens than there is room for: have fewer accounts or hours, or lower 'follow', 'unfollow' and 'repost' in [feed], or set record_exposure = false"
 )]
 pub struct TooMuch;
 
-/// Whoever answers has ended the run.
+/// The respondents stopped the run.
 struct RunStop;
 
 impl Study {
-    /// The seed of a repetition (from 0). It is the same under every condition, so that what differs between two
-    /// of them comes from the settings alone: their crowds are the same people, who read at the same moments and
+    /// The seed of a repetition (numbered from 0). It is the same under every condition, so any difference between
+    /// conditions comes from the settings alone: their crowds are the same people, who read at the same moments and
     /// have the same dice.
     #[must_use]
     pub fn seed_of(&self, repeat: u32) -> u64 {
@@ -41,21 +41,20 @@ impl Study {
 }
 
 impl Experiment {
-    /// How often a run measures.
+    /// The number of measurements in a run.
     #[must_use]
     pub fn measurements(&self) -> u64 {
         self.length_ms.div_ceil(self.every_ms)
     }
 
-    /// Runs it with the dice of `seed`. `respondents` answer for those who think or take part, and may stop it:
-    /// then the outcome is what had happened until then.
+    /// Runs the experiment with `seed`. `respondents` answer for the accounts driven by a model or a person. They
+    /// may stop the run, in which case the outcome covers what had happened so far.
     ///
-    /// Whoever posts or reads next, and when, is drawn for the whole crowd at once: the moments of many who each
-    /// act at random times are random times themselves (a Poisson process), and whose turn it is goes by how
-    /// active they are.
+    /// The time of the next post or read is drawn once for the whole crowd, because many accounts acting at random
+    /// times form a single Poisson process. The account is then drawn in proportion to its activity.
     ///
     /// # Errors
-    /// [`TooMuch`] happens.
+    /// Returns [`TooMuch`] if the run outgrows its limits.
     pub fn run(&self, seed: u64, respondents: &dyn Respondents) -> Result<RunOutcome, TooMuch> {
         let mut run = Simulation::new(self, seed, respondents);
         loop {
@@ -81,9 +80,9 @@ struct Simulation<'a> {
     agenda: RunAgenda,
     deliberation: Deliberation,
     now_ms: u64,
-    /// When somebody posts or reads next, in milliseconds.
+    /// The time of the next post or read, in milliseconds.
     next: f64,
-    /// How often it was somebody's turn to post.
+    /// The number of chances to post so far.
     occasions: u32,
     /// The timeline that is being read.
     shown: Vec<PostEvent>,
@@ -121,7 +120,7 @@ impl<'a> Simulation<'a> {
         run
     }
 
-    /// Does whatever comes next. False when that was the last.
+    /// Processes the next event. Returns false once the run is over.
     fn step(&mut self) -> Result<bool, RunStop> {
         let Some(planned_ms) = self.agenda.next_ms() else {
             return Ok(false);
@@ -169,7 +168,7 @@ impl<'a> Simulation<'a> {
         Ok(())
     }
 
-    /// Milliseconds until somebody does something.
+    /// Draws the milliseconds until the next post or read.
     fn pause(&mut self) -> f64 {
         let rules = self.crowd.rules();
         let an_hour = (rules.posts_per_hour + rules.reads_per_hour) * self.crowd.people.active();
@@ -181,7 +180,7 @@ impl<'a> Simulation<'a> {
         }
     }
 
-    /// Looks who will act next, by a copy of the dice that [`Self::happen`] rolls.
+    /// Prefetches the accounts that act next, predicted with a copy of the dice that [`Self::happen`] rolls.
     fn look_ahead(&self) {
         let mut clock = self.clock.clone();
         let accounts: [u32; LOOK_AHEAD] = std::array::from_fn(|_| {
@@ -195,7 +194,7 @@ impl<'a> Simulation<'a> {
         self.crowd.prefetch(&accounts);
     }
 
-    /// Somebody posts or reads.
+    /// Simulates one post or read.
     fn happen(&mut self) {
         let turn = self.crowd.reads + u64::from(self.occasions);
         if self.plan.accounts > CACHED_ACCOUNTS_MAX && turn.is_multiple_of(LOOK_AHEAD as u64) {

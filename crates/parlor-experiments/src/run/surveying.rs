@@ -1,4 +1,4 @@
-//! Questionnaires. Being asked changes nothing for an account, so a survey can be added to a run afterwards.
+//! Surveys. Being asked does not affect an account, so a survey can be added to a run afterwards.
 
 use super::deciding::BATCH_MAX;
 use super::{RunStop, Simulation};
@@ -7,7 +7,7 @@ use crate::outcome::SurveyAnswer;
 use crate::questions::{AccountKind, CrowdAnswer, CrowdTask, SurveyQuestion};
 
 impl Simulation<'_> {
-    /// Puts a survey to its sample, which is the same each time.
+    /// Runs a survey on its sample, which is the same each time.
     pub(super) fn survey(&mut self, place: usize) -> Result<(), RunStop> {
         let survey = &self.plan.surveys[place];
         let people = &self.crowd.people;

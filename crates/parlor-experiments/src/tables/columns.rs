@@ -5,7 +5,7 @@ use super::Table;
 
 type TableColumns = &'static [(&'static str, Holds)];
 
-/// The columns behind those of the settings that are tried; `None` for a table that has no settings.
+/// The columns that follow the swept settings; `None` for a table without settings.
 pub(super) fn behind_settings(table: Table) -> Option<TableColumns> {
     match table {
         Table::Runs => Some(&[("condition", Whole), ("ended_hours", Real)]),
@@ -14,7 +14,7 @@ pub(super) fn behind_settings(table: Table) -> Option<TableColumns> {
     }
 }
 
-/// The columns with which a table begins.
+/// A table's leading columns.
 pub(super) fn fixed(table: Table) -> TableColumns {
     match table {
         Table::Runs => &[

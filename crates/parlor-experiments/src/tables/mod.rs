@@ -1,5 +1,5 @@
-//! The results as tables: one observation a row, one variable a column, and the number of the run in each, by
-//! which they are joined.
+//! The results as tables, with one observation per row and one variable per column. Tables are joined on the run
+//! number.
 
 mod columns;
 mod rows;
@@ -13,39 +13,39 @@ use serde_json::Value;
 /// A table of the results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Table {
-    /// One row a run: its settings and totals.
+    /// One row per run: its settings and totals.
     Runs,
-    /// One row a post that was followed: what became of it in the end.
+    /// One row per tracked post: its final outcome.
     Posts,
-    /// One row a post and measurement: how far it was.
+    /// One row per post and measurement: how far it had spread.
     Spread,
-    /// One row a post, measurement and depth: how many were there.
+    /// One row per post, measurement and depth: the number of accounts at that depth.
     Levels,
-    /// One row an account.
+    /// One row per account.
     Accounts,
-    /// One row for everything that happened to the posts that were followed, and for every new follow.
+    /// One row per event on a tracked post, and per new follow.
     Events,
-    /// One row a group and topic: what its members were shown.
+    /// One row per group and topic: what its members were shown.
     Diet,
-    /// One row a measurement and group: its opinions.
+    /// One row per measurement and group: its opinions.
     Opinions,
-    /// One row for everything that a language model or a person did.
+    /// One row per action of a language model or a person.
     Decisions,
-    /// One row an answer to a question of a survey.
+    /// One row per answer to a survey question.
     Answers,
-    /// One row a condition and measure: its mean over the repetitions, with an interval.
+    /// One row per condition and measure: its mean over the repetitions, with an interval.
     Summary,
-    /// One row two conditions and a measure: how they differ, repetition by repetition.
+    /// One row per pair of conditions and measure: their difference, paired by repetition.
     Differences,
 }
 
-/// What a column holds.
+/// The data type of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Holds {
-    /// Whole numbers.
+    /// Integers.
     Whole,
-    /// Numbers with fractions.
+    /// Floating-point numbers.
     Real,
     /// Texts.
     Text,
@@ -56,24 +56,24 @@ pub enum Holds {
 pub struct Column {
     /// Its heading.
     pub name: String,
-    /// What it holds.
+    /// Its data type.
     pub holds: Holds,
 }
 
-/// What stands in a row and column.
+/// The value of one cell.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Cell<'a> {
     /// Nothing.
     Empty,
-    /// A whole number.
+    /// An integer.
     Whole(i64),
-    /// A number with a fraction.
+    /// A floating-point number.
     Real(f64),
     /// A text.
     Text(&'a str),
 }
 
-/// Takes one row after the other.
+/// A callback that receives one row at a time.
 pub type Take<'t, E> = dyn FnMut(&[Cell<'_>]) -> Result<(), E> + 't;
 
 impl Table {
@@ -93,7 +93,7 @@ impl Table {
         Self::Differences,
     ];
 
-    /// What its file is called.
+    /// The name of the table's file.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -112,7 +112,7 @@ impl Table {
         }
     }
 
-    /// Its columns. Those of the runs have the settings that are tried, each under its path.
+    /// The table's columns. Tables with settings get one column per swept setting, named by its path.
     #[must_use]
     pub fn columns(self, study: &Study) -> Vec<Column> {
         let column = |(name, holds): &(&str, Holds)| Column {
@@ -128,7 +128,7 @@ impl Table {
         all
     }
 
-    /// Whether a study has anything for it.
+    /// Whether this table applies to a study.
     #[must_use]
     pub fn is_of(self, study: &Study) -> bool {
         match self {
@@ -142,10 +142,10 @@ impl Table {
         }
     }
 
-    /// Gives the rows of a run to `take`, in order.
+    /// Passes a run's rows to `take`, in order.
     ///
     /// # Errors
-    /// What `take` fails with.
+    /// Returns any error from `take`.
     pub fn rows<E>(self, run: &FinishedRun<'_>, take: &mut Take<'_, E>) -> Result<(), E> {
         match self {
             Self::Runs => run.total(take),
@@ -162,10 +162,10 @@ impl Table {
         }
     }
 
-    /// Gives the rows that are about all runs together to `take`, in order.
+    /// Passes the rows that summarise all runs to `take`, in order.
     ///
     /// # Errors
-    /// What `take` fails with.
+    /// Returns any error from `take`.
     pub fn closing_rows<E>(
         self,
         study: &Study,
@@ -222,7 +222,7 @@ impl Table {
     }
 }
 
-/// Gives `take` a row that has the settings of a condition between these cells.
+/// Passes `take` a row made of `before`, the condition's settings, and `behind`.
 fn with_settings<E>(
     study: &Study,
     condition: usize,
@@ -243,7 +243,7 @@ fn with_settings<E>(
     take(&[before, &settings.collect::<Vec<_>>(), behind].concat())
 }
 
-/// What the values of a setting are in common.
+/// The narrowest type that fits all values of a swept setting.
 fn holds(study: &Study, place: usize) -> Holds {
     let values = || study.conditions.iter().map(|one| &one.values[place]);
     if values().all(Value::is_i64) {

@@ -4,7 +4,7 @@ use super::{Cell, Take, hours, seconds, whole, with_settings};
 use crate::outcome::{CrowdEventKind, FinishedRun};
 use crate::plan::Condition;
 
-/// An opinion is kept with seven digits, and written with no more.
+/// Opinions are stored with seven digits of precision, so no more are written.
 fn rounded(opinion: f32) -> Cell<'static> {
     Cell::Real((f64::from(opinion) * 1e7).round() / 1e7)
 }

@@ -1,4 +1,4 @@
-//! Characters that come to a world while it runs, as cards, and leave it again; and pictures.
+//! Adding character cards to a running world, removing them, and serving pictures.
 
 use crate::access::Viewer;
 use crate::extract::{KnownFields, Path, Query, read_body};
@@ -25,7 +25,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// A picture is only ever shown.
+/// The content security policy for pictures: they can only be displayed.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; sandbox";
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -150,7 +150,7 @@ fn choice(slug: Option<String>) -> Result<SlugChoice, Problem> {
     }
 }
 
-/// What to do about a card that stays out.
+/// Converts a failed import to a problem with a suggested fix.
 fn refused(error: CardImportError) -> Problem {
     let remedy = match &error {
         CardImportError::NameTaken { .. } => {
@@ -228,8 +228,8 @@ async fn remove(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Whoever of the catalogue an operator means by an id or a slug, as the store has it: who came a moment ago is not in
-/// the cast yet. What people keep to themselves only an administrator finds.
+/// Finds the catalogue entry that an operator means by an id or slug. Reads the store, because a character that was
+/// just added is not in the cast yet. Only administrators find characters that people keep to themselves.
 async fn kept(
     viewer: &Viewer,
     app: &AppState,
@@ -256,7 +256,7 @@ async fn kept(
     Ok(listed.into_iter().next())
 }
 
-/// Whether casts change while this server runs.
+/// Fails if this server's casts are fixed, which they are while it records a run.
 fn casts_change(app: &AppState) -> Result<(), Problem> {
     if app.options.director.casts_change() {
         return Ok(());
@@ -298,7 +298,7 @@ async fn picture(
     shown(&app, &world, character, &headers).await
 }
 
-/// The picture of a character, or that the caller has it already.
+/// Responds with a character's picture, or with 304 if the caller already has it.
 pub(super) async fn shown(
     app: &AppState,
     world: &World,
@@ -314,7 +314,7 @@ pub(super) async fn shown(
         }
         None => None,
     };
-    // What is kept has been looked at; bytes that are no picture are still never sent as one.
+    // Stored pictures were validated, but bytes that aren't a picture are still never served as one.
     let face = world.visiting.faces.get(&character.slug);
     let face = face.map(|face| (face.media_type, face.bytes.clone()));
     let shown = face.or_else(|| bytes.and_then(|bytes| Some((Media::of(&bytes)?.as_str(), bytes))));

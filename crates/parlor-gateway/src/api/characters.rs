@@ -1,4 +1,4 @@
-//! One character: who they are, how they feel, how they stand to others, what they witnessed.
+//! One character: who they are, their mood, their bonds, and what they witnessed.
 
 use crate::access::Viewer;
 use crate::extract::Path;
@@ -16,9 +16,9 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Lines from which mood and bonds are told.
+/// How many lines mood and bonds are computed from.
 const WITNESSED_MAX: u32 = 200;
-/// Lines of these that are shown.
+/// How many of those lines are shown.
 const RECENT_MAX: usize = 20;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {

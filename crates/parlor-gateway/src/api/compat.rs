@@ -1,5 +1,4 @@
-//! Routes that the briefs of the worlds name: the aliases that start a conversation, and the last
-//! lines as one flat list.
+//! Routes named in the worlds' briefs: aliases that start a conversation, and the latest lines as one flat list.
 
 use crate::access::Viewer;
 use crate::api::travel::json::RunBegun;
@@ -22,7 +21,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Lines of `/api/sync`.
+/// The number of lines that `/api/sync` returns.
 const SYNC_LINES: u32 = 20;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -77,15 +76,15 @@ async fn sync(
 #[derive(Clone)]
 struct AliasTarget {
     world: Arc<World>,
-    /// Slug of who begins; drawn by the world's dice where none is named.
+    /// The slug of the first speaker; drawn by the world's dice if `None`.
     from: Option<String>,
 }
 
-/// The aliases. They come from world files, so they are looked up where no route answers: whatever
-/// an alias is called, it can't clash with a route.
+/// The aliases. They come from world files, so they are only looked up when no route matches and can never clash
+/// with one.
 #[derive(Clone)]
 pub(crate) struct Aliases {
-    /// Tells who asks; `None`: nobody signs in here.
+    /// Used to identify the caller; `None` if this listener has no sign-in.
     app: Option<AppState>,
     by_path: Arc<HashMap<String, AliasTarget>>,
     director: Arc<dyn Director>,
@@ -93,8 +92,8 @@ pub(crate) struct Aliases {
 }
 
 impl Aliases {
-    /// The aliases of these worlds; each conversation begins with `from` if given. Where two worlds
-    /// name the same alias, the first one has it.
+    /// Collects the aliases of these worlds. If `from` is given, that character begins each conversation. If two
+    /// worlds declare the same alias, the first one wins.
     pub(crate) fn new(
         worlds: &[Arc<World>],
         from: Option<&str>,
@@ -124,7 +123,7 @@ impl Aliases {
         }
     }
 
-    /// The same for people who have signed in.
+    /// Enables the aliases to recognise signed-in callers.
     pub(crate) fn with(self, app: AppState) -> Self {
         let app = Some(app);
         Self { app, ..self }
@@ -135,7 +134,7 @@ impl Aliases {
         self.by_path.keys()
     }
 
-    /// Starts a conversation, or in a world whose characters travel a run.
+    /// Starts a conversation, or a run if the world's characters travel.
     async fn start(&self, trigger: &AliasTarget, viewer: &Viewer) -> Result<Response, Problem> {
         let world = &trigger.world;
         if !viewer.may_enter(world) {
@@ -155,7 +154,7 @@ impl Aliases {
     }
 }
 
-/// Answers an alias, or says that there is nothing at this path.
+/// Handles an alias, or responds with 404.
 pub(crate) async fn alias_or_nothing(
     State(triggers): State<Aliases>,
     request: Request,

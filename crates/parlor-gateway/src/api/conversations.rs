@@ -1,4 +1,4 @@
-//! Conversations: start, look at, close.
+//! Conversations: start, read, close.
 
 use crate::access::Viewer;
 use crate::extract::{Id, JsonBody, KnownFields, Path};
@@ -19,7 +19,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// Header that makes a start repeatable.
+/// The header that makes a start idempotent.
 const IDEMPOTENCY_KEY: &str = "idempotency-key";
 /// Longest such key, in bytes.
 const KEY_BYTES_MAX: usize = 200;
@@ -84,7 +84,7 @@ async fn start(
     JsonBody(body): JsonBody<StartConversation>,
 ) -> Result<Response, Problem> {
     let world = app.enter(&viewer, &world)?;
-    // Before the key is remembered, so that a caller can mend a request and keep its key.
+    // Validate before storing the key, so that a caller can fix a request and reuse its key.
     check(&viewer, &app, &world, &body)?;
     let key = match idempotency_key(&headers)? {
         Some(key) => derived_key(&app, &world, key, &body).await?,
@@ -149,8 +149,8 @@ fn check(
     Ok(())
 }
 
-/// The character that the caller means. What characters say to each other everybody hears, so only those take
-/// part whom everybody may see.
+/// Resolves a participant that the caller named. Conversations between characters are public, so only public
+/// characters can take part.
 fn member<'a>(
     viewer: &Viewer,
     world: &'a World,
@@ -230,8 +230,8 @@ pub(crate) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Probl
     })
 }
 
-/// The key of what is started, the same for the same world and caller's key; refused when the
-/// caller used the key for something else before.
+/// Derives a stable start key from the world and the caller's idempotency key. Fails if the caller has already used
+/// that key for a different request.
 async fn derived_key(
     app: &AppState,
     world: &World,
@@ -254,7 +254,7 @@ async fn derived_key(
     Ok(Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes()))
 }
 
-/// SHA-256 of what the request says, however its JSON was written.
+/// SHA-256 of the request's content, independent of its JSON formatting.
 fn digest(body: &StartConversation) -> String {
     let said = [&body.from, &body.to, &body.topic, &body.message];
     let said = serde_json::to_vec(&said).expect("texts are always JSON");

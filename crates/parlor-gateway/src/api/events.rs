@@ -21,7 +21,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// Sent by a browser that comes back.
+/// Sent by a browser when it reconnects.
 const LAST_EVENT_ID: &str = "last-event-id";
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -112,7 +112,7 @@ async fn events(
     let headers = [
         (header::CONTENT_TYPE.as_str(), "text/event-stream"),
         (header::CACHE_CONTROL.as_str(), "no-store"),
-        // Asks proxies like nginx not to gather events.
+        // Asks proxies like nginx not to buffer events.
         ("x-accel-buffering", "no"),
     ];
     Ok((headers, Body::from_stream(stream)).into_response())

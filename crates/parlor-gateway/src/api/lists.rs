@@ -159,8 +159,7 @@ async fn list(
     Ok(Json(List::of(page)))
 }
 
-/// The name under which somebody takes part: that of a character of these worlds, or what was asked
-/// for.
+/// Resolves a participant to the display name of a character in these worlds, or else returns the name as given.
 fn display_name(
     viewer: &Viewer,
     app: &AppState,

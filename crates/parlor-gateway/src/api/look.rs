@@ -1,4 +1,4 @@
-//! A world is alive when somebody looks: a conversation begins, or the last good one is named to be shown again.
+//! Brings a world to life when somebody looks: starts a conversation, or returns the last good one to replay.
 
 use crate::access::Viewer;
 use crate::extract::Path;
@@ -17,13 +17,13 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// The latest conversations that are looked at.
+/// How many of the latest conversations are considered.
 const LATEST: u32 = 20;
-/// A conversation of so many lines is worth showing again before a shorter one.
+/// For a replay, a conversation with at least this many lines is preferred to a shorter one.
 const GOOD_LINES: u32 = 4;
-/// Between two beginnings, at least, however quickly conversations end.
+/// The minimum time between two starts, however quickly conversations end.
 const GAP: TimeDelta = TimeDelta::seconds(5);
-/// Conversations in which nothing was said for so long are stuck, and no reason to show nothing.
+/// A conversation that has been silent this long counts as stuck, and no longer as something to watch.
 const STUCK_AFTER: TimeDelta = TimeDelta::seconds(90);
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -68,7 +68,7 @@ async fn look(
             .await
             .map(Json);
     }
-    // A run never ends, and who decides in it can't be chosen for one.
+    // A run never ends, and the model can't be switched off for a single run.
     let is_free = !app.options.models.contains_key(&world.name)
         || world.visiting.when_watched == WhenWatched::Model;
     if may_begin && is_free && app.options.store.run(&world.name).await?.is_none() {
@@ -90,7 +90,7 @@ async fn at_conversations(
         kind: Some(ConversationKind::Duet),
         ..ConversationFilter::default()
     };
-    // Read first: whoever has not seen a beginning here has the key of that very beginning.
+    // Read this first: a caller that misses a new conversation here derives that same conversation's key.
     let latest = store.conversations(&duets, None, LATEST).await?.items;
     let active = ConversationFilter {
         kind: None,
@@ -113,7 +113,7 @@ async fn at_conversations(
     }
     let last = latest.first();
     let is_due = last.is_none_or(|last| now - last.created_at >= GAP && !last.is_active());
-    // Bots begin by themselves, and without a limit nothing would end it.
+    // Bots start conversations by themselves, and without an exchange limit this one would never end.
     let would_end = world.mechanics.contains_key("exchange_limit") && !world.has_bots();
     if may_begin && is_due && would_end {
         let request = StartRequest {
@@ -144,7 +144,7 @@ async fn at_conversations(
     })
 }
 
-/// The same in every process that has seen the same last conversation, so that they begin one between them.
+/// A key shared by all processes that saw the same last conversation, so that together they start only one.
 async fn key_after(
     app: &AppState,
     world: &World,

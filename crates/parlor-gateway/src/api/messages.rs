@@ -116,7 +116,7 @@ async fn conversation_messages(
     Ok(Json(List::of(page)))
 }
 
-/// An order is digits only, an id has four hyphens, a cursor one: they can't be mixed up.
+/// An order is all digits, an id has four hyphens and a cursor has one, so the forms are unambiguous.
 fn after(text: &str) -> Result<MessageCursor, Problem> {
     if let Ok(order) = text.parse::<u32>() {
         return Ok(MessageCursor::Order(order));

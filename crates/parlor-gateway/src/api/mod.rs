@@ -26,12 +26,12 @@ pub(crate) mod worlds;
 use crate::problem::Problem;
 use parlor_ports::page::Cursor;
 
-/// Items of a list where the caller does not say how many.
+/// The default page size.
 const LIMIT_DEFAULT: u32 = 50;
-/// Most items of a list.
+/// The maximum page size.
 const LIMIT_MAX: u32 = 200;
 
-/// Checks how many items the caller wants.
+/// Validates the requested page size.
 fn limit(wanted: Option<u32>) -> Result<u32, Problem> {
     let limit = wanted.unwrap_or(LIMIT_DEFAULT);
     if (1..=LIMIT_MAX).contains(&limit) {

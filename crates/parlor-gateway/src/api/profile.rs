@@ -1,4 +1,4 @@
-//! What a character's page shows, for every kind of character. Nothing of it comes from anybody's own talks.
+//! The data for a character's page, for every kind of character. None of it comes from people's own talks.
 
 use crate::access::Viewer;
 use crate::extract::Path;
@@ -18,14 +18,14 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// The latest lines, and the latest moves, that a profile is told from.
+/// How many of the latest lines and moves a profile is built from.
 const LINES_READ: u32 = 200;
 const MOVES_READ: u32 = 100;
 const LIKED_MAX: usize = 12;
 const BEST_LINES_MAX: usize = 5;
-/// A line of so many characters reads best alone.
+/// The ideal length of a quoted line, in characters.
 const QUOTE_CHARS: f64 = 90.0;
-/// The warmth between those whom the world's file makes friends, until their lines tell.
+/// The warmth between characters that the world file declares friends, until there are lines between them.
 const FRIEND_WARMTH: f64 = 0.6;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {

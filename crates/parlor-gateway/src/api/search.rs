@@ -1,4 +1,4 @@
-//! Search in what was said.
+//! Full-text search of what was said.
 
 use super::{cursor, limit};
 use crate::access::Viewer;
@@ -15,11 +15,11 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Longest question, in bytes.
+/// Maximum length of a query, in bytes.
 const QUESTION_BYTES_MAX: usize = 500;
-/// Most different words of a question.
+/// Maximum number of distinct words in a query.
 const QUESTION_WORDS_MAX: usize = 16;
-/// About so many characters of a message are shown around what was found.
+/// The approximate length of the snippet around a match, in characters.
 const SNIPPET_CHARS: usize = 160;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {

@@ -1,4 +1,4 @@
-//! Programs that show an API key.
+//! Authenticates programs by API key.
 
 use super::Auth;
 use crate::problem::Problem;
@@ -6,9 +6,9 @@ use axum::http::StatusCode;
 use parlor_ports::keys::{ApiKey, KeyRecord};
 
 impl Auth {
-    /// What a key opens. Asks the store each time, so that one that is revoked opens nothing from then on.
+    /// Verifies a key and returns its record. Reads the store every time, so revocation takes effect at once.
     pub(crate) async fn key(&self, text: &str) -> Result<KeyRecord, Problem> {
-        // The same, whatever is wrong with it.
+        // The same error, whatever is wrong with the key.
         let wrong = || {
             invalid_key(
                 "the API key is wrong, revoked or expired: 'parlor key create' makes a new one",

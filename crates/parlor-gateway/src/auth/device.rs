@@ -1,12 +1,11 @@
-//! With what somebody signs in, in a few words, so that people tell their signings in apart. Only these words are
-//! kept, not the header that they come from.
+//! A short description of the device that somebody signs in with, so that they can tell their sign-ins apart. Only
+//! the description is stored, not the header it comes from.
 
 use axum::http::{HeaderMap, header};
 
 /// Most characters of a program that is not known.
 const PROGRAM_CHARS_MAX: usize = 40;
-/// What the header of a browser holds, and what the browser is called. Many name others besides themselves, so
-/// the first that fits counts.
+/// `User-Agent` substrings and the browsers they identify. Many browsers also name others, so the first match wins.
 const BROWSERS: [(&str, &str); 9] = [
     ("Edg", "Edge"),
     ("OPR/", "Opera"),
@@ -18,7 +17,7 @@ const BROWSERS: [(&str, &str); 9] = [
     ("Chrome/", "Chrome"),
     ("Safari/", "Safari"),
 ];
-/// The same for systems.
+/// The same for operating systems.
 const SYSTEMS: [(&str, &str); 7] = [
     ("iPhone", "iPhone"),
     ("iPad", "iPad"),
@@ -29,7 +28,7 @@ const SYSTEMS: [(&str, &str); 7] = [
     ("Linux", "Linux"),
 ];
 
-/// What a request comes from: `Firefox on Linux`, `curl`; `None` where it does not say.
+/// Describes a request's client: `Firefox on Linux`, `curl`; `None` if the request doesn't say.
 pub(super) fn of(headers: &HeaderMap) -> Option<String> {
     let agent = headers.get(header::USER_AGENT)?.to_str().ok()?;
     let find = |names: &[(&str, &'static str)]| {
@@ -43,7 +42,7 @@ pub(super) fn of(headers: &HeaderMap) -> Option<String> {
     }
 }
 
-/// The name of a program, without its version and what it says besides.
+/// The name of a program, without its version or other details.
 fn program(agent: &str) -> Option<String> {
     let name = agent.split(['/', ' ', '(']).next()?;
     let name: String = name.chars().take(PROGRAM_CHARS_MAX).collect();

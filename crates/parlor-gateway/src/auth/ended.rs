@@ -1,6 +1,6 @@
-//! Which signings in have ended. An access token is checked by a key alone, and a connection asks only once who
-//! is there; so each process follows the list of those that have ended, which is short: it is read again before
-//! a token is looked at, at most twice a second, and while somebody is connected.
+//! Tracks which sign-ins have ended. An access token is verified by its signature alone, and a connection
+//! authenticates only once, so each process follows the short list of ended sign-ins. The list is refreshed before a
+//! token is checked (at most twice a second), and while anybody is connected.
 
 use parking_lot::Mutex;
 use parlor_ports::store::Store;
@@ -12,39 +12,39 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// What was read is taken to be all for so long.
+/// How long the cached list counts as up to date.
 const KNOWN_FOR: Duration = Duration::from_millis(500);
 /// How often the list is read while somebody is connected.
 const FOLLOWED_EVERY: Duration = Duration::from_secs(1);
-/// Longest wait for the store by somebody who shows a token: then what is known must do.
+/// How long a token check waits for the store before falling back on the cached list.
 const READ_TIME_MAX: Duration = Duration::from_secs(2);
-/// After that every access token has expired.
+/// How long an ended sign-in is remembered. By then all its access tokens have expired.
 const REMEMBERED_FOR: Duration = Duration::from_secs(20 * 60);
-/// This many are remembered before any is forgotten.
+/// Old entries are only pruned once there are this many.
 const REMEMBERED_MIN: usize = 1_000;
 
-/// Signings in that have ended. Cheap to clone; all clones know the same.
+/// The sign-ins that have ended. Cheap to clone; clones share their state.
 #[derive(Clone)]
 pub(crate) struct EndedSignIns(Arc<EndedSignInsState>);
 
 struct EndedSignInsState {
     store: Arc<dyn Store>,
     known: Mutex<SignInSet>,
-    /// Held by who reads the list; others wait for them.
+    /// Held while the list is being read, so that other callers wait for that read.
     reading: tokio::sync::Mutex<()>,
 }
 
 #[derive(Default)]
 struct SignInSet {
-    /// When each was heard of.
+    /// When this process learned that each one had ended.
     ended: HashMap<Uuid, Instant>,
-    /// Connections of those that have not ended.
+    /// The open connections of sign-ins that have not ended.
     connected: HashMap<Uuid, SignInConnections>,
-    /// Where the list goes on; `None` before it was read.
+    /// The cursor into the list; `None` before the first read.
     next: Option<u64>,
     /// When it was last asked for.
     asked_at: Option<Instant>,
-    /// A task reads it while somebody is connected.
+    /// Whether a task is polling the list, as one does while anybody is connected.
     is_followed: bool,
 }
 
@@ -75,7 +75,7 @@ impl SignInSet {
 }
 
 impl EndedSignIns {
-    /// Reads them from this store.
+    /// Reads ended sign-ins from this store.
     pub(crate) fn new(store: Arc<dyn Store>) -> Self {
         Self(Arc::new(EndedSignInsState {
             store,
@@ -84,11 +84,11 @@ impl EndedSignIns {
         }))
     }
 
-    /// True where this one has ended, in whatever process.
+    /// True if this sign-in has ended, in any process.
     ///
     /// # Errors
-    /// The store is away and was never asked before. Later what is known counts: while it is away nobody signs
-    /// out, either.
+    /// Fails if the store is unavailable and the list has never been read. After that the cached list is used:
+    /// nobody can sign out during an outage anyway.
     pub(crate) async fn has(&self, sign_in: Uuid) -> PortResult<bool> {
         if !self.0.known.lock().is_fresh() {
             self.0.read(true).await?;
@@ -96,13 +96,13 @@ impl EndedSignIns {
         Ok(self.0.known.lock().ended.contains_key(&sign_in))
     }
 
-    /// Hears at once of what this process has just ended.
+    /// Refreshes the list now, to pick up sign-ins that this process has just ended.
     pub(crate) async fn look(&self) {
-        // Else it is heard of with the next look.
+        // On failure, the next refresh picks them up.
         let _ = self.0.read(false).await;
     }
 
-    /// Tells when this one ends, for as long as the result is kept.
+    /// Watches for the end of this sign-in until the result is dropped.
     pub(crate) fn watch(&self, sign_in: Uuid) -> SignInWatch {
         let mut known = self.0.known.lock();
         let connected = known
@@ -131,8 +131,8 @@ impl EndedSignIns {
 }
 
 impl EndedSignInsState {
-    /// Reads what is new. Who comes while somebody reads waits for them, and reads again only where `if_old` does
-    /// not hold.
+    /// Reads new entries. Concurrent callers wait for the read in progress; with `if_old`, they skip their own read
+    /// if the list is then fresh.
     async fn read(&self, if_old: bool) -> PortResult<()> {
         let _reading = self.reading.lock().await;
         let next = {
@@ -158,13 +158,13 @@ impl EndedSignInsState {
     }
 }
 
-/// Reads the list until nobody is connected any more.
+/// Polls the list until nobody is connected any more.
 async fn follow(shared: Weak<EndedSignInsState>) {
     loop {
         let Some(shared) = shared.upgrade() else {
             return;
         };
-        // The store is asked again soon.
+        // On failure, the next iteration retries.
         let _ = shared.read(true).await;
         {
             let mut known = shared.known.lock();
@@ -178,7 +178,7 @@ async fn follow(shared: Weak<EndedSignInsState>) {
     }
 }
 
-/// Tells when a signing in ends.
+/// Signals when a sign-in ends.
 pub(crate) struct SignInWatch {
     shared: Arc<EndedSignInsState>,
     sign_in: Uuid,
@@ -186,7 +186,7 @@ pub(crate) struct SignInWatch {
 }
 
 impl SignInWatch {
-    /// Returns once it has ended.
+    /// Returns once the sign-in has ended.
     pub(crate) async fn ended(&self) {
         self.over.cancelled().await;
     }

@@ -1,7 +1,7 @@
 //! Accounts of people who sign in elsewhere: at an issuer, or at the operator's backend.
 //!
-//! The account's id follows from who vouches for the person and what they are called there, so they never get
-//! an account that somebody made here, whatever its username. It has no password.
+//! The account id is derived from the source that vouches for the person and their subject there, so they can never
+//! get an account that was created here, whatever its username. These accounts have no password.
 
 use super::issuer::IssuedClaims;
 use super::secret::GrantToken;
@@ -16,13 +16,13 @@ use uuid::Uuid;
 
 /// No password has this hash.
 const NO_PASSWORD: &str = "!";
-/// Characters of the subject that the username shows.
+/// Maximum number of the subject's characters used in the username.
 const SHOWN_CHARS_MAX: usize = 48;
-/// A connection outlasts the token that it was opened with; so does the signing in by which it can be ended.
+/// A connection outlives the token that opened it, so the sign-in that can end it has to as well.
 const GRANT_OUTLASTS: TimeDelta = TimeDelta::hours(12);
 
 impl Auth {
-    /// The account of this subject of `source`, made where there is none, and called by this name if it is one.
+    /// Finds or creates the account for this subject of `source`, and sets its name if `name` is valid.
     pub(super) async fn foreign_account(
         &self,
         source: &str,
@@ -62,7 +62,7 @@ impl Auth {
             created_at: self.clock.now(),
             last_login_at: None,
         };
-        // Of first requests that come at once, one makes it and the others fail to.
+        // If several first requests race, one creates the account and the other inserts fail.
         let made = self
             .store
             .create_account(&account, &PasswordHash(NO_PASSWORD.to_owned()))
@@ -71,7 +71,7 @@ impl Auth {
         found.ok_or_else(|| made.err().map_or_else(signed_out, Problem::from))
     }
 
-    /// Whose token this is. Each token is a signing in of its own, which ends as any other does.
+    /// Resolves an issuer's token to a person. Each token is a separate sign-in, which can end like any other.
     pub(super) async fn admit(&self, claims: &IssuedClaims) -> Result<VerifiedToken, Problem> {
         let account = match self
             .store
@@ -95,7 +95,7 @@ impl Auth {
     }
 
     async fn sign_in_foreign(&self, claims: &IssuedClaims) -> Result<Account, Problem> {
-        // The token of an account that was just deleted makes no new one.
+        // A token for an account that was just deleted must not recreate it.
         self.ended.look().await;
         if self.ended.has(claims.token_id).await? {
             return Err(signed_out());
@@ -112,7 +112,7 @@ impl Auth {
             expires_at: claims.ends_at.min(now + super::GRANT_LIFE) + GRANT_OUTLASTS,
             device: None,
         };
-        // Nobody is told it: only the issuer renews its tokens.
+        // This secret is never handed out: only the issuer renews its tokens.
         let secret = GrantToken::random(grant.id).ok_or_else(Problem::internal)?;
         let kept = self.store.grant(&grant, &secret.digest(), now).await;
         match self.store.granted(grant.id, now).await? {
@@ -122,7 +122,7 @@ impl Auth {
     }
 }
 
-/// What a username can show of the subject, and a random end that nobody can have taken before.
+/// Builds a username from the subject's usable characters and a random suffix that nobody can claim in advance.
 fn username_of(subject: &str) -> Option<Username> {
     let fitting = subject.chars().map(|c| {
         if c.is_ascii_alphanumeric() || "._@".contains(c) {

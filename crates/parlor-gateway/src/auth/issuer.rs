@@ -1,7 +1,7 @@
-//! Tokens of an identity provider that the operator names (`OpenID` Connect, or any issuer with a key set).
+//! Tokens from an identity provider that the operator configures (`OpenID` Connect, or any issuer with a key set).
 //!
-//! Only the addresses of the settings, and the one that the issuer's own document names, are ever asked: nothing in
-//! a token says where its key is.
+//! Only the configured URLs, and the one named in the issuer's discovery document, are ever fetched: a token never
+//! determines where its key comes from.
 
 use super::jwk::{Jwk, decode};
 use super::person::unauthorized;
@@ -17,22 +17,22 @@ use uuid::Uuid;
 const TOKEN_BYTES_MAX: usize = 16 << 10;
 const DOCUMENT_BYTES_MAX: usize = 1 << 20;
 const FETCH_TIME_MAX: Duration = Duration::from_secs(5);
-/// Keys are read again after so long, and for a key that is not known no more often than this.
+/// How long keys are cached, and the minimum interval between fetches for an unknown key.
 const KEYS_TRUSTED: Duration = Duration::from_secs(600);
 const KEYS_ASKED_EVERY: Duration = Duration::from_secs(2);
-/// How much further the issuer's clock may be.
+/// How far ahead the issuer's clock may be.
 const CLOCKS_APART_MAX: TimeDelta = TimeDelta::seconds(60);
 
-/// What the operator says of an issuer.
+/// The operator's settings for an issuer.
 #[derive(Debug, Clone)]
 pub struct IssuerOptions {
-    /// What its tokens have as `iss`; its discovery document is beneath it.
+    /// The `iss` of its tokens, and the base URL of its discovery document.
     pub url: String,
-    /// Where its keys are, in place of discovery.
+    /// The URL of its keys, which replaces discovery.
     pub jwks_url: Option<String>,
-    /// What tokens for this server have in `aud`.
+    /// The `aud` claim of tokens meant for this server.
     pub audience: String,
-    /// The claim that says what a person is called.
+    /// The claim that holds a person's name.
     pub name_claim: String,
 }
 
@@ -44,16 +44,16 @@ struct IssuerState {
     options: IssuerOptions,
     client: reqwest::Client,
     keys: Mutex<Option<(Instant, Arc<[Jwk]>)>>,
-    /// Held by who fetches keys; when that was last tried.
+    /// Locked while keys are fetched; holds the time of the last attempt.
     asked_at: tokio::sync::Mutex<Option<Instant>>,
 }
 
-/// What a good token says.
+/// The claims of a valid token.
 pub(super) struct IssuedClaims {
     pub(super) issuer: String,
     pub(super) subject: String,
     pub(super) name: Option<String>,
-    /// Follows from what is signed.
+    /// Derived from the signed part of the token.
     pub(super) token_id: Uuid,
     pub(super) ends_at: DateTime<Utc>,
 }
@@ -66,10 +66,10 @@ struct IssuedHeader {
 }
 
 impl Issuer {
-    /// Asks nobody yet.
+    /// Creates the issuer without making any requests.
     ///
     /// # Errors
-    /// An address is no URL; the message names the setting.
+    /// Fails if an address is not a URL; the message names the setting.
     pub fn new(options: IssuerOptions) -> Result<Self, String> {
         let (setting, asked) = match &options.jwks_url {
             Some(url) => ("jwks_url", url),
@@ -100,7 +100,7 @@ impl Issuer {
         })))
     }
 
-    /// What a token says; `None` where it does not claim to be this issuer's.
+    /// Verifies a token and returns its claims; `None` if it does not claim to be from this issuer.
     pub(super) async fn read(
         &self,
         token: &str,
@@ -167,7 +167,8 @@ impl Issuer {
         }))
     }
 
-    /// The keys, read anew where they are old or lack this one. While the issuer is away the last ones hold.
+    /// The issuer's keys, refetched if they are stale or lack this id. While the issuer is unavailable, the last
+    /// known keys are used.
     async fn keys(&self, id: Option<&str>) -> Result<Arc<[Jwk]>, Problem> {
         let known = || self.0.keys.lock().clone();
         let usable = known().filter(|(_, keys)| keys.iter().any(|key| key.is_named(id)));
@@ -241,7 +242,7 @@ impl Issuer {
     }
 }
 
-/// The header, the claims, what is signed and the signature; nothing of it is checked.
+/// Splits a token into header, claims, signed part and signature, without verifying anything.
 fn parts(token: &str) -> Option<(IssuedHeader, Value, &str, Vec<u8>)> {
     let (signed, signature) = token
         .rsplit_once('.')

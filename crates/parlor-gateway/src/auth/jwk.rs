@@ -1,11 +1,11 @@
-//! Public keys of an issuer (RFC 7517), and the signatures that they check (RFC 7518).
+//! An issuer's public keys (RFC 7517), and signature verification with them (RFC 7518).
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ring::signature::{self as scheme, RsaPublicKeyComponents, UnparsedPublicKey};
 use serde::Deserialize;
 
-/// A JSON Web Key; what it lacks is empty.
+/// A JSON Web Key; missing fields are empty.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub(super) struct Jwk {
@@ -22,13 +22,13 @@ pub(super) struct Jwk {
 }
 
 impl Jwk {
-    /// True where a token that names this key, or none, may mean it.
+    /// True if a token with this key id, or with none, may refer to this key.
     pub(super) fn is_named(&self, id: Option<&str>) -> bool {
         id.is_none() || self.kid.as_deref() == id
     }
 
-    /// True where this key has signed it. The key's type decides which algorithms there are: none of them is `none`,
-    /// and none takes the public key for a shared secret.
+    /// True if this key made the signature. The key's type determines the allowed algorithms, which never include
+    /// `none` or one that treats the public key as a shared secret.
     pub(super) fn has_signed(&self, algorithm: &str, signed: &[u8], signature: &[u8]) -> bool {
         let is_meant = self
             .purpose
@@ -67,12 +67,12 @@ impl Jwk {
     }
 }
 
-/// Base64url, which some issuers pad.
+/// Decodes base64url, accepting the padding that some issuers add.
 pub(super) fn decode(text: &str) -> Option<Vec<u8>> {
     URL_SAFE_NO_PAD.decode(text.trim_end_matches('=')).ok()
 }
 
-/// Some issuers write a zero before it.
+/// Decodes a number, dropping the leading zero that some issuers add.
 fn number(text: &str) -> Option<Vec<u8>> {
     Some(
         decode(text)?

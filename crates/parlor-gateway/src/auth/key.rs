@@ -15,7 +15,7 @@ use uuid::Uuid;
 
 /// The key's file in the data directory.
 const FILE: &str = "signing-key.pem";
-/// What is read of the file, at most.
+/// Maximum number of bytes read from the file.
 const FILE_BYTES_MAX: u64 = 4_096;
 const BEGIN: &str = "-----BEGIN PRIVATE KEY-----";
 const END: &str = "-----END PRIVATE KEY-----";
@@ -24,11 +24,11 @@ const END: &str = "-----END PRIVATE KEY-----";
 pub struct SigningKey(Ed25519KeyPair);
 
 impl SigningKey {
-    /// The key in this directory; made there where there is none, so that no two servers ever have the
-    /// same unless they share the directory.
+    /// Loads the key from this directory, generating one if it is missing, so that two servers only share a key if
+    /// they share the directory.
     ///
     /// # Errors
-    /// The file can't be read or written, is not a key, or others than its owner may read it.
+    /// Fails if the file can't be read or written, is not a key, or is readable by anybody but its owner.
     pub fn load_or_make(directory: &Path) -> io::Result<Self> {
         let path = directory.join(FILE);
         match Self::load(&path) {
@@ -62,17 +62,17 @@ impl SigningKey {
             })
     }
 
-    /// A new key that is kept nowhere: what it signs is worth nothing once the process has ended.
+    /// A new key that is never stored: its signatures become invalid when the process exits.
     ///
     /// # Errors
-    /// The system gives no random bytes.
+    /// Fails if the system provides no random bytes.
     pub fn passing() -> io::Result<Self> {
         let key = Ed25519KeyPair::from_pkcs8(new_key()?.as_ref());
         key.map(Self)
             .map_err(|error| io::Error::other(error.to_string()))
     }
 
-    /// The key of a seed.
+    /// Derives a key from a seed.
     #[cfg(test)]
     pub(crate) fn of_seed(seed: &[u8; 32]) -> Self {
         Self(Ed25519KeyPair::from_seed_unchecked(seed).unwrap())
@@ -103,8 +103,8 @@ fn new_key() -> io::Result<Document> {
         .map_err(|_| io::Error::other("the system gives no random bytes"))
 }
 
-/// Writes a new key beside the path and then puts it there, unless somebody else was faster: the file is
-/// there whole or not at all.
+/// Writes a new key to a temporary file and links it into place, unless another process got there first. The file is
+/// either complete or absent.
 fn make(directory: &Path, path: &Path) -> io::Result<()> {
     private::create_dir(directory)?;
     let der = new_key()?;

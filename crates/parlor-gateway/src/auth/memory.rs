@@ -1,16 +1,16 @@
-//! How much memory this process may use: a container is ended that uses more than its own, however much the machine
+//! How much memory this process may use. A container is killed if it exceeds its own limit, however much the machine
 //! has.
 
 use std::fs;
 use std::path::Path;
 
-/// Where the groups of processes are, with their limits (cgroups, version 2, then version 1).
+/// Where to find cgroup memory limits: version 2, then version 1.
 const GROUPS: [(&str, &str, &str); 2] = [
     ("/sys/fs/cgroup", "", "memory.max"),
     ("/sys/fs/cgroup/memory", "memory", "memory.limit_in_bytes"),
 ];
 
-/// The memory of the container or the machine, in bytes; `None` where neither is told.
+/// The memory of the container or the machine, in bytes; `None` if neither is known.
 pub(super) fn memory_bytes() -> Option<u64> {
     let own = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
     let machine = fs::read_to_string("/proc/meminfo").ok();
@@ -21,7 +21,7 @@ pub(super) fn memory_bytes() -> Option<u64> {
     groups.chain(machine).min()
 }
 
-/// The group that this process is in, as `/proc/self/cgroup` tells: `4:memory:/path`, or `0::/path`.
+/// This process's cgroup, from `/proc/self/cgroup`: `4:memory:/path`, or `0::/path`.
 fn path_of<'a>(own: &'a str, controller: &str) -> &'a str {
     let groups = own
         .lines()
@@ -30,7 +30,7 @@ fn path_of<'a>(own: &'a str, controller: &str) -> &'a str {
     paths.next().map_or("/", |(_, path)| path)
 }
 
-/// The smallest limit of a group and of all that it is in. Within a container its own group is often the root.
+/// The smallest limit of a cgroup and its ancestors. Inside a container, its own cgroup is often the root.
 fn smallest_limit(root: &Path, group: &str, file: &str) -> Option<u64> {
     let group = root.join(group.trim_start_matches('/'));
     let all = group

@@ -58,24 +58,24 @@ use parlor_ports::store::Store;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// The store is asked for unknown keys no more often than this.
+/// The minimum interval between store lookups for unknown keys.
 const KEYS_ASKED_EVERY: Duration = Duration::from_secs(1);
-/// Known keys are used for so long before they are read again.
+/// How long known keys are cached.
 const KEYS_TRUSTED: Duration = Duration::from_secs(600);
 
-/// Tells who asks. Cheap to clone; all clones share what they know of keys and of who has signed out.
+/// Authenticates callers. Cheap to clone; clones share their caches of keys and of ended sign-ins.
 #[derive(Clone)]
 pub struct Auth {
     pub(crate) store: Arc<dyn Store>,
     pub(crate) clock: Arc<dyn Clock>,
-    /// Which signings in have ended.
+    /// The sign-ins that have ended.
     pub(crate) ended: EndedSignIns,
     issuer: Option<Issuer>,
     known: Arc<Mutex<AuthCache>>,
     asked: Arc<tokio::sync::Mutex<Option<KeyFetch>>>,
 }
 
-/// When the store was last asked for keys, and whether it gave them.
+/// When keys were last requested from the store, and the outcome.
 type KeyFetch = (Instant, PortResult<()>);
 
 #[derive(Default)]
@@ -98,13 +98,13 @@ impl Auth {
         }
     }
 
-    /// The same, which takes this issuer's tokens as well.
+    /// Also accepts this issuer's tokens.
     #[must_use]
     pub fn with_issuer(self, issuer: Option<Issuer>) -> Self {
         Self { issuer, ..self }
     }
 
-    /// The same, by another clock.
+    /// A copy that uses another clock.
     #[must_use]
     pub(crate) fn with_clock(&self, clock: Arc<dyn Clock>) -> Self {
         Self {
@@ -113,15 +113,15 @@ impl Auth {
         }
     }
 
-    /// Whose access token this is.
+    /// The person that an access token belongs to.
     ///
     /// # Errors
-    /// 401 `invalid_token`; 503 where its key is not known yet and the store is away.
+    /// 401 `invalid_token`; 503 if its key is not known yet and the store is unavailable.
     pub async fn person(&self, token: &str) -> Result<Person, Problem> {
         self.checked(token).await.map(|checked| checked.person)
     }
 
-    /// What an access token says whose signing in has not ended.
+    /// Verifies an access token, and that its sign-in has not ended.
     ///
     /// # Errors
     /// As [`Auth::person`].
@@ -133,7 +133,7 @@ impl Auth {
         Ok(checked)
     }
 
-    /// Asks the store once more whether somebody is still signed in, for what can't be undone.
+    /// Rechecks with the store that a person is still signed in, before an irreversible action.
     pub(crate) async fn is_still(&self, person: &Person) -> Result<(), Problem> {
         self.ended.look().await;
         if self.ended.has(person.sign_in).await? {
@@ -142,7 +142,7 @@ impl Auth {
         Ok(())
     }
 
-    /// What an access token says, also after its signing in has ended.
+    /// Verifies an access token without checking whether its sign-in has ended.
     pub(crate) async fn read(&self, token: &str) -> Result<VerifiedToken, Problem> {
         if let Some(issuer) = &self.issuer
             && let Some(claims) = issuer.read(token, self.clock.now()).await?
@@ -160,7 +160,7 @@ impl Auth {
         checked.map_err(|error| invalid_token(error.is_expired()))
     }
 
-    /// What checks tokens, with the keys that are known now.
+    /// A verifier with the currently known keys.
     #[must_use]
     pub fn verifier(&self) -> Verifier {
         let known = self.known.lock();
@@ -172,8 +172,8 @@ impl Auth {
         }
     }
 
-    /// Reads the keys, unless that was done just now. Whoever comes while they are read waits for them: the
-    /// first to show a new key is seldom alone.
+    /// Reloads the keys, unless that was just done. Concurrent callers wait for the same read, because many requests
+    /// tend to present a new key at once.
     async fn read_keys(&self) -> PortResult<()> {
         let mut asked = self.asked.lock().await;
         if let Some((at, outcome)) = &*asked
@@ -192,13 +192,13 @@ impl Auth {
     }
 }
 
-/// The token's signing in has ended.
+/// The error for a token whose sign-in has ended.
 pub(crate) fn signed_out() -> Problem {
     let detail = "you are signed out: sign in again";
     person::unauthorized("invalid_token", detail, "Bearer error=\"invalid_token\"")
 }
 
-/// The token is worth nothing. Expired ones are told apart, so that a client knows to renew.
+/// The error for an invalid token. Expiry is reported separately, so that a client knows to renew.
 pub(crate) fn invalid_token(is_expired: bool) -> Problem {
     let detail = if is_expired {
         "the access token has expired: renew it, or sign in again"

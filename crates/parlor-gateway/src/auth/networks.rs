@@ -1,5 +1,5 @@
-//! From where people have signed in before: there they need not wait because others guess. Only digests are kept,
-//! which can be compared and do not say where somebody was.
+//! The networks that people have signed in from before, where they aren't throttled for other people's guesses. Only
+//! digests are stored, which can be compared but don't reveal where somebody was.
 
 use super::throttle::network;
 use parking_lot::Mutex;
@@ -13,12 +13,12 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// What was read is used for so long: who guesses does not load the store with each guess.
+/// How long a lookup is cached, so that guessing doesn't hit the store on every attempt.
 const KNOWN_FOR: Duration = Duration::from_secs(30);
-/// Usernames that are remembered, at most; then all are forgotten.
+/// Maximum number of cached usernames; the cache is cleared when it is full.
 const USERNAMES_MAX: usize = 10_000;
 
-/// What was read, and when.
+/// A cached lookup, with its time.
 type Read = (Instant, Arc<[KeyDigest]>);
 
 /// Networks from which people have signed in. Cheap to clone.
@@ -37,10 +37,10 @@ impl KnownNetworks {
         }
     }
 
-    /// True where the person with this username has signed in from there.
+    /// True if the person with this username has signed in from this address's network.
     ///
     /// # Errors
-    /// The store is away.
+    /// Fails if the store is unavailable.
     pub(super) async fn has(&self, username: &Username, address: IpAddr) -> PortResult<bool> {
         let folded = username.folded();
         let read = self.read.lock().get(&folded).cloned();
@@ -60,13 +60,13 @@ impl KnownNetworks {
         Ok(networks.iter().any(|known| known.matches(&here)))
     }
 
-    /// They have signed in just now: what was read is old.
+    /// Drops a username's cache entry, which a new sign-in makes stale.
     pub(super) fn forget(&self, username: &Username) {
         self.read.lock().remove(&username.folded());
     }
 }
 
-/// What is kept of the network of an address: another one for each person.
+/// The stored digest of an address's network, which differs for each person.
 pub(super) fn digest(username: &Username, address: IpAddr) -> KeyDigest {
     let text = format!("network\0{}\0{}", username.folded(), network(address));
     KeyDigest(Sha256::digest(text.as_bytes()).into())

@@ -1,8 +1,8 @@
-//! Passwords: what may be one, and what is kept of it (argon2id, RFC 9106).
+//! Password rules and hashing (argon2id, RFC 9106).
 //!
-//! Both are slow and take much memory on purpose, so they happen on blocking threads, as many at a time as there are
-//! processors and a share of the memory allows; this many may wait, and who comes then is told to come again. Who signs up waits in a queue of
-//! their own, so that a crowd of newcomers keeps nobody from signing in.
+//! Hashing and checking are deliberately slow and memory-hungry, so they run on blocking threads, as many at a time
+//! as the processors and a share of the memory allow. A limited number may queue; further callers are told to retry.
+//! Sign-ups have their own queue, so that a rush of them can't block sign-ins.
 
 use super::memory::memory_bytes;
 use crate::problem::Problem;
@@ -13,9 +13,9 @@ use std::sync::{Arc, OnceLock};
 use std::thread::available_parallelism;
 use tokio::sync::Semaphore;
 
-/// Fewest characters of a password.
+/// Minimum password length, in characters.
 pub const PASSWORD_CHARS_MIN: usize = 8;
-/// Most characters of a password.
+/// Maximum password length, in characters.
 pub const PASSWORD_CHARS_MAX: usize = 256;
 /// Memory, in KiB, and passes: the second of the choices that OWASP's Password Storage Cheat Sheet
 /// gives for argon2id (m = 19 MiB, t = 2, p = 1).
@@ -23,15 +23,14 @@ const MEMORY_KIB: u32 = 19_456;
 const PASSES: u32 = 2;
 const LANES: u32 = 1;
 const SALT_BYTES: usize = 16;
-/// The part of all memory that passwords may take.
+/// Password hashing may use one part in this many of the total memory.
 const MEMORY_SHARE: u64 = 4;
-/// Passwords that wait in a queue, at most.
+/// Maximum number of passwords waiting in one queue.
 const WAITING_MAX: usize = 64;
-/// Passwords that everybody tries first, one a line. Own compilation; those that are too short anyway
-/// are left out.
+/// The most commonly guessed passwords, one per line. Our own compilation; it omits those that are too short anyway.
 const COMMON: &str = include_str!("common.txt");
 
-/// Why a password won't do, as a sentence; `None` where it will.
+/// Why a password is unacceptable, as a sentence; `None` if it is acceptable.
 #[must_use]
 pub fn objection(password: &str, username: &str) -> Option<String> {
     if !has_usual_length(password) {
@@ -57,7 +56,7 @@ pub(super) fn has_usual_length(password: &str) -> bool {
     (PASSWORD_CHARS_MIN..=PASSWORD_CHARS_MAX).contains(&password.chars().count())
 }
 
-/// `aaaaaaaa`, `12345678`, `hgfedcba`: each character is as far from the one before as the next.
+/// True for a repeated character or a sequence: `aaaaaaaa`, `12345678`, `hgfedcba`.
 fn is_plain(text: &str) -> bool {
     let codes: Vec<i64> = text.chars().map(|c| i64::from(u32::from(c))).collect();
     let steps: Vec<i64> = codes.windows(2).map(|two| two[1] - two[0]).collect();
@@ -69,25 +68,25 @@ fn is_plain(text: &str) -> bool {
 #[derive(Clone)]
 pub struct Passwords {
     argon2: Argon2<'static>,
-    /// New ones.
+    /// The queue for hashing new passwords.
     hashing: HashQueue,
-    /// Those that are shown.
+    /// The queue for checking submitted passwords.
     checking: HashQueue,
-    /// Checked where there is no account, so that this takes as long.
+    /// A dummy hash that is checked when the account doesn't exist, so that the timing is the same.
     decoy: Arc<OnceLock<String>>,
 }
 
 /// Where passwords wait for their turn.
 #[derive(Clone)]
 struct HashQueue {
-    /// Held while one is worked on.
+    /// A permit is held while a password is being processed.
     working: Arc<Semaphore>,
-    /// Held from the beginning.
+    /// A permit is held from joining the queue until the work is done.
     waiting: Arc<Semaphore>,
 }
 
 impl Passwords {
-    /// Checks as many at a time as there are processors, and hashes half as many; fewer where memory is short.
+    /// Runs one check per processor at a time, and half as many hashes; fewer if memory is short.
     #[must_use]
     pub fn new() -> Self {
         let params = Params::new(MEMORY_KIB, PASSES, LANES, None)
@@ -103,10 +102,10 @@ impl Passwords {
         }
     }
 
-    /// What is kept of a password.
+    /// Hashes a password for storage.
     ///
     /// # Errors
-    /// 503 `unavailable` where too many wait; 500 where the system gives no random bytes.
+    /// 503 `unavailable` if the queue is full; 500 if the system provides no random bytes.
     pub async fn hash(&self, password: String) -> Result<PasswordHash, Problem> {
         let argon2 = self.argon2.clone();
         let hashed = move || {
@@ -121,10 +120,10 @@ impl Passwords {
             .ok_or_else(Problem::internal)
     }
 
-    /// True when the password is the one that was hashed. Without a hash it is false, after as long.
+    /// True if the password matches the hash. Without a hash it returns false, but takes just as long.
     ///
     /// # Errors
-    /// 503 `unavailable` where too many wait.
+    /// 503 `unavailable` if the queue is full.
     pub async fn check(
         &self,
         password: String,
@@ -133,10 +132,10 @@ impl Passwords {
         self.check_then(password, hash, || Ok(())).await
     }
 
-    /// The same, if `may` still says so when it is this one's turn.
+    /// Like `check`, but first calls `may` when the password reaches the front of the queue.
     ///
     /// # Errors
-    /// What `may` says, and as [`Passwords::check`].
+    /// Any error from `may`, and as [`Passwords::check`].
     pub async fn check_then(
         &self,
         password: String,
@@ -145,7 +144,7 @@ impl Passwords {
     ) -> Result<bool, Problem> {
         let (argon2, decoy) = (self.argon2.clone(), self.decoy.clone());
         let checked = move || {
-            // Whoever comes first makes it, whether there is an account or not.
+            // The first caller creates the decoy, whether or not the account exists.
             let decoy = decoy.get_or_init(|| {
                 let made = argon2.hash_password_with_salt(b"nobody's", &[0x5a; SALT_BYTES]);
                 made.expect("the salt is long enough").to_string()
@@ -158,7 +157,7 @@ impl Passwords {
     }
 }
 
-/// How many passwords are hashed at a time, and how many are checked. One of each at least.
+/// How many passwords may be hashed, and how many checked, at a time. At least one of each.
 fn places(processors: usize, memory_bytes: Option<u64>) -> (usize, usize) {
     let fit = memory_bytes.map_or(u64::MAX, |bytes| {
         bytes / MEMORY_SHARE / (u64::from(MEMORY_KIB) << 10)
@@ -188,7 +187,7 @@ impl HashQueue {
         let turn = Arc::clone(&self.working).acquire_owned().await;
         let turn = turn.map_err(|_| Problem::internal())?;
         may()?;
-        // The places are given back by the thread, also when the caller is gone.
+        // The thread releases the permits, even if the caller has gone away.
         let task = tokio::task::spawn_blocking(move || {
             let done = work();
             drop((turn, place));

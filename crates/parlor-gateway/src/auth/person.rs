@@ -1,4 +1,4 @@
-//! Extractors: who asks, by what their request shows.
+//! Extractors that identify the caller from a request's credentials.
 
 use super::secret::{GrantToken, is_same};
 use super::{Auth, signed_out};
@@ -15,27 +15,27 @@ use uuid::Uuid;
 
 /// The cookie of somebody who signed in on the page.
 pub const COOKIE: &str = "parlor_session";
-/// The header that a page sends beside its cookie to change anything.
+/// The header that a page must send along with its cookie to change anything.
 pub const CSRF_HEADER: HeaderName = HeaderName::from_static("x-parlor-csrf");
 
-/// Somebody who has signed in. As an extractor it answers 401 `sign_in_required` where nobody has; as
-/// `Option<Person>` it is `None` then. What is shown and wrong is refused either way.
+/// A signed-in person. As an extractor it responds with 401 `sign_in_required` to an anonymous caller;
+/// `Option<Person>` gives `None` instead. Invalid credentials are refused either way.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Person {
-    /// Their account. It may have been deleted this very moment.
+    /// Their account, which may have just been deleted.
     pub account: AccountId,
-    /// By what they sign in.
+    /// The name they sign in with.
     pub username: Username,
-    /// What they may do, as it was when their token was made: at most some minutes ago.
+    /// Their role when their token was issued, a few minutes ago at most.
     pub role: AccountRole,
-    /// The signing in by which they are here.
+    /// The id of the sign-in they are using.
     pub sign_in: Uuid,
-    /// What characters may call them, where that is looked up: in a [`NamedPerson`], and by a cookie.
+    /// The name that characters may call them. Only looked up for a [`NamedPerson`] or a cookie.
     pub name: Option<String>,
 }
 
 impl Person {
-    /// Refuses a guest what costs or shows something beyond their few lines.
+    /// Refuses guests, for anything that costs or reveals more than their few lines.
     pub(crate) fn require_account(&self) -> Result<(), Problem> {
         match self.username.is_guest() {
             true => Err(ChatError::AccountRequired.into()),
@@ -48,23 +48,22 @@ impl Person {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct NamedPerson(pub(crate) Person);
 
-/// Somebody who may do what concerns others, as their account says now. 403 `not_admin` for everybody
-/// else who has signed in.
+/// An administrator, according to their account's current role. Any other signed-in caller gets 403 `not_admin`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Admin(pub Person);
 
-/// What a request shows.
+/// The credential that a request presents.
 pub(crate) enum PresentedCredential {
     /// An access token.
     Bearer(String),
     /// The value of our cookie, well formed.
     Cookie(GrantToken),
-    /// Nothing of ours.
+    /// No credential of ours.
     Nothing,
 }
 
 impl PresentedCredential {
-    /// A token goes before a cookie. An API key is no token.
+    /// A token takes precedence over a cookie. An API key doesn't count as a token.
     pub(crate) fn in_headers(headers: &HeaderMap) -> Self {
         match bearer(headers) {
             Some(token) if !token.starts_with(KEY_SIGN) => Self::Bearer(token.to_owned()),
@@ -141,11 +140,11 @@ where
 }
 
 impl Auth {
-    /// Who sent a request with this method and these headers; `None` where nobody has signed in.
+    /// Identifies the sender of a request from its method and headers; `None` if they are not signed in.
     ///
     /// # Errors
-    /// What it shows is wrong or expired (401), or only a page of this server may ask so with a cookie
-    /// (403 `csrf`).
+    /// 401 if the credential is invalid or expired; 403 `csrf` if the request uses a cookie in a way that only a
+    /// page of this server may.
     pub async fn person_of(
         &self,
         method: &Method,
@@ -161,7 +160,7 @@ impl Auth {
         }
     }
 
-    /// Whose cookie this is; `None` where it is worth nothing any more.
+    /// The person that a cookie belongs to; `None` if it is no longer valid.
     pub(crate) async fn person_with(&self, cookie: &GrantToken) -> Result<Option<Person>, Problem> {
         let granted = self.store.granted(cookie.id(), self.clock.now()).await?;
         let good = granted.filter(|(grant, digest, _)| {
@@ -177,9 +176,9 @@ impl Auth {
     }
 }
 
-/// A browser sends its cookie with whatever a page asks for, and `SameSite` lets pages of other ports
-/// of this machine pass. So what changes something needs the token that only our page knows, and a
-/// WebSocket, which a script opens without a header of its own, our page as its origin.
+/// A browser sends its cookie with any request that a page makes, and `SameSite` doesn't stop pages on other ports
+/// of this machine. So a request that changes something needs the token that only our page knows. A WebSocket must
+/// have our page as its origin instead, because scripts can't add headers to one.
 fn check_page(method: &Method, headers: &HeaderMap, cookie: &GrantToken) -> Result<(), Problem> {
     let text = |name: &HeaderName| headers.get(name).and_then(|value| value.to_str().ok());
     let is_fine = if headers.contains_key(header::UPGRADE) {
@@ -221,7 +220,7 @@ fn cookie(headers: &HeaderMap) -> Option<GrantToken> {
         .find_map(|(_, value)| GrantToken::parse(value))
 }
 
-/// Nobody has signed in.
+/// The error for a caller who is not signed in.
 pub(crate) fn sign_in_required() -> Problem {
     unauthorized(
         "sign_in_required",

@@ -1,13 +1,13 @@
-//! What people keep to stay signed in: a refresh token, or the value of a cookie.
+//! The secret that keeps a person signed in: a refresh token, or the value of a cookie.
 
 use parlor_ports::accounts::KeyDigest;
 use sha2::{Digest, Sha256};
 use std::fmt::{self, Write};
 use uuid::Uuid;
 
-/// Random bytes of a secret.
+/// The number of random bytes in a secret.
 const SECRET_BYTES: usize = 32;
-/// Characters: two for each byte of the id and of the secret, and a dot.
+/// A token's length: two characters for each byte of the id and the secret, plus a dot.
 const CHARS: usize = 2 * 16 + 1 + 2 * SECRET_BYTES;
 
 /// The id of a grant and a secret: `ID.SECRET`, in lower-case hexadecimal digits. Never shown.
@@ -18,7 +18,7 @@ pub struct GrantToken {
 }
 
 impl GrantToken {
-    /// A new one for this grant; `None` where the system gives no random bytes.
+    /// A new token for this grant; `None` if the system provides no random bytes.
     #[must_use]
     pub fn random(id: Uuid) -> Option<Self> {
         let mut bytes = [0; SECRET_BYTES];
@@ -30,7 +30,7 @@ impl GrantToken {
         Some(Self { id, secret })
     }
 
-    /// Reads one; `None` where the text has not the form of one.
+    /// Parses a token; `None` if the text is malformed.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let is_digit = |c: u8| c.is_ascii_digit() || (b'a'..=b'f').contains(&c);
@@ -50,14 +50,14 @@ impl GrantToken {
         self.id
     }
 
-    /// What the store keeps of the secret.
+    /// The digest of the secret, which is all that the store keeps.
     #[must_use]
     pub fn digest(&self) -> KeyDigest {
         KeyDigest(Sha256::digest(self.secret.as_bytes()).into())
     }
 
-    /// What a page shows beside its cookie to change anything: only who was told it, or has the secret,
-    /// knows it.
+    /// The CSRF token that a page sends along with its cookie to change anything. It can't be computed without the
+    /// secret.
     #[must_use]
     pub fn csrf(&self) -> String {
         let digest = Sha256::new()
@@ -71,7 +71,7 @@ impl GrantToken {
         text
     }
 
-    /// All of it, for its owner.
+    /// The full token, to give to its owner.
     #[must_use]
     pub fn reveal(&self) -> String {
         format!("{}.{}", self.id.simple(), self.secret)
@@ -84,7 +84,7 @@ impl fmt::Debug for GrantToken {
     }
 }
 
-/// True when the texts are equal; takes as long when they are not, wherever they differ.
+/// Compares two strings in constant time, wherever they differ.
 pub(crate) fn is_same(one: &str, other: &str) -> bool {
     let digest = |text: &str| KeyDigest(Sha256::digest(text.as_bytes()).into());
     digest(one).matches(&digest(other))

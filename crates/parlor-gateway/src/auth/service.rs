@@ -1,4 +1,4 @@
-//! Signs people up, in and out. Holds the private key: only the process that does it has one.
+//! Signs people up, in and out. Holds the private key, which only the process that does this has.
 
 mod guests;
 
@@ -24,19 +24,19 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// How long an access token lives, unless its signing in ends before.
+/// How long an access token is valid, unless its sign-in ends first.
 pub const ACCESS_LIFE: TimeDelta = TimeDelta::minutes(15);
-/// How long a signing in lasts.
+/// How long a sign-in lasts.
 pub const GRANT_LIFE: TimeDelta = TimeDelta::days(30);
-/// The public key is made known again after so long.
+/// How often the public key is republished.
 const PUBLISHED_FOR: TimeDelta = TimeDelta::hours(1);
-/// Longest password that is checked, in bytes: none that is longer was ever taken.
+/// Maximum length of a password to check, in bytes. No longer one was ever accepted.
 const PASSWORD_BYTES_MAX: usize = 4_096;
 
-/// Who vouches for people with a key, whichever it is: they stay the same people when it is replaced.
+/// The source for people vouched for by any API key, so that their accounts survive a change of key.
 const BACKEND: &str = "";
 
-/// Where people sign up, in and out. Cheap to clone.
+/// Signs people up, in and out. Cheap to clone.
 #[derive(Clone)]
 pub struct AuthService {
     pub(crate) auth: Auth,
@@ -64,30 +64,30 @@ impl FromRef<AuthService> for Proxies {
     }
 }
 
-/// What somebody who wants an account gives.
+/// A request to create an account.
 pub(crate) struct SignUpRequest {
     pub(crate) username: String,
     pub(crate) name: String,
     pub(crate) password: String,
-    /// From where they ask, as far as it is known.
+    /// The client's address, if known.
     pub(crate) address: Option<IpAddr>,
-    /// Empty where they bring none.
+    /// Empty if they have none.
     pub(crate) invitation: String,
-    /// They ask on the server's own machine, and by no proxy.
+    /// The request comes from the server's own machine, not through a proxy.
     pub(crate) is_here: bool,
-    /// The guest who they have been so far.
+    /// Their current guest account, if any.
     pub(crate) guest: Option<Account>,
 }
 
-/// What somebody who wants to sign in gives.
+/// The credentials for a sign-in.
 pub(crate) struct Credentials {
     pub(crate) username: String,
     pub(crate) password: String,
-    /// From where they ask, as far as it is known.
+    /// The client's address, if known.
     pub(crate) address: Option<IpAddr>,
 }
 
-/// What keeps a program signed in.
+/// The tokens that keep a program signed in.
 pub(crate) struct TokenPair {
     pub(crate) access: String,
     pub(crate) refresh: GrantToken,
@@ -111,15 +111,15 @@ impl AuthService {
         }
     }
 
-    /// Says whether the server listens on its own machine alone: who tries things out there may have a password that
-    /// everybody would guess.
+    /// Sets whether the server listens only on its own machine, where somebody trying it out may use a weak
+    /// password.
     #[must_use]
     pub fn on_own_machine(mut self, is_private: bool) -> Self {
         self.is_private = is_private;
         self
     }
 
-    /// Says who may sign up.
+    /// Sets who may sign up.
     #[must_use]
     pub fn with_sign_up(self, sign_up: SignUp) -> Self {
         Self { sign_up, ..self }
@@ -139,7 +139,7 @@ impl AuthService {
         Ok((account, tokens))
     }
 
-    /// Makes an account of an ordinary person.
+    /// Creates an ordinary user account.
     pub(crate) async fn register(&self, newcomer: SignUpRequest) -> Result<Account, Problem> {
         let SignUpRequest {
             username,
@@ -173,7 +173,7 @@ impl AuthService {
             );
         }
         let now = self.auth.clock.now();
-        // Who asks from the server's own machine runs it.
+        // A caller on the server's own machine is its operator, and is not throttled.
         let address = address.filter(|address| !address.is_loopback());
         if let Some(wait) = address.and_then(|address| self.throttle.newcomer(address, now)) {
             return Err(too_many("very many have signed up from your address", wait));
@@ -204,8 +204,8 @@ impl AuthService {
         }
     }
 
-    /// Signs somebody in who knows the password. The answer, and how long it takes, are the same for a wrong
-    /// password and for an account that is not there.
+    /// Signs somebody in by password. A wrong password and an unknown account get the same response, with the same
+    /// timing.
     pub(crate) async fn sign_in(
         &self,
         credentials: Credentials,
@@ -219,7 +219,7 @@ impl AuthService {
         let token = self
             .grant(account.id, kind, device::of(headers), now)
             .await?;
-        // A new password ends what was there when it was set: this may have come a moment later.
+        // A password change ends only the sign-ins that exist at the time, and this one may have just missed it.
         let current = self.auth.store.account_named(&account.username).await?;
         if current.is_none_or(|(_, current)| current != hash) {
             self.auth.store.revoke_grant(token.id()).await?;
@@ -239,7 +239,7 @@ impl AuthService {
         ))
     }
 
-    /// Whose these credentials are, and what their password was checked against.
+    /// Verifies credentials, and returns the account and the hash they were checked against.
     async fn known(&self, credentials: Credentials) -> Result<(Account, PasswordHash), Problem> {
         let Credentials {
             username: name,
@@ -263,7 +263,7 @@ impl AuthService {
         } else {
             password
         };
-        // Asked again when it is this one's turn: many guesses at once are not free, either.
+        // Check the throttle again at the front of the queue, so that parallel guesses can't bypass it.
         let turn = || self.throttled(&guest);
         let fits = self.passwords.check_then(password, hash, turn).await?;
         if let Some(found) = found.filter(|_| fits) {
@@ -281,8 +281,7 @@ impl AuthService {
         }
     }
 
-    /// Sees that somebody who is signed in knows their password. Who guesses at it has to wait as they do who
-    /// sign in.
+    /// Confirms that a signed-in person knows their password. Guesses are throttled just like sign-ins.
     pub(crate) async fn confirm(
         &self,
         person: &Person,
@@ -296,7 +295,7 @@ impl AuthService {
         };
         match self.known(credentials).await {
             Ok((account, _)) if account.id == person.account => Ok(()),
-            // Deleted, and somebody else has the username.
+            // The account was deleted, and somebody else now has the username.
             Ok(_) => Err(signed_out()),
             Err(problem) if problem.status() == StatusCode::UNAUTHORIZED => Err(Problem::new(
                 StatusCode::FORBIDDEN,
@@ -307,7 +306,7 @@ impl AuthService {
         }
     }
 
-    /// Gives somebody who knows their password a new one. They stay signed in here, and nowhere else.
+    /// Sets a new password for somebody who has confirmed the old one, and ends all their other sign-ins.
     pub(crate) async fn change_password(
         &self,
         person: &Person,
@@ -325,7 +324,7 @@ impl AuthService {
         Ok(())
     }
 
-    /// Keeps a signing in, and gives what its owner keeps of it.
+    /// Stores a sign-in, and returns the token for its owner.
     async fn grant(
         &self,
         account: AccountId,
@@ -345,12 +344,12 @@ impl AuthService {
         if self.auth.store.grant(&grant, &token.digest(), now).await? {
             Ok(token)
         } else {
-            // Deleted this very moment.
+            // The account was just deleted.
             Err(invalid_token(false))
         }
     }
 
-    /// Tokens for a program of somebody who has signed in.
+    /// Issues the tokens for a signed-in person's program.
     pub(crate) async fn tokens(
         &self,
         account: &Account,
@@ -360,7 +359,7 @@ impl AuthService {
         Ok(TokenPair { access, refresh })
     }
 
-    /// New tokens for a refresh token, which is worth nothing from then on.
+    /// Exchanges a refresh token for new tokens, invalidating the old one.
     pub(crate) async fn refreshed(&self, token: &str) -> Result<TokenPair, Problem> {
         let old = GrantToken::parse(token).ok_or_else(wrong_refresh)?;
         let new = GrantToken::random(old.id()).ok_or_else(Problem::internal)?;
@@ -381,17 +380,17 @@ impl AuthService {
         }
     }
 
-    /// An access token, whose key is known by then.
+    /// Issues an access token, after making sure that its key is published.
     async fn access(&self, account: &Account, grant: Uuid) -> Result<String, Problem> {
         self.publish().await?;
         let now = self.auth.clock.now();
         Ok(self.signer.sign(account, grant, (self.ids)(), now))
     }
 
-    /// Makes the public key known, if that was not done lately.
+    /// Publishes the public key, unless that was done recently.
     ///
     /// # Errors
-    /// 503 where the store is away.
+    /// 503 if the store is unavailable.
     pub async fn publish(&self) -> Result<(), Problem> {
         let now = self.auth.clock.now();
         let is_known = (*self.published_at.lock()).is_some_and(|at| now - at < PUBLISHED_FOR);
@@ -403,12 +402,12 @@ impl AuthService {
         Ok(())
     }
 
-    /// What a good access token says.
+    /// Verifies an access token and returns its contents.
     pub(crate) async fn checked(&self, token: &str) -> Result<VerifiedToken, Problem> {
         self.auth.checked(token).await
     }
 
-    /// Ends the signing in that an access token comes from, if it has not ended yet.
+    /// Ends an access token's sign-in, if it has not ended yet.
     pub(crate) async fn end_of(&self, token: &str) -> Result<(), Problem> {
         let read = self.auth.read(token).await?;
         self.auth.store.revoke_grant(read.person.sign_in).await?;
@@ -416,7 +415,7 @@ impl AuthService {
         Ok(())
     }
 
-    /// Ends the signing in of a refresh token or cookie, if it is one that is in force.
+    /// Ends the sign-in of a refresh token or cookie, if the token is valid.
     pub(crate) async fn end(&self, token: &GrantToken) -> Result<(), Problem> {
         let now = self.auth.clock.now();
         let store = &self.auth.store;

@@ -23,7 +23,7 @@ pub enum SignUp {
 }
 
 impl SignUp {
-    /// Refuses at once who can't come in, with this invitation or any.
+    /// Refuses early if sign-up is closed, or if a required invitation is missing.
     pub(super) fn check(self, invitation: &str) -> Result<(), Problem> {
         match self {
             Self::Closed => {
@@ -41,7 +41,7 @@ impl SignUp {
         }
     }
 
-    /// Makes the account, or a guest's a real one. An invitation is used up only by an account that is made.
+    /// Creates the account, or turns a guest into a real one. The invitation is restored if the username is taken.
     pub(super) async fn create(
         self,
         auth: &Auth,

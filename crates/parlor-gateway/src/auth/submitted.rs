@@ -1,4 +1,4 @@
-//! Small bodies of fields, as JSON or as a form, and where a request comes from.
+//! Extractors for small JSON or form bodies, and for the client's address.
 
 use crate::extract::{KnownFields, is_json, parse_object, read_body};
 use crate::limits::RequestLimits;
@@ -17,7 +17,7 @@ use std::sync::Arc;
 const BODY_BYTES_MAX: usize = 16 << 10;
 const FORM: &str = "application/x-www-form-urlencoded";
 
-/// A JSON object or a form; empty reads as no fields.
+/// A JSON object or a form; an empty body counts as no fields.
 pub(crate) struct FormOrJson<T>(pub(crate) T);
 
 impl<T: KnownFields, S: Send + Sync> FromRequest<S> for FormOrJson<T> {
@@ -50,7 +50,7 @@ impl<T: KnownFields, S: Send + Sync> FromRequest<S> for FormOrJson<T> {
     }
 }
 
-/// The fields of a form; none may be there twice.
+/// Parses the fields of a form, rejecting duplicates.
 async fn form(bytes: Vec<u8>) -> Result<Value, Problem> {
     let malformed = |why: &str| Problem::malformed("invalid_form", format!("the form {why}"));
     let request = Request::post("/").header(header::CONTENT_TYPE, FORM);
@@ -75,7 +75,7 @@ fn is_form(headers: &HeaderMap) -> bool {
     essence.is_some_and(|essence| essence.trim().eq_ignore_ascii_case(FORM))
 }
 
-/// From where a request comes, as far as it is known.
+/// The client's address, if known.
 pub(crate) struct ClientAddress(pub(crate) Option<IpAddr>);
 
 impl<S: Send + Sync> FromRequestParts<S> for ClientAddress
@@ -89,15 +89,15 @@ where
     }
 }
 
-/// Proxies that are believed whom they ask for, besides those on this machine or a private network.
+/// Proxies that are trusted to report the client's address, besides those on this machine or a private network.
 #[derive(Debug, Clone, Default)]
 pub struct Proxies(Arc<[IpNet]>);
 
 impl Proxies {
-    /// Those of these networks (`35.191.0.0/16`) and addresses.
+    /// Parses a list of networks (`35.191.0.0/16`) and addresses.
     ///
     /// # Errors
-    /// One is neither; the message says which.
+    /// Fails if an entry is neither; the message names it.
     pub fn new(networks: &[String]) -> Result<Self, String> {
         let parse = |text: &String| {
             let network = text.parse::<IpNet>();
@@ -110,7 +110,7 @@ impl Proxies {
         Ok(Self(networks?.into()))
     }
 
-    /// From where a request comes, as far as it is known.
+    /// The client's address, if known.
     pub(crate) async fn origin(&self, parts: &mut Parts) -> Option<IpAddr> {
         let peer = ConnectInfo::<SocketAddr>::from_request_parts(parts, &()).await;
         let peer = peer.ok()?.0.ip().to_canonical();
@@ -120,8 +120,8 @@ impl Proxies {
         self.forwarded_for(&parts.headers).or(Some(peer))
     }
 
-    /// Each proxy puts whom it saw at the end of `X-Forwarded-For`. So what counts is the last one that is no
-    /// proxy itself; whatever is before it anybody may have written.
+    /// Each proxy appends the address it saw to `X-Forwarded-For`. So the client is the last entry that is not
+    /// itself a proxy; anything before it may be forged.
     fn forwarded_for(&self, headers: &HeaderMap) -> Option<IpAddr> {
         let values = headers.get_all("x-forwarded-for").iter().rev();
         let all = values.flat_map(|value| value.to_str().unwrap_or_default().rsplit(','));
@@ -144,7 +144,7 @@ impl Proxies {
     }
 }
 
-/// An address of this machine, or of a network that is nobody else's (RFC 1918, RFC 4193).
+/// True for a loopback or private address (RFC 1918, RFC 4193).
 fn is_near(address: IpAddr) -> bool {
     match address {
         IpAddr::V4(v4) => v4.is_loopback() || v4.is_private(),

@@ -1,15 +1,15 @@
-//! Slows guessing down, and not the person whose password is guessed. Whoever fails too often has to wait, twice
-//! as long with each further failure:
+//! Slows down password guessing without locking out its victim. After too many failures a caller has to wait, twice
+//! as long with each further failure. Failures are counted:
 //!
-//! - with one username from one network;
-//! - from one network, whatever the usernames;
-//! - with one username, wherever they are, when very many have failed with it. That wait is short and ends for
-//!   each network by itself, so that nobody is kept out by the failures of others.
+//! - per username and network;
+//! - per network, whatever the usernames;
+//! - per username across all networks, once there are very many. That wait is short and runs separately for each
+//!   network, so that nobody is locked out by other people's failures.
 //!
-//! From a network from which this person has signed in before only the first counts. It makes no difference
-//! whether the account exists. Likewise those wait who sign up from a network from which very many have.
+//! From a network that the person has signed in from before, only the first count applies. It makes no difference
+//! whether the account exists. Sign-ups are throttled in the same way when very many come from one network.
 //!
-//! Kept in memory: each process that signs people in counts alone, and forgets when it ends.
+//! The counts are kept in memory: each process that signs people in has its own, and loses them when it exits.
 
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
@@ -18,12 +18,12 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-/// After so long without another try all is forgotten.
+/// A count resets after this long without another attempt.
 const FORGOTTEN_AFTER: TimeDelta = TimeDelta::hours(1);
-/// Usernames and networks that are remembered, at most.
+/// Maximum number of usernames and networks tracked.
 const SUBJECTS_MAX: usize = 100_000;
 
-/// How many tries cost no wait, and the longest wait that the others cost.
+/// How many attempts are free, and the longest wait after that.
 struct ThrottleLimit {
     free: u32,
     wait_max: TimeDelta,
@@ -34,7 +34,7 @@ const GUESSER: ThrottleLimit = ThrottleLimit {
     free: 5,
     wait_max: TimeDelta::minutes(5),
 };
-/// The same where its person has signed in: it may be them who wait, behind the router of their guesser.
+/// The same on a network that the user has signed in from, where they may share a router with the guesser.
 const HOUSEMATE: ThrottleLimit = ThrottleLimit {
     free: 5,
     wait_max: TimeDelta::seconds(30),
@@ -44,17 +44,17 @@ const NETWORK: ThrottleLimit = ThrottleLimit {
     free: 30,
     wait_max: TimeDelta::seconds(30),
 };
-/// One username from all networks that its person has not signed in from.
+/// One username from all networks that its owner has not signed in from.
 const CROWD: ThrottleLimit = ThrottleLimit {
     free: 50,
     wait_max: TimeDelta::seconds(30),
 };
-/// Guests from one network: in the time that they are kept, it fills no more than half of their places.
+/// Guests from one network, which can fill at most half of the guest slots in the time that guests are kept.
 const GUESTS: ThrottleLimit = ThrottleLimit {
     free: 200,
     wait_max: TimeDelta::minutes(3),
 };
-/// People who sign up from one network: a school may have one.
+/// Sign-ups from one network, which a whole school may share.
 const NEWCOMERS: ThrottleLimit = ThrottleLimit {
     free: 500,
     wait_max: TimeDelta::seconds(10),
@@ -69,18 +69,18 @@ impl ThrottleLimit {
     }
 }
 
-/// Who tries to sign in.
+/// An attempt to sign in.
 #[derive(Debug, Clone)]
 pub(crate) struct SignInAttempt {
-    /// Folded; all that no account can have are one, the empty one.
+    /// Case-folded. All invalid usernames map to the empty string.
     username: String,
     network: Option<IpAddr>,
-    /// The person with this username has signed in from there.
+    /// The owner of this username has signed in from this network before.
     is_known: bool,
 }
 
 impl SignInAttempt {
-    /// Somebody with this username from this address.
+    /// An attempt with this username from this address.
     pub(crate) fn new(username: &str, address: Option<IpAddr>, is_known: bool) -> Self {
         let username = Username::new(username);
         Self {
@@ -99,7 +99,7 @@ impl SignInAttempt {
     }
 }
 
-/// What is counted.
+/// What attempts are counted by.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 enum ThrottleKey {
     Guesser(String, Option<IpAddr>),
@@ -113,7 +113,7 @@ enum ThrottleKey {
 struct Tries {
     count: u32,
     last_at: DateTime<Utc>,
-    /// Since when somebody waits because of others.
+    /// When a wait caused by other people's failures began.
     waits_since: Option<DateTime<Utc>>,
 }
 
@@ -123,19 +123,19 @@ impl Tries {
     }
 }
 
-/// How long it is until then.
+/// The time left until `then`, if any.
 fn due(then: DateTime<Utc>, now: DateTime<Utc>) -> Option<TimeDelta> {
     (then > now).then(|| then - now)
 }
 
-/// Remembers who tried what. Cheap to clone.
+/// Tracks attempts. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Throttle {
     tries: Arc<Mutex<HashMap<ThrottleKey, Tries>>>,
 }
 
 impl Throttle {
-    /// How long somebody who wants to sign in has to wait; `None`: not at all.
+    /// How long a sign-in attempt has to wait; `None` if it may proceed.
     pub(crate) fn wait(&self, guest: &SignInAttempt, now: DateTime<Utc>) -> Option<TimeDelta> {
         let mut tries = self.tries.lock();
         let left = |subject: &ThrottleKey, bound| tries.get(subject)?.left(bound, now);
@@ -158,7 +158,7 @@ impl Throttle {
         due(*waits_since.get_or_insert(now) + wait, now)
     }
 
-    /// Somebody failed.
+    /// Records a failed attempt.
     pub(crate) fn failed(&self, guest: &SignInAttempt, now: DateTime<Utc>) {
         let mut tries = self.tries.lock();
         count(&mut tries, guest.guesser(), now).waits_since = None;
@@ -170,12 +170,12 @@ impl Throttle {
         }
     }
 
-    /// Somebody wants to sign up. Gives how long they have to wait; `None`: not at all, and they are counted.
+    /// Returns how long a sign-up has to wait, or else counts it and returns `None`.
     pub(crate) fn newcomer(&self, address: IpAddr, now: DateTime<Utc>) -> Option<TimeDelta> {
         self.arrival(ThrottleKey::Newcomers(network(address)), &NEWCOMERS, now)
     }
 
-    /// The same for somebody who wants to be a guest.
+    /// Like `newcomer`, but for a new guest.
     pub(crate) fn guest(&self, address: IpAddr, now: DateTime<Utc>) -> Option<TimeDelta> {
         self.arrival(ThrottleKey::Guests(network(address)), &GUESTS, now)
     }
@@ -194,8 +194,8 @@ impl Throttle {
         wait
     }
 
-    /// Somebody signed in. Their network keeps its count: else whoever has an account could guess at
-    /// others' without end.
+    /// Records a successful sign-in. The network keeps its count; otherwise anybody with an account could guess
+    /// other people's passwords indefinitely.
     pub(crate) fn succeeded(&self, guest: &SignInAttempt) {
         self.tries.lock().remove(&guest.guesser());
     }
@@ -230,7 +230,7 @@ fn count(
     tried
 }
 
-/// What one caller has as a whole: an address, and of IPv6 the first half of it.
+/// The addresses that one caller controls: a single IPv4 address, or an IPv6 /64.
 pub(crate) fn network(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(v6) => IpAddr::V6((v6.to_bits() >> 64 << 64).into()),
@@ -238,7 +238,7 @@ pub(crate) fn network(address: IpAddr) -> IpAddr {
     }
 }
 
-/// Forgets what is old, and where that is too little, the older half.
+/// Evicts expired entries and, if that isn't enough, the older half of the rest.
 fn forget_some(tries: &mut HashMap<ThrottleKey, Tries>, now: DateTime<Utc>) {
     tries.retain(|_, tried| tried.last_at + FORGOTTEN_AFTER > now);
     if tries.len() * 2 > SUBJECTS_MAX {

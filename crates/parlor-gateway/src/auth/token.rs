@@ -15,57 +15,56 @@ use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Who makes tokens.
+/// The issuer of our tokens.
 pub const ISSUER: &str = "parlor";
-/// For whom.
+/// The audience of our tokens.
 pub const AUDIENCE: &str = "parlor";
-/// Longest token that is looked at, in bytes.
+/// Maximum length of a token, in bytes.
 const TOKEN_BYTES_MAX: usize = 2_048;
-/// How tokens are signed, in the old name, which every library knows.
+/// The signing algorithm, by the older name that every library knows.
 const ALGORITHM: &str = "EdDSA";
-/// The same by its exact name (RFC 9864), in which other versions of this server may sign.
+/// The same algorithm by its exact name (RFC 9864), which other versions of this server may use.
 const ALGORITHM_BY_CURVE: &str = "Ed25519";
-/// How much further another machine's clock may be.
+/// How far ahead another machine's clock may be.
 const CLOCKS_APART_MAX: TimeDelta = TimeDelta::seconds(60);
 
-/// Why a token is worth nothing. For the log and for tests; a caller learns no more than whether it has
-/// expired.
+/// Why a token is invalid. For the log and for tests; a caller only learns whether it has expired.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
-    /// It has not the form of a token.
+    /// The text is not a well-formed token.
     #[error("it is no token")]
     Malformed,
-    /// It names another algorithm than `EdDSA` or `Ed25519`, or none.
+    /// It names an algorithm other than `EdDSA` or `Ed25519`, or none.
     #[error("it is not signed as tokens are here")]
     WrongAlgorithm,
     /// It names a key that is not known.
     #[error("its key is not known")]
     UnknownKey,
-    /// The signature is not its key's.
+    /// The signature doesn't match the key.
     #[error("its signature is wrong")]
     WrongSignature,
-    /// It is somebody else's, for somebody else, or not good yet.
+    /// It has the wrong issuer or audience, or is not valid yet.
     #[error("it is not for this server")]
     NotForUs,
-    /// Its time is over.
+    /// Its expiry time has passed.
     #[error("it has expired")]
     Expired,
 }
 
 impl TokenError {
-    /// True when a new one would do.
+    /// True if renewing the token would help.
     #[must_use]
     pub fn is_expired(self) -> bool {
         self == Self::Expired
     }
 }
 
-/// What a good token says.
+/// The contents of a valid token.
 #[derive(Debug, PartialEq, Eq)]
 pub struct VerifiedToken {
-    /// Whose it is.
+    /// The person it belongs to.
     pub person: Person,
-    /// From then on it is worth nothing.
+    /// When it expires.
     pub ends_at: DateTime<Utc>,
 }
 
@@ -76,7 +75,7 @@ struct JwtHeader {
     kid: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     typ: Option<String>,
-    /// Extensions that must be understood: none is.
+    /// Extensions that a verifier must understand. None are supported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     crit: Option<Value>,
 }
@@ -91,11 +90,11 @@ struct Claims {
     iat: i64,
     exp: i64,
     jti: Uuid,
-    /// The signing in that it comes from.
+    /// The sign-in that it was issued for.
     sid: Uuid,
 }
 
-/// Makes access tokens. Holds the private key.
+/// Issues access tokens. Holds the private key.
 pub struct Signer {
     key: SigningKey,
     head: String,
@@ -103,7 +102,7 @@ pub struct Signer {
 }
 
 impl Signer {
-    /// Signs with this key tokens that live so long.
+    /// A signer that uses this key, for tokens that are valid for `life`.
     #[must_use]
     pub fn new(key: SigningKey, life: TimeDelta) -> Self {
         let head = JwtHeader {
@@ -125,13 +124,13 @@ impl Signer {
         self.life
     }
 
-    /// The key by which its tokens are checked.
+    /// The public key that verifies its tokens.
     #[must_use]
     pub fn public(&self) -> PublicKey {
         self.key.public()
     }
 
-    /// A token called `id` of this account, for somebody who signed in by this grant.
+    /// Issues a token with this `id` for an account that signed in with this grant.
     #[must_use]
     pub fn sign(&self, account: &Account, grant: Uuid, id: Uuid, now: DateTime<Utc>) -> String {
         let claims = Claims {
@@ -167,18 +166,18 @@ impl Verifier {
         }
     }
 
-    /// Whose token this is, and that it is good at `now`.
+    /// Verifies that a token is valid at `now`, and returns the person it belongs to.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// Returns the reason why the token is invalid.
     pub fn verify(&self, token: &str, now: DateTime<Utc>) -> Result<Person, TokenError> {
         self.read(token, now).map(|read| read.person)
     }
 
-    /// The same, with all that the token says.
+    /// Like `verify`, but returns all of the token's contents.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// Returns the reason why the token is invalid.
     pub fn read(&self, token: &str, now: DateTime<Utc>) -> Result<VerifiedToken, TokenError> {
         let signed_and_signature = token.rsplit_once('.').ok_or(TokenError::Malformed)?;
         let (signed, signature) = signed_and_signature;
@@ -246,7 +245,7 @@ pub fn key_set(keys: &[PublicKey]) -> Value {
     json!({ "keys": keys.iter().map(key).collect::<Vec<_>>() })
 }
 
-/// The name of a key: its thumbprint (RFC 7638).
+/// A key's id: its thumbprint (RFC 7638).
 fn key_id(key: PublicKey) -> String {
     let x = URL_SAFE_NO_PAD.encode(key.0);
     let text = format!(r#"{{"crv":"Ed25519","kty":"OKP","x":"{x}"}}"#);

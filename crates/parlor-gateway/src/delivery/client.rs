@@ -1,4 +1,4 @@
-//! The side that tells.
+//! The client side, which sends pushes.
 
 use super::message::{DeliverReply, DeliverRequest, WirePush};
 use super::{CALL_BYTES_MAX, DELIVER, NEWS_MAX};
@@ -15,16 +15,16 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
 use tonic_prost::ProstCodec;
 
-/// Processes whose connections are kept.
+/// Maximum number of processes that connections are kept to.
 const CHANNELS_MAX: usize = 256;
-/// How long a process that did not answer in time is told nothing: others would wait for it each time.
+/// How long a process is skipped after a timeout, so that it doesn't hold up the others every time.
 const LEFT_ALONE: Duration = Duration::from_secs(2);
 
-/// Carries news to other processes. A connection is made when it is first needed, and again by itself.
+/// Delivers pushes to other processes. Connections are opened lazily and reconnect automatically.
 #[derive(Default)]
 pub struct GrpcCourier {
     channels: Mutex<HashMap<String, Channel>>,
-    /// Addresses that did not answer in time, and until when they are left alone.
+    /// Addresses that timed out, and until when they are skipped.
     silent: Mutex<HashMap<String, Instant>>,
 }
 
@@ -42,7 +42,7 @@ impl GrpcCourier {
             .tcp_nodelay(true)
             .connect_lazy();
         if channels.len() >= CHANNELS_MAX {
-            // Processes come and go: begin anew with those that are asked for.
+            // Processes come and go, so clear the cache and let it refill with those in use.
             channels.clear();
         }
         channels.insert(address.to_owned(), channel.clone());
@@ -56,7 +56,7 @@ impl Courier for GrpcCourier {
         if self.is_silent(&to.address) {
             return Err(failed("it did not answer a moment ago"));
         }
-        // Also to connect must not take longer: others wait to be told.
+        // The timeout covers connecting too, because other processes are waiting for their pushes.
         let handed = tokio::time::timeout(CALL_TIME_MAX, self.call(to, news)).await;
         handed.unwrap_or_else(|_| {
             let until = Instant::now() + LEFT_ALONE;
@@ -76,15 +76,15 @@ impl GrpcCourier {
         silent.contains_key(address)
     }
 
-    /// Whether a process takes news at this address; nothing is told.
+    /// Checks that a process accepts pushes at this address, without delivering any.
     ///
     /// # Errors
-    /// Nobody answers there, or somebody who takes no news.
+    /// Fails if nothing answers there, or the peer doesn't accept pushes.
     pub async fn reach(&self, address: &str) -> PortResult<()> {
         let mut client = self.client(address)?;
         let asked = deliver(&mut client, DeliverRequest::default());
         match tokio::time::timeout(CALL_TIME_MAX, asked).await {
-            // It takes news, of those who know its name.
+            // The peer accepts pushes, but only from callers that know its instance id.
             Ok(Err(status)) if status.code() == Code::PermissionDenied => Ok(()),
             Ok(told) => told.map_err(|status| failed(status.message())),
             Err(_) => Err(failed("it does not answer")),

@@ -97,7 +97,7 @@ impl From<SessionPush> for WirePush {
 }
 
 impl WirePush {
-    /// What it says; `None` where it can't be understood.
+    /// Decodes the push; `None` if it is malformed.
     pub(super) fn news(self) -> Option<SessionPush> {
         let session: ConversationId = self.session_id.parse().ok()?;
         Some(match self.what? {

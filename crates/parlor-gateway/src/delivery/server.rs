@@ -1,4 +1,4 @@
-//! The side that is told.
+//! The server side, which receives pushes.
 
 use super::message::{DeliverReply, DeliverRequest};
 use super::{CALL_BYTES_MAX, DELIVER, NEWS_MAX, SERVICE};
@@ -19,11 +19,11 @@ use tonic::transport::server::TcpIncoming;
 use tonic::{Request, Response, Status};
 use tonic_prost::ProstCodec;
 
-/// Takes news for this process and hands them to `courier`, which knows it as `here`, until
-/// `shutdown`.
+/// Receives pushes for this process until `shutdown`, and passes them to `courier`, which knows the process as
+/// `here`.
 ///
 /// # Errors
-/// The listener failed.
+/// Fails if the listener fails.
 pub async fn serve_deliveries(
     listener: TcpListener,
     here: SessionHolder,
@@ -40,7 +40,7 @@ pub async fn serve_deliveries(
         .await
 }
 
-/// Where news arrive.
+/// The gRPC service that receives pushes.
 #[derive(Clone)]
 struct DeliveryService {
     here: SessionHolder,

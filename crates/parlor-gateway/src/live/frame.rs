@@ -8,14 +8,14 @@ use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
 use std::collections::HashMap;
 
-/// What a reader wants to hear of.
+/// Selects the events that a reader wants.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct EventFilter {
     /// Only this world.
     pub(crate) world: Option<Slug>,
     /// Only this conversation.
     pub(crate) conversation: Option<ConversationId>,
-    /// Also worlds that not everybody may enter.
+    /// Also include worlds that are not open to everybody.
     pub(crate) closed: bool,
 }
 
@@ -34,33 +34,33 @@ impl EventFilter {
     }
 }
 
-/// A change, written down.
+/// A change, rendered as a frame.
 #[derive(Debug)]
 struct EventFrame {
     cursor: Cursor,
     world: Slug,
-    /// Everybody may enter that world.
+    /// The world is open to everybody.
     is_open: bool,
     conversation: Option<ConversationId>,
-    /// A part of [`FrameBatch::bytes`].
+    /// A slice of [`FrameBatch::bytes`].
     bytes: Bytes,
 }
 
-/// Changes that follow each other, written down.
+/// Consecutive changes, rendered as frames.
 #[derive(Debug)]
 pub(crate) struct FrameBatch {
-    /// Where the log was read from: everything after it, up to `to`, is here.
+    /// The cursor that the log was read from. The batch holds everything after it, up to `to`.
     pub(crate) from: Cursor,
     /// The cursor of the last change.
     pub(crate) to: Cursor,
     frames: Vec<EventFrame>,
-    /// Everybody may see all of them.
+    /// All frames are visible to everybody.
     is_open: bool,
     bytes: Bytes,
 }
 
 impl FrameBatch {
-    /// A batch that only says where the log stands.
+    /// An empty batch that only reports the log's current position.
     pub(crate) fn empty(at: Cursor) -> Self {
         Self {
             from: at,
@@ -71,7 +71,7 @@ impl FrameBatch {
         }
     }
 
-    /// Writes down the changes after `from` that belong to one of `worlds`.
+    /// Renders the changes after `from` that belong to one of `worlds`.
     pub(crate) fn render(
         from: Cursor,
         changes: Vec<Change>,
@@ -115,7 +115,7 @@ impl FrameBatch {
         }
     }
 
-    /// The frames after `after` that are of `interest`, as they are sent.
+    /// The bytes of the frames after `after` that match `interest`.
     pub(crate) fn select(&self, interest: &EventFilter, after: Cursor) -> Bytes {
         let is_whole = interest.is_everything() && (interest.closed || self.is_open);
         if is_whole && after <= self.from {
@@ -170,7 +170,7 @@ fn write(buffer: &mut BytesMut, change: Change) {
             )
         }
     };
-    // JSON holds no line break outside its strings, and none unescaped inside them.
+    // The JSON has no line breaks outside strings, and only escaped ones inside them.
     for part in [
         "id: ",
         &change.cursor.to_string(),

@@ -13,10 +13,10 @@ use tokio::sync::broadcast::error::RecvError;
 pub(crate) struct EventReader {
     view: LiveView,
     interest: EventFilter,
-    /// Everything up to here was given out or is not of interest.
+    /// Everything up to here has been sent or filtered out.
     cursor: Cursor,
     batches: broadcast::Receiver<Arc<FrameBatch>>,
-    /// Batches follow on from the cursor, as far as we know; else the store has what comes next.
+    /// True if the broadcast batches should continue from the cursor; otherwise the store is read next.
     caught_up: bool,
     greeted: bool,
     retry: Retry,
@@ -43,8 +43,8 @@ impl EventReader {
         }
     }
 
-    /// What is to be sent, piece by piece, without end. It reads on only when it is asked to, so a
-    /// slow connection holds one piece.
+    /// The endless stream of bytes to send. It only reads ahead when polled, so a slow connection holds just one
+    /// piece.
     pub(crate) fn stream(self) -> impl Stream<Item = Bytes> + Send {
         futures::stream::unfold(self, |mut reader| async move {
             let bytes = reader.next().await;
@@ -55,7 +55,7 @@ impl EventReader {
     async fn next(&mut self) -> Bytes {
         if !self.greeted {
             self.greeted = true;
-            // The id alone is no event, but where a reader goes on that is cut before the first.
+            // An id alone is not an event, but lets a reader resume if it is cut off before the first one.
             return Bytes::from(format!(": hello\nid: {}\nretry: 1000\n\n", self.cursor));
         }
         loop {
@@ -79,7 +79,7 @@ impl EventReader {
                 let batch = FrameBatch::render(self.cursor, changes, &self.view.0.worlds);
                 Some(self.take(&batch))
             }
-            // The task behind the readers has said so already.
+            // The tail task has already logged the error.
             Err(_) => {
                 self.retry.failed().await;
                 Some(Bytes::from_static(b": waiting for the store\n\n"))
@@ -91,12 +91,12 @@ impl EventReader {
     async fn listen(&mut self) -> Option<Bytes> {
         match tokio::time::timeout(self.view.0.keep_alive, self.batches.recv()).await {
             Ok(Ok(batch)) if batch.from <= self.cursor => Some(self.take(&batch)),
-            // Something lies between the cursor and this batch, or the ring has gone over us.
+            // There is a gap between the cursor and this batch, or we fell behind the ring buffer.
             Ok(Ok(_) | Err(RecvError::Lagged(_) | RecvError::Closed)) => {
                 self.caught_up = false;
                 None
             }
-            // With the id, a reader of little goes on from here and not from its last event.
+            // The id lets a reader with a narrow filter resume from here rather than from its last event.
             Err(_) => Some(Bytes::from(format!(
                 ": still here\nid: {}\n\n",
                 self.cursor

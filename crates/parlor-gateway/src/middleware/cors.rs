@@ -1,4 +1,4 @@
-//! Web pages of others whose scripts may call routes of ours. There are none unless the operator names them.
+//! CORS: the third-party pages whose scripts may call our routes. None are allowed unless the operator lists them.
 
 use axum::http::{Method, header};
 use std::collections::HashSet;
@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 use tower_http::cors::{AllowHeaders, AllowOrigin, CorsLayer, ExposeHeaders};
 
-/// What stands for every page.
+/// The wildcard for all origins.
 const ALL: &str = "*";
-/// How long a browser may remember what it was allowed.
+/// How long a browser may cache a preflight response.
 const REMEMBERED: Duration = Duration::from_secs(600);
 
 /// Origins: scheme, host and port of a page.
@@ -25,8 +25,7 @@ impl Origins {
         self.0.contains(ALL) || self.0.contains(&key(origin))
     }
 
-    /// Tells browsers that these pages may call, and answers them when they ask before; `None` where there are no
-    /// such pages.
+    /// The layer that allows these origins and answers preflight requests; `None` if there are no origins.
     pub(crate) fn layer(&self) -> Option<CorsLayer> {
         if self.0.is_empty() {
             return None;
@@ -38,13 +37,13 @@ impl Origins {
         let layer = CorsLayer::new()
             .allow_origin(allowed)
             .allow_methods([Method::GET, Method::POST])
-            // Clients of this API tell of themselves in headers of their own.
+            // Clients of this API identify themselves in custom headers.
             .allow_headers(AllowHeaders::mirror_request())
             .expose_headers(ExposeHeaders::list([
                 header::RETRY_AFTER,
                 header::HeaderName::from_static("x-request-id"),
             ]))
-            // A page from the net may call a server at home only with this.
+            // Required for a public page to call a server on a private network.
             .allow_private_network(true)
             .max_age(REMEMBERED);
         Some(layer)

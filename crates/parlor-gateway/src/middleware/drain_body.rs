@@ -1,5 +1,5 @@
-//! Hears callers out: one that is cut off while it sends sees a broken connection instead of the answer. So what
-//! nobody wants to read of a body is read, and thrown away, before the answer is sent.
+//! Drains request bodies. A client that is cut off while sending sees a broken connection instead of the response,
+//! so any unread part of the body is read and discarded before the response is sent.
 
 use axum::body::{Body, HttpBody};
 use axum::extract::Request;
@@ -14,7 +14,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 use tokio::sync::oneshot;
 
-/// How much is thrown away, in bytes.
+/// Maximum number of bytes to discard.
 const BYTES_MAX: usize = 64 << 20;
 
 pub(crate) async fn hear_out(request: Request, next: Next) -> Response {
@@ -48,10 +48,10 @@ async fn discard(body: Body) {
     }
 }
 
-/// A body that comes back when nobody wants more of it.
+/// A body that hands its unread remainder back when it is dropped.
 struct ReclaimableBody {
     body: Body,
-    /// The caller sends, and does not wait to be asked for it.
+    /// The client is sending the body, rather than waiting for `100 Continue`.
     begun: bool,
     back: Option<oneshot::Sender<Body>>,
 }
@@ -83,7 +83,7 @@ impl Drop for ReclaimableBody {
             && self.begun
             && !self.body.is_end_stream()
         {
-            // Nobody may wait for it any more.
+            // The receiver may be gone.
             let _ = back.send(mem::take(&mut self.body));
         }
     }

@@ -1,4 +1,4 @@
-//! Answers that whoever has them need not get again: they ask with the tag that came with the last one.
+//! Conditional responses: a client sends the `ETag` of its last response, to avoid downloading it again.
 
 use crate::problem::Problem;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
@@ -7,10 +7,11 @@ use serde::Serialize;
 use sha2::{Digest, Sha256};
 use std::fmt::Write as _;
 
-/// Bytes of a digest that tell two answers apart.
+/// The number of digest bytes in a tag.
 const TAG_BYTES: usize = 16;
 
-/// These bytes, or that the caller has them already. For the caller alone, who asks each time.
+/// Responds with these bytes, or 304 if the caller has them. Only the caller may cache them, and must revalidate
+/// each time.
 pub(crate) fn answer(headers: &HeaderMap, media: &'static str, bytes: Vec<u8>) -> Response {
     let tag = tag_of(&bytes);
     let is_known = has(headers, &tag);
@@ -31,7 +32,7 @@ pub(crate) fn answer(headers: &HeaderMap, media: &'static str, bytes: Vec<u8>) -
     (caching, [(header::CONTENT_TYPE, media)], bytes).into_response()
 }
 
-/// The same for what is told in JSON.
+/// Like `answer`, but for a JSON body.
 pub(crate) fn json(headers: &HeaderMap, shape: &impl Serialize) -> Result<Response, Problem> {
     let bytes = serde_json::to_vec(shape).map_err(|error| {
         tracing::error!(%error, "an answer can't be written as JSON");
@@ -48,7 +49,7 @@ fn has(headers: &HeaderMap, tag: &HeaderValue) -> bool {
         .any(|shown| shown.strip_prefix(b"W/").unwrap_or(shown) == tag.as_bytes())
 }
 
-/// A tag that two answers don't share.
+/// A tag that is unique to these bytes.
 fn tag_of(bytes: &[u8]) -> HeaderValue {
     let mut tag = String::with_capacity(2 * TAG_BYTES + 2);
     tag.push('"');

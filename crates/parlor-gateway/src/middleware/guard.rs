@@ -1,11 +1,11 @@
-//! Who may ask at all. The server listens on this machine, and so does every web page that a
-//! browser on this machine shows: two checks keep pages of others out.
+//! Decides which requests are admitted at all. The server listens on this machine, where any web page open in a
+//! browser can reach it, so two checks keep third-party pages out.
 //!
-//! - **Host**: a page of `evil.example` can point its own name at 127.0.0.1 (DNS rebinding) and then
-//!   read answers as its own. Its requests still carry that name, so names nobody allowed are
-//!   refused. An IP address can't be rebound and is always fine.
-//! - **Origin**: a page can send a simple POST, or a GET by an image, anywhere, without reading the
-//!   answer. So whatever starts or changes something is refused when it comes from a strange page.
+//! - **Host**: a page on `evil.example` can point its own name at 127.0.0.1 (DNS rebinding) and then read responses
+//!   as same-origin. Its requests still carry that name, so names that aren't allowed are refused. An IP address
+//!   can't be rebound and is always fine.
+//! - **Origin**: a page can send a simple POST, or a GET through an image, anywhere, without reading the response.
+//!   So any request that starts or changes something is refused if it comes from a foreign page.
 
 use crate::middleware::cors::Origins;
 use crate::problem::Problem;
@@ -17,21 +17,21 @@ use std::collections::HashSet;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-/// Where probes and Prometheus ask, under whatever name they know the server by.
+/// Paths for probes and Prometheus, which may use any host name for the server.
 const OPEN_PATHS: [&str; 3] = ["/health", "/ready", "/metrics"];
-/// Nothing of ours is a page; nothing may be loaded, nothing may frame it.
+/// API responses are not pages: they may not load anything or be framed.
 const POLICY_API: &str =
     "default-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
-/// The API page has its scripts and styles beside it and sets some styles inline.
+/// The API docs page loads its scripts and styles from this server, and sets some styles inline.
 const POLICY_DOCS: &str = "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; \
      img-src 'self' data:; font-src 'self'; connect-src 'self'; frame-ancestors 'none'; \
      base-uri 'none'; form-action 'none'";
 
-/// What the guard knows.
+/// The guard's configuration.
 #[derive(Debug, Clone)]
 pub(crate) struct HostGuard {
     allowed_hosts: Arc<HashSet<String>>,
-    /// Pages of others that may start something.
+    /// Third-party origins that may start something.
     origins: Origins,
     /// `GET` paths that start something.
     triggers: Arc<HashSet<String>>,
@@ -50,7 +50,7 @@ impl HostGuard {
         }
     }
 
-    /// The same, for routes that pages of others may use as well.
+    /// Also admits these origins, for routes that third-party pages may use.
     pub(crate) fn with_origins(self, origins: Origins) -> Self {
         Self { origins, ..self }
     }
@@ -102,7 +102,7 @@ impl HostGuard {
                 let host = origin
                     .split_once("://")
                     .map_or("", |(_, rest)| host_of(rest));
-                // Any address may be called, but a page may be served from an address, too.
+                // Any IP address is fine as the host, but a foreign page can be served from one too.
                 let is_foreign =
                     is_foreign_address(host) && Some(host) != text("host").map(host_of);
                 host.is_empty() || is_foreign || !self.is_ours(host)
@@ -131,7 +131,7 @@ impl HostGuard {
     }
 }
 
-/// An address of another machine, as far as one can tell.
+/// True for an IP address that, as far as we can tell, belongs to another machine.
 fn is_foreign_address(host: &str) -> bool {
     let bare = host.trim_start_matches('[').trim_end_matches(']');
     bare.parse::<IpAddr>()
@@ -146,7 +146,7 @@ pub(crate) fn host_of(authority: &str) -> &str {
     }
 }
 
-/// Refuses who may not ask, and puts the security headers on every answer.
+/// Refuses requests that fail the checks, and adds the security headers to every response.
 pub(crate) async fn guard(
     State(guard): State<HostGuard>,
     request: Request,
@@ -166,7 +166,7 @@ pub(crate) async fn guard(
         (header::X_FRAME_OPTIONS, "DENY"),
         (header::CONTENT_SECURITY_POLICY, policy),
     ] {
-        // A page that another role mounts may bring its own, stricter or wider.
+        // A page that another role mounts may set its own headers, stricter or looser.
         headers
             .entry(name)
             .or_insert(HeaderValue::from_static(value));

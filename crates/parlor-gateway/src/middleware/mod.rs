@@ -1,4 +1,4 @@
-//! What requests pass through on the way to their handlers.
+//! The middleware that requests pass through before their handlers.
 
 pub(crate) mod cors;
 pub(crate) mod drain_body;

@@ -1,4 +1,4 @@
-//! What is measured of every request, and the form of every error.
+//! Request metrics, and a uniform format for errors.
 
 use crate::access_log;
 use crate::middleware::request_span::RequestSpan;
@@ -16,13 +16,13 @@ use std::any::Any;
 use std::time::Instant;
 use tower_http::catch_panic::ResponseForPanic;
 
-/// Label of requests that no route answers; their paths are anybody's, so they are no labels.
+/// The label for requests that match no route. Their paths are arbitrary, so they can't be labels.
 const UNMATCHED: &str = "unmatched";
 
 /// The route of the web page itself.
 pub(crate) const PAGE_ROUTE: &str = "page";
 
-/// Says which route answered, where the router does not know (aliases of worlds).
+/// Labels a response with its route when the router doesn't know it (worlds' aliases).
 #[derive(Debug, Clone)]
 pub(crate) struct RouteLabel(pub(crate) &'static str);
 
@@ -63,8 +63,8 @@ pub(crate) async fn measure(request: Request, next: Next) -> Response {
     response
 }
 
-/// Gives an error that the framework made (a wrong method, a deadline) the form of a problem. The web page tells
-/// people itself that nothing is there.
+/// Converts errors from the framework (a wrong method, a timeout) to problems. The web page shows its own not-found
+/// message.
 fn as_problem(response: Response) -> Response {
     let status = response.status();
     let route = response.extensions().get::<RouteLabel>();
@@ -128,7 +128,7 @@ impl ResponseForPanic for PanicHandler {
     }
 }
 
-/// An answer in JSON with a status.
+/// A JSON response with a status.
 pub(crate) fn json(status: StatusCode, body: impl serde::Serialize) -> Response {
     (status, Json(body)).into_response()
 }

@@ -1,4 +1,4 @@
-//! A request as a span, where traces are wanted.
+//! Records a request as a span, if tracing is enabled.
 
 use axum::extract::Request;
 use axum::http::{HeaderName, Method, StatusCode};
@@ -7,16 +7,16 @@ use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer}
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Where probes and Prometheus ask: all day long, and nobody looks for them in a trace.
+/// Paths that probes and Prometheus call constantly, and that nobody looks for in traces.
 const UNTRACED: [&str; 4] = ["/health", "/ready", "/live", "/metrics"];
 
-/// Where a request says to which trace it belongs (W3C Trace Context).
+/// The header that names a request's trace (W3C Trace Context).
 pub(crate) const TRACEPARENT: HeaderName = HeaderName::from_static("traceparent");
 
-/// A request that is being answered.
+/// The span of a request in progress.
 pub(crate) struct RequestSpan {
     tracer: &'static dyn Tracer,
-    /// What is done for it belongs here.
+    /// The active span for work done on this request.
     pub(crate) here: ActiveSpan,
     began: DateTime<Utc>,
     /// The caller's own span.
@@ -26,7 +26,7 @@ pub(crate) struct RequestSpan {
     scheme: &'static str,
 }
 
-/// How the caller came to whoever stands in front of us.
+/// The scheme that the client used to reach the proxy in front of us.
 fn scheme(request: &Request) -> &'static str {
     let forwarded = request.headers().get("x-forwarded-proto");
     match forwarded {
@@ -36,7 +36,7 @@ fn scheme(request: &Request) -> &'static str {
 }
 
 impl RequestSpan {
-    /// A request that comes in; `None` where nobody wants to know of it.
+    /// Starts a span for an incoming request; `None` if it isn't traced.
     pub(crate) fn of(request: &Request) -> Option<Self> {
         let tracer = trace::tracer()?;
         if UNTRACED.contains(&request.uri().path()) {
@@ -63,7 +63,7 @@ impl RequestSpan {
         })
     }
 
-    /// It is answered. Gives the trace that it belongs to.
+    /// Ends the span, and returns its trace id.
     pub(crate) fn end(self, route: &str, status: StatusCode, took: Duration) -> Uuid {
         let SpanContext { trace, span: id } = self.here.place();
         if !self.tracer.wants(trace) {

@@ -1,4 +1,4 @@
-//! What a link shows when it is passed on: title, sentence and picture, of nothing but what a stranger may see.
+//! Link previews: a title, a description and a picture, using only what an anonymous visitor may see.
 
 use crate::access::Viewer;
 use crate::api::chat::characters::picture_of;
@@ -12,7 +12,7 @@ use parlor_model::{Character, World};
 
 const DESCRIPTION_CHARS_MAX: usize = 200;
 
-/// What takes the place of the page's own; `None`: that stays.
+/// Overrides for the page's own metadata; `None` keeps the default.
 #[derive(Debug, Default)]
 pub(super) struct Preview {
     title: Option<String>,
@@ -21,7 +21,7 @@ pub(super) struct Preview {
     image: Option<String>,
 }
 
-/// Scheme and host by which the server was asked; the host has passed the guard.
+/// The scheme and host that the client used. The host has already passed the guard.
 pub(super) fn origin(headers: &HeaderMap) -> String {
     let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
     let scheme = text("x-forwarded-proto").filter(|scheme| *scheme == "https");
@@ -30,7 +30,7 @@ pub(super) fn origin(headers: &HeaderMap) -> String {
     })
 }
 
-/// The preview of an address of the page.
+/// The preview for one of the page's paths.
 pub(super) async fn of(app: &AppState, path: &str) -> Preview {
     find_preview(app, path).await.unwrap_or_default()
 }
@@ -79,7 +79,7 @@ async fn find_preview(app: &AppState, path: &str) -> Option<Preview> {
 fn of_character(world: &World, character: &Character) -> Preview {
     let stranger = Viewer::from(None);
     let about = json::Character::seen_by(&stranger, world, character, false).about;
-    // Who shows previews draws no SVG.
+    // Apps that show previews don't render SVG.
     let is_shown = match world.visiting.faces.get(&character.slug) {
         Some(face) => !face.media_type.contains("svg"),
         None => character.picture && stranger.may_meet_cast(world),
@@ -110,7 +110,7 @@ impl Preview {
         }
     }
 
-    /// The page with this preview, and with its picture at a whole address.
+    /// The page with this preview written into it, using an absolute URL for the picture.
     pub(super) fn written_into(self, page: &str, origin: &str) -> String {
         let mut page = page.to_owned();
         if let Some(title) = &self.title {
@@ -133,7 +133,7 @@ impl Preview {
     }
 }
 
-/// Replaces what stands between the first `open` after `mark` and the next `close`.
+/// Replaces the text between the first `open` after `mark` and the next `close`.
 fn replace(
     page: &mut String,
     [mark, open, close]: [&str; 3],

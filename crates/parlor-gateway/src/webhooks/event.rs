@@ -1,4 +1,4 @@
-//! What a webhook is told. It is read when it is sent, so what a person has deleted by then is told to nobody.
+//! Webhook payloads. They are built at send time, so anything a person has deleted by then is never sent.
 
 use parlor_engine::mood::{self, TREATED_LINES_MAX};
 use parlor_engine::treatment::Treatment;
@@ -10,11 +10,11 @@ use parlor_ports::webhooks::{WebhookDelivery, WebhookKind};
 use parlor_ports::worlds::Worlds;
 use serde_json::{Value, json};
 
-/// The words for -1 to 1, in the steps in which a language model is told of them.
+/// Labels for the range -1 to 1, in the same steps that a language model is given.
 const MOODS: [&str; 5] = ["furious", "annoyed", "even", "good", "delighted"];
 const BONDS: [&str; 5] = ["grudge", "tense", "even", "fond", "dear"];
 
-/// The body of a delivery; `None` where there is nothing to tell.
+/// The body of a delivery; `None` if there is nothing to send.
 pub(super) async fn of(
     store: &dyn Store,
     worlds: &Worlds,
@@ -45,7 +45,7 @@ pub(super) async fn of(
     }))
 }
 
-/// So many lines, up to that of the delivery.
+/// The last `most` lines, ending with the delivery's line.
 async fn latest(
     store: &dyn Store,
     delivery: &WebhookDelivery,
@@ -64,7 +64,7 @@ fn line(lines: &[SessionLine]) -> Option<Value> {
     )
 }
 
-/// How the character feels after the last of these lines, if that has changed it.
+/// The character's mood after the last of these lines, if that line changed it.
 fn new_mood(lines: &[SessionLine], name: &str) -> Option<Value> {
     let theirs = lines.iter().filter(|line| line.role == SpeakerRole::User);
     let treatments: Vec<_> = theirs.map(|line| Treatment::of(&line.text, name)).collect();

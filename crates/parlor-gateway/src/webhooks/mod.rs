@@ -1,6 +1,6 @@
-//! Tells webhooks what happens in sessions: at least once, signed as Standard Webhooks describes it.
+//! Sends session events to webhooks: at least once, and signed as Standard Webhooks specifies.
 //!
-//! The store keeps what is still to be told ([`parlor_ports::webhooks`]); any number of processes may send it.
+//! The store keeps the pending deliveries ([`parlor_ports::webhooks`]), and any number of processes may send them.
 
 mod event;
 
@@ -22,32 +22,32 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 use uuid::Uuid;
 
-/// How often the list of webhooks is read, and how often one that has nothing to be told is looked at.
+/// How often the list of webhooks is reloaded, and how often an idle webhook is polled.
 const LIST_EVERY: Duration = Duration::from_secs(1);
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const AT_ONCE: u32 = 64;
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(10);
-/// Nothing more of a batch is begun after so long, so that it ends before [`TAKEN_FOR`] does.
+/// No further delivery of a batch is started after this long, so the batch ends within [`TAKEN_FOR`].
 const BATCH_TIME_MAX: Duration = Duration::from_secs(5);
-/// What a process has taken and not settled by then, another one sends.
+/// If a process hasn't settled a delivery this long after claiming it, another process sends it.
 const TAKEN_FOR: TimeDelta = TimeDelta::seconds(20);
-/// Seconds after the first failure, the second, ..; the last holds for all further ones.
+/// The delay in seconds after each successive failure; the last applies to all further ones.
 const PAUSES: [i64; 8] = [1, 2, 5, 15, 60, 300, 1_800, 3_600];
 const GIVEN_UP_AFTER: TimeDelta = TimeDelta::days(3);
 
-/// A secret as receivers' libraries take it.
+/// Formats a secret as receivers' libraries expect it.
 #[must_use]
 pub fn secret_text(secret: &[u8]) -> String {
     format!("whsec_{}", STANDARD.encode(secret))
 }
 
-/// True for an address that can be told.
+/// True for an HTTP or HTTPS URL.
 #[must_use]
 pub fn is_url(text: &str) -> bool {
     reqwest::Url::parse(text).is_ok_and(|url| matches!(url.scheme(), "http" | "https"))
 }
 
-/// Sends what is due.
+/// Sends the deliveries that are due.
 pub struct WebhookSender {
     store: Arc<dyn Store>,
     worlds: Worlds,
@@ -55,7 +55,7 @@ pub struct WebhookSender {
 }
 
 impl WebhookSender {
-    /// For all webhooks of this store, also those that are added later.
+    /// A sender for all webhooks in this store, including those added later.
     #[must_use]
     pub fn new(store: Arc<dyn Store>, worlds: Worlds, clock: Arc<dyn Clock>) -> Self {
         Self {
@@ -65,12 +65,12 @@ impl WebhookSender {
         }
     }
 
-    /// Runs until cancelled. Each webhook has a task of its own: one that is slow keeps no other waiting.
+    /// Runs until cancelled. Each webhook has its own task, so a slow one doesn't delay the others.
     pub async fn run(self, cancel: CancellationToken) {
         let this = Arc::new(self);
         let mut serving = HashMap::new();
         while let Some(listed) = cancel.run_until_cancelled(this.store.webhooks()).await {
-            // A store that is away has said so elsewhere.
+            // A store outage is already logged elsewhere.
             if let Ok(webhooks) = listed {
                 serving.retain(|id, _| webhooks.iter().any(|webhook| webhook.id == *id));
                 for webhook in webhooks {
@@ -106,7 +106,7 @@ impl WebhookSender {
         }
     }
 
-    /// Sends one batch: sessions side by side, each in its order. Gives how many were taken.
+    /// Sends one batch: sessions concurrently, each in order. Returns the number of deliveries claimed.
     async fn send_due(&self, client: &reqwest::Client, webhook: &Webhook) -> PortResult<usize> {
         let now = self.clock.now();
         let mut taken = self
@@ -128,7 +128,7 @@ impl WebhookSender {
         Ok(taken.len())
     }
 
-    /// Gives for each when it is due again, if it is. Those after one that has failed wait with it.
+    /// Returns each delivery's retry time, if it needs one. Deliveries after a failed one wait for its retry.
     async fn send_in_order(
         &self,
         client: &reqwest::Client,
@@ -184,7 +184,7 @@ impl WebhookSender {
                 format!("v1,{}", STANDARD.encode(signature)),
             )
             .body(body);
-        // Its address may hold a secret.
+        // The URL may contain a secret, so keep it out of the error.
         let status = request
             .send()
             .await

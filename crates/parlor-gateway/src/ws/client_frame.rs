@@ -5,10 +5,10 @@ use parlor_model::{LineEdit, MessageId};
 use parlor_ports::chat::SessionCommand;
 use serde_json::{Map, Value};
 
-/// What a person sends.
+/// A frame that a person sends.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum ClientFrame {
-    /// A line. With an id, sending it again is harmless.
+    /// A line. If it has an id, resending it is harmless.
     Line {
         content: String,
         id: Option<MessageId>,
@@ -17,7 +17,7 @@ pub(crate) enum ClientFrame {
     Command(SessionCommand),
 }
 
-/// What is wrong with what somebody sent: a code, and a sentence.
+/// An error in a client's frame: a code and a message.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct FrameMistake(pub(crate) &'static str, pub(crate) String);
 
@@ -36,7 +36,7 @@ pub(crate) fn mistake(code: &'static str, message: &str) -> FrameMistake {
     FrameMistake(code, message.to_owned())
 }
 
-/// Reads a frame. Fields that nobody knows are passed over; `type` is one of those without `has_commands`.
+/// Parses a frame. Unknown fields are ignored, and so is `type` unless `has_commands` is set.
 pub(crate) fn read(
     text: &str,
     bytes_max: usize,
@@ -101,7 +101,7 @@ pub(crate) fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, Fra
         .transpose()
 }
 
-/// Words that can be a line.
+/// Validates the text of a line.
 pub(crate) fn checked(content: String, bytes_max: usize) -> Result<String, FrameMistake> {
     if content.trim().is_empty() || content.contains('\0') {
         let form = "'content' must say something, in characters that can be written";

@@ -20,19 +20,19 @@ pub(crate) struct Connection {
     pub(crate) chat: Arc<dyn Chat>,
     pub(crate) visitor: Visitor,
     pub(crate) signed_in: SignInWatch,
-    /// Whether the visitor may still meet the character, who may have become somebody's alone.
+    /// Whether the visitor may still meet the character, who may have been made private.
     pub(crate) may_meet: Box<dyn Fn() -> bool + Send + Sync>,
     pub(crate) limits: ChatLimits,
     pub(crate) text_bytes_max: usize,
     pub(crate) ids: Arc<dyn Fn() -> Uuid + Send + Sync>,
     /// For people who speak of killing or harming themselves.
     pub(crate) crisis: Option<Arc<CrisisHelp>>,
-    /// The client has asked for the second set of frames: commands and notices.
+    /// The client asked for version 2 of the frames, which adds commands and notices.
     pub(crate) has_commands: bool,
     pub(crate) shutdown: CancellationToken,
 }
 
-/// A socket, and what its reader has been told.
+/// A socket, and a record of what has been sent on it.
 struct SessionWire {
     socket: TimedSocket,
     narrator: Narrator,
@@ -68,7 +68,7 @@ impl Connection {
         wire.socket.end(ended).await;
     }
 
-    /// Goes on until there is a reason to end.
+    /// Runs until there is a reason to close the connection.
     async fn talk(
         &self,
         wire: &mut SessionWire,
@@ -141,7 +141,8 @@ impl Connection {
         said
     }
 
-    /// Carries out a command. Gives what only its sender is told; all else comes as it does to everybody.
+    /// Runs a command, and returns the frame meant only for its sender. All other results reach them as they do
+    /// everybody else.
     async fn command(
         &self,
         session: ConversationId,
@@ -167,8 +168,8 @@ impl Connection {
     }
 }
 
-/// Tells who said a line what became of it, where nobody else does: the echo comes with what everybody
-/// in the session is told, but not a second time.
+/// The reply to the sender of a line, if they wouldn't get one otherwise: the echo is broadcast to the session, but
+/// not repeated for a resent line.
 fn answer(
     session: ConversationId,
     said: Result<SessionLine, ChatError>,

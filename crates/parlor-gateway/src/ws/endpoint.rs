@@ -1,4 +1,4 @@
-//! The way in: `GET /ws/{character}`.
+//! The chat endpoint: `GET /ws/{character}`.
 
 use super::connection::Connection;
 use super::frame::ServerFrame;
@@ -33,19 +33,19 @@ const ROUTE: &str = "/ws/{character}";
 pub struct ChatEndpoint {
     /// The worlds whose characters people talk with.
     pub worlds: Worlds,
-    /// Where they talk.
+    /// The chat service.
     pub chat: Arc<dyn Chat>,
-    /// Tells who asks.
+    /// Identifies the caller.
     pub auth: Auth,
-    /// What time it is.
+    /// The source of the current time.
     pub clock: Arc<dyn Clock>,
     /// Ids of sessions and lines.
     pub ids: Ids,
-    /// Bounds on connections.
+    /// Limits on connections.
     pub limits: ChatLimits,
     /// Longest text of a line, in bytes.
     pub text_bytes_max: usize,
-    /// Ends connections.
+    /// Closes the connections when cancelled.
     pub shutdown: CancellationToken,
 }
 
@@ -64,14 +64,14 @@ impl FromRef<ChatEndpoint> for Auth {
     }
 }
 
-/// `GET /ws/{character}`, without what surrounds a gateway's routes.
+/// `GET /ws/{character}`, without the gateway's middleware.
 pub(crate) fn router(chat_endpoint: ChatEndpoint) -> Router {
     Router::new()
         .route(ROUTE, get(enter))
         .with_state(chat_endpoint)
 }
 
-/// What may be asked for in the query.
+/// The query parameters.
 #[derive(Debug, Default, Deserialize)]
 struct ChatQuery {
     #[serde(default)]
@@ -146,7 +146,7 @@ impl ChatEndpoint {
             Ok((viewer, visitor, joined, greeting)) => {
                 let world = self.worlds.get(&joined.session.world);
                 let (worlds, session) = (self.worlds, joined.session.clone());
-                // Of whom the cast has nothing any more the chat itself says so.
+                // If the character has left the cast, the chat service reports that itself.
                 let may_meet = move || {
                     let world = worlds.get(&session.world);
                     world.is_none_or(|world| {
@@ -180,7 +180,7 @@ impl ChatEndpoint {
         }
     }
 
-    /// Who comes in, and what the character may call them.
+    /// The visitor, with the name that the character may call them.
     pub(crate) async fn visitor(&self, person: &Person) -> PortResult<Visitor> {
         let account = self.auth.store.account(person.account).await?;
         Ok(Visitor {
@@ -190,7 +190,7 @@ impl ChatEndpoint {
         })
     }
 
-    /// As [`find`], also one who was made in another process a moment ago.
+    /// Like [`find`], but also finds a character that another process has just created.
     pub(crate) async fn partner(
         &self,
         viewer: &Viewer,
@@ -258,13 +258,13 @@ impl ChatEndpoint {
     }
 }
 
-/// What a character greets this visitor with.
+/// A character's greeting for this visitor.
 pub(crate) fn first_words(character: &Character, visitor: &Visitor) -> Option<String> {
     character.first_words(&[visitor.name.as_deref().unwrap_or(NAMELESS).into()])
 }
 
-/// The character that a path names, by id or by slug, in a world in which people talk with characters; if
-/// the viewer may meet them. One of their own comes before any other, also one of another world.
+/// Finds a character by id or slug in a chat world, if the viewer may meet them. The viewer's own characters take
+/// precedence, even across worlds.
 pub(crate) fn find(
     viewer: &Viewer,
     worlds: &Worlds,

@@ -11,11 +11,11 @@ use serde::Serialize;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// What the server sends.
+/// A frame that the server sends.
 #[derive(Debug, Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub(crate) enum ServerFrame<'a> {
-    /// The first one.
+    /// The first frame of a connection.
     Connection {
         message: &'static str,
         session_id: ConversationId,
@@ -24,57 +24,57 @@ pub(crate) enum ServerFrame<'a> {
         character: &'a str,
         resumed: bool,
         timestamp: String,
-        /// The character's first words, which stand before line 1.
+        /// The character's greeting, which comes before line 1.
         #[serde(skip_serializing_if = "Option::is_none")]
         greeting: Option<String>,
     },
-    /// A line is like this now.
+    /// A line has changed to this.
     Changed(LineFrame<'a>),
-    /// The character writes a line of theirs anew, or further.
+    /// The character is regenerating or continuing one of its lines.
     Rewriting {
         session_id: ConversationId,
         line: MessageId,
         continues: bool,
     },
-    /// A piece of that; `changed` comes afterwards and stands.
+    /// A piece of the rewritten line. The `changed` frame that follows is authoritative.
     RewriteDelta {
         session_id: ConversationId,
         line: MessageId,
         content: &'a str,
     },
-    /// How it stands with what is being written.
+    /// The status of the answer being written.
     Status {
         session_id: ConversationId,
         state: AnswerState,
         message: &'static str,
         over: bool,
     },
-    /// The session that a branch has begun.
+    /// The new session created by a branch.
     Branched {
         session_id: ConversationId,
         branch: ConversationId,
     },
-    /// What the person said, on disk now; in every tab of theirs.
+    /// The person's line, now stored; sent to all their tabs.
     Echo(LineFrame<'a>),
     /// What the character said.
     AiResponse(LineFrame<'a>),
-    /// The character is looking for words.
+    /// The character is writing an answer.
     Typing { session_id: ConversationId },
-    /// A piece of the line that answers `answers`; the whole line comes afterwards and stands.
+    /// A piece of the answer to the line `answers`. The whole line follows and is authoritative.
     Delta {
         session_id: ConversationId,
         answers: MessageId,
         content: &'a str,
     },
-    /// Where help is to be had, for whoever speaks of killing or harming themselves: no words of the character.
+    /// Where to get help, for somebody who speaks of killing or harming themselves. Not the character's words.
     Help {
         session_id: ConversationId,
-        /// The line that speaks of it.
+        /// The line that prompted the help.
         answers: MessageId,
         language: &'a str,
         content: &'a str,
     },
-    /// Something was not done.
+    /// A request failed.
     Error {
         code: &'static str,
         message: String,
@@ -113,7 +113,7 @@ impl<'a> LineFrame<'a> {
     }
 }
 
-/// How it stands with an answer, for the person who waits for it.
+/// Describes an answer's state to the person waiting for it.
 pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
     match state {
         AnswerState::Writing => "The answer is being written.",
@@ -131,7 +131,7 @@ pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
 }
 
 impl<'a> ServerFrame<'a> {
-    /// Greets who has joined.
+    /// The greeting for somebody who has joined.
     pub(crate) fn greeting(
         session: &'a Session,
         character: &'a str,
@@ -151,7 +151,7 @@ impl<'a> ServerFrame<'a> {
         }
     }
 
-    /// Tells a line.
+    /// The frame for a line.
     pub(crate) fn line(session_id: ConversationId, line: &'a SessionLine) -> Self {
         let said = LineFrame::of(session_id, line);
         match line.role {
@@ -160,7 +160,7 @@ impl<'a> ServerFrame<'a> {
         }
     }
 
-    /// Tells what else happens.
+    /// The frame for a notice.
     pub(crate) fn notice(session_id: ConversationId, notice: &'a SessionNotice) -> Self {
         match notice {
             SessionNotice::Changed(line) => Self::Changed(LineFrame::of(session_id, line)),
@@ -185,7 +185,7 @@ impl<'a> ServerFrame<'a> {
         }
     }
 
-    /// Tells what went wrong with a line.
+    /// The error frame for a line that failed.
     pub(crate) fn failure(error: &ChatError) -> Self {
         let (code, retry_after) = match error {
             ChatError::UnknownCharacter(_) | ChatError::CharacterLeft => {
@@ -205,7 +205,7 @@ impl<'a> ServerFrame<'a> {
             ChatError::Port(_) => ("internal", None),
         };
         let message = match error {
-            // What a port says is for the log.
+            // A port's error message is only for the log.
             ChatError::Port(_) => {
                 "your line may not have been kept: say it again, with the same id \
                                    if it had one"
@@ -220,7 +220,7 @@ impl<'a> ServerFrame<'a> {
         }
     }
 
-    /// As it is sent.
+    /// Serializes the frame.
     pub(crate) fn text(&self) -> Utf8Bytes {
         let json = serde_json::to_string(self);
         json.expect("a frame has only texts and numbers").into()

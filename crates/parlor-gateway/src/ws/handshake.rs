@@ -1,4 +1,4 @@
-//! What every WebSocket of people begins with: who asks, and how large a frame may be.
+//! The handshake shared by all WebSockets for people: authentication and frame size limits.
 
 use super::CloseReason;
 use crate::access_log;
@@ -6,18 +6,18 @@ use crate::auth::{Auth, Person};
 use axum::extract::ws::WebSocketUpgrade;
 use axum::http::{HeaderMap, Method, header};
 
-/// Before the token in `Sec-WebSocket-Protocol`.
+/// The prefix of the token in `Sec-WebSocket-Protocol`.
 const PROTOCOL_TOKEN: &str = "bearer.";
-/// What a client asks for besides its token: a browser wants one of its protocols chosen.
+/// The protocol that a client offers besides its token, because browsers require the server to pick one.
 const PROTOCOL: &str = "parlor.chat";
-/// Each byte of a text may be escaped, to so many.
+/// The most bytes that one byte of text can take when escaped.
 const ESCAPED: usize = 6;
-/// What surrounds the text in a frame.
+/// The allowance for the JSON around the text in a frame.
 const AROUND: usize = 1_024;
-/// Bytes that a connection sets aside for reading.
+/// The size of a connection's read buffer, in bytes.
 const READ_BUFFER: usize = 2_048;
 
-/// Largest frame, in bytes, for a text that may be so long.
+/// The maximum frame size, in bytes, for a text of up to `text_bytes_max`.
 pub(crate) fn frame_bytes_max(text_bytes_max: usize) -> usize {
     text_bytes_max * ESCAPED + AROUND
 }
@@ -31,7 +31,7 @@ pub(crate) fn bounded(upgrade: WebSocketUpgrade, text_bytes_max: usize) -> WebSo
         .max_frame_size(frame_bytes_max(text_bytes_max))
 }
 
-/// Who asks at `route`, by a header, a cookie, or the token of the query.
+/// Authenticates a caller of `route` by header, cookie, or the token in the query.
 pub(crate) async fn person(
     auth: &Auth,
     route: &'static str,
@@ -54,7 +54,7 @@ pub(crate) async fn person(
     }
 }
 
-/// The token that a script in a browser can send: it names no header but this one.
+/// The token in `Sec-WebSocket-Protocol`, the only header that a browser script can set here.
 fn token_in(headers: &HeaderMap) -> Option<&str> {
     let values = headers.get_all(header::SEC_WEBSOCKET_PROTOCOL).iter();
     let names = values.filter_map(|value| value.to_str().ok());

@@ -1,4 +1,4 @@
-//! Puts what happens in a session into frames for one reader, over a WebSocket or as server-sent events.
+//! Turns a session's updates into frames for one client, over a WebSocket or as server-sent events.
 
 use super::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
@@ -7,12 +7,12 @@ use parlor_model::{ConversationId, CrisisHelp, SessionLine};
 use parlor_ports::chat::{SessionNotice, SessionUpdate};
 use std::sync::Arc;
 
-/// Knows what one reader understands, and where they were shown help.
+/// Tracks which frames one client understands, and where it was shown help.
 pub(crate) struct Narrator {
     session: ConversationId,
     crisis: Option<Arc<CrisisHelp>>,
     help_shown: HelpShown,
-    /// The reader has asked for the frames of notices.
+    /// The client has asked for notice frames.
     has_notices: bool,
 }
 
@@ -31,7 +31,7 @@ impl Narrator {
         }
     }
 
-    /// The frames that tell of it, if any do.
+    /// The frames for an update; there may be none.
     pub(crate) fn frames(&mut self, update: &SessionUpdate) -> Vec<Utf8Bytes> {
         let session_id = self.session;
         let (frame, help) = match update {
@@ -71,7 +71,7 @@ impl Narrator {
     }
 }
 
-/// Where help is to be had, for whoever needs it after this line.
+/// The crisis help frame, if this line calls for one.
 fn help(
     crisis: Option<&CrisisHelp>,
     shown: &mut HelpShown,

@@ -1,6 +1,5 @@
-//! Hands connections of people who talk with characters on to a `chat-ws`, byte by byte: what is said
-//! in them is between the two ends. Only where a frame ends is looked for, so that a gateway that
-//! leaves can say so.
+//! Proxies chat connections to a `chat-ws`, byte for byte, without interpreting their content. Only frame boundaries
+//! are tracked, so that a gateway that shuts down can send a close frame.
 
 use crate::access_log;
 use crate::auth::Proxies;
@@ -22,13 +21,13 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// Where people come in.
+/// The path that people connect to.
 const PATH: &str = "/ws/{character}";
-/// Bytes that are handed on at a time, each way.
+/// Bytes forwarded at a time, in each direction.
 const CHUNK: usize = 2_048;
-/// Longest wait for the other side to close, once it was told to.
+/// How long to wait for the peer to close after it was asked to.
 const GOODBYE: Duration = Duration::from_secs(2);
-/// What is handed on of a request besides what is of every one.
+/// The request headers that are forwarded in addition to the usual ones.
 const ASKED: [HeaderName; 6] = [
     header::CONNECTION,
     header::UPGRADE,
@@ -37,7 +36,7 @@ const ASKED: [HeaderName; 6] = [
     header::SEC_WEBSOCKET_PROTOCOL,
     header::SEC_WEBSOCKET_EXTENSIONS,
 ];
-/// What is handed back of an answer that opens a connection.
+/// The headers that are passed back from an upgrade response.
 const ANSWERED: [HeaderName; 5] = [
     header::CONNECTION,
     header::UPGRADE,
@@ -46,7 +45,7 @@ const ANSWERED: [HeaderName; 5] = [
     header::SEC_WEBSOCKET_EXTENSIONS,
 ];
 
-/// The way to a `chat-ws`. Cheap to clone.
+/// A proxy to a `chat-ws`. Cheap to clone.
 #[derive(Clone)]
 pub struct WebSocketProxy {
     forward: HttpProxy,
@@ -55,10 +54,10 @@ pub struct WebSocketProxy {
 }
 
 impl WebSocketProxy {
-    /// To the `chat-ws` at this address (`host:port`) from behind these proxies, until `shutdown`.
+    /// A proxy to the `chat-ws` at this address (`host:port`), itself behind `proxies`, until `shutdown`.
     ///
     /// # Errors
-    /// It is no address; the message says what one is.
+    /// Fails if the address is invalid; the message shows the expected form.
     pub fn new(
         address: &str,
         proxies: Proxies,
@@ -71,14 +70,14 @@ impl WebSocketProxy {
         })
     }
 
-    /// Ends once everybody has been told that the gateway leaves.
+    /// Returns once every client has been told that the gateway is shutting down.
     pub async fn ended(self) {
         self.shutdown.cancelled().await;
         self.open.close();
         self.open.wait().await;
     }
 
-    /// For requests that open no connection.
+    /// The proxy for plain HTTP requests.
     pub(crate) fn http(&self) -> HttpProxy {
         self.forward.clone()
     }
@@ -95,7 +94,7 @@ async fn enter(
     mut request: Request,
 ) -> Result<Response, Problem> {
     let Some(here) = request.extensions_mut().remove::<OnUpgrade>() else {
-        // It says itself that it wants a WebSocket.
+        // Not an upgrade request: let the `chat-ws` answer that it needs a WebSocket.
         let answer = tunnel.forward.ask(request, HeaderMap::new()).await?;
         return Ok(hand_back(answer));
     };
@@ -126,10 +125,10 @@ async fn enter(
     Ok(response)
 }
 
-/// How long is waited for a person who takes nothing of what they are sent.
+/// How long to wait for a client that isn't reading.
 struct WriteTimeout {
     send_time_max: Duration,
-    /// The gateway leaves; then there is less time.
+    /// Shortens the wait once the gateway is shutting down.
     shutdown: CancellationToken,
 }
 
@@ -149,7 +148,7 @@ impl WriteTimeout {
     }
 }
 
-/// Hands on what either side says until one of them is gone, or the gateway leaves.
+/// Forwards bytes in both directions until one side disconnects or the gateway shuts down.
 async fn pump(
     here: impl AsyncRead + AsyncWrite,
     there: impl AsyncRead + AsyncWrite,
@@ -159,7 +158,7 @@ async fn pump(
     let (from_there, mut to_there) = tokio::io::split(there);
     let up = async {
         let mut from_here = BufReader::with_capacity(CHUNK, from_here);
-        // Either way the person is gone, and who is there must hear of it.
+        // On EOF or error alike the client is gone, and the `chat-ws` must be told.
         let _ = tokio::io::copy_buf(&mut from_here, &mut to_there).await;
         let _ = to_there.shutdown().await;
     };
@@ -169,12 +168,12 @@ async fn pump(
     loop {
         tokio::select! {
             () = &mut up, if is_here => is_here = false,
-            // Who can't be reached any more needs nothing more.
+            // Errors don't matter: an unreachable client needs nothing more.
             _ = &mut down => break,
         }
     }
     if is_here {
-        // What they still say is read: a connection that ends before would take the last frame with it.
+        // Keep reading from the client: closing the connection first could discard our last frame.
         let _ = timeout(GOODBYE, up).await;
     }
 }
@@ -215,7 +214,7 @@ async fn down(
 
 /// A frame that closes a connection (RFC 6455, 5.5.1).
 fn close(CloseReason(code, reason): CloseReason) -> Vec<u8> {
-    // A reason of ours is far shorter than the 123 bytes that fit.
+    // Our reasons are far shorter than the 123 bytes allowed.
     let length = u8::try_from(2 + reason.len()).unwrap_or(2);
     let mut frame = vec![0x88, length];
     frame.extend(code.to_be_bytes());
@@ -227,11 +226,11 @@ fn close(CloseReason(code, reason): CloseReason) -> Vec<u8> {
 #[derive(Debug, Default)]
 struct FrameBoundaries {
     head: [u8; 14],
-    /// Bytes of the head so far.
+    /// The number of header bytes read so far.
     have: usize,
     /// Bytes of the frame that are still to come.
     rest: u64,
-    /// One has closed the connection.
+    /// A close frame has passed through.
     closed: bool,
 }
 
@@ -261,7 +260,7 @@ impl FrameBoundaries {
     }
 }
 
-/// Bytes that follow this head, once it is whole.
+/// The length of the payload after this header; `None` until the header is complete.
 fn length(head: &[u8]) -> Option<u64> {
     let (&[_, second], more) = head.split_first_chunk()?;
     let size = match second & 0x7f {

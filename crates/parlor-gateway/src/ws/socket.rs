@@ -1,4 +1,4 @@
-//! A person's WebSocket, whatever is talked over it: bounds on sending, on silence and on frames that can't be read.
+//! A person's WebSocket, whatever it carries, with limits on send time, silence and malformed frames.
 
 use crate::access_log;
 use crate::limits::ChatLimits;
@@ -9,18 +9,18 @@ use parlor_ports::PortError;
 use std::time::Duration;
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
 
-/// This many frames in a row that can't be read end a connection.
+/// This many consecutive malformed frames close a connection.
 const WRONG_MAX: u32 = 20;
 
-/// Why a connection goes on no longer: `None` where the other side is gone.
+/// Why a connection ends; `None` if the client is gone.
 pub(crate) type Ending = Option<CloseReason>;
 
-/// Why the server ends a connection: the code and a word for people.
+/// Why the server closes a connection: the close code and a human-readable reason.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct CloseReason(pub(crate) u16, pub(crate) &'static str);
 
 impl CloseReason {
-    /// For somebody who is refused like this.
+    /// The close reason for a request refused with this problem.
     pub(crate) fn refusing(problem: &Problem) -> Self {
         match problem.status() {
             StatusCode::UNAUTHORIZED => Self::NOBODY,
@@ -55,7 +55,7 @@ impl CloseReason {
     pub(crate) const GONE: Self = Self(4410, "the session was deleted");
     pub(crate) const FULL: Self = Self(4429, "too many connections");
 
-    /// For somebody who can't come in because of this.
+    /// The close reason for a port error that kept somebody from connecting.
     pub(crate) fn of(error: &PortError) -> Self {
         tracing::warn!(%error, "somebody could not come in");
         if error.is_retryable() {
@@ -75,10 +75,10 @@ pub(crate) struct TimedSocket {
     wrong: u32,
 }
 
-/// What a socket has to be answered for.
+/// An event on the socket that the caller must handle.
 pub(crate) enum Incoming {
     Text(Utf8Bytes),
-    /// It is time to ask whether the other side is still there: [`TimedSocket::ping`].
+    /// It is time to check that the client is still there: [`TimedSocket::ping`].
     PingDue,
 }
 
@@ -97,7 +97,7 @@ impl TimedSocket {
         }
     }
 
-    /// Waits for a frame. Nothing is lost where the wait is given up.
+    /// Waits for a frame. Cancel-safe.
     pub(crate) async fn next(&mut self) -> Result<Incoming, Ending> {
         loop {
             let message = tokio::select! {
@@ -118,7 +118,7 @@ impl TimedSocket {
         }
     }
 
-    /// Counts the connection as in use now.
+    /// Resets the idle timer.
     pub(crate) fn keep_open(&mut self) {
         self.said_at = Instant::now();
     }
@@ -133,12 +133,12 @@ impl TimedSocket {
         self.send_message(Message::Ping(bytes::Bytes::new())).await
     }
 
-    /// The last frame could be read.
+    /// Records that the last frame was valid.
     pub(crate) fn understood(&mut self) {
         self.wrong = 0;
     }
 
-    /// Says what is wrong with the last frame.
+    /// Sends the error for a malformed frame.
     pub(crate) async fn refuse(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
         self.wrong += 1;
         self.send(frame).await?;
@@ -176,14 +176,14 @@ pub(crate) async fn close(mut socket: WebSocket, end: CloseReason, send_time_max
     };
     let closing = async {
         socket.send(Message::Close(Some(frame))).await.ok()?;
-        // Until the other side has closed, too; what it says meanwhile is not heard.
+        // Wait for the client to close too, ignoring anything it sends meanwhile.
         while let Some(Ok(_)) = socket.recv().await {}
         Some(())
     };
     let _ = timeout(send_time_max, closing).await;
 }
 
-/// What a broken connection is told, if it can be told anything.
+/// The close reason for a broken connection, if one can be sent.
 fn broken(error: &axum::Error) -> Option<CloseReason> {
     let text = error.to_string().to_lowercase();
     let is_too_big =

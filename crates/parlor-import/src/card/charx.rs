@@ -1,10 +1,10 @@
-//! Cards in CHARX archives: a zip with `card.json` and what belongs to the card.
+//! Cards in CHARX archives: a zip with `card.json` and the card's assets.
 //!
-//! Only two files of the archive are ever unpacked, into memory and each under a limit: the card and
-//! the character's picture. No path of the archive names anything outside of it, so that a hostile
-//! one (`../..`, `/etc/passwd`, a link) is a name that nobody asks for.
+//! Only two files are ever unpacked, into memory and each with a size limit: the card and the character's picture.
+//! Paths in the archive never refer to anything outside it, so a hostile one (`../..`, `/etc/passwd`, a link) is
+//! just a name that is never looked up.
 //!
-//! The archive may stand behind a JPEG picture, in one file with it: so Risu writes cards that look like pictures.
+//! The archive may be appended to a JPEG picture, which is how Risu writes cards that look like pictures.
 
 use parlor_model::card::limits::{self, ARCHIVE_FILES_MAX, JSON_BYTES_MAX, PICTURE_BYTES_MAX};
 use parlor_model::card::{Card, CardError, Media};
@@ -13,13 +13,13 @@ use zip::ZipArchive;
 
 /// The card's name in the archive.
 const CARD_FILE: &str = "card.json";
-/// How many times larger than packed a file may be.
+/// Maximum compression ratio of a file.
 const RATIO_MAX: u64 = 1_000;
-/// Begin of a file in the archive.
+/// Signature at the start of a file in the archive.
 const FILE: &[u8; 4] = b"PK\x03\x04";
-/// Most places in a picture that are tried as the begin of an archive.
+/// Maximum number of offsets in a picture that are tried as the start of an archive.
 const STARTS_MAX: usize = 8;
-/// Begin of a file's record in the archive's directory.
+/// Signature at the start of a file's record in the archive's directory.
 const RECORD: &[u8; 4] = b"PK\x01\x02";
 
 type Charx<'a> = ZipArchive<Cursor<&'a [u8]>>;
@@ -28,7 +28,7 @@ pub(super) fn is_zip(bytes: &[u8]) -> bool {
     bytes.starts_with(FILE) || bytes.starts_with(b"PK\x05\x06")
 }
 
-/// Reads the card in the archive that stands behind a picture.
+/// Reads the card from an archive appended to a picture.
 pub(super) fn read_behind(bytes: &[u8], media: Media) -> Result<Card, CardError> {
     check_count(bytes)?;
     let Some(start) = memchr::memmem::find_iter(bytes, FILE)
@@ -84,8 +84,8 @@ pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
     Ok(card)
 }
 
-/// Refuses a directory that would cost too much to read. Counts its records as they are in the
-/// file, for what an archive says of itself may be a lie.
+/// Rejects a directory that would be too expensive to read. Counts the records actually in the file, because the
+/// count that an archive declares may be false.
 fn check_count(bytes: &[u8]) -> Result<(), CardError> {
     let records = memchr::memmem::find_iter(bytes, RECORD);
     if records.take(ARCHIVE_FILES_MAX + 1).count() > ARCHIVE_FILES_MAX {
@@ -96,7 +96,7 @@ fn check_count(bytes: &[u8]) -> Result<(), CardError> {
     Ok(())
 }
 
-/// The file at `path`, unpacked; the directory's figures are checked, and then not relied upon.
+/// Unpacks the file at `path`. The sizes in the directory are checked but not trusted.
 fn unpack(archive: &mut Charx<'_>, path: &str, max: usize) -> Result<Vec<u8>, CardError> {
     let damaged = |reason: String| CardError::Charx(format!("'{}': {reason}", shorten(path)));
     let mut file = archive.by_name(path).map_err(|error| match error {

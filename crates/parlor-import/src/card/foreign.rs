@@ -1,19 +1,19 @@
-//! Characters as other programs write them in forms of their own, and files that are none.
+//! Reads characters in other programs' own formats, and recognises files that are not characters.
 //!
-//! Each form gives the fields of a card. What has no field there stays, under the program's name in
-//! `extensions`.
+//! Each format is mapped to card fields. Anything without a matching field is kept in `extensions`, under the
+//! program's name.
 
 use parlor_model::card::{CardError, Members, TEXTS_V1};
 use serde_json::json;
 
-/// Most texts of a list that are taken.
+/// Maximum number of texts read from a list.
 const TEXTS_MAX: usize = 1_000;
-/// Fields without a use that are named one by one.
+/// Maximum number of unused fields that are listed by name.
 const NAMED_MAX: usize = 8;
 
-/// Texts of which a character of another program has one.
+/// A character from another program must have at least one of these text fields.
 const TOLD: [&str; 4] = ["description", "first_mes", "system_prompt", "mes_example"];
-/// What may stand in a card that says nothing else.
+/// Fields that an otherwise empty card may contain.
 const CARD_FIELDS: [&str; 9] = [
     "name",
     "spec",
@@ -26,26 +26,26 @@ const CARD_FIELDS: [&str; 9] = [
     "tags",
 ];
 
-/// A character in the words of the format.
+/// A character converted to the card format.
 pub(super) struct ForeignCharacter {
     /// What the file is: "a character of Agnai".
     pub(super) what: &'static str,
     /// The fields of a card.
     pub(super) data: Members,
-    /// What has no use here, named.
+    /// Warnings that name the unused fields.
     pub(super) warnings: Vec<String>,
 }
 
-/// A form of characters.
+/// Another program's character format.
 struct ForeignFormat {
     what: &'static str,
-    /// Under which extension the rest of the file is kept.
+    /// The key in `extensions` under which the rest of the file is kept.
     key: &'static str,
-    /// Tells the form by its fields.
+    /// Recognises the format by its fields.
     is_it: fn(&Members) -> bool,
-    /// Which field of a card each text is.
+    /// Pairs of a card field and the text field in the file that fills it.
     texts: &'static [(&'static str, &'static str)],
-    /// What else there is: takes it out of the file, and puts it into the card.
+    /// Moves any other supported fields from the file into the card.
     rest: fn(&mut Members, &mut Members),
 }
 
@@ -157,7 +157,7 @@ const FORMS: [ForeignFormat; 7] = [
     },
 ];
 
-/// Files that are no characters: what each has, and what it is.
+/// Files that are not characters: the keys that identify each kind, and its description.
 const OTHERS: [(&[&str], &str); 14] = [
     (
         &["chat_metadata"],
@@ -190,12 +190,12 @@ const OTHERS: [(&[&str], &str); 14] = [
     (&["dependencies"], "the description of a program's package"),
 ];
 
-/// The character of a file that is no card, if it is one of another program.
+/// Reads a file that is not a card as another program's character, if it is one.
 ///
 /// # Errors
 /// [`CardError::NoCharacter`] for a file of another kind.
 pub(super) fn read(file: &Members) -> Result<Option<ForeignCharacter>, CardError> {
-    // Some programs write several forms side by side: the common one is the best known.
+    // Some programs write several formats side by side; prefer the standard one, which is best known.
     if file.has("first_mes") {
         return Ok(None);
     }
@@ -225,7 +225,7 @@ pub(super) fn read(file: &Members) -> Result<Option<ForeignCharacter>, CardError
     )))
 }
 
-/// What to do with a lorebook where a character is wanted.
+/// The error for a lorebook given in place of a character, with advice on how to use it.
 pub(super) fn lorebook() -> CardError {
     CardError::NoCharacter(
         "a lorebook: it joins a character, with '--lorebook' of 'parlor card import' or 'lorebooks' \
@@ -276,7 +276,7 @@ impl ForeignFormat {
     }
 }
 
-/// Examples in which the other is called "You", as this format calls them.
+/// Replaces the speaker "You" in examples with the card format's `{{user}}` macro.
 fn with_macros(examples: &str) -> String {
     let lines = examples
         .split('\n')
@@ -287,7 +287,7 @@ fn with_macros(examples: &str) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// Takes out what somebody is called; lists of profiles have several words for it.
+/// Removes and returns the name; lists of profiles use several different keys for it.
 fn name(file: &mut Members) -> String {
     for key in [
         "name",
@@ -306,7 +306,7 @@ fn name(file: &mut Members) -> String {
     String::new()
 }
 
-/// Ids, dates and versions: nobody misses them.
+/// Ids, dates and versions, which are not worth a warning.
 fn is_bookkeeping(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     matches!(
@@ -329,7 +329,7 @@ fn listed(names: &[&str]) -> String {
     shown.join(", ")
 }
 
-/// Takes out the texts under a key, one a line.
+/// Removes the texts under `key` and returns them, one per line.
 fn lines(file: &mut Members, key: &str) -> String {
     let texts = file.text_or_texts(key, TEXTS_MAX);
     if !texts.is_empty() {
@@ -402,7 +402,7 @@ fn eliza(file: &mut Members, data: &mut Members) {
     likes(file, data, "topics");
 }
 
-/// What somebody likes to talk about is in this program's own part of a card.
+/// Moves favourite topics into Parlor's own extension of the card.
 fn likes(file: &mut Members, data: &mut Members, key: &str) {
     let topics = file.text_or_texts(key, TEXTS_MAX);
     if !topics.is_empty() {
@@ -411,7 +411,7 @@ fn likes(file: &mut Members, data: &mut Members, key: &str) {
     }
 }
 
-/// The text about a character may go on with dialogues, as in a prompt.
+/// The character's description may be followed by example dialogues, as in a prompt.
 fn examples_in_context(_: &mut Members, data: &mut Members) {
     let context = data.text("description");
     if let Some((persona, examples)) = context.split_once("<START>")
@@ -422,7 +422,7 @@ fn examples_in_context(_: &mut Members, data: &mut Members) {
     }
 }
 
-/// Somebody of a simulated crowd.
+/// Converts the profile of a member of a simulated crowd.
 fn profile(file: &mut Members, data: &mut Members) {
     let mut told = vec![lines(file, "persona")];
     for key in ["user_char", "bio", "description"] {

@@ -3,11 +3,11 @@
 use super::text;
 use parlor_model::card::{CardError, Lorebook, Members, limits};
 
-/// Reads a lorebook: of SillyTavern, Chub, Risu, Agnai or NovelAI, one of version 3 of the card's format, or
-/// the one in a card.
+/// Reads a lorebook from SillyTavern, Chub, Risu, Agnai or NovelAI, a standalone one in version 3 of the card
+/// format, or the one embedded in a card.
 ///
 /// # Errors
-/// [`CardError`] when there is none, or the file is damaged or too large.
+/// [`CardError`] if the file has no lorebook, or is damaged or too large.
 pub fn read_lorebook(bytes: &[u8]) -> Result<Lorebook, CardError> {
     limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
     if text::is_json(bytes) {
@@ -27,7 +27,7 @@ pub fn read_lorebook(bytes: &[u8]) -> Result<Lorebook, CardError> {
     card.lorebook().ok_or(CardError::NoLorebook)
 }
 
-/// True for an object that is a lorebook, whoever has written it.
+/// True if the object is a lorebook, from any program.
 pub(super) fn is_lorebook(file: &Members) -> bool {
     book_in(file).is_some()
 }
@@ -38,7 +38,7 @@ pub(super) fn is_entry(object: &Members) -> bool {
     has_any(&["keys", "key", "keywords"]) && has_any(&["content", "entry", "text"])
 }
 
-/// The book in an object of a file that is no card.
+/// Extracts the book from the object of a file that is not a card.
 fn book_in(file: &Members) -> Option<Members> {
     if file.text("spec").starts_with("lorebook") {
         return file.object("data");

@@ -21,10 +21,10 @@ pub const READERS: CardReaders = CardReaders {
     lorebook: read_lorebook,
 };
 
-/// Reads a card from a file's bytes: JSON, PNG or CHARX, told apart by their content.
+/// Reads a card from a file's bytes: JSON, PNG or CHARX, detected from the content.
 ///
 /// # Errors
-/// [`CardError`] when it is none of these, damaged, too large, or without a name.
+/// [`CardError`] if the file is none of these, is damaged or too large, or the card has no name.
 pub fn read_card(bytes: &[u8]) -> Result<Card, CardError> {
     limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
     match Media::of(bytes) {
@@ -64,7 +64,7 @@ pub fn from_json(json: &[u8]) -> Result<Card, CardError> {
     }
 }
 
-/// The objects in a file of JSON: one, or those of a list; never none.
+/// The objects in a JSON file: a single one, or those of a list. Never empty.
 fn objects(json: &[u8]) -> Result<Vec<Members>, CardError> {
     limits::check("the card's JSON", json.len(), limits::JSON_BYTES_MAX)?;
     let objects = Members::parse_all(&text::decode(json)?)?;

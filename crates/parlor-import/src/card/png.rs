@@ -10,10 +10,10 @@ use parlor_model::card::png::{self, CARD_KEYWORDS, Chunk};
 use parlor_model::card::{BASE64, Card, CardError};
 use std::io::Read;
 
-/// Base64 of the largest JSON, and some white space.
+/// The size of the largest JSON in base64, plus some whitespace.
 const TEXT_BYTES_MAX: usize = JSON_BYTES_MAX / 3 * 4 + 1024;
 
-/// Reads a card from a picture, and the picture.
+/// Reads the card embedded in a picture, along with the picture itself.
 pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
     let chunks = png::chunks(bytes).map_err(CardError::Png)?;
     let mut unread = None;

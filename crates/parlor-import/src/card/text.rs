@@ -1,14 +1,14 @@
-//! The text of a file, whatever program has saved it: UTF-8 or UTF-16, with or without a mark at its begin.
+//! Decodes a file saved by any program: UTF-8 or UTF-16, with or without a byte order mark.
 
 use parlor_model::card::CardError;
 use std::borrow::Cow;
 
-/// The text of a file of JSON.
+/// Decodes the text of a JSON file.
 pub(super) fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, CardError> {
     let text = match bytes {
         [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes)?,
         [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes)?,
-        // JSON begins with an ASCII character, of which UTF-16 makes two bytes.
+        // JSON begins with an ASCII character, which takes two bytes in UTF-16.
         [first, 0, ..] if *first != 0 => utf16(bytes, u16::from_le_bytes)?,
         [0, first, ..] if *first != 0 => utf16(bytes, u16::from_be_bytes)?,
         _ => {
@@ -37,7 +37,7 @@ fn utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, CardError> {
     }
 }
 
-/// True for what begins as JSON does, in any of these forms.
+/// True if the bytes start like JSON in any of these encodings.
 pub(super) fn is_json(bytes: &[u8]) -> bool {
     let begin = bytes
         .iter()

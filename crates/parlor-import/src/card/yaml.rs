@@ -1,4 +1,4 @@
-//! Characters in YAML, as text-generation-webui saves them: one mapping of texts.
+//! Characters in YAML, as text-generation-webui saves them: one mapping of strings.
 
 use parlor_model::card::{CardError, limits};
 use parlor_model::encoding;

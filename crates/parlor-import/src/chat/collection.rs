@@ -1,5 +1,5 @@
-//! The messages of one import, kept compactly: they are in the files' order, and whoever wants to
-//! speak them needs them by conversation.
+//! The messages of one import, stored compactly. They arrive in file order, but a dialect that speaks them needs
+//! them grouped by conversation.
 
 use super::{ChatFormat, ExportMessage, Pseudonyms, Skips, plain, redact};
 use chrono::{NaiveDateTime, TimeDelta};
@@ -7,18 +7,18 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::io::{self, Write};
 
-/// Most messages of one import.
+/// Maximum number of messages in one import.
 const MESSAGES_MAX: usize = 5_000_000;
-/// Most bytes of their texts together.
+/// Maximum total size of their texts, in bytes.
 const TEXT_BYTES_MAX: usize = 1 << 30;
-/// Most different people.
+/// Maximum number of distinct people.
 const PEOPLE_MAX: usize = 100_000;
-/// Texts are kept in pages, so that none of them is moved when there are more.
+/// Texts are stored in pages, so that adding more never moves them.
 const PAGE_BYTES: usize = 1 << 20;
-/// After so long a silence what comes next answers nothing.
+/// A message after this much silence doesn't count as a reply.
 const SILENCE: TimeDelta = TimeDelta::hours(6);
 
-/// There are more messages than an import takes.
+/// The import exceeds its limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
     "more than {MESSAGES_MAX} messages, {} MiB of text or {PEOPLE_MAX} people: import fewer files at once",
@@ -26,7 +26,7 @@ const SILENCE: TimeDelta = TimeDelta::hours(6);
 )]
 pub struct Full;
 
-/// Somebody who says something in an export.
+/// An author of messages in an export.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExportAuthor {
     /// The name in the export.
@@ -51,14 +51,14 @@ pub struct Collection {
     pages: Vec<String>,
     bytes: usize,
     entries: Vec<CollectedMessage>,
-    /// Entries of the files before.
+    /// The number of entries from previous files.
     entries_before: usize,
     people: Vec<ExportAuthor>,
     by_name: HashMap<String, u32>,
-    /// Threads of the files before.
+    /// The number of threads in previous files.
     threads_before: u32,
     threads: u32,
-    /// The moment of the message before, in the current file: one that has none was said then.
+    /// The time of the previous message in the current file, used for a message that has none.
     last_at: Option<NaiveDateTime>,
     skips: Skips,
 }
@@ -121,7 +121,7 @@ impl Collection {
         (number as u32, start)
     }
 
-    /// What comes is of another file: its conversations are others.
+    /// Ends the current file; later messages belong to new conversations.
     pub fn end_file(&mut self, format: ChatFormat, skips: &Skips) {
         if format.is_in_order() {
             self.trust_order();
@@ -132,7 +132,7 @@ impl Collection {
         self.skips.add(skips);
     }
 
-    /// Nothing in the current file was said before what stands in front of it, whatever the clock showed.
+    /// Makes the current file's timestamps follow its message order, whatever the clock showed.
     fn trust_order(&mut self) {
         let mut last: HashMap<u32, Option<NaiveDateTime>> = HashMap::new();
         for entry in self.entries.iter_mut().skip(self.entries_before) {
@@ -148,7 +148,7 @@ impl Collection {
         self.entries.len()
     }
 
-    /// True without any message.
+    /// True if there are no messages.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
@@ -160,35 +160,35 @@ impl Collection {
         self.threads
     }
 
-    /// What was passed over.
+    /// Counts of what was skipped.
     #[must_use]
     pub fn skips(&self) -> Skips {
         self.skips
     }
 
-    /// Who says something, in the order in which they first did.
+    /// The authors, in order of their first message.
     #[must_use]
     pub fn people(&self) -> &[ExportAuthor] {
         &self.people
     }
 
-    /// The first and the last moment.
+    /// The earliest and the latest timestamp.
     #[must_use]
     pub fn dates(&self) -> Option<(NaiveDateTime, NaiveDateTime)> {
         let dates = || self.entries.iter().filter_map(|entry| entry.at);
         Some((dates().min()?, dates().max()?))
     }
 
-    /// Puts each conversation together, each in the order of its moments.
+    /// Groups the messages by conversation, each sorted by time.
     pub fn sort(&mut self) {
         self.entries.sort_by_key(|entry| (entry.thread, entry.at));
     }
 
-    /// The same conversations under other names and without what tells where somebody lives or can
-    /// be reached. What has no words left is left out.
+    /// The same conversations with pseudonyms, and without addresses or contact details. Messages that end up empty
+    /// are dropped.
     ///
     /// # Errors
-    /// [`Full`] when the new names are longer than there is room for.
+    /// [`Full`] if the new names make the import too large.
     pub fn concealed(
         mut self,
         pseudonyms: Option<&Pseudonyms>,
@@ -205,7 +205,7 @@ impl Collection {
         };
         let mut page = 0;
         for entry in std::mem::take(&mut self.entries) {
-            // Pages are given back as soon as they have been read.
+            // Free each page as soon as it has been read.
             while page < entry.page as usize {
                 self.pages[page] = String::new();
                 page += 1;
@@ -231,7 +231,7 @@ impl Collection {
         Ok(out)
     }
 
-    /// Leaves only the lines of one person, each with the line that it answers.
+    /// Keeps only one person's lines, each with the line that it answers.
     pub fn keep_only(&mut self, who: &str) {
         let who = self.by_name.get(who).copied();
         let is_theirs = |entry: &CollectedMessage| Some(entry.from) == who;
@@ -298,7 +298,7 @@ impl Collection {
         names: &[String],
         bytes_max: usize,
     ) -> (Option<NaiveDateTime>, usize) {
-        // A colon, a space, a line's end and the empty line before another conversation.
+        // A colon, a space, a newline, and the blank line before a new conversation.
         let size =
             |entry: &CollectedMessage| names[entry.from as usize].len() + entry.length as usize + 4;
         if self.entries.iter().map(size).sum::<usize>() <= bytes_max {
@@ -319,7 +319,7 @@ impl Collection {
     }
 }
 
-/// Another conversation: with others, or after a long silence.
+/// True if `next` starts a new conversation: another thread, or after a long silence.
 fn is_apart(last: &CollectedMessage, next: &CollectedMessage) -> bool {
     let silence = next
         .at

@@ -1,4 +1,4 @@
-//! Dates as a chat writes them: by the habits of a country, and without saying which.
+//! Parses dates as chats write them: in some country's format, without saying which.
 
 use super::is_mark;
 use chrono::{Datelike, NaiveDate, NaiveDateTime};
@@ -8,18 +8,18 @@ use std::sync::LazyLock;
 
 /// Longest date and time, in bytes.
 const STAMP_BYTES_MAX: usize = 90;
-/// Letters of words that nobody knows in a date ("klo", "a las") at most.
+/// Maximum number of letters in unknown words within a date ("klo", "a las").
 const WORD_CHARS_MAX: usize = 12;
 /// No chat is older.
 const YEAR_MIN: i32 = 2009;
-/// Zeros of the scripts that have digits of their own; nine others follow each.
+/// The zero of each script that has its own digits; the other nine digits follow it.
 const ZEROS: [char; 17] = [
     '\u{660}', '\u{6f0}', '\u{966}', '\u{9e6}', '\u{a66}', '\u{ae6}', '\u{b66}', '\u{be6}',
     '\u{c66}', '\u{ce6}', '\u{d66}', '\u{e50}', '\u{ed0}', '\u{1040}', '\u{17e0}', '\u{1946}',
     '\u{ff10}',
 ];
 
-/// Words for parts of the day, each with the hour from which on a clock of twelve hours is read.
+/// Words for parts of the day, each with the hour at which its twelve-hour range starts.
 static DAY_PERIODS: LazyLock<HashMap<&'static str, u32>> = LazyLock::new(|| {
     let lines = include_str!("day_periods.txt").lines();
     let parts = lines.filter_map(|line| line.split_once('\t'));
@@ -34,7 +34,7 @@ static DAY_PERIODS: LazyLock<HashMap<&'static str, u32>> = LazyLock::new(|| {
 pub(super) struct Stamp {
     numbers: [u32; 3],
     time: (u32, u32, u32),
-    /// How it is written; within an export this is always the same.
+    /// The stamp's format, which is the same throughout an export.
     pub(super) form: StampFormat,
     clock: DayPeriod,
     /// The first number begins with a zero.
@@ -44,30 +44,30 @@ pub(super) struct Stamp {
 /// How a stamp is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct StampFormat {
-    /// Between the numbers of the date.
+    /// The separator between the numbers of the date.
     separator: char,
     has_seconds: bool,
 }
 
-/// What the words around the time say.
+/// What the words around the time indicate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum DayPeriod {
     /// Nothing.
     Plain,
-    /// The part of the day, as in the United States ("PM").
+    /// The part of the day, in US style ("PM").
     American,
-    /// The part of the day.
+    /// The part of the day, in any other style.
     Halves,
-    /// Something that isn't known: perhaps the part of the day.
+    /// Unrecognised words, which may be the part of the day.
     Unknown,
 }
 
-/// Which number is which.
+/// The order of day, month and year.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum DateOrder {
     DayMonthYear,
     MonthDayYear,
-    /// With two digits; a year of four is recognised whatever the order.
+    /// For two-digit years; a four-digit year is recognised whatever the order.
     YearMonthDay,
 }
 
@@ -78,13 +78,13 @@ const ORDERS: [DateOrder; 3] = [
 ];
 
 impl Stamp {
-    /// Reads `31/12/23, 11:59 PM`, `31.12.2023 klo 23.59.58`, `2023-12-31 23 h 59` and their like: three numbers
-    /// with `/`, `.` or `-` between them, then two or three with `:`, `.` or `h`. Digits may be of any script.
+    /// Parses `31/12/23, 11:59 PM`, `31.12.2023 klo 23.59.58`, `2023-12-31 23 h 59` and similar: three numbers
+    /// separated by `/`, `.` or `-`, then two or three separated by `:`, `.` or `h`. Digits may be in any script.
     pub(super) fn read(text: &str) -> Option<Self> {
         if text.len() > STAMP_BYTES_MAX || !text.starts_with(is_digit) {
             return None;
         }
-        // With these bytes digits of other scripts begin in UTF-8.
+        // The UTF-8 lead bytes of other scripts' digits.
         let may_begin_digit = |byte: u8| matches!(byte, 0xd9 | 0xdb | 0xe0 | 0xe1 | 0xef);
         let text: Cow<'_, str> = if text.bytes().any(may_begin_digit) {
             text.chars().map(with_ascii_digit).collect()
@@ -135,7 +135,7 @@ impl Stamp {
         })
     }
 
-    /// The moment, where the numbers can be one.
+    /// The date and time in this order, if the numbers form a valid one.
     pub(super) fn at(&self, order: DateOrder) -> Option<NaiveDateTime> {
         let (hour, minute, second) = self.time;
         date(self.numbers, order)?.and_hms_opt(hour, minute, second)
@@ -151,7 +151,7 @@ fn date([a, b, c]: [u32; 3], order: DateOrder) -> Option<NaiveDate> {
     };
     let year = match year {
         0..100 => year + 2_000,
-        // The years of Thailand.
+        // The Thai calendar.
         2_500..2_700 => year - 543,
         _ => year,
     };
@@ -159,7 +159,7 @@ fn date([a, b, c]: [u32; 3], order: DateOrder) -> Option<NaiveDate> {
     (date.year() >= YEAR_MIN).then_some(date)
 }
 
-/// The value of a digit of any script that has some.
+/// The value of a digit in any script.
 pub(super) fn digit(c: char) -> Option<u32> {
     if c.is_ascii() {
         return c.to_digit(10);
@@ -198,9 +198,9 @@ fn is_between_times(gap: &str) -> bool {
     )
 }
 
-/// The hour of the day by the words before and behind the time.
+/// The hour of the day, given the words before and after the time.
 fn hour_of(hour: u32, before: &str, behind: &str) -> Option<(u32, DayPeriod)> {
-    // The end of a date ("2023. 12. 31.", "31.12.2023 г.") stands before them.
+    // Strip the date's suffix ("2023. 12. 31.", "31.12.2023 г."), which comes before those words.
     let before = before.trim_start_matches(['.', '日', '일', 'г']);
     let (mut from, mut clock) = (None, DayPeriod::Plain);
     for (words, is_behind) in [(before, false), (behind, true)] {
@@ -225,7 +225,7 @@ fn hour_of(hour: u32, before: &str, behind: &str) -> Option<(u32, DayPeriod)> {
         }
     }
     let hour = match from {
-        // The first hour from there on that this clock shows so.
+        // The first hour at or after `from` that a twelve-hour clock shows as `hour`.
         Some(from) if hour <= 12 => (from + (12 + hour % 12 - from % 12) % 12) % 24,
         _ => hour,
     };
@@ -244,7 +244,7 @@ fn day_period(words: &str) -> Option<u32> {
     DAY_PERIODS.get(word.to_lowercase().as_str()).copied()
 }
 
-/// What stands behind a time on a clock of 24 hours.
+/// True for a word that can follow a 24-hour time.
 fn is_word_for_hours(words: &str) -> bool {
     let word = words.trim_matches('.').to_lowercase();
     matches!(
@@ -253,7 +253,7 @@ fn is_word_for_hours(words: &str) -> bool {
     )
 }
 
-/// Finds out the order from dates as they come: time goes on, and mostly by small steps.
+/// Infers the date order from successive dates: time moves forward, and mostly in small steps.
 #[derive(Debug, Default)]
 pub(super) struct Guess {
     last: Option<[u32; 3]>,
@@ -263,14 +263,14 @@ pub(super) struct Guess {
     has_unknown_clock: bool,
 }
 
-/// What speaks against an order.
+/// The evidence against a date order.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Evidence {
-    /// Dates that there are not.
+    /// The number of invalid dates.
     impossible: u32,
-    /// Steps back.
+    /// The number of steps back in time.
     back: u32,
-    /// Days between dates, all together.
+    /// The total number of days between consecutive dates.
     days: u64,
     last: Option<NaiveDate>,
 }
@@ -307,7 +307,7 @@ impl Guess {
     pub(super) fn certain(&self) -> Option<DateOrder> {
         let [day, month, year] = self.evidence.map(|evidence| evidence.impossible == 0);
         let is_written_out = self.last.is_some_and(|numbers| numbers[0] > 99);
-        // A year in front is told from a day in front by the second date at the latest.
+        // A leading year can be distinguished from a leading day by the second date at the latest.
         let is_clear = match (day, month, year) {
             (true, true, _) => false,
             (false, false, _) => year,
@@ -316,7 +316,7 @@ impl Guess {
         (is_written_out || is_clear).then(|| self.likeliest())
     }
 
-    /// The order that is likeliest.
+    /// The most likely order.
     pub(super) fn likeliest(&self) -> DateOrder {
         let weigh = |place: usize| {
             let Evidence {
@@ -336,7 +336,7 @@ impl Guess {
         best.map_or(DateOrder::DayMonthYear, |place| ORDERS[place])
     }
 
-    /// What a reader should know of dates that could be meant in two ways.
+    /// Notes for the user about ambiguous dates and times.
     pub(super) fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
         let [day, month, _] = self.evidence.map(

@@ -1,15 +1,15 @@
-//! What a file is, by how it begins.
+//! Detects a file's format from its beginning.
 
 use super::{ChatFormat, ImportError, own, plain, whatsapp};
 use parlor_model::encoding;
 
-/// Lines that are looked at for the date of a message.
+/// How many lines are searched for a message's date.
 const LINES_LOOKED_AT: usize = 50;
 
-/// Finds out a format by how a file begins.
+/// Detects the format from the beginning of a file.
 ///
 /// # Errors
-/// [`ImportError::Unknown`] with what it is, where that can be told, and what to do.
+/// [`ImportError::Unknown`], saying what the file is (if recognisable) and what to do.
 pub fn detect(head: &[u8]) -> Result<ChatFormat, ImportError> {
     if let Some(what) = no_text(head) {
         return Err(ImportError::Unknown(what));
@@ -18,14 +18,14 @@ pub fn detect(head: &[u8]) -> Result<ChatFormat, ImportError> {
     format_of(&text)
 }
 
-/// What a file is that isn't text at all.
+/// The error message for a file that is recognisably not text.
 pub(super) fn no_text(head: &[u8]) -> Option<&'static str> {
     head.starts_with(b"PK\x03\x04").then_some(
         "this is a zip archive: unpack it, and give the .txt, .xml, .html or .json inside",
     )
 }
 
-/// As [`detect`], of text.
+/// Like [`detect`], but for decoded text.
 pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
     let head = head.trim_start();
     if head.is_empty() {
@@ -81,7 +81,7 @@ fn markup(head: &str) -> FormatGuess {
     }
 }
 
-/// Keys that only one program writes, in front of others that several do.
+/// Checks the keys unique to one program before those that several use.
 fn json(head: &str) -> FormatGuess {
     const TELLING: [(&[&str], ChatFormat); 13] = [
         (&["conversationId", "createdAt"], ChatFormat::Parlor),
@@ -100,7 +100,7 @@ fn json(head: &str) -> FormatGuess {
     ];
     let has = |key: &&str| head.contains(&format!("\"{key}\""));
     let is_slack = head.starts_with('[') && ["ts", "type"].iter().all(has);
-    // A whole account of Telegram begins with contacts that may be longer than what is looked at.
+    // A full Telegram account export starts with contacts, which may be longer than the part examined.
     let is_account = head.contains("\"about\"") && head.contains("Telegram");
     let mut telling = TELLING.iter().filter(|(keys, _)| keys.iter().all(has));
     let format = if is_slack {

@@ -1,5 +1,4 @@
-//! Chats as pages: the form in which Telegram Desktop and DiscordChatExporter write them unless they are told
-//! otherwise.
+//! Chats as HTML pages, the default export format of Telegram Desktop and DiscordChatExporter.
 
 use super::input::BoundedReader;
 use super::objects::NOBODY;
@@ -12,24 +11,24 @@ use quick_xml::events::{BytesStart, Event};
 use std::collections::VecDeque;
 use std::io::{BufRead, Read};
 
-/// Largest element, in bytes: a picture may stand in an attribute.
+/// Largest element, in bytes: an attribute may embed a picture.
 const ELEMENT_BYTES_MAX: usize = 16 << 20;
-/// Bytes of a text that are looked at; it is cut shorter later on.
+/// Maximum number of bytes collected for a text; it is truncated further later.
 const TEXT_BYTES_MAX: usize = 64 << 10;
 
-/// The classes by which a program marks the parts of a message.
+/// The CSS classes with which a program marks the parts of a message.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Layout {
     message: &'static str,
-    /// In a message that the program wrote by itself.
+    /// Marks a system message.
     notice: &'static str,
     name: &'static str,
     text: &'static str,
-    /// Has the moment as its title.
+    /// Its `title` attribute holds the timestamp.
     date: &'static str,
-    /// Inside names and texts, but no part of them.
+    /// Nested in names and texts, but not part of them.
     aside: &'static str,
-    /// Begins a message of somebody else inside this one.
+    /// Starts somebody else's message nested in this one.
     forwarded: &'static str,
 }
 
@@ -59,7 +58,7 @@ pub(super) const DISCORD: Layout = Layout {
 enum MessagePart {
     Name,
     Text,
-    /// What is passed over; then it goes on with the part before.
+    /// Skipped content, after which the enclosing part continues.
     Aside,
 }
 
@@ -68,7 +67,7 @@ enum MessagePart {
 struct OpenElement {
     part: MessagePart,
     tag: String,
-    /// Elements of the same name in it that are not closed.
+    /// The number of unclosed elements with this tag, including this one.
     depth: usize,
 }
 
@@ -87,7 +86,7 @@ pub(super) struct HtmlReader<R: Read> {
     layout: Layout,
     open: Vec<OpenElement>,
     draft: Option<PartialMessage>,
-    /// Who said the message before: a row of messages has the name once.
+    /// The previous message's author: consecutive messages by one person show the name only once.
     last_name: String,
     done: VecDeque<ExportMessage>,
 }
@@ -117,7 +116,7 @@ impl<R: Read> HtmlReader<R> {
         }
     }
 
-    /// Reads one part of the page; false at its end.
+    /// Processes one parser event; returns false at the end of the page.
     fn step(&mut self, skips: &mut Skips) -> Result<bool, ImportError> {
         let mut buffer = std::mem::take(&mut self.buffer);
         buffer.clear();
@@ -164,7 +163,7 @@ impl<R: Read> HtmlReader<R> {
         Ok(!is_over)
     }
 
-    /// Programs and styles are no markup.
+    /// Skips the content of a script or style element, which is not markup.
     fn pass_over(&mut self, end: &str, buffer: &mut Vec<u8>) -> Result<(), ImportError> {
         loop {
             buffer.clear();
@@ -231,7 +230,7 @@ impl<R: Read> HtmlReader<R> {
         if open.depth == 0 {
             let is_aside = open.part == MessagePart::Aside;
             self.open.pop();
-            // An aside counted in what is around it, too.
+            // An aside was also counted in the depth of the enclosing element.
             if is_aside {
                 self.end(tag);
             }
@@ -252,7 +251,7 @@ impl<R: Read> HtmlReader<R> {
         }
     }
 
-    /// The message that was begun has all its parts.
+    /// Completes the message in progress.
     fn finish(&mut self, skips: &mut Skips) {
         let Some(draft) = self.draft.take() else {
             return;

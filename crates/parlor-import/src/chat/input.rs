@@ -1,23 +1,23 @@
-//! Lines of bounded length, and bytes with the line they stand on.
+//! Readers for lines of bounded length, and for bytes with their line number.
 
 use super::Skips;
 use parlor_model::encoding::Utf8Reader;
 use std::io::{self, BufRead, Read};
 
-/// Longest line, in bytes; the rest of it is passed over.
+/// Longest line, in bytes; the rest is skipped.
 const LINE_BYTES_MAX: usize = 64 << 10;
 
-/// Lines of a text, numbered from 1. They end as on Windows, Unix or old Macs.
+/// The lines of a text, numbered from 1. Accepts Windows, Unix and classic Mac line endings.
 pub(super) struct LineReader<R> {
     input: Utf8Reader<R>,
     line: u64,
-    /// The last line ended with a carriage return: a line feed behind it belongs to it.
+    /// The last line ended with a carriage return, so a following line feed is part of that ending.
     is_after_return: bool,
-    /// The text began with a fence, as a block of code does in Markdown.
+    /// The text began with a Markdown code fence.
     is_fenced: bool,
 }
 
-/// Text without `ESC [ .. m`.
+/// Strips terminal colour codes (`ESC [ .. m`).
 fn without_colours(text: &str) -> String {
     let mut parts = text.split("\u{1b}[");
     let first = parts.next().unwrap_or_default().to_owned();
@@ -46,8 +46,8 @@ impl<R: Read> LineReader<R> {
         &self.input
     }
 
-    /// Puts the next line, without its end, into `line`; false after the last one. The fence around a block of code and
-    /// the colours of a terminal, with which a text may have been copied, are no part of it.
+    /// Reads the next line into `line`, without its line ending; returns false at the end. Code fences and terminal
+    /// colours, which a copied text may contain, are removed.
     pub(super) fn read(&mut self, line: &mut String, skips: &mut Skips) -> io::Result<bool> {
         while self.read_any(line, skips)? {
             let is_fence = line.starts_with("```") && (self.line == 1 || self.is_fenced);
@@ -94,7 +94,7 @@ impl<R: Read> LineReader<R> {
     }
 }
 
-/// Lines shorter than this, in bytes, were not broken by a margin.
+/// Lines shorter than this many bytes are assumed not to be wrapped.
 const BROKEN_BYTES_MIN: usize = 40;
 
 /// See [`super::paragraphs`].
@@ -140,8 +140,8 @@ impl<R: Read> Iterator for Paragraphs<R> {
     }
 }
 
-/// True when a sentence goes on in the next line: the line is long and has no end, the next begins
-/// in the middle of something.
+/// True if a sentence continues on the next line: this line is long and has no closing punctuation, and the next
+/// starts in lower case.
 fn goes_on(open: &str, next: &str) -> bool {
     let is_long = open.len() >= BROKEN_BYTES_MIN;
     let ends = open
@@ -151,8 +151,8 @@ fn goes_on(open: &str, next: &str) -> bool {
     is_long && !ends && begins
 }
 
-/// Text for a parser. It counts the lines that are consumed, and stops where more is consumed at once than `most`: a
-/// parser that keeps what it reads can't be made to keep a gigabyte.
+/// Input for a parser. Counts the lines consumed, and fails once more than `most` bytes are consumed in one go, so a
+/// parser that buffers its input can't be made to hold a gigabyte.
 pub(super) struct BoundedReader<R> {
     input: Utf8Reader<R>,
     line: u64,
@@ -178,12 +178,12 @@ impl<R: Read> BoundedReader<R> {
         &self.input
     }
 
-    /// What comes may be as long as the most again.
+    /// Resets the count, allowing another `most` bytes.
     pub(super) fn begin(&mut self) {
         self.consumed = 0;
     }
 
-    /// True when it stopped.
+    /// True if the limit was exceeded.
     pub(super) fn is_over(&self) -> bool {
         self.consumed > self.most
     }

@@ -1,18 +1,18 @@
-//! Finds the messages of a JSON document of any size, without keeping more of it than one of them.
+//! Finds the messages in a JSON document of any size, holding only one in memory at a time.
 
 use super::ImportError;
 use parlor_model::encoding::Utf8Reader;
 use std::io::{self, Read};
 
-/// Bytes that are read at once.
+/// The size of the read buffer, in bytes.
 const BUFFER_BYTES: usize = 64 << 10;
 /// Largest object that is kept, in bytes.
 const OBJECT_BYTES_MAX: usize = 1 << 20;
 /// Deepest nesting around the objects, and inside one.
 const DEPTH_MAX: usize = 64;
-/// Bytes of a key that are looked at.
+/// Maximum number of bytes kept of a key.
 const KEY_BYTES_MAX: usize = 32;
-/// The key of the arrays.
+/// The key of the arrays that hold messages.
 const MESSAGES: &[u8] = b"messages";
 
 /// Which objects are messages.
@@ -20,17 +20,17 @@ const MESSAGES: &[u8] = b"messages";
 pub(super) enum MessageLocation {
     /// Those in arrays called `messages`, wherever these are.
     Messages,
-    /// Those of the document itself: an array, or one object after the other (JSON Lines).
+    /// Those at the top level: in an array, or one object after another (JSON Lines).
     Root,
 }
 
 /// An object that is a message.
 pub(super) struct Object<'a> {
-    /// Its text; `None` for one that is too large.
+    /// Its JSON text; `None` if it is too large.
     pub(super) json: Option<&'a [u8]>,
-    /// Where it begins, from 1.
+    /// The line where it begins, from 1.
     pub(super) line: u64,
-    /// Counts the arrays, from 0.
+    /// The index of its array, from 0.
     pub(super) array: u32,
 }
 
@@ -46,9 +46,9 @@ pub(super) struct Scanner<R> {
     input: ByteReader<R>,
     place: MessageLocation,
     open: Vec<OpenContainer>,
-    /// The key that was read last, when its value is next.
+    /// The last key read, whose value comes next.
     key: Vec<u8>,
-    /// What comes next in an object is a value.
+    /// The next token in the object is a value.
     is_value: bool,
     arrays: u32,
     object: Vec<u8>,
@@ -73,7 +73,7 @@ impl<R: Read> Scanner<R> {
         &self.input.input
     }
 
-    /// True where an object that begins now is a message.
+    /// True if an object that starts here is a message.
     fn is_at_message(&self) -> bool {
         match self.place {
             MessageLocation::Messages => self.open.last() == Some(&OpenContainer::Messages),
@@ -163,7 +163,7 @@ impl<R: Read> Scanner<R> {
         }
     }
 
-    /// A string that is a key is kept, any other passed over.
+    /// Reads a string, keeping it only if it is a key.
     fn string(&mut self) -> Result<(), ImportError> {
         let is_key = self.open.last() == Some(&OpenContainer::Object) && !self.is_value;
         if is_key {
@@ -184,7 +184,7 @@ impl<R: Read> Scanner<R> {
         }
     }
 
-    /// Keeps the object whose `{` was read last; false when it is too large.
+    /// Buffers the object whose `{` was just read; returns false if it is too large.
     fn capture(&mut self) -> Result<bool, ImportError> {
         self.object.clear();
         self.object.push(b'{');
@@ -223,7 +223,7 @@ fn show(byte: u8) -> char {
     }
 }
 
-/// Bytes, one at a time, with their line.
+/// Reads one byte at a time, tracking the line number.
 struct ByteReader<R> {
     input: Utf8Reader<R>,
     buffer: Box<[u8]>,

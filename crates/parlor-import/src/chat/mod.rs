@@ -1,4 +1,4 @@
-//! Readers of chat exports: an iterator of messages over whatever can be read, in bounded memory.
+//! Readers for chat exports: an iterator of messages over any input, in bounded memory.
 //!
 //! | format | file |
 //! | --- | --- |
@@ -7,23 +7,24 @@
 //! | [`ChatFormat::Messenger`] | Facebook's Messenger and Instagram, `message_1.json` |
 //! | [`ChatFormat::Discord`] | DiscordChatExporter, JSON or HTML |
 //! | [`ChatFormat::Signal`] | Signal's `main.jsonl`, or `data.json` of signal-export |
-//! | [`ChatFormat::Slack`] | a day of a channel, `.json` |
+//! | [`ChatFormat::Slack`] | one day of a channel, `.json` |
 //! | [`ChatFormat::Sms`] | SMS Backup & Restore, `.xml` |
-//! | [`ChatFormat::SillyTavern`] | a chat of `SillyTavern`, `.jsonl` |
-//! | [`ChatFormat::Parlor`] | what `parlor export` writes |
-//! | [`ChatFormat::Plain`] | `name: text`, a message a line; an empty line begins another conversation |
+//! | [`ChatFormat::SillyTavern`] | a `SillyTavern` chat, `.jsonl` |
+//! | [`ChatFormat::Parlor`] | the output of `parlor export` |
+//! | [`ChatFormat::Plain`] | `name: text`, one message per line; an empty line starts a new conversation |
 //!
 //! # Adding a format
-//! 1. A module with a reader that implements `Source`: the next message, or what is wrong. For JSON a `Shape` is
-//!    enough: what one object says.
-//! 2. A variant of [`ChatFormat`], an arm in `source`, and in `detect.rs` what gives it away.
+//! 1. Add a module with a reader that implements `FormatReader`, which returns the next message or an error.
+//!    For JSON, a `Shape` that interprets one object is enough.
+//! 2. Add a variant to [`ChatFormat`], an arm to `source`, and a way to recognise the format to `detect.rs`.
 //!
 //! # What to notice
-//! - Text has any encoding that [`parlor_model::encoding`] can tell.
-//! - An export is written by a program, but it may come from anybody. Lines, elements, texts and
-//!   names have a longest length; what is longer is cut or passed over, and counted ([`Skips`]).
-//! - What can't be understood is passed over and counted as long as the rest still can be; a file
-//!   that is broken off or no such format at all is an error with its line.
+//!
+//! - Text may be in any encoding that [`parlor_model::encoding`] can detect.
+//! - An export is written by a program, but it may come from anybody. Lines, elements, texts and names have a
+//!   maximum length; anything longer is truncated or skipped, and counted ([`Skips`]).
+//! - Malformed parts are skipped and counted as long as the rest can still be parsed. A file that is truncated or
+//!   not in the format at all is an error with its line number.
 
 mod collection;
 mod date;
@@ -61,7 +62,7 @@ use std::fmt;
 use std::io::{self, Read};
 use unicode_normalization::UnicodeNormalization;
 
-/// Bytes from the beginning of a file that tell its format.
+/// How many leading bytes are used to detect a file's format.
 const DETECT_BYTES: usize = 64 << 10;
 /// Longest text of a message, in bytes; the rest is cut.
 const TEXT_BYTES_MAX: usize = 8 << 10;
@@ -71,34 +72,34 @@ const NAME_CHARS_MAX: usize = 60;
 /// One message of an export.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExportMessage {
-    /// Counts the conversations of the file, from 0.
+    /// The index of its conversation in the file, from 0.
     pub thread: u32,
     /// Who said it.
     pub from: String,
-    /// The words, in one line.
+    /// The text, on one line.
     pub text: String,
-    /// When, by the clock of the device that wrote the file.
+    /// The time, by the clock of the device that wrote the file.
     pub at: Option<NaiveDateTime>,
 }
 
-/// Why a file can't be read on.
+/// Why reading a file failed.
 #[derive(Debug, thiserror::Error)]
 pub enum ImportError {
-    /// The content is wrong.
+    /// The content is malformed.
     #[error("line {line}: {what}")]
     Malformed {
-        /// From 1.
+        /// The line number, from 1.
         line: u64,
         /// What is wrong, and what to do.
         what: String,
     },
-    /// The file is of no format that is known.
+    /// The file is not in any known format.
     #[error("{0}")]
     Unknown(&'static str),
-    /// The text has no encoding that can be told.
+    /// The text's encoding can't be detected.
     #[error(transparent)]
     Encoding(UnreadableText),
-    /// The bytes can't be had.
+    /// Reading the input failed.
     #[error("the file can't be read: {0}")]
     Io(io::Error),
 }
@@ -139,7 +140,7 @@ pub enum ChatFormat {
 }
 
 impl ChatFormat {
-    /// True where messages stand in the order in which they were said, whatever their clocks show.
+    /// True if this format lists messages in the order they were sent, whatever their timestamps say.
     #[must_use]
     pub fn is_in_order(self) -> bool {
         matches!(
@@ -166,18 +167,18 @@ impl fmt::Display for ChatFormat {
     }
 }
 
-/// What was passed over, counted.
+/// Counts of what was skipped.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Skips {
-    /// What the program wrote by itself ("Ann joined"), drafts, and what was never sent.
+    /// System messages ("Ann joined"), drafts, and messages that were never sent.
     pub system: u64,
-    /// Pictures, sounds and the like, without words.
+    /// Pictures, audio and the like, without any text.
     pub media: u64,
-    /// What can't be understood.
+    /// Entries that can't be parsed.
     pub malformed: u64,
-    /// The line of the first of them.
+    /// The line of the first malformed entry.
     pub malformed_line: Option<u64>,
-    /// Texts or lines that were cut, as they are too long.
+    /// Texts or lines that were truncated for being too long.
     pub cut: u64,
 }
 
@@ -202,11 +203,11 @@ trait FormatReader {
     /// The next message; `None` at the end.
     fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError>;
 
-    /// What a reader of the messages should know, as far as it is known by now.
+    /// Notes for the user about how the file has been read so far.
     fn notes(&self) -> Vec<String>;
 }
 
-/// What is to be said of how a text was read.
+/// Notes on how a text was decoded.
 fn notes_of<R: Read>(input: &Utf8Reader<R>) -> Vec<String> {
     let encoding = input.encoding();
     let encoding = encoding.map(|name| format!("it is no UTF-8 text and was read as {name}"));
@@ -215,14 +216,14 @@ fn notes_of<R: Read>(input: &Utf8Reader<R>) -> Vec<String> {
     encoding.into_iter().chain(damage).collect()
 }
 
-/// What an export doesn't tell by itself.
+/// Information that an export doesn't contain itself.
 #[derive(Debug, Clone)]
 pub struct ReadOptions {
-    /// The format; found out when it is not given.
+    /// The format; detected if not given.
     pub format: Option<ChatFormat>,
-    /// The name of the one who made the export, where a format does not tell it (SMS, Signal).
+    /// The name of the person who made the export, for formats that don't include it (SMS, Signal).
     pub me: String,
-    /// People by their ids, where a format has no names ([`slack_users`]).
+    /// Maps ids to names, for formats that have no names ([`slack_users`]).
     pub names: HashMap<String, String>,
 }
 
@@ -236,7 +237,7 @@ impl Default for ReadOptions {
     }
 }
 
-/// The messages of an export. After an error there are no more.
+/// The messages of an export. Iteration ends after an error.
 pub struct Messages<'a> {
     source: Option<Box<dyn FormatReader + 'a>>,
     format: ChatFormat,
@@ -275,13 +276,13 @@ impl<'a> Messages<'a> {
         self.format
     }
 
-    /// What was passed over until now.
+    /// Counts of what has been skipped so far.
     #[must_use]
     pub fn skips(&self) -> Skips {
         self.skips
     }
 
-    /// What whoever uses the messages should know of how they were read; complete after the last one.
+    /// Notes for the user about how the messages were read; complete after the last message.
     #[must_use]
     pub fn notes(&self) -> Vec<String> {
         let source = self.source.as_ref();
@@ -289,7 +290,7 @@ impl<'a> Messages<'a> {
     }
 }
 
-/// The reader of a format. `head` is how the text begins.
+/// Creates the reader for a format. `head` is the beginning of the text.
 fn source<'a, R: Read + 'a>(
     mut input: Utf8Reader<R>,
     head: &str,
@@ -324,7 +325,7 @@ fn source<'a, R: Read + 'a>(
     }
 }
 
-/// Passes over `<?xml .. ?>`: the text is UTF-8 by now, whatever it says there.
+/// Skips `<?xml .. ?>`: the text is UTF-8 by now, whatever the declaration says.
 fn pass_declaration<R: Read>(input: &mut Utf8Reader<R>, head: &str) {
     let start = head.len() - head.trim_start().len();
     if let Some(end) = head[start..]
@@ -363,13 +364,13 @@ impl Iterator for Messages<'_> {
     }
 }
 
-/// The paragraphs of a text that is no export, each in one line: a line that breaks in the middle of
-/// a sentence is joined with the next.
+/// The paragraphs of a text that is not an export, each on one line. A line that breaks in the middle of a sentence
+/// is joined with the next.
 pub fn paragraphs(input: impl Read) -> impl Iterator<Item = io::Result<String>> {
     input::Paragraphs::new(input)
 }
 
-/// One line of `text`, cut where it is too long.
+/// Collapses `text` to one line, truncating it if it is too long.
 fn in_one_line(text: &str, skips: &mut Skips) -> String {
     if is_line(text.as_bytes()) {
         return text.to_owned();
@@ -396,7 +397,7 @@ fn in_one_line(text: &str, skips: &mut Skips) -> String {
     line
 }
 
-/// True for a short text that is in one line as it stands; most messages are.
+/// True for a short text that is already a clean single line, as most messages are.
 fn is_line(text: &[u8]) -> bool {
     let mut is_behind_space = true;
     let mut is_plain = text.len() < TEXT_BYTES_MAX;
@@ -408,7 +409,8 @@ fn is_line(text: &[u8]) -> bool {
     is_plain && !is_behind_space
 }
 
-/// A name in one line, cut where it is too long. Letters with their marks apart, as macOS writes them, are the same.
+/// Collapses a name to one line, truncating it if it is too long. Decomposed letters, as macOS writes them, are
+/// composed.
 fn clean_name(name: &str) -> String {
     let composed: String;
     let name = if name.is_ascii() {

@@ -1,4 +1,4 @@
-//! Chats as JSON: one reader for all of them, and what an object says in each program's export.
+//! Chats as JSON: one reader for all of them, and a trait for interpreting each program's objects.
 
 use super::json::{MessageLocation, Scanner};
 use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
@@ -9,36 +9,36 @@ use std::collections::HashMap;
 use std::fmt;
 use std::io::Read;
 
-/// Somebody without a name.
+/// The name used for an author who has none.
 pub(super) const NOBODY: &str = "somebody";
 
-/// What an object says.
+/// The content of one JSON object.
 pub(super) enum ObjectContent {
     /// Somebody's words.
     Words {
-        /// Counts the conversations, from 0.
+        /// The index of the conversation, from 0.
         thread: u32,
-        /// Names by which somebody may be known, the best first.
+        /// Candidate names for the author, the preferred one first.
         from: [String; 2],
         text: String,
         at: Option<NaiveDateTime>,
     },
-    /// Something that the program wrote by itself.
+    /// A system message.
     Notice,
-    /// Something about the chat.
+    /// Metadata about the chat.
     Nothing,
 }
 
-/// The JSON of one program.
+/// One program's JSON format.
 pub(super) trait Shape {
     /// Where its messages are.
     const PLACE: MessageLocation;
 
-    /// What an object says; `array` counts the arrays that have messages, from 0.
+    /// Interprets one object; `array` is the index of its message array, from 0.
     fn read(&mut self, json: &[u8], array: u32) -> serde_json::Result<ObjectContent>;
 }
 
-/// A chat in the JSON of one program.
+/// Reads a chat in one program's JSON format.
 pub(super) struct Objects<R, S> {
     scanner: Scanner<R>,
     shape: S,
@@ -96,7 +96,7 @@ impl<R: Read, S: Shape> FormatReader for Objects<R, S> {
     }
 }
 
-/// Conversations by their ids, in the order in which they come.
+/// Numbers conversations by id, in order of first appearance.
 #[derive(Debug, Default)]
 pub(super) struct Threads(HashMap<String, u32>);
 
@@ -107,7 +107,7 @@ impl Threads {
     }
 }
 
-/// A moment as programs write it: RFC 3339, with or without a zone. It is the clock's there.
+/// Parses an RFC 3339 timestamp, with or without a zone, as the local time it shows.
 pub(super) fn moment(text: &str) -> Option<NaiveDateTime> {
     let zoned = DateTime::parse_from_rfc3339(text).map(|at| at.naive_local());
     zoned
@@ -122,8 +122,7 @@ pub(super) fn from_milliseconds(text: &str) -> Option<NaiveDateTime> {
     Some(at.naive_utc())
 }
 
-/// A text: as it stands, as a list of pieces, or as a piece with formatting; of anything else
-/// nothing. A number is its digits.
+/// Text from a string, a list of pieces, or a formatted piece. A number becomes its digits; anything else is empty.
 #[derive(Debug, Default, Clone)]
 pub(super) struct RichText(pub(super) String);
 

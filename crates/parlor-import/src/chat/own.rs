@@ -7,7 +7,7 @@ use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_
 use parlor_model::encoding::Utf8Reader;
 use std::io::Read;
 
-/// Parlor's own JSON. Asides are a conversation of their own: nobody answers them.
+/// Parlor's own JSON. Asides form a separate conversation, because nobody answers them.
 #[derive(Default)]
 pub(super) struct ParlorJson {
     threads: Threads,
@@ -63,7 +63,7 @@ impl<R: Read> ParlorMarkdown<R> {
     }
 }
 
-/// The name and the words of a line, with their escapes.
+/// Splits a line into name and text, both still escaped.
 fn said(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("**")?.split_once(":** ")
 }
@@ -73,7 +73,7 @@ pub(super) fn is_document(head: &str) -> bool {
     head.contains("*conversation `") && head.split(['\n', '\r']).any(|line| said(line).is_some())
 }
 
-/// Markdown's escapes undone.
+/// Undoes Markdown's escapes.
 fn unescaped(text: &str) -> String {
     let mut plain = String::with_capacity(text.len());
     let mut chars = text.chars();

@@ -1,35 +1,35 @@
-//! What WhatsApp writes by itself in place of words: recognised by its form where it has one, else by the phrases of
-//! its languages (`whatsapp.phrases`).
+//! Recognises the text that WhatsApp generates in place of a message: by its form where it has one, otherwise by the
+//! phrases in WhatsApp's languages (`whatsapp.phrases`).
 
 use super::is_mark;
 use aho_corasick::AhoCorasick;
 use std::collections::HashSet;
 use std::sync::LazyLock;
 
-/// Before a text that the program wrote: a picture, a deleted message.
+/// Precedes text that the app generated: a picture, a deleted message.
 const MARK: char = '\u{200e}';
 /// Longest phrase, in bytes.
 const PHRASE_BYTES_MAX: usize = 300;
-/// How many numbers two letters of ASCII can have.
+/// The number of possible pairs of ASCII characters.
 const BEGINNINGS: usize = 1 << 14;
 /// Longest remark in angle brackets, in bytes.
 const REMARK_BYTES_MAX: usize = 200;
-/// Quotation marks that come in pairs, of whatever language.
+/// Paired quotation marks, in any language.
 const QUOTES: &str = "\"“”„‟«»「」『』";
 
 static PHRASES: LazyLock<WhatsAppPhrases> = LazyLock::new(WhatsAppPhrases::read);
 
 #[derive(Default)]
 struct WhatsAppPhrases {
-    /// Instead of a message.
+    /// Phrases that replace a message.
     said: HashSet<String>,
-    /// How these begin: most messages don't.
+    /// The two-letter prefixes of those phrases, which rule out most messages.
     beginnings: Vec<bool>,
-    /// Behind the name of a file.
+    /// Phrases that follow a file name.
     attached: HashSet<String>,
-    /// How a chat begins.
+    /// Phrases that open a chat.
     openings: Vec<String>,
-    /// In a line about a group.
+    /// Phrases in group notices.
     notices: Option<AhoCorasick>,
 }
 
@@ -59,7 +59,7 @@ impl WhatsAppPhrases {
     }
 }
 
-/// A phrase in the one spelling in which all are compared.
+/// Normalises a phrase for comparison.
 fn plain(text: &str) -> String {
     let mut plain = String::with_capacity(text.len());
     for c in text.chars().filter(|c| !is_mark(*c)) {
@@ -75,8 +75,8 @@ fn plain(text: &str) -> String {
     plain
 }
 
-/// True for the name that a line about a group seems to have because the group's name has a colon: `Ana created group
-/// "Ski`.
+/// True if a supposed author name is really the start of a group notice, cut at a colon in the group's name: `Ana
+/// created group "Ski`.
 pub(super) fn is_notice(name: &str) -> bool {
     let quotes = name.chars().filter(|c| QUOTES.contains(*c)).count();
     // A name of one or two words can't hold a notice.
@@ -89,7 +89,7 @@ fn has_notice(text: &str) -> bool {
     notices.is_some_and(|notices| notices.is_match(text))
 }
 
-/// True for the sentence with which every chat begins; on some phones the group itself seems to say it.
+/// True for the sentence that opens every chat; some phones attribute it to the group itself.
 pub(super) fn is_opening(text: &str) -> bool {
     let end = text.floor_char_boundary(text.len().min(PHRASE_BYTES_MAX));
     let text = plain(&text[..end]);
@@ -97,20 +97,20 @@ pub(super) fn is_opening(text: &str) -> bool {
     openings.any(|opening| text.starts_with(opening.as_str()))
 }
 
-/// True for a line about a group that the group itself seems to say.
+/// True for a group notice that is attributed to the group itself.
 pub(super) fn is_about_group(text: &str) -> bool {
     text.starts_with(MARK) || has_notice(text) || is_opening(text)
 }
 
-/// What somebody wrote of what stands behind their name: without the remark that it was edited, and without the name
-/// of a file whose caption it is. Empty for a picture, a missed call, or a message that was deleted.
+/// Extracts what the author actually wrote from the text after their name, dropping the "edited" remark and the name
+/// of a captioned file. Empty for a picture, a missed call, or a deleted message.
 pub(super) fn words(text: &str) -> &str {
     let text = without_remark(text.trim());
     let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
     if is_file(first) {
         return words(rest);
     }
-    // The caption stands before what the program says of the picture.
+    // The caption comes before the app's placeholder for the picture.
     if let Some(at) = text.rfind(MARK).filter(|at| *at > 0)
         && is_said(&text[at..])
     {
@@ -124,7 +124,7 @@ pub(super) fn words(text: &str) -> &str {
     text
 }
 
-/// `See you at 7 <This message was edited>`: a sentence in angle brackets at the end, in whatever language.
+/// Strips a trailing sentence in angle brackets, in any language: `See you at 7 <This message was edited>`.
 fn without_remark(text: &str) -> &str {
     let Some(at) = text.strip_suffix('>').and_then(|rest| rest.rfind('<')) else {
         return text;
@@ -200,7 +200,7 @@ fn is_said(text: &str) -> bool {
         && PHRASES.said.contains(plain(text).trim())
 }
 
-/// A number for the first two letters, whether they are small or not. All others than those of ASCII have the same.
+/// A case-insensitive index for the first two letters. All non-ASCII beginnings share one index.
 fn beginning(text: &str) -> usize {
     match text.as_bytes() {
         [first, second, ..] if first.is_ascii() && second.is_ascii() => {

@@ -1,5 +1,5 @@
-//! `name: text`, a message a line. An empty line begins another conversation; a line without a name
-//! goes on with the message before it.
+//! `name: text`, one message per line. An empty line starts a new conversation; a line without a name continues the
+//! previous message.
 
 use super::input::LineReader;
 use super::{
@@ -10,13 +10,13 @@ use parlor_model::encoding::Utf8Reader;
 use std::collections::{HashMap, HashSet};
 use std::io::Read;
 
-/// Lines that tell whether a text is of this form, and who speaks in it.
+/// How many lines are examined to detect this format and its speakers.
 const LOOKED_AT: usize = 200;
-/// Where one of these stands before the colon, it is a sentence that has one.
+/// If one of these comes before the colon, the text is a sentence with a colon, not a name.
 const NOT_IN_NAMES: [char; 10] = ['!', '?', '"', ',', ';', ':', '\t', '“', '”', '。'];
-/// So often in front of a colon even what looks like a sentence is a name.
+/// Text that precedes a colon this many times counts as a name, even if it looks like a sentence.
 const SAID_OFTEN: usize = 3;
-/// What stands before and behind names with a dot, in small letters. Single letters do, too.
+/// Titles and suffixes written with a dot next to a name, in lower case. Single letters also count.
 const TITLES: &str = " adm arch arq av avv br brig capt cmdr co col comm cpl dhr dipl doc dott dr dra drs d-r ed eng \
     esq fr frl gen gov hon hr inc ing insp ir jr jun kand lic lt ltd mag maj md med mevr mgr mlle mme mr mrs ms mstr mt \
     mx ob op pfr ph phd phil pr pres prof profa pvt rer rev ra rr sen sgt sig sir sr sra srta st sta ste supt univ uzm \
@@ -25,12 +25,12 @@ const TITLES: &str = " adm arch arq av avv br brig capt cmdr co col comm cpl dhr
 pub(super) struct PlainReader<R> {
     lines: LineReader<R>,
     line: String,
-    /// Names that look like none, by how the file begins.
+    /// Names that do not look like names, collected from the start of the file.
     unusual: HashSet<String>,
     /// The first line that may begin with a name, but was joined to the message before it.
     doubtful_line: Option<u64>,
     thread: u32,
-    /// The message that the next line may go on with.
+    /// The message that the next line may continue.
     open: Option<ExportMessage>,
 }
 
@@ -101,8 +101,8 @@ impl<R: Read> FormatReader for PlainReader<R> {
     }
 }
 
-/// A name as it stands in a replay file: as it is where it is read so again, else without what makes it look like a
-/// sentence.
+/// Formats a name for a replay file: unchanged if it parses back the same, otherwise without the characters that
+/// make it look like a sentence.
 #[must_use]
 pub fn written_name(name: &str) -> String {
     let is_read = |name: &str| {
@@ -126,7 +126,7 @@ pub fn written_name(name: &str) -> String {
     }
 }
 
-/// What stands before the first colon and behind it; the colon is followed by a space, or is a full-width one.
+/// Splits a line at the first colon that is full-width or followed by a space.
 fn halves(line: &str) -> Option<(&str, &str)> {
     let is_colon = |(at, c): &(usize, char)| {
         let behind = line[at + c.len_utf8()..].chars().next();
@@ -183,7 +183,7 @@ fn has_good_dots(word: &str) -> bool {
     are_short
 }
 
-/// Names that look like a sentence, but stand in front of a colon again and again.
+/// Names that look like a sentence but repeatedly appear before a colon.
 fn unusual_names(head: &str) -> HashSet<String> {
     let mut often: HashMap<&str, usize> = HashMap::new();
     for (name, _) in head.split(['\n', '\r']).filter_map(halves) {
@@ -195,7 +195,7 @@ fn unusual_names(head: &str) -> HashSet<String> {
     often.map(|(name, _)| name.to_owned()).collect()
 }
 
-/// Most lines are of the form, and few people say them.
+/// True if most lines match the format and there are few distinct speakers.
 pub(super) fn looks_plain(head: &str) -> bool {
     let unusual = unusual_names(head);
     let lines = || {

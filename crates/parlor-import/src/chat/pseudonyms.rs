@@ -1,12 +1,12 @@
-//! Other names for the people of an export, in front of their lines and inside them.
+//! Pseudonyms for the people in an export, both as senders and inside the message text.
 //!
-//! A name's parts get made-up names in the order in which they first appear, so the same file gives
-//! the same names again, and nothing can be computed back from them.
+//! The parts of each name get made-up names in order of first appearance, so the same file always gives the same
+//! pseudonyms and the real names cannot be derived from them.
 
 use aho_corasick::{AhoCorasick, AhoCorasickBuilder, MatchKind};
 use std::collections::{HashMap, HashSet};
 
-/// Parts of names that are words of their own: in texts they stay.
+/// Name parts that are also ordinary words; they are not replaced in message text.
 const WORDS: [&str; 24] = [
     "the", "and", "of", "de", "la", "le", "del", "da", "di", "van", "von", "der", "den", "ter",
     "bin", "ibn", "al", "el", "my", "me", "dr", "mr", "mrs", "ms",
@@ -20,18 +20,18 @@ const MIDDLES: [&str; 12] = [
 ];
 const ENDS: [&str; 6] = ["a", "o", "i", "en", "el", "is"];
 
-/// Names for people, made once all of them are known.
+/// Pseudonyms for people, generated once all their names are known.
 pub struct Pseudonyms {
-    /// The part in lower case, and what stands for it.
+    /// Maps each lower-case name part to its replacement.
     by_part: HashMap<String, String>,
     finder: Option<AhoCorasick>,
-    /// What stands for the part that the finder's pattern is.
+    /// The replacement for each of the finder's patterns.
     by_pattern: Vec<String>,
     me: String,
 }
 
 impl Pseudonyms {
-    /// For these people. `me` is no name and stays.
+    /// Generates pseudonyms for `names`. `me` is not a real name and is left unchanged.
     #[must_use]
     pub fn new<'a>(names: impl Iterator<Item = &'a str> + Clone, me: &str) -> Self {
         let taken: HashSet<String> = names
@@ -52,7 +52,7 @@ impl Pseudonyms {
             let Some(name) = fresh.next() else {
                 break;
             };
-            // A single letter is no name when it stands in a text.
+            // A single letter in message text is not treated as a name.
             let is_telling = part.chars().nth(1).is_some() || part.contains(is_wide);
             if is_telling && !WORDS.contains(&lower.as_str()) {
                 let mut forms = vec![part.to_owned(), lower.clone(), part.to_uppercase()];
@@ -77,7 +77,7 @@ impl Pseudonyms {
         }
     }
 
-    /// What stands for a whole name.
+    /// The pseudonym for a full name.
     #[must_use]
     pub fn name(&self, name: &str) -> String {
         if name == self.me {
@@ -92,7 +92,7 @@ impl Pseudonyms {
         }
     }
 
-    /// A text with the names in it replaced, also where only a part of one stands.
+    /// Replaces the names in `text`, including parts of a name that appear alone.
     #[must_use]
     pub fn text(&self, text: &str) -> String {
         let Some(finder) = &self.finder else {
@@ -118,7 +118,7 @@ impl Pseudonyms {
 }
 
 impl std::fmt::Debug for Pseudonyms {
-    /// Not the names.
+    /// Omits the names.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Pseudonyms")
             .field("parts", &self.by_part.len())
@@ -126,8 +126,7 @@ impl std::fmt::Debug for Pseudonyms {
     }
 }
 
-/// The parts of a name: runs of letters, digits and what is inside a word. A telephone number is
-/// one part.
+/// The parts of a name: runs of letters, digits and word-internal marks. A phone number is one part.
 fn parts(name: &str) -> impl Iterator<Item = &str> {
     let is_number = !name.contains(char::is_alphabetic);
     name.split(move |c: char| !(is_number || c.is_alphanumeric() || is_joined(c)))
@@ -135,20 +134,20 @@ fn parts(name: &str) -> impl Iterator<Item = &str> {
         .filter(|part| part.contains(char::is_alphanumeric))
 }
 
-/// Marks over and under letters belong to them.
+/// Combining marks belong to their letters.
 fn is_joined(c: char) -> bool {
     matches!(c, '\u{0300}'..='\u{036f}' | '\u{0900}'..='\u{0dff}' | '\'' | '’')
 }
 
-/// Scripts without spaces: a name may stand in the middle of a sentence.
+/// Scripts written without spaces, where a name has no word boundaries.
 fn is_wide(c: char) -> bool {
     ('\u{0e00}'..='\u{0eff}').contains(&c) || c >= '\u{2e80}'
 }
 
-/// The n-th made-up name. Neighbours are not alike.
+/// The n-th made-up name. Consecutive names do not look alike.
 fn made_up(n: usize) -> String {
     let all = ONSETS.len() * VOWELS.len() * MIDDLES.len() * ENDS.len();
-    // 1,009 and the number of names have no common divisor, so every name comes once.
+    // 1,009 is coprime to the number of names, so every name occurs once.
     let mut at = n.wrapping_mul(1_009) % all;
     let mut draw = |parts: &[&'static str]| {
         let part = parts[at % parts.len()];

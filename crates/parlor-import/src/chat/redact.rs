@@ -1,7 +1,7 @@
-//! Takes out what tells where somebody lives or can be reached: numbers, links, e-mail addresses,
-//! names of accounts (`@somebody`), and streets.
+//! Removes anything that reveals where somebody lives or can be reached: numbers, links, e-mail addresses, account
+//! names (`@somebody`) and streets.
 
-/// Words that are a street, before or behind its number.
+/// Words that mark a street, before or after the house number.
 const STREETS: [&str; 38] = [
     "street",
     "st",
@@ -42,19 +42,19 @@ const STREETS: [&str; 38] = [
     "allee",
     "gasse",
 ];
-/// Ends of words that are the name of a street in German.
+/// Suffixes of German street names.
 const STREET_ENDS: [&str; 8] = [
     "straße", "strasse", "str", "weg", "platz", "allee", "gasse", "damm",
 ];
-/// Words of a street's name at most.
+/// Maximum number of words in a street name.
 const STREET_WORDS_MAX: usize = 4;
-/// Endings that make a word with a dot a link.
+/// Top-level domains that mark a dotted word as a link.
 const DOMAINS: [&str; 28] = [
     "com", "org", "net", "de", "uk", "io", "edu", "gov", "info", "me", "tv", "co", "fr", "es",
     "it", "nl", "ch", "at", "eu", "us", "in", "cn", "jp", "ru", "br", "be", "app", "dev",
 ];
 
-/// `text` without numbers, links and addresses; empty when nothing else was in it.
+/// Returns `text` without numbers, links and addresses; empty if it contained nothing else.
 #[must_use]
 pub fn redact(text: &str) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
@@ -100,7 +100,7 @@ fn has_digit(word: &str) -> bool {
 fn drop_street(words: &[&str], number: usize, drops: &mut [bool]) {
     let behind = words.len().min(number + 1 + STREET_WORDS_MAX);
     if let Some(end) = (number + 1..behind).find(|at| is_street(words[*at])) {
-        // "12 Old Mill Road", or "12 rue Mozart": the name is between, or behind in capitals.
+        // "12 Old Mill Road" or "12 rue Mozart": the capitalised name is in between or follows.
         let is_first = end == number + 1;
         let is_name = |at: &usize| words[*at].starts_with(char::is_uppercase);
         let last = if is_first {
@@ -119,7 +119,7 @@ fn drop_street(words: &[&str], number: usize, drops: &mut [bool]) {
         let first = start - usize::from(with_name);
         drops[first..=number].fill(true);
     }
-    // "10115 Berlin": the town behind a code of five digits.
+    // "10115 Berlin": the town after a postal code.
     let digits = words[number].chars().filter(|c| c.is_ascii_digit()).count();
     if (4..=6).contains(&digits) && bare(words[number]).len() == digits {
         let is_town = |word: &&str| word.starts_with(char::is_uppercase);
@@ -142,8 +142,8 @@ fn is_street(word: &str) -> bool {
             .any(|end| bare.len() > end.len() + 2 && bare.ends_with(end))
 }
 
-/// A word without its digits, and without the marks and letters that belong to them: `+49-170`,
-/// `3rd` and `23:59` are gone whole, of `我有3只猫` the number.
+/// Removes a word's digits with the punctuation and letters attached to them: `+49-170`, `3rd` and `23:59` are
+/// dropped entirely, while `我有3只猫` loses only the number.
 fn without_numbers(word: &str) -> String {
     if !has_digit(word) {
         return word.to_owned();

@@ -11,7 +11,7 @@ pub(super) struct Signal {
     threads: Threads,
 }
 
-/// One line of either file: one of these is there.
+/// One line of either file; only one kind of record is set.
 #[derive(serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct SignalRecord {
@@ -93,7 +93,7 @@ struct Body {
 }
 
 impl Signal {
-    /// `me` is the name of who made the export, which does not tell it.
+    /// `me` is the name of the person who made the export, which the file does not contain.
     pub(super) fn new(me: &str) -> Self {
         Self {
             me: me.to_owned(),

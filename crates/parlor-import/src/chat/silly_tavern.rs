@@ -1,4 +1,4 @@
-//! A chat of SillyTavern (`.jsonl`): a line about the two who talk, then a message a line.
+//! A SillyTavern chat (`.jsonl`): a header line naming the two speakers, then one message per line.
 
 use super::clean_name;
 use super::json::MessageLocation;
@@ -49,7 +49,7 @@ impl Shape for SillyTavern {
     }
 }
 
-/// The program has written its dates in four ways.
+/// SillyTavern has used four date formats.
 fn sent(text: &str) -> Option<NaiveDateTime> {
     let by = |form: &str| NaiveDateTime::parse_from_str(text, form).ok();
     moment(text)

@@ -1,4 +1,4 @@
-//! A day of a channel as Slack exports it. People are there by their ids; their names stand beside some messages, and
+//! One day of a channel in a Slack export. People appear by id; their names are attached to some messages and listed
 //! in the export's `users.json`.
 
 use super::json::MessageLocation;
@@ -48,7 +48,7 @@ impl SlackProfile {
 }
 
 impl Slack {
-    /// With the names of people that are known already.
+    /// Starts with the user names that are already known.
     pub(super) fn new(names: HashMap<String, String>) -> Self {
         Self { names }
     }
@@ -57,7 +57,7 @@ impl Slack {
         self.names.get(id).cloned().unwrap_or_else(|| id.to_owned())
     }
 
-    /// Words without Slack's marks: `<@U1>`, `<#C1|general>`, `<https://example.com|here>`, `&amp;`.
+    /// Converts Slack's markup to plain text: `<@U1>`, `<#C1|general>`, `<https://example.com|here>`, `&amp;`.
     fn plain(&self, text: &str) -> String {
         let mut plain = String::with_capacity(text.len());
         let mut rest = text;
@@ -112,7 +112,7 @@ impl Shape for Slack {
     }
 }
 
-/// `1704103200.000100`: seconds since 1970, and what tells messages of one second apart.
+/// `1704103200.000100`: seconds since 1970, and a suffix that distinguishes messages within one second.
 fn seconds(text: &str) -> Option<NaiveDateTime> {
     let (seconds, order) = text.split_once('.').unwrap_or((text, "0"));
     let order: u32 = format!("{order:0<6}").get(..6)?.parse().ok()?;
@@ -123,7 +123,7 @@ fn seconds(text: &str) -> Option<NaiveDateTime> {
 /// The names in the `users.json` of an export, by id.
 ///
 /// # Errors
-/// It is no such file.
+/// Fails if `json` is not a valid `users.json`.
 pub fn slack_users(json: &[u8]) -> serde_json::Result<HashMap<String, String>> {
     #[derive(serde::Deserialize)]
     struct User {

@@ -11,17 +11,17 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::io::Read;
 
-/// Largest element, in bytes. A picture stands in an attribute, as base64.
+/// Maximum element size in bytes. Pictures are stored in attributes as base64.
 const ELEMENT_BYTES_MAX: usize = 48 << 20;
-/// Deepest nesting.
+/// Maximum nesting depth.
 const DEPTH_MAX: u32 = 64;
-/// Most conversations and numbers that are told apart.
+/// Maximum number of distinct conversations and phone numbers.
 const THREADS_MAX: usize = 1 << 20;
-/// This many digits at the end of two numbers are the same where they are two spellings of one.
+/// Two spellings of the same phone number share at least this many trailing digits.
 const SAME_DIGITS: usize = 7;
-/// This many digits tell somebody apart whatever stands before them.
+/// This many trailing digits identify a person, whatever the prefix.
 const HOME_DIGITS: usize = 9;
-/// Bytes of a body that are looked at; it is cut shorter later on.
+/// How many bytes of a body are read; it is truncated further later.
 const BODY_BYTES_MAX: usize = 64 << 10;
 
 pub(super) struct Sms<R: Read> {
@@ -29,12 +29,12 @@ pub(super) struct Sms<R: Read> {
     buffer: Vec<u8>,
     me: String,
     contacts: Contacts,
-    /// Conversations by those who are in them.
+    /// Conversations, keyed by their participants.
     threads: HashMap<Vec<u32>, u32>,
     /// The MMS that is being read.
     open: Option<Mms>,
     depth: u32,
-    /// The root element was there.
+    /// Whether the root element has been seen.
     started: bool,
 }
 
@@ -48,25 +48,25 @@ struct Mms {
     sender: Option<String>,
 }
 
-/// Those whom somebody writes with. A number may be written in several ways: `+49 170 5550101`, `01705550101`.
+/// The user's contacts. A number may be written in several ways: `+49 170 5550101`, `01705550101`.
 #[derive(Default)]
 struct Contacts {
     known: Vec<SmsContact>,
-    /// Places in `known` by the last digits.
+    /// Indexes into `known`, keyed by the trailing digits.
     by_digits: HashMap<String, Vec<u32>>,
 }
 
 struct SmsContact {
-    /// The digits without zeros in front; of what is no number the text.
+    /// The digits without leading zeros, or the text if the address is not a number.
     number: String,
-    /// Empty where nobody knows it.
+    /// Empty if unknown.
     name: String,
-    /// The number as it was written first.
+    /// The number as it first appeared.
     shown: String,
 }
 
 impl Contacts {
-    /// The contact with a number, as a place in the list.
+    /// Finds or adds the contact with this number and returns its index.
     fn find(&mut self, address: &str, name: &str) -> u32 {
         let name = known_name(name);
         let digits: String = address.chars().filter_map(digit).collect();
@@ -83,7 +83,7 @@ impl Contacts {
         let is_same = |place: &&u32| {
             let known = &self.known[**place as usize];
             let is_spelling = is_same_number(&known.number, &number);
-            // Of two who share their last digits only one has the name.
+            // The name distinguishes two contacts whose trailing digits match.
             let is_named = !name.is_empty() && name == known.name;
             is_named || is_spelling && (name.is_empty() || known.name.is_empty())
         };
@@ -115,7 +115,7 @@ impl Contacts {
     }
 }
 
-/// True where one is the end of the other, or they differ in no more than what is dialled before a number at home.
+/// True if one number is a suffix of the other, or they differ only in the dialling prefix.
 fn is_same_number(one: &str, other: &str) -> bool {
     let same = one.bytes().rev().zip(other.bytes().rev());
     let same = same.take_while(|(one, other)| one == other).count();
@@ -127,7 +127,7 @@ fn digit(c: char) -> Option<char> {
     super::date::digit(c).and_then(|digit| char::from_digit(digit, 10))
 }
 
-/// A contact's name; empty where the app writes that it has none.
+/// A contact's name; empty if the app wrote a placeholder.
 fn known_name(name: &str) -> String {
     let name = clean_name(name);
     let is_name = name != "(Unknown)" && name != "null";
@@ -158,7 +158,7 @@ impl<R: Read> Sms<R> {
         }
     }
 
-    /// The message that an element completes, if it does.
+    /// Returns the message that this element completes, if any.
     fn element(
         &mut self,
         element: &BytesStart<'_>,
@@ -226,7 +226,7 @@ impl<R: Read> Sms<R> {
             skips.system += 1;
             return None;
         };
-        // In a group several numbers stand in the address; the sender is one of them.
+        // A group's address lists several numbers; the sender is one of them.
         let is_group = mms.address.contains('~');
         let name = if is_group { "" } else { mms.name.as_str() };
         let mut people: Vec<u32> = mms
@@ -378,7 +378,7 @@ fn name_of(name: &str, address: &str) -> String {
     named.unwrap_or_else(|| NOBODY.to_owned())
 }
 
-/// The attributes of an element that matter.
+/// The relevant attributes of an element.
 struct Attributes(Vec<(&'static str, String)>);
 
 impl Attributes {
@@ -407,16 +407,16 @@ impl Attributes {
         Self(found.collect())
     }
 
-    /// The value, empty when it is not there.
+    /// The value, or an empty string if it is missing.
     fn get(&self, name: &str) -> &str {
         let found = self.0.iter().find(|(known, _)| *known == name);
         found.map_or("", |(_, value)| value)
     }
 }
 
-/// Replaces the five entities of XML and characters by number. A character beyond the first plane
-/// may stand as two numbers, its halves in UTF-16: the app writes emoji so. Any other entity stays
-/// as it is.
+/// Replaces XML's five predefined entities and numeric character references. A character outside the Basic
+/// Multilingual Plane may appear as a UTF-16 surrogate pair, which is how the app writes emoji. Other entities are
+/// left unchanged.
 pub(super) fn unescaped(text: &str) -> Cow<'_, str> {
     if !text.contains('&') {
         return Cow::Borrowed(text);
@@ -450,7 +450,7 @@ pub(super) fn unescaped(text: &str) -> Cow<'_, str> {
     Cow::Owned(out)
 }
 
-/// The character of an entity.
+/// The code point that an entity stands for.
 pub(super) fn entity(name: &str) -> Option<u32> {
     Some(match name {
         "amp" => '&'.into(),

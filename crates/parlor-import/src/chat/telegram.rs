@@ -1,15 +1,15 @@
-//! The `result.json` of Telegram Desktop: one chat, or all of an account.
+//! The `result.json` of Telegram Desktop: one chat, or all chats of an account.
 
 use super::json::MessageLocation;
 use super::objects::{ObjectContent, RichText, Shape, moment};
 
-/// Somebody whose account is gone.
+/// The name used for a sender whose account was deleted.
 const GONE: &str = "Deleted account";
 
 /// Telegram's JSON.
 pub(super) struct Telegram;
 
-/// A message as the file has it.
+/// A message as it appears in the file.
 #[derive(serde::Deserialize)]
 struct TelegramMessage {
     #[serde(rename = "type", default)]

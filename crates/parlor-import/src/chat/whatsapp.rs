@@ -1,6 +1,6 @@
-//! A WhatsApp chat as text: `12/31/23, 11:59 PM - Name: text` (Android), `[31/12/2023, 23:59:58] Name: text` (iOS) and
-//! `31/12/13 23:59:58: Name: text` (iOS before 2016). A message goes on over lines that don't begin so. Messages keep
-//! the order of the file: it is the one in which they came.
+//! A WhatsApp chat as text: `12/31/23, 11:59 PM - Name: text` (Android), `[31/12/2023, 23:59:58] Name: text` (iOS)
+//! and `31/12/13 23:59:58: Name: text` (iOS before 2016). A line that does not start this way continues the previous
+//! message. Messages keep their file order, which is the order in which they arrived.
 
 use super::date::{DateOrder, Guess, Stamp, StampFormat};
 use super::input::LineReader;
@@ -13,7 +13,7 @@ use parlor_model::encoding::Utf8Reader;
 use std::collections::{HashMap, VecDeque};
 use std::io::Read;
 
-/// Bytes in which the date must have ended.
+/// The timestamp must end within this many bytes.
 const STAMP_END_MAX: usize = 90;
 
 pub(super) struct WhatsApp<R> {
@@ -21,12 +21,12 @@ pub(super) struct WhatsApp<R> {
     line: String,
     /// How messages begin in this file.
     style: Option<MessageStyle>,
-    /// Lines that begin as messages of another chat do: somebody sent them.
+    /// Number of lines that start in another chat's style: they were quoted inside a message.
     quoted: u64,
     speakers: SenderCache,
-    /// The message that the next line may go on with.
+    /// The message that the next line may continue.
     open: Option<PendingMessage>,
-    /// Messages wait until the dates tell whether the day or the month comes first.
+    /// Messages buffered until the dates reveal whether the day or the month comes first.
     waiting: VecDeque<PendingMessage>,
     guess: Guess,
     /// `None` until the first messages were looked at.
@@ -42,13 +42,13 @@ struct PendingMessage {
     text: String,
 }
 
-/// What a name in front of a colon is.
+/// What the text before a colon refers to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum SenderKind {
     Person,
-    /// The group, as far as it only said what groups say.
+    /// The group itself, as long as it has only sent group notices.
     Group,
-    /// No name: the colon belongs to a line that the program wrote.
+    /// Not a name: the colon is part of a system message.
     Nobody,
 }
 
@@ -66,7 +66,7 @@ enum StampDelimiter {
     Colon,
 }
 
-/// The beginning of a message or of a line that the program wrote.
+/// The beginning of a user message or system message.
 struct MessageHead<'a> {
     stamp: Stamp,
     bracket: StampDelimiter,
@@ -84,7 +84,7 @@ impl<'a> MessageHead<'a> {
                 rest: bare_start(&inside[end + 1..]),
             });
         }
-        // Most lines that go on with a message end here.
+        // Most continuation lines return here.
         if !line.starts_with(char::is_numeric) {
             return None;
         }
@@ -104,7 +104,7 @@ impl<'a> MessageHead<'a> {
         }
     }
 
-    /// Who said what; `None` for a line that the program wrote.
+    /// The sender and the text; `None` for a system message.
     fn message(&self) -> Option<(&'a str, &'a str)> {
         let (at, _) = self.rest.match_indices(':').find(|(at, _)| {
             let behind = self.rest[at + 1..].chars().next();
@@ -116,7 +116,7 @@ impl<'a> MessageHead<'a> {
     }
 }
 
-/// Where the dash behind a date stands, or in old files the colon, and its width.
+/// The position and width of the dash (in old files, the colon) after the timestamp.
 fn end_of_stamp(head: &str) -> Option<(usize, usize, StampDelimiter)> {
     let dash = head.find(" - ");
     if let Some(at) = dash.filter(|at| !head[..*at].contains(": ")) {
@@ -144,7 +144,7 @@ fn bare(text: &str) -> &str {
     text.trim_matches(|c: char| c.is_whitespace() || is_mark(c))
 }
 
-/// The marks in front of a text stay: they tell that the program wrote it.
+/// Keeps leading marks, because they identify text that WhatsApp generated.
 fn bare_start(text: &str) -> &str {
     text.trim_start()
 }
@@ -200,7 +200,7 @@ impl<R: Read> WhatsApp<R> {
         Ok(self.open.take())
     }
 
-    /// Looks at messages until it is clear how dates are written, if need be at all.
+    /// Reads ahead until the date order is clear, through the whole file if necessary.
     fn look_ahead(&mut self, skips: &mut Skips) -> Result<DateOrder, ImportError> {
         while self.guess.certain().is_none() {
             let Some(pending) = self.pending(skips)? else {
@@ -214,7 +214,7 @@ impl<R: Read> WhatsApp<R> {
     }
 }
 
-/// Adds a line to the message that it goes on with.
+/// Appends a continuation line to the open message.
 fn go_on(open: &mut Option<PendingMessage>, line: &str, number: u64, skips: &mut Skips) {
     match open {
         Some(open) if open.text.len() < TEXT_BYTES_MAX => {
@@ -222,13 +222,13 @@ fn go_on(open: &mut Option<PendingMessage>, line: &str, number: u64, skips: &mut
             open.text.push_str(line);
         }
         Some(_) => skips.cut += 1,
-        // Behind a line of the program, or at the start of a file.
+        // After a system message, or at the start of the file.
         None if line.trim().is_empty() => {}
         None => skips.malformed_at(number),
     }
 }
 
-/// The name of whoever says a text; nobody's is what the program or the group itself says.
+/// The sender's name, or `None` if the text comes from WhatsApp or from the group itself.
 fn who_says(speakers: &mut SenderCache, name: &str, text: &str) -> Option<String> {
     let Some((speaker, name)) = speakers.get_mut(name) else {
         let speaker = if is_notice(name) {
@@ -243,7 +243,7 @@ fn who_says(speakers: &mut SenderCache, name: &str, text: &str) -> Option<String
         return (speaker == SenderKind::Person).then_some(clean);
     };
     if *speaker == SenderKind::Group && !is_about_group(text) {
-        // In a chat of two the other one seems to say how it begins.
+        // In a one-to-one chat, the opening notice is attributed to the other person.
         *speaker = SenderKind::Person;
     }
     (*speaker == SenderKind::Person).then(|| name.clone())

@@ -1,11 +1,11 @@
-//! Which columns of a table say who follows whom: by their headings, else by what they hold.
+//! Finds the columns of a table that say who follows whom, by their headings or else by their content.
 
 use csv::StringRecord;
 use std::collections::HashSet;
 
-/// Rows that may stand above the headings.
+/// Limits how many rows may precede the headings.
 const TITLE_ROWS_MAX: usize = 10;
-/// Headings of those who follow, and of those whom they follow, in pairs.
+/// Pairs of headings for the follower and the followed account.
 const HEADINGS: [(&str, &str); 24] = [
     ("source", "target"),
     ("follower", "followed"),
@@ -32,19 +32,19 @@ const HEADINGS: [(&str, &str); 24] = [
     ("x", "y"),
     ("i", "j"),
 ];
-/// What may stand around a heading: `id_1`, `FromNodeId`, `user_a`, `source_id`, `node1`.
+/// Prefixes and suffixes of headings: `id_1`, `FromNodeId`, `user_a`, `source_id`, `node1`.
 const AROUND: [&str; 9] = [
     "account", "author", "person", "user", "node", "name", "vertex", "id", "v",
 ];
 
 /// Where in a table the follows are.
 pub(super) struct ColumnLayout {
-    /// The first row that has one.
+    /// The first data row.
     pub(super) first: usize,
     /// The row of headings, if there is one.
     pub(super) heading: Option<usize>,
     pub(super) columns: [usize; 2],
-    /// Where a row says whether both follow each other, as Gephi writes it.
+    /// The column that says whether a follow is mutual, as Gephi writes it.
     pub(super) kind: Option<usize>,
     pub(super) ends: [String; 2],
 }
@@ -82,7 +82,7 @@ impl ColumnLayout {
         })
     }
 
-    /// Columns under headings that say nothing: there must be two that can be meant.
+    /// Picks the columns under unrecognized headings. There must be exactly two candidates.
     fn by_content(first: usize, heading: &StringRecord) -> Result<Self, String> {
         let is_name = |column: &usize| {
             let known = word(&heading[*column]);
@@ -108,13 +108,13 @@ impl ColumnLayout {
     }
 }
 
-/// A heading in small letters, without what separates its words.
+/// A heading in lower case, without separators.
 fn word(heading: &str) -> String {
     let letters = heading.chars().filter(|c| c.is_alphanumeric());
     letters.flat_map(char::to_lowercase).collect()
 }
 
-/// Without the words that say no more than that it is an account.
+/// A heading without the words that only say that it is an account.
 fn core(heading: &str) -> String {
     let mut core = word(heading);
     let shorter = |core: &str| {
@@ -131,7 +131,7 @@ fn core(heading: &str) -> String {
     core
 }
 
-/// True where the row below has names of the same form: `user1,user2` above `user2,user3` are no headings.
+/// True if the next row has names of the same form: `user1,user2` above `user2,user3` is not a heading row.
 fn is_like(row: &StringRecord, below: &StringRecord, columns: [usize; 2]) -> bool {
     let form = |row: &StringRecord, column: usize| {
         let cell = row.get(column).unwrap_or_default();
@@ -142,7 +142,7 @@ fn is_like(row: &StringRecord, below: &StringRecord, columns: [usize; 2]) -> boo
         .all(|column| form(row, *column) == form(below, *column))
 }
 
-/// The columns of those who follow and of those who are followed, by their headings.
+/// The follower and followed columns, identified by their headings.
 fn columns_of(row: &StringRecord) -> Option<[usize; 2]> {
     let cores: Vec<String> = row.iter().map(core).collect();
     let column = |heading: &str| cores.iter().position(|core| core == heading);
@@ -152,7 +152,7 @@ fn columns_of(row: &StringRecord) -> Option<[usize; 2]> {
     HEADINGS.iter().filter_map(pair).find(is_sure)
 }
 
-/// What a table has beside the two.
+/// Whether a heading names one of a table's other usual columns.
 fn is_aside(word: &str) -> bool {
     matches!(
         word,
@@ -180,7 +180,7 @@ fn is_aside(word: &str) -> bool {
     )
 }
 
-/// A first row that no heading is known of: words above numbers, or beside known ones.
+/// Whether a first row without a known pair is a heading row: words above numbers, or next to known headings.
 fn is_heading(row: &StringRecord, body: &[StringRecord]) -> bool {
     let column = |place: usize| body.iter().filter_map(move |row| row.get(place));
     let is_above_numbers = |place: &usize| {
@@ -202,7 +202,7 @@ pub(super) fn is_number(cell: &str) -> bool {
     cell.is_empty() || cell.replace(',', ".").parse::<f64>().is_ok()
 }
 
-/// Without headings: the first two columns, unless one of them numbers the lines.
+/// Without headings: the first two columns, unless the first is a line number.
 fn like_columns(rows: &[StringRecord]) -> [usize; 2] {
     let width = rows.iter().map(StringRecord::len).min().unwrap_or(0);
     let column = |place: usize| rows.iter().filter_map(move |row| row.get(place));

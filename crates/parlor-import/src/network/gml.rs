@@ -3,10 +3,10 @@
 use super::{GraphBuilder, Nodes, starts_with_word};
 use quick_xml::escape::unescape;
 
-/// Deepest nesting.
+/// Maximum nesting depth.
 const DEPTH_MAX: usize = 64;
 
-/// True for a text that begins as GML does: `graph [`, perhaps behind remarks and a line about its creator.
+/// True if the text starts like GML: `graph [`, possibly after comments and a creator line.
 pub(super) fn is_gml(text: &str) -> bool {
     let lines = text.split(['\n', '\r']).map(str::trim);
     let mut lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
@@ -110,7 +110,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     Ok(())
 }
 
-/// A text with its entities: GML is ASCII.
+/// Decodes the entities in a text, which GML needs because it is ASCII.
 fn plain(text: &str) -> String {
     unescape(text).map_or_else(|_| text.to_owned(), |text| text.into_owned())
 }

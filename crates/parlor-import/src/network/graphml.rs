@@ -6,10 +6,10 @@ use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
 use std::collections::HashMap;
 
-/// Attributes that hold what an account is called.
+/// Attributes that hold an account's name.
 const LABELS: [&str; 5] = ["label", "name", "screen_name", "username", "title"];
 
-/// An edge as the file has it: ids, and whether it goes both ways.
+/// An edge as written in the file: its ids, and whether it goes both ways.
 struct Edge {
     source: String,
     target: String,
@@ -20,7 +20,7 @@ struct Edge {
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let mut reader = Reader::from_str(text);
     let (mut nodes, mut edges) = (Nodes::default(), Vec::new());
-    // The keys of attributes that are labels; the better ones come first in `LABELS`.
+    // Maps each label attribute's key to its rank in `LABELS`, where the preferred ones come first.
     let mut labels: HashMap<String, usize> = HashMap::new();
     let mut node: Option<(String, Option<(usize, String)>)> = None;
     let mut data: Option<usize> = None;
@@ -126,7 +126,7 @@ fn attribute(element: &BytesStart<'_>, name: &str) -> Option<String> {
     )
 }
 
-/// Adds to the label of a node, where the text is in an attribute that holds one.
+/// Appends to a node's label, if the text is inside a label attribute.
 fn label(node: &mut Option<(String, Option<(usize, String)>)>, data: Option<usize>, words: &str) {
     let (Some((_, label)), Some(rank)) = (node, data) else {
         return;

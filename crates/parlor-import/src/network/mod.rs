@@ -1,4 +1,4 @@
-//! Who follows whom, out of a file: a table of pairs, GraphML, GML or Pajek's format.
+//! Reads who follows whom from a file: a table of pairs, GraphML, GML or Pajek's format.
 
 mod columns;
 mod gml;
@@ -22,26 +22,27 @@ pub(crate) const NAME_BYTES_MAX: usize = 200;
 /// Accounts by their names, and who follows whom.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EdgeList {
-    /// In the order in which they are named first.
+    /// In order of first appearance.
     pub names: Vec<String>,
-    /// Follower and followed, as places in `names`; sorted, each once.
+    /// Follower and followed, as indexes into `names`. Sorted, without duplicates.
     pub follows: Vec<(u32, u32)>,
-    /// What the file calls those who follow, and those who are followed.
+    /// The file's names for the follower and the followed column.
     pub ends: [String; 2],
-    /// What whoever uses the list should know of how it was read.
+    /// Notes for the user on how the file was read.
     pub notes: Vec<String>,
 }
 
 impl EdgeList {
-    /// Reads a graph, of whichever of these forms:
+    /// Parses a graph in any of these formats:
     ///
-    /// - a table with a pair a line, between commas, semicolons, tabs, bars or spaces, perhaps in quotes. Headings say
-    ///   which columns count ("source" and "target", "follower" and "followed", "from" and "to", "`id_1`" and "`id_2`",
-    ///   ..); without any the first two do. Lines that begin with `#` or `%` are skipped.
-    /// - GraphML, GML, and Pajek's `.net`. In an undirected graph both follow each other.
+    /// - A table with one pair per line, separated by commas, semicolons, tabs, bars or spaces, and optionally
+    ///   quoted. Headings select the columns ("source" and "target", "follower" and "followed", "from" and "to",
+    ///   "`id_1`" and "`id_2`", ..); without headings the first two are used. Lines that start with `#` or `%` are
+    ///   skipped.
+    /// - GraphML, GML, and Pajek's `.net`. In an undirected graph each edge is a mutual follow.
     ///
     /// # Errors
-    /// What is wrong with which line.
+    /// Says what is wrong, and on which line.
     pub fn parse(bytes: &[u8]) -> Result<Self, String> {
         let decoded = encoding::decode(bytes).map_err(|error| error.to_string())?;
         let mut graph = GraphBuilder::default();
@@ -67,7 +68,7 @@ impl EdgeList {
         graph.finish()
     }
 
-    /// What was read, in a line: `1,912 accounts, 31,299 follows, from id_1 to id_2`.
+    /// A one-line summary: `1,912 accounts, 31,299 follows, from id_1 to id_2`.
     #[must_use]
     pub fn summary(&self) -> String {
         let [from, to] = &self.ends;
@@ -81,21 +82,21 @@ fn starts_with_word(text: &str, word: &str) -> bool {
         .is_some_and(|start| start.eq_ignore_ascii_case(word))
 }
 
-/// A graph while it is read.
+/// A graph that is being read.
 #[derive(Debug, Default)]
 struct GraphBuilder {
     names: IndexSet<String, foldhash::fast::FixedState>,
     follows: Vec<(u32, u32)>,
     ends: Option<[String; 2]>,
-    /// Follows of oneself.
+    /// The number of self-follows.
     loops: usize,
-    /// The line of the first of them.
+    /// The location of the first self-follow.
     first_loop: Option<String>,
     notes: Vec<String>,
 }
 
 impl GraphBuilder {
-    /// The place of an account; whoever is new is added.
+    /// Returns an account's index, adding the account if it is new.
     fn account(&mut self, name: &str) -> Result<u32, String> {
         let name = name.trim_matches(is_no_letter);
         if name.is_empty() {
@@ -116,7 +117,7 @@ impl GraphBuilder {
         u32::try_from(place).map_err(|error| error.to_string())
     }
 
-    /// Adds a follow; who follows themselves is passed over, and told of.
+    /// Adds a follow. Self-follows are skipped, and reported in a note.
     fn follow(
         &mut self,
         follower: u32,
@@ -207,7 +208,7 @@ pub(crate) fn is_no_letter(c: char) -> bool {
     c.is_whitespace() || c.is_control() || matches!(c, '\u{200b}' | '\u{feff}')
 }
 
-/// A name in one line. Letters with their marks apart, as macOS writes them, are the same.
+/// Normalizes a name to one line in NFC, so that decomposed letters, as macOS writes them, compare equal.
 pub(crate) fn composed(name: &str) -> String {
     let line: String = if name.contains(char::is_control) {
         name.split(is_no_letter)
@@ -224,7 +225,7 @@ pub(crate) fn composed(name: &str) -> String {
     }
 }
 
-/// Accounts that a graph format lists before it says who follows whom: by their ids, with labels for people.
+/// The accounts that a graph format lists before its edges: their ids, and human-readable labels.
 #[derive(Debug, Default)]
 struct Nodes {
     listed: Vec<(String, Option<String>)>,
@@ -238,7 +239,7 @@ impl Nodes {
         ));
     }
 
-    /// The places of all accounts by their ids. They are called by their labels where everybody has one of their own.
+    /// Maps each account's id to its index. Labels are used as names if every account has a unique one.
     fn places(
         self,
         graph: &mut GraphBuilder,

@@ -1,4 +1,4 @@
-//! Pajek's `.net`: accounts under `*Vertices`, then who follows whom under `*Arcs`, or who are tied under `*Edges`.
+//! Pajek's `.net`: accounts under `*Vertices`, then follows under `*Arcs`, or mutual ties under `*Edges`.
 
 use super::{ACCOUNTS_MAX, GraphBuilder, Nodes, starts_with_word};
 use std::collections::HashMap;
@@ -6,7 +6,7 @@ use std::collections::HashMap;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum PajekSection {
     Vertices,
-    /// Pairs, or with `is_list` one who follows and all whom they follow.
+    /// Pairs or, with `is_list`, a follower and all the accounts they follow.
     Ties {
         is_mutual: bool,
         is_list: bool,
@@ -60,7 +60,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                     })
                 };
                 let follower = place(ids.next())?;
-                // What comes behind a pair is a weight.
+                // Anything after a pair is a weight.
                 let count = if is_list { usize::MAX } else { 1 };
                 let mut followed = ids.take(count).peekable();
                 if followed.peek().is_none() {
@@ -114,7 +114,7 @@ fn vertex(line: &str) -> (&str, Option<String>) {
     (id, label.map(str::to_owned))
 }
 
-/// Vertices need not be listed: their number is enough.
+/// Vertices need not be listed: their count is enough.
 fn all(mut nodes: Nodes, count: usize) -> Nodes {
     if nodes.listed.is_empty() {
         for id in 1..=count {

@@ -1,4 +1,4 @@
-//! Tables: a follow a line.
+//! Tables with one follow per line.
 
 use super::GraphBuilder;
 use super::columns::{ColumnLayout, is_blank, is_number};
@@ -7,9 +7,9 @@ use std::borrow::Cow;
 use std::collections::HashSet;
 use std::str::Split;
 
-/// Rows that tell what separates the columns, and what they hold.
+/// How many rows are sampled to detect the separator and the columns.
 const LOOKED_AT: usize = 100;
-/// What may separate columns, the least likely inside a name first.
+/// Possible column separators, starting with the one least likely to occur in a name.
 const SEPARATORS: [char; 4] = ['\t', ';', '|', ','];
 
 /// Reads a table.
@@ -39,7 +39,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
         let [follower, followed] = plan.columns.map(cell);
         let is_empty = follower.is_empty() && followed.is_empty() && row.len() > 1;
         if is_empty || plan.heading.is_some() && [follower, followed] == plan.ends {
-            // Units or nothing but separators; the headings of a second file behind the first.
+            // Skip rows of units or only separators, and the headings of a second, concatenated file.
             continue;
         }
         if row.len() < 2 {
@@ -62,7 +62,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     Ok(())
 }
 
-/// Old Macs end lines with a carriage return alone; lines are counted by line feeds.
+/// Converts old Mac line endings (a lone carriage return), because lines are counted by line feeds.
 fn with_line_feeds(text: &str) -> Cow<'_, str> {
     if text.contains('\n') {
         Cow::Borrowed(text)
@@ -71,7 +71,7 @@ fn with_line_feeds(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// A line without the dictionary that NetworkX writes behind each pair: `ann bo {'weight': 2}`, `ann bo {}`.
+/// Strips the dictionary that NetworkX writes after each pair: `ann bo {'weight': 2}`, `ann bo {}`.
 fn without_attributes(line: &str) -> &str {
     if !line.ends_with('}') {
         return line;
@@ -84,7 +84,7 @@ fn without_attributes(line: &str) -> &str {
         .unwrap_or(line)
 }
 
-/// A name without quotes that a space in front of them made part of it.
+/// Strips quotes that became part of a name because a space preceded them.
 fn unquoted(name: &str) -> Result<&str, String> {
     let Some(inside) = name.strip_prefix('"') else {
         return Ok(name);
@@ -105,7 +105,7 @@ fn top(text: &str, separator: Option<char>) -> Vec<StringRecord> {
     top
 }
 
-/// The text behind what is no part of the table: a line that tells Excel the separator, the fence of a code block.
+/// Skips a first line that is not part of the table: Excel's separator hint, or a code fence.
 fn without_preamble(text: &str) -> (&str, u64) {
     let is_no_row = |line: &str| {
         let line = line.trim().to_ascii_lowercase();
@@ -119,7 +119,7 @@ fn without_preamble(text: &str) -> (&str, u64) {
     }
 }
 
-/// What stands between the columns; `None` for spaces. It is the same in all lines.
+/// Detects the column separator, which is the same in all lines. `None` means spaces.
 fn separator(text: &str) -> Option<char> {
     let lines = text
         .split(['\n', '\r'])
@@ -133,7 +133,7 @@ fn separator(text: &str) -> Option<char> {
             c == separator && !is_quoted
         })
     };
-    // A title above the table may have none.
+    // A title above the table may have no separator.
     let has = |separator: &char| {
         let with = lines.iter().filter(|line| splits(line, *separator)).count();
         with > 0 && with * 4 >= lines.len() * 3
@@ -158,11 +158,11 @@ fn is_remark(line: &str) -> bool {
     line.is_empty() || line.starts_with(['#', '%']) || line.starts_with("```")
 }
 
-/// The rows of a table; remarks are passed over.
+/// The rows of a table, skipping comments.
 struct Rows<'a> {
     source: RowReader<'a>,
     row: StringRecord,
-    /// How many there were.
+    /// How many rows have been read.
     number: usize,
 }
 
@@ -199,7 +199,7 @@ impl<'a> Rows<'a> {
         }
     }
 
-    /// The next row: which it is, from 1, and its line.
+    /// The next row, with its 1-based number and its line.
     fn next(&mut self) -> Result<Option<(usize, u64, &StringRecord)>, String> {
         loop {
             let line = match &mut self.source {
@@ -234,7 +234,7 @@ impl<'a> Rows<'a> {
     }
 }
 
-/// Puts the cells of a line without quotes, or with spaces between them, into `row`.
+/// Splits a line that has no quotes, or is separated by spaces, into `row`.
 fn split(line: &str, separator: Option<char>, row: &mut StringRecord) {
     let line = without_attributes(line.trim_end_matches('\r'));
     let Some(separator) = separator else {
@@ -256,7 +256,7 @@ fn split(line: &str, separator: Option<char>, row: &mut StringRecord) {
 
 /// A table with a row and a column for each account.
 struct Matrix {
-    /// How many rows there are to that with the names, and with it.
+    /// The number of rows up to and including the one with the names.
     first: usize,
     names: StringRecord,
 }

@@ -1,8 +1,8 @@
-//! Which column of a file of profiles says what, by its heading.
+//! Identifies the columns of a profiles file by their headings.
 
 use super::{ProfileRecord, plain_name, values};
 
-/// Headings of what an account is called, the likeliest to be unique first.
+/// Headings for an account's name, the likeliest to be unique first.
 const NAMES: [&str; 12] = [
     "username",
     "handle",
@@ -17,7 +17,7 @@ const NAMES: [&str; 12] = [
     "userid",
     "id",
 ];
-/// Headings of a persona, the fullest first.
+/// Headings for a persona, the most detailed first.
 const PERSONAS: [&str; 6] = [
     "persona",
     "userchar",
@@ -26,7 +26,7 @@ const PERSONAS: [&str; 6] = [
     "description",
     "bio",
 ];
-/// Headings of facts that are put before a persona.
+/// Headings for facts that are prepended to the persona.
 const FACTS: [&str; 6] = [
     "age",
     "gender",
@@ -36,7 +36,7 @@ const FACTS: [&str; 6] = [
     "mbti",
 ];
 
-/// What else a profile may say.
+/// The other fields that a profile may have.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum ProfileField {
     Group,
@@ -57,16 +57,16 @@ const FIELDS: [&[&str]; 6] = [
     &["followingagentidlist", "following", "follows"],
 ];
 
-/// Where in a table everything is.
+/// Which column of a table holds which field.
 pub(super) struct ProfileLayout {
     pub(super) name: usize,
     /// Other columns by which a network may name accounts.
     pub(super) aliases: Vec<usize>,
     /// Columns that each hold the interest in one topic: `interests.health`.
     pub(super) topics: Vec<(usize, String)>,
-    /// All that count, from left to right.
+    /// All columns that are used, from left to right.
     pub(super) used: Vec<usize>,
-    /// As in OASIS's Twitter profiles.
+    /// Whether the personas are self-descriptions, as in OASIS's Twitter profiles.
     pub(super) has_self_descriptions: bool,
     personas: Vec<usize>,
     facts: Vec<(usize, &'static str)>,
@@ -74,7 +74,7 @@ pub(super) struct ProfileLayout {
 }
 
 impl ProfileLayout {
-    /// `None` where no column names the accounts.
+    /// Returns `None` if no column holds account names.
     pub(super) fn find(headings: &[String]) -> Option<Self> {
         let words: Vec<String> = headings.iter().map(|heading| word(heading)).collect();
         let column = |name: &str| words.iter().position(|word| word == name);
@@ -111,7 +111,7 @@ impl ProfileLayout {
         self.fields[field as usize]
     }
 
-    /// The fullest persona that a profile has, behind its facts.
+    /// A profile's most detailed persona, prefixed with its facts.
     pub(super) fn persona(&self, record: &ProfileRecord) -> String {
         let filled =
             |column: usize| Some(record.cell(column)).filter(|cell| !values::is_missing(cell));

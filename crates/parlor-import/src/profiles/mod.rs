@@ -1,4 +1,4 @@
-//! Who the accounts are, out of a file: a table, JSON Lines or a JSON list, also as OASIS has them.
+//! Reads account profiles from a table, JSON Lines or a JSON list, including the OASIS formats.
 
 mod fields;
 mod network;
@@ -13,15 +13,15 @@ use parlor_model::encoding;
 use parlor_model::text::{grouped, shorten};
 use std::sync::Arc;
 
-/// Most groups that a file names.
+/// Maximum number of groups in a file.
 const GROUPS_MAX: usize = 200;
-/// Most topics that a file names.
+/// Maximum number of topics in a file.
 const TOPICS_MAX: usize = 2_000;
 
 /// Something about a line of a file, and what to do about it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LineFinding {
-    /// From 1.
+    /// The line number, from 1.
     pub line: usize,
     /// What is wrong, or worth knowing.
     pub message: String,
@@ -61,20 +61,20 @@ impl ProfileRecord {
     }
 }
 
-/// What a file says of an account. What it leaves open comes from the group.
+/// An account's profile from a file. Missing values come from its group.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct AccountProfile {
     /// Where it stands in the file.
     pub line: usize,
     /// What the account is called.
     pub name: String,
-    /// What else a network may call it: a value for each of [`Profiles::alias_headings`].
+    /// Other names that a network may use for it: one for each of [`Profiles::alias_headings`].
     aliases: Vec<String>,
     /// Who they are, in words.
     pub persona: String,
     /// A place in [`Profiles::groups`].
     pub group: Option<usize>,
-    /// Places in [`Profiles::topics`], each with how much it interests them.
+    /// Indices into [`Profiles::topics`], each with the account's interest in that topic.
     pub interests: Vec<(usize, f32)>,
     /// How active they are.
     pub activity: Option<f64>,
@@ -97,20 +97,20 @@ pub struct Profiles {
     pub follows: Option<Arc<EdgeList>>,
     /// What is worth knowing of how the file was read.
     pub notes: Vec<LineFinding>,
-    /// Its personas are what people wrote about themselves, and some wrote nothing.
+    /// The personas are self-descriptions, which some people left empty.
     pub may_lack_personas: bool,
     alias_headings: Vec<String>,
-    /// The headings that count, and those that don't.
+    /// The headings that are used, and those that are ignored.
     used: Vec<String>,
     unused: Vec<String>,
     by_name: HashMap<String, u32>,
 }
 
 impl Profiles {
-    /// Reads a file: the profiles that can be used, and what is wrong with which line.
+    /// Parses a file into the usable profiles and the problems found, by line.
     ///
     /// # Errors
-    /// It is no text.
+    /// Fails if the file is not text.
     pub fn parse(bytes: &[u8]) -> Result<(Self, Vec<LineFinding>), String> {
         let decoded = encoding::decode(bytes).map_err(|error| error.to_string())?;
         let mut reader = ProfileReader::default();
@@ -144,7 +144,7 @@ impl Profiles {
         self.by_name.get(&name_key(name)).copied()
     }
 
-    /// What was read, in a line: `120 profiles with name, persona, group; not used: email`.
+    /// A one-line summary: `120 profiles with name, persona, group; not used: email`.
     #[must_use]
     pub fn summary(&self) -> String {
         let (count, used) = (grouped(self.accounts.len()), self.used.join(", "));
@@ -160,7 +160,7 @@ impl Profiles {
     }
 }
 
-/// A name without its case, and with a hyphen for whatever stands between its words.
+/// Lower-cases a name and joins its words with hyphens.
 #[must_use]
 pub fn plain_name(name: &str) -> String {
     let name = composed(name).to_lowercase();
@@ -171,21 +171,21 @@ pub fn plain_name(name: &str) -> String {
         .join("-")
 }
 
-/// What two spellings of one account's name have in common.
+/// A lookup key that is the same for different spellings of an account's name.
 fn name_key(name: &str) -> String {
     let name = name.trim_matches(is_no_letter);
     composed(name.strip_prefix('@').unwrap_or(name)).to_lowercase()
 }
 
-/// Profiles while they are read.
+/// The state kept while profiles are parsed.
 #[derive(Default)]
 struct ProfileReader {
     profiles: Profiles,
     problems: Vec<LineFinding>,
-    /// By their plain names, as they are spelt first.
+    /// Maps each plain name to its first spelling.
     groups: IndexMap<String, String>,
     topics: IndexMap<String, String>,
-    /// Of each account whom it says it follows.
+    /// For each account, the names that its profile says it follows.
     following: Vec<Vec<String>>,
 }
 
@@ -264,7 +264,7 @@ impl ProfileReader {
         self.profiles.accounts.push(profile);
     }
 
-    /// The name of a new account.
+    /// Validates and registers the name of a new account.
     fn name(&mut self, name: &str, line: usize) -> Option<String> {
         let (name, key) = (composed(name), name_key(name));
         let (message, help) = if key.is_empty() {
@@ -305,7 +305,7 @@ impl ProfileReader {
                 "join some, or rename the column",
             ));
         }
-        // Not a gap as well.
+        // Avoids also reporting the group as missing.
         place.or(Some(0))
     }
 
@@ -344,7 +344,8 @@ impl ProfileReader {
         interests
     }
 
-    /// What some profiles have and others lack. A group can't be guessed; the rest comes from the group.
+    /// Reports fields that only some profiles have. A missing group is an error; other fields fall back to the
+    /// group's value.
     fn gaps(&mut self) {
         type Has = fn(&AccountProfile) -> bool;
         let fields: [(&str, Has); 5] = [
@@ -380,7 +381,7 @@ impl ProfileReader {
     }
 }
 
-/// The place of a name among those so far; a new one is added while there is room.
+/// Returns a name's index, adding the name if it is new and there is room.
 fn place_in(names: &mut IndexMap<String, String>, name: &str, max: usize) -> Option<usize> {
     let plain = plain_name(name);
     let known = names.get_index_of(&plain);

@@ -1,19 +1,19 @@
-//! Who follows whom among profiles: by a graph beside them, or by their own lists.
+//! The follow graph among profiles, from a separate graph file or from their own lists.
 
 use super::{LineFinding, Profiles, name_key};
 use crate::network::EdgeList;
 use foldhash::HashMap;
 use parlor_model::spelling::suggest;
 
-/// For so many strangers their line and a likely name are looked for.
+/// How many unknown accounts get a line number and a suggested name.
 const LOOKED_UP_MAX: usize = 21;
 
-/// One way to name accounts.
+/// Maps names to accounts under one naming scheme.
 type AccountIndex = HashMap<String, u32>;
 
 impl Profiles {
-    /// The same graph with the profiles as its accounts, and who in it has no profile. `text` is the graph's file;
-    /// `file` is what that of the profiles is called.
+    /// Maps the graph onto the profiles, and reports its accounts that have no profile. `text` is the content of the
+    /// graph file; `file` is the name of the profiles file.
     #[must_use]
     pub fn network(&self, list: EdgeList, text: &str, file: &str) -> (EdgeList, Vec<LineFinding>) {
         let index = self.best_index(list.names.iter(), false);
@@ -50,7 +50,7 @@ impl Profiles {
         (graph, strangers)
     }
 
-    /// The graph of the profiles' own lists, if there is anybody in them, and who in them has no profile.
+    /// Builds a graph from the profiles' own lists, unless all are empty, and reports names without a profile.
     pub(super) fn own_network(
         &self,
         following: &[Vec<String>],
@@ -79,8 +79,9 @@ impl Profiles {
         (Some(self.graph(follows, ends)), strangers)
     }
 
-    /// The way of naming accounts that knows the most of these: by name, by another column, or by the number of
-    /// their row from 0, as OASIS does. Rows count only in the profiles' own lists, or where they know all.
+    /// Picks the naming scheme that resolves the most of `names`: the name column, another column, or the zero-based
+    /// row number that OASIS uses. Row numbers are only used for the profiles' own lists, or if they resolve every
+    /// name.
     fn best_index<'n>(
         &self,
         names: impl Iterator<Item = &'n String>,
@@ -149,7 +150,7 @@ impl Profiles {
     }
 }
 
-/// The first line in which a name stands by itself, in a graph's file of any form.
+/// The first line that contains `name` as a whole token, in a graph file of any format.
 fn line_of(name: &str, text: &str) -> usize {
     let is_border = |c: char| c.is_whitespace() || ",;|\"'<>".contains(c);
     let mut found = text.match_indices(name).map(|(at, _)| at).filter(|at| {

@@ -1,4 +1,4 @@
-//! A file of profiles as rows under headings, whether it is a table or JSON.
+//! Parses a profiles file, table or JSON, into rows under headings.
 
 use super::fields::ProfileLayout;
 use super::{LineFinding, ProfileRecord};
@@ -7,11 +7,11 @@ use indexmap::IndexSet;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-/// What may separate columns.
+/// The possible column separators.
 const SEPARATORS: [u8; 4] = *b"|\t;,";
-/// Rows that may stand above the headings.
+/// Limits how many rows may precede the headings.
 const TITLE_ROWS_MAX: usize = 20;
-/// Most different keys of a JSON file that are looked at.
+/// Maximum number of distinct keys read from a JSON file.
 const KEYS_MAX: usize = 200;
 
 /// All profiles of a file.
@@ -23,7 +23,7 @@ pub(super) struct ProfileTable {
     pub(super) records: Vec<ProfileRecord>,
 }
 
-/// The rows of a text, and those that can't be read.
+/// Parses a text into rows, and reports those that are malformed.
 pub(super) fn read(text: &str) -> (ProfileTable, Vec<LineFinding>) {
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let is_fence = |line: &&str| line.starts_with("```");
@@ -38,7 +38,7 @@ pub(super) fn read(text: &str) -> (ProfileTable, Vec<LineFinding>) {
     let mut problems = Vec::new();
     let first = text.lines().map(str::trim).find(|line| !is_remark(line));
     let table = if first.is_some_and(|line| line.starts_with(['{', '['])) {
-        // Python writes a missing number so.
+        // Python writes a missing number as `NaN`.
         from_json(
             &text
                 .replace("\": NaN", "\": null")
@@ -63,7 +63,7 @@ fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRecord> {
         .delimiter(separator);
     let records = builder.from_reader(text.as_bytes()).into_records();
     let rows = records.map_while(Result::ok).map(move |row| {
-        // The reader's position is before the empty lines that it passed over.
+        // The reader reports the position before any empty lines that it skipped.
         let (line, byte) = row.position().map_or((1, 0), |at| (at.line(), at.byte()));
         let rest = text
             .as_bytes()
@@ -81,7 +81,7 @@ fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRecord> {
     rows.filter(|row| row.cells.iter().any(|cell| !cell.is_empty()))
 }
 
-/// The text without blanks between a separator and a quote, which would make the quote part of a cell.
+/// Removes spaces between a separator and a quote, which would make the quote part of the cell.
 fn closed_up(text: &str, separator: u8) -> String {
     let (mut closed, mut is_quoted) = (String::with_capacity(text.len()), false);
     for c in text.chars() {
@@ -100,7 +100,7 @@ fn closed_up(text: &str, separator: u8) -> String {
 }
 
 fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
-    // The headings are the row, and the separator is the one, with which the most columns are known.
+    // Pick the heading row and the separator that give the most recognised columns.
     let tried = SEPARATORS.into_iter().flat_map(|separator| {
         rows(text, separator).take(TITLE_ROWS_MAX).map(move |row| {
             let known = ProfileLayout::find(&row.cells).map_or(0, |layout| layout.used.len());
@@ -161,7 +161,7 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
     }
 }
 
-/// Whether a quote that was not closed has taken in the lines below: the last cell has lines that look like rows.
+/// Whether an unclosed quote swallowed the lines below: the last cell has lines that look like rows.
 fn swallows_rows(row: &ProfileRecord, separator: u8, columns: usize) -> bool {
     let is_row = |line: &str| line.bytes().filter(|byte| *byte == separator).count() + 1 >= columns;
     let last = row.cells.last().map_or("", String::as_str);

@@ -1,22 +1,22 @@
-//! What stands in the cells of a profile: numbers, lists and interests, as people and programs write them.
+//! Parses the cells of a profile: numbers, lists and interests, as people and programs write them.
 
 use crate::network::composed;
 use parlor_model::text::shorten;
 use std::ops::RangeInclusive;
 
-/// How much a topic interests somebody who only lists it.
+/// The interest in a topic that is listed without a value.
 const LISTED_INTEREST: f64 = 0.8;
 
-/// What is wrong with a cell, and what would be right.
+/// The error message and the suggested fix for a cell.
 pub(super) type CellProblem = (String, String);
 
-/// Whether a cell says that there is nothing, as spreadsheets, R and pandas do.
+/// Whether a cell is a missing value, as spreadsheets, R and pandas write one.
 pub(super) fn is_missing(cell: &str) -> bool {
     let nothing = ["", "na", "n/a", "#n/a", "nan", "null", "-", "–", "—"];
     nothing.iter().any(|word| cell.eq_ignore_ascii_case(word))
 }
 
-/// A number within a range, also with a decimal comma or in per cent; `None` for a missing one.
+/// Parses a number within `range`, accepting a decimal comma or a percentage; `None` if it is missing.
 pub(super) fn number(
     cell: &str,
     what: &str,
@@ -42,7 +42,7 @@ pub(super) fn number(
     }
 }
 
-/// The entries of `a; b`, `a, b`, `a|b`, and of a list or a dictionary of JSON or Python.
+/// Splits `a; b`, `a, b`, `a|b`, or a JSON or Python list or dictionary into its entries.
 pub(super) fn list(cell: &str) -> Vec<String> {
     let inside = cell
         .trim_start_matches(['[', '{'])
@@ -56,7 +56,7 @@ pub(super) fn list(cell: &str) -> Vec<String> {
         let Some(entry) = entries.last_mut() else {
             break;
         };
-        // The comma of `health=0,5`.
+        // A decimal comma, as in `health=0,5`.
         let is_decimal = !is_code
             && entry.contains(['=', ':'])
             && !entry.contains(['.', ','])
@@ -77,7 +77,7 @@ pub(super) fn list(cell: &str) -> Vec<String> {
         .collect()
 }
 
-/// The interests of `health=0.6; sport=-0.2`, of `{"health": 0.6}`, or of a plain list of topics.
+/// Parses interests from `health=0.6; sport=-0.2`, `{"health": 0.6}`, or a plain list of topics.
 pub(super) fn interests(cell: &str) -> Vec<Result<(String, f64), CellProblem>> {
     let interest = |entry: String| {
         let is_number = |value: &str| value.trim().replace(',', ".").parse::<f64>().is_ok();

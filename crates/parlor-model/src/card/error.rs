@@ -1,6 +1,6 @@
 //! Why a file is not a card.
 
-/// Why a file can't be read as a card, or a card not be written.
+/// Why a card could not be read or written.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CardError {
     /// Neither JSON nor a picture nor a zip archive.
@@ -8,18 +8,18 @@ pub enum CardError {
         "this is no character card: it is neither JSON, nor a PNG picture, nor a CHARX archive"
     )]
     Unknown,
-    /// A file of another kind, which it is named by.
+    /// A different kind of file; the string says which.
     #[error("this is no character, but {0}")]
     NoCharacter(String),
-    /// A list of several characters, where one is wanted.
+    /// A list of several characters, where one was expected.
     #[error(
         "this is a list of {0} characters: 'parlor card import' takes all of them, everything else wants one"
     )]
     Several(usize),
-    /// No lorebook.
+    /// The file is not a lorebook.
     #[error("this is no lorebook: it has no list of 'entries'")]
     NoLorebook,
-    /// Over a limit of [`super::limits`].
+    /// A limit in [`super::limits`] was exceeded.
     #[error("{what} is too large: at most {} are read", size(*max))]
     TooLarge {
         /// What is too large.
@@ -33,16 +33,16 @@ pub enum CardError {
     /// A picture without a card in it.
     #[error("the PNG picture holds no character card: it has no text 'chara' or 'ccv3'")]
     PngWithoutCard,
-    /// What a picture holds under a card's name is none.
+    /// The data under the picture's card keyword is not a valid card.
     #[error("the card in the PNG picture can't be read: {0}")]
     PngCard(String),
     /// An archive that can't be read.
     #[error("the CHARX archive can't be read: {0}")]
     Charx(String),
-    /// JSON that is wrong, or not a card's.
+    /// JSON that is malformed or is not a card.
     #[error("the card's JSON can't be read: {0}")]
     Json(String),
-    /// A character in YAML that is wrong.
+    /// A character in invalid YAML.
     #[error("the character's YAML can't be read: {0}")]
     Yaml(String),
     /// There is no name.
@@ -50,7 +50,7 @@ pub enum CardError {
     NoName,
 }
 
-/// `bytes` for people.
+/// Formats `bytes` as a human-readable size.
 fn size(bytes: usize) -> String {
     if bytes >= 1 << 20 {
         format!("{} MiB", bytes >> 20)

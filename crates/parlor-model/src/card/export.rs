@@ -1,4 +1,4 @@
-//! Cards for other programs: JSON of version 3, and pictures with versions 2 and 3 in them.
+//! Exports cards for other programs: version 3 JSON, and pictures that embed versions 2 and 3.
 
 use super::lore::{forms, without_decorators};
 use super::members::Members;
@@ -7,9 +7,9 @@ use super::{Card, CardError, CardFields, TEXTS_V1, Version, png};
 use base64::Engine as _;
 use serde_json::json;
 
-/// Lists that version 2 or 3 requires.
+/// List fields that version 2 or 3 requires.
 const LISTS: [&str; 3] = ["alternate_greetings", "group_only_greetings", "tags"];
-/// Texts that version 2 requires.
+/// Text fields that version 2 requires.
 const TEXTS: [&str; 11] = [
     "name",
     "description",
@@ -23,9 +23,9 @@ const TEXTS: [&str; 11] = [
     "creator",
     "character_version",
 ];
-/// What a reader of version 2 is told when the card says more than that.
+/// The notice for version 2 readers when the card uses newer features.
 const NEWER: &str = "This character card is of version 3 of the format. A program that reads version 2 does not show all of it.";
-/// Size and colour of the picture of a card that has none.
+/// Size and colour of the placeholder for a card without a picture.
 const PLAIN: (u32, u32, [u8; 3]) = (400, 600, [0x6f, 0x4e, 0x37]);
 
 impl Card {
@@ -43,8 +43,8 @@ impl Card {
         }
     }
 
-    /// The card as JSON of version 3. A card of version 3 comes back as it was read; an older one
-    /// gets what version 3 requires.
+    /// The card as version 3 JSON. A version 3 card is returned as it was read; an older one gains the fields that
+    /// version 3 requires.
     #[must_use]
     pub fn to_v3_json(&self) -> String {
         if self.version == Version::V3 {
@@ -58,9 +58,9 @@ impl Card {
         self.enveloped("chara_card_v3", "3.0", &data).to_json()
     }
 
-    /// The card as JSON of version 2, for programs that know no newer one. It holds all fields, also
-    /// those that only version 3 knows, but no decorators. The fields of version 1 stand outside as
-    /// well, for programs that know nothing else.
+    /// The card as version 2 JSON, for programs that support nothing newer. It keeps all fields, including those of
+    /// version 3, but no decorators. The version 1 fields are repeated at the top level for programs that support
+    /// only those.
     #[must_use]
     pub fn to_v2_json(&self) -> String {
         let mut data = self.data.clone();
@@ -88,7 +88,7 @@ impl Card {
         outer
     }
 
-    /// Does the card say what a reader of version 2 would not see?
+    /// True if the card has content that a version 2 reader would miss.
     fn is_more_than_v2(&self) -> bool {
         let fields = &self.fields;
         fields.nickname.is_some()
@@ -102,11 +102,11 @@ impl Card {
     }
 }
 
-/// The PNG `picture` with `card` in it, in place of any that it holds: `chara` (version 2) for
-/// programs that know no better, and `ccv3` (version 3).
+/// Embeds `card` in the PNG `picture`, replacing any existing card: `chara` (version 2) for older programs, and
+/// `ccv3` (version 3).
 ///
 /// # Errors
-/// [`CardError::Png`] when the picture is damaged.
+/// [`CardError::Png`] if the picture is damaged.
 pub fn into_png(picture: &[u8], card: &Card) -> Result<Vec<u8>, CardError> {
     png::with_texts(
         picture,
@@ -117,7 +117,7 @@ pub fn into_png(picture: &[u8], card: &Card) -> Result<Vec<u8>, CardError> {
     )
 }
 
-/// A picture of one colour, to carry a card that has none.
+/// A solid-colour picture to carry a card that has no picture of its own.
 #[must_use]
 pub fn plain_picture() -> Vec<u8> {
     let (width, height, colour) = PLAIN;

@@ -1,4 +1,4 @@
-//! What a card says of its character, as far as this program uses it.
+//! The fields of a card that Parlor uses.
 
 use super::display_name;
 use super::limits::GREETINGS_MAX;
@@ -6,36 +6,36 @@ use super::lore::{Book, LoreRole, count};
 use super::members::Members;
 use std::sync::Arc;
 
-/// Most tags and assets that are looked at.
+/// Maximum number of tags and assets that are read.
 const LIST_MAX: usize = 2_000;
 
-/// The fields of a card, in the words of the format. Texts still have their macros.
+/// The fields of a card, named as in the format. Macros in the texts are not yet expanded.
 #[derive(Debug, Clone, Default)]
 pub struct CardFields {
     /// The character's name; never empty.
     pub name: String,
-    /// What `{{char}}` stands for, instead of the name; no longer than a name in a world, as a text
-    /// may have it many times.
+    /// Replaces the name as the value of `{{char}}`. Limited to the length of a name in a world, because a text may
+    /// repeat it many times.
     pub nickname: Option<String>,
     /// Who the character is.
     pub description: String,
-    /// The same in short.
+    /// A short version of the description.
     pub personality: String,
-    /// Where and how the talk takes place.
+    /// The setting of the conversation.
     pub scenario: String,
     /// The greeting.
     pub first_mes: String,
     /// Other greetings.
     pub alternate_greetings: Vec<String>,
-    /// Further greetings, for talks of more than two.
+    /// Additional greetings for group conversations.
     pub group_only_greetings: Vec<String>,
     /// Example dialogues, each after a line `<START>`.
     pub mes_example: String,
     /// Instructions for a model, in place of the program's own.
     pub system_prompt: String,
-    /// Instructions for a model, after what has been said.
+    /// Instructions for a model, placed after the conversation history.
     pub post_history_instructions: String,
-    /// For whoever uses the card; a model never sees it.
+    /// Notes for the card's users; a model never sees them.
     pub creator_notes: String,
     /// Who made it; a model never sees it.
     pub creator: String,
@@ -45,25 +45,25 @@ pub struct CardFields {
     pub tags: Vec<String>,
     /// Pictures, sounds and the like that the card names.
     pub assets: Vec<Asset>,
-    /// What the character knows when the talk comes to it.
+    /// Lore that the character recalls when the conversation touches on it.
     pub book: Option<Arc<Book>>,
-    /// What a model is told among what has been said (`extensions.depth_prompt`).
+    /// A prompt inserted into the conversation history (`extensions.depth_prompt`).
     pub depth_prompt: Option<DepthPrompt>,
 }
 
-/// A note of the card's author that goes among what has been said.
+/// A note from the card's author that is inserted into the conversation history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DepthPrompt {
     /// The words.
     pub text: String,
-    /// This many lines before the end.
+    /// Inserted this many lines before the end.
     pub depth: u32,
-    /// Whose words they are.
+    /// The role that the note is attributed to.
     pub role: LoreRole,
 }
 
 impl DepthPrompt {
-    /// How deep it goes where the card doesn't say.
+    /// The default depth, if the card specifies none.
     const DEPTH: u32 = 4;
 
     fn read(data: &Members) -> Option<Self> {
@@ -77,14 +77,14 @@ impl DepthPrompt {
     }
 }
 
-/// Something that belongs to a card.
+/// A resource that belongs to a card.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Asset {
     /// `icon`, `background`, `emotion`, ..
     pub kind: String,
     /// Where it is: inside the archive, in the text itself, or on the network (never fetched).
     pub uri: String,
-    /// Which of its kind.
+    /// Distinguishes assets of the same kind.
     pub name: String,
     /// File extension without the dot.
     pub ext: String,

@@ -1,8 +1,8 @@
-//! Macros: `{{char}}`, `{{user}}`, what version 3 adds and what cards of SillyTavern use, filled in a card's text.
+//! Expands macros in a card's text: `{{char}}`, `{{user}}`, those of version 3 and those that SillyTavern cards use.
 //!
-//! A text is walked once, from left to right. What a macro stands for is never looked at again, so
-//! a name like `{{roll:6}}` stays a name. Arguments may hold macros (`{{random:{{char}},you}}`),
-//! to a bounded depth. An unknown macro stays as it is written.
+//! A text is scanned once, from left to right. A macro's value is never rescanned, so a name like `{{roll:6}}` stays
+//! a name. Arguments may contain macros (`{{random:{{char}},you}}`), to a bounded depth. An unknown macro is left
+//! unchanged.
 
 use super::limits::TEXT_BYTES_MAX;
 use crate::dice::{Dice, Roll};
@@ -10,18 +10,17 @@ use chrono::{DateTime, TimeDelta, Utc};
 use std::collections::BTreeSet;
 use unicode_segmentation::UnicodeSegmentation;
 
-/// Deepest macro within a macro that is filled.
+/// Maximum nesting depth of macros that are expanded.
 const DEPTH_MAX: usize = 16;
-/// Longest name of a macro with the space around it, in bytes.
+/// Maximum length of a macro's name, including surrounding space, in bytes.
 const NAME_BYTES_MAX: usize = 40;
-/// What ends a line.
+/// Characters that end a line.
 const LINE_ENDS: [char; 2] = ['\n', '\r'];
-/// Most dice that are thrown at once.
+/// Maximum number of dice in one roll.
 const DICE_MAX: u32 = 100;
-/// Most unknown macros that are reported by name.
+/// Maximum number of unknown macros that are reported by name.
 const UNKNOWN_MAX: usize = 8;
-/// Macros that stand for something which a prompt says in another place, or which is not there: nothing is put
-/// for them.
+/// Macros that expand to nothing, because their content is elsewhere in the prompt or does not exist.
 const SILENT: &[&str] = &[
     "noop",
     "trim",
@@ -48,7 +47,7 @@ const SILENT: &[&str] = &[
     "setglobalvar",
     "getglobalvar",
 ];
-/// Macros that something is put for.
+/// Macros that expand to text.
 const SPEAKING: &[&str] = &[
     "char",
     "bot",
@@ -72,10 +71,10 @@ const SPEAKING: &[&str] = &[
     "roll",
     "reverse",
 ];
-/// Most that a text has once it is filled, in bytes.
+/// Maximum size of a text after expansion, in bytes.
 const FILLED_BYTES_MAX: usize = 4 * TEXT_BYTES_MAX;
 
-/// What the macros of a text stand for.
+/// The values of a text's macros.
 #[derive(Debug, Clone)]
 pub struct MacroValues {
     /// `{{char}}`
@@ -86,18 +85,18 @@ pub struct MacroValues {
     pub dice: Dice,
     /// Dice of the conversation: `{{pick:..}}` picks the same for all its lines.
     pub lasting: Dice,
-    /// When it is said, for `{{time}}` and `{{date}}`; `None` where that is not known.
+    /// The time of the line, for `{{time}}` and `{{date}}`; `None` if unknown.
     pub at: Option<DateTime<Utc>>,
 }
 
 impl MacroValues {
-    /// Fills a text. `part` names it (`scenario`): each part has rolls of its own.
+    /// Expands the macros in `text`. `part` names the text (`scenario`); each part has its own rolls.
     #[must_use]
     pub fn fill(&self, part: &str, text: &str) -> String {
         self.fill_over(part, text, None)
     }
 
-    /// What a macro of time says, as SillyTavern writes it in English; the hours are UTC.
+    /// The value of a time macro, in SillyTavern's English format and in UTC.
     fn moment(&self, name: &str) -> String {
         let (format, unknown) = match name {
             "time" => ("%-I:%M %p", "now"),
@@ -110,7 +109,7 @@ impl MacroValues {
             .map_or_else(|| unknown.to_owned(), |at| at.format(format).to_string())
     }
 
-    /// The same, where `{{original}}` stands for the program's own words.
+    /// Like `fill`, but `{{original}}` expands to the program's own text.
     #[must_use]
     pub fn fill_over(&self, part: &str, text: &str, original: Option<&str>) -> String {
         let text = cut(text, TEXT_BYTES_MAX);
@@ -129,12 +128,12 @@ impl MacroValues {
     }
 }
 
-/// The longest beginning of `text` that has at most `max` bytes.
+/// The longest prefix of `text` that has at most `max` bytes.
 pub(super) fn cut(text: &str, max: usize) -> &str {
     &text[..text.floor_char_boundary(max)]
 }
 
-/// For each `{{`, where its `}}` begins, in the order of the beginnings; one pass over the text.
+/// The offsets of each `{{` and its matching `}}`, sorted by start; one pass over the text.
 fn ends(text: &str) -> Vec<(usize, usize)> {
     let bytes = text.as_bytes();
     let (mut open, mut pairs, mut at) = (Vec::new(), Vec::new(), 0);
@@ -163,12 +162,12 @@ struct Filler<'a> {
     ends: Vec<(usize, usize)>,
     roll: Roll,
     out: String,
-    /// Line ends are left out until something else comes.
+    /// Whether line endings are dropped until other text follows.
     trims: bool,
 }
 
 impl<'a> Filler<'a> {
-    /// Fills the text from `at` to `end`.
+    /// Expands the text from `at` to `end`.
     fn range(&mut self, mut at: usize, end: usize, depth: usize) {
         let text = self.text;
         while at < end {
@@ -190,7 +189,7 @@ impl<'a> Filler<'a> {
             {
                 at = close + 2;
             } else {
-                // No macro: what looked like one is text. Its arguments may still hold some.
+                // Not a macro after all, so keep it as text. Its arguments may still contain macros.
                 let step = if rest.starts_with("{{") { 2 } else { 1 };
                 self.push(&rest[..step]);
                 at += step;
@@ -212,7 +211,7 @@ impl<'a> Filler<'a> {
         found.ok().map(|index| self.ends[index].1)
     }
 
-    /// `<USER>`, `<BOT>` or `<CHAR>` at the begin of `rest`: its length, and whom it names.
+    /// Matches `<USER>`, `<BOT>` or `<CHAR>` at the start of `rest`; returns its length and the name.
     fn tag(&self, rest: &str) -> Option<(usize, &'a str)> {
         let names = [
             ("<user>", &self.filling.other),
@@ -228,8 +227,8 @@ impl<'a> Filler<'a> {
             .map(|(tag, name)| (tag.len(), name.as_str()))
     }
 
-    /// Fills the macro between `start` and `end` (without its braces). False when there is none of
-    /// this name, or its argument makes no sense.
+    /// Expands the macro between `start` and `end` (without its braces). Returns false if the name is unknown or the
+    /// argument is invalid.
     fn macro_at(&mut self, start: usize, end: usize, depth: usize) -> bool {
         let (filling, inner) = (self.filling, &self.text[start..end]);
         if inner.trim_start().starts_with("//") {
@@ -289,7 +288,7 @@ impl<'a> Filler<'a> {
     fn name_of(&self, start: usize, end: usize) -> Option<(String, Option<usize>)> {
         let inner = &self.text[start..end];
         let blank = inner.len() - inner.trim_start().len();
-        // Looked for in the beginning alone: a text of nothing but braces has many beginnings.
+        // Search only the first few bytes: a text of nothing but braces has many macro starts.
         let head = cut(&inner[blank..], NAME_BYTES_MAX);
         let length = head
             .find(|c: char| c == ':' || c.is_whitespace())
@@ -307,8 +306,8 @@ impl<'a> Filler<'a> {
         Some((name, Some(from + usize::from(rest.starts_with(':')))))
     }
 
-    /// The options of a list, as ranges: parted by commas that are neither escaped nor inside a
-    /// macro, or by `::` where the list has that form. Never empty.
+    /// The options of a list, as ranges: separated by commas that are neither escaped nor inside a macro, or by `::`
+    /// if the list uses that form. Never empty.
     fn options(&self, from: usize, end: usize) -> Vec<(usize, usize)> {
         let text = &self.text.as_bytes()[..end];
         let from = from + usize::from(text.get(from) == Some(&b':'));
@@ -337,7 +336,7 @@ impl<'a> Filler<'a> {
         parts
     }
 
-    /// Fills one option, its escaped commas unescaped and the space around it dropped.
+    /// Expands one option, unescapes its commas and trims it.
     fn option(&mut self, (start, end): (usize, usize), depth: usize) {
         let before = self.out.len();
         self.range(start, end, depth);
@@ -345,7 +344,7 @@ impl<'a> Filler<'a> {
         self.push(filled.trim());
     }
 
-    /// Puts what dice show: `6` or `d6` is one of six sides, `2d6+3` the sum of two and three more.
+    /// Writes a dice roll: `6` or `d6` is one six-sided die, `2d6+3` the sum of two plus three.
     fn roll_dice(&mut self, argument: &str) -> bool {
         let Some((count, sides, more)) = dice(argument) else {
             return false;
@@ -364,7 +363,7 @@ impl<'a> Filler<'a> {
     }
 }
 
-/// How many dice, of how many sides, and what is added.
+/// Parses the number of dice, their sides and the modifier.
 fn dice(argument: &str) -> Option<(u32, u32, i64)> {
     let argument = argument.trim().trim_start_matches(':').trim();
     let argument = argument.to_ascii_lowercase();
@@ -383,7 +382,7 @@ fn dice(argument: &str) -> Option<(u32, u32, i64)> {
     is_good.then_some((count, sides, more.into()))
 }
 
-/// The names of macros in these texts that nothing is known of, at most a few; they stay as they are written.
+/// The names of up to a few unknown macros in these texts; such macros are left unexpanded.
 pub(super) fn unknown<'a>(texts: impl Iterator<Item = &'a str>) -> Vec<String> {
     let mut unknown = BTreeSet::new();
     for text in texts {
@@ -411,7 +410,7 @@ pub(super) fn unknown<'a>(texts: impl Iterator<Item = &'a str>) -> Vec<String> {
     unknown.into_iter().collect()
 }
 
-/// A lore entry as others are searched for in it: comments left out, hidden keys laid open.
+/// A lore entry's text as searched for other entries' keys: comments removed, hidden keys exposed.
 pub(super) fn searchable(text: &str) -> String {
     let text = cut(text, TEXT_BYTES_MAX);
     let mut out = String::with_capacity(text.len());

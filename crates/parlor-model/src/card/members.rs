@@ -1,6 +1,5 @@
-//! A JSON object whose values stay as they were written: numbers keep their digits, texts their
-//! escapes, objects their order. Reading is lenient, as cards in the wild are: a field of another
-//! type than expected counts as missing.
+//! A JSON object whose values are kept as written: numbers keep their digits, strings their escapes, objects their
+//! order. Reading is lenient, because real cards are sloppy: a field of an unexpected type counts as missing.
 
 use super::CardError;
 use super::limits::JSON_DEPTH_MAX;
@@ -26,7 +25,7 @@ impl PartialEq for Members {
 }
 
 impl Members {
-    /// The outer object of a card, so far without the card.
+    /// The outer object of a card, without its `data` yet.
     pub(super) fn envelope(spec: &str, version: &str) -> Self {
         let mut outer = Self::default();
         outer.put("spec", &spec);
@@ -63,7 +62,7 @@ impl Members {
         serde_json::from_str(self.0.get(key)?.get()).ok()
     }
 
-    /// A text; a number or a truth value as it is written; else empty.
+    /// A string, or a number or boolean as written; otherwise empty.
     #[must_use]
     pub fn text(&self, key: &str) -> String {
         match self.0.get(key).map(|raw| raw.get()) {
@@ -73,7 +72,7 @@ impl Members {
         }
     }
 
-    /// The texts of a list, at most `max`.
+    /// At most `max` strings of a list.
     pub(super) fn texts(&self, key: &str, max: usize) -> Vec<String> {
         let Some(items) = self.get::<Vec<Box<RawValue>>>(key) else {
             return Vec::new();
@@ -85,7 +84,7 @@ impl Members {
             .collect()
     }
 
-    /// The texts of a list, or the one text that stands in its place.
+    /// The strings of a list, or a single string given instead of the list.
     #[must_use]
     pub fn text_or_texts(&self, key: &str, max: usize) -> Vec<String> {
         let one = self.text(key);
@@ -96,7 +95,7 @@ impl Members {
         }
     }
 
-    /// The objects of a list, or of an object that has them by number or name; at most `max`.
+    /// At most `max` objects from a list, or from an object that holds them by number or name.
     #[must_use]
     pub fn objects(&self, key: &str, max: usize) -> Vec<Self> {
         let items: Vec<Box<RawValue>> = match self.0.get(key).map(|raw| raw.get()) {
@@ -114,7 +113,7 @@ impl Members {
             .collect()
     }
 
-    /// A number, also one that is written as a text.
+    /// A number, which may be written as a string.
     pub(super) fn number(&self, key: &str) -> Option<f64> {
         number(&self.text(key))
     }
@@ -125,7 +124,7 @@ impl Members {
         self.get(key)
     }
 
-    /// A truth value, also one that is written as a number.
+    /// A boolean, which may be written as a number.
     pub(super) fn flag(&self, key: &str) -> Option<bool> {
         truth(&self.text(key))
     }
@@ -145,14 +144,14 @@ impl Members {
         said.map(|(name, _)| name.as_str())
     }
 
-    /// Takes out an object; whatever else is there under this key stays.
+    /// Removes and returns the object under `key`; a value of any other type is left in place.
     pub(super) fn take_object(&mut self, key: &str) -> Option<Self> {
         let object = self.object(key)?;
         self.0.shift_remove(key);
         Some(object)
     }
 
-    /// Takes what `other` has and this one lacks.
+    /// Copies the members of `other` that this object lacks.
     pub(super) fn adopt(&mut self, other: &Self) {
         for (key, raw) in &other.0 {
             self.0.entry(key.clone()).or_insert_with(|| raw.clone());
@@ -187,21 +186,21 @@ impl Members {
         self.0.shift_remove(key);
     }
 
-    /// Puts what is under one name under another one.
+    /// Moves the value under `from` to `to`.
     pub(super) fn rename(&mut self, from: &str, to: &str) {
         if let Some(raw) = self.0.shift_remove(from) {
             self.0.insert(to.to_owned(), raw);
         }
     }
 
-    /// Puts what `other` has under `from` here under `to`, as it is written there.
+    /// Copies the value of `from` in `other` to `to`, exactly as written.
     pub fn put_from(&mut self, to: &str, other: &Self, from: &str) {
         if let Some(raw) = other.0.get(from) {
             self.0.insert(to.to_owned(), raw.clone());
         }
     }
 
-    /// Puts a value where nothing is.
+    /// Inserts the value only if `key` is absent.
     pub(super) fn put_missing(&mut self, key: &str, value: &impl Serialize) {
         if !self.has(key) {
             self.put(key, value);
@@ -209,7 +208,7 @@ impl Members {
     }
 }
 
-/// A truth value, also one that is written as a number.
+/// A boolean, which may be written as a number.
 pub(super) fn truth(text: &str) -> Option<bool> {
     match text {
         "true" => Some(true),
@@ -218,13 +217,13 @@ pub(super) fn truth(text: &str) -> Option<bool> {
     }
 }
 
-/// A number that a text says.
+/// Parses a finite number.
 pub(super) fn number(text: &str) -> Option<f64> {
     let number = text.trim().parse().ok();
     number.filter(|n: &f64| n.is_finite())
 }
 
-/// Refuses what is nested too deep before anything recurses into it.
+/// Rejects JSON that is nested too deeply, before anything recurses into it.
 fn check_depth(text: &str) -> Result<(), CardError> {
     let (mut depth, mut in_text, mut escaped) = (0_usize, false, false);
     for byte in text.bytes() {

@@ -35,7 +35,7 @@ use crate::name::{NAME_CHARS_MAX, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Texts that version 1 of the format has, but for the name.
+/// The text fields of version 1 of the format, except the name.
 pub const TEXTS_V1: [&str; 5] = [
     "description",
     "personality",
@@ -71,7 +71,7 @@ impl Version {
 #[derive(Debug, Clone)]
 pub struct Card {
     version: Version,
-    /// What the file was, if it was no card.
+    /// What the file was, if it was not a card.
     foreign: Option<&'static str>,
     /// The outer object without `data`; empty for version 1.
     outer: Members,
@@ -82,7 +82,7 @@ pub struct Card {
     warnings: Vec<String>,
 }
 
-/// Two cards are equal when they say the same, to the byte, and look the same.
+/// Two cards are equal if their content is identical byte for byte and they have the same picture.
 impl PartialEq for Card {
     fn eq(&self, other: &Self) -> bool {
         self.version == other.version
@@ -171,7 +171,7 @@ impl Card {
         Ok(card)
     }
 
-    /// What the file was, if it was no card: "a character of Agnai".
+    /// What the file was, if it was not a card: "a character of Agnai".
     #[must_use]
     pub fn foreign(&self) -> Option<&'static str> {
         self.foreign
@@ -189,7 +189,7 @@ impl Card {
         &self.fields
     }
 
-    /// What could not be kept or is not used, each a sentence for whoever imports the card.
+    /// Warnings for the person importing the card, one sentence for each thing dropped or unused.
     #[must_use]
     pub fn warnings(&self) -> &[String] {
         &self.warnings
@@ -200,7 +200,7 @@ impl Card {
         self.warnings.push(warning);
     }
 
-    /// The character's picture, without any card in it.
+    /// The character's picture, with any embedded card removed.
     #[must_use]
     pub fn picture(&self) -> Option<&Arc<Picture>> {
         self.picture.as_ref()
@@ -213,21 +213,21 @@ impl Card {
         self
     }
 
-    /// The display name: the card's, without what only templates may have, cut to what a world
-    /// allows.
+    /// The display name: the card's name without characters reserved for templates, truncated to the length that a
+    /// world allows.
     #[must_use]
     pub fn name(&self) -> String {
         display_name(&self.fields.name)
     }
 
-    /// The slug that the character gets where nobody has it (`Zoë Quince` → `zoe-quince`).
+    /// The character's slug, unless it is already taken (`Zoë Quince` → `zoe-quince`).
     #[must_use]
     pub fn slug(&self) -> Slug {
         let mut candidates = Slug::candidates(&self.name());
         candidates.next().expect("every name has some")
     }
 
-    /// The same card under this display name. Its texts go on calling the character as before.
+    /// A copy of the card with this display name. Its texts still call the character by the old name.
     #[must_use]
     pub fn called(&self, name: &str) -> Self {
         let mut card = self.clone();
@@ -252,7 +252,7 @@ impl Card {
         card
     }
 
-    /// Who the character is, in short, for people and for dialects that know nothing of cards.
+    /// A short description of the character, for people and for dialects that do not use cards.
     #[must_use]
     pub fn persona(&self) -> String {
         let dice = Dice::new(0, Uuid::nil());
@@ -268,7 +268,7 @@ impl Card {
     }
 }
 
-/// Takes from outside of `data` what is missing in it: some programs write only the one or the other.
+/// Fills fields missing from `data` from the top level: some programs write only one or the other.
 fn complete_from_outside(data: &mut Members, outer: &Members) {
     if data.text("name").trim().is_empty() && !outer.text("name").trim().is_empty() {
         data.put_from("name", outer, "name");

@@ -1,11 +1,11 @@
-//! What of a card is not used: said by whoever reads, shows or checks it.
+//! Notes on the unused parts of a card, reported when it is read, shown or checked.
 
 use super::lore::{Book, LoreBudget, tokens};
 use super::{Card, macros};
 use crate::name::NAME_CHARS_MAX;
 
 impl Card {
-    /// Everything of this card that is not used where a prompt has this many tokens, each a sentence.
+    /// One sentence for each part of the card that is unused in a prompt of `context_tokens_max` tokens.
     #[must_use]
     pub fn left_out(&self, context_tokens_max: u32) -> Vec<String> {
         let mut notes = self.warnings.clone();
@@ -24,7 +24,7 @@ impl Card {
         notes
     }
 
-    /// Adds what is to be said of the card's texts.
+    /// Adds warnings about the card's texts.
     pub(super) fn warn_of_texts(&mut self) {
         let chars = self.fields.name.chars().count();
         if chars > NAME_CHARS_MAX {
@@ -46,7 +46,7 @@ impl Card {
         }
     }
 
-    /// Every text that is said or told to a model.
+    /// Every text that is spoken or sent to a model.
     fn texts(&self) -> impl Iterator<Item = &str> {
         let fields = &self.fields;
         let own = [
@@ -73,7 +73,7 @@ impl Card {
     }
 }
 
-/// What a lorebook has that is too long for a prompt.
+/// Notes on the lorebook entries that are too long for a prompt.
 fn without_room(book: &Book, room: LoreBudget) -> Vec<String> {
     let told = book.entries.iter().filter(|entry| entry.enabled);
     let (constant, others): (Vec<_>, Vec<_>) = told.partition(|entry| entry.is_constant());

@@ -1,4 +1,4 @@
-//! What this program itself writes into a card, under `extensions.parlor`.
+//! The data that Parlor itself writes into a card, under `extensions.parlor`.
 
 use super::Card;
 use schemars::JsonSchema;
@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// Under which extension it is.
+/// The key under `extensions`.
 const PARLOR: &str = "parlor";
-/// Most entries of a list that are read.
+/// Maximum number of entries read from a list.
 const ENTRIES_MAX: usize = 100;
 /// Traits, by their usual names.
 const TRAITS: [&str; 5] = [
@@ -33,34 +33,34 @@ pub enum Style {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Visibility {
-    /// Everybody; the character is in lists.
+    /// Everybody; the character is listed.
     #[default]
     Public,
-    /// Whoever knows the id; the character is in no list but the owner's.
+    /// Anyone who knows the id; the character is listed only for its owner.
     Unlisted,
-    /// The owner alone.
+    /// Only the owner.
     Private,
 }
 
-/// What a card says of its character to this program alone.
+/// The Parlor-specific data in a card.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ParlorExtension {
     /// Big Five traits, each 0..=1.
     pub traits: BTreeMap<String, f64>,
     /// What the character likes to talk about.
     pub likes: Vec<String>,
-    /// Sayings of theirs.
+    /// Things the character often says.
     pub catchphrases: Vec<String>,
-    /// The dialect that they spoke where they come from.
+    /// The dialect that the character spoke in its original world.
     pub dialect: Option<String>,
-    /// The account of whoever made the character.
+    /// The account that created the character.
     pub owner: Option<Uuid>,
     /// Who may see and talk with the character.
     pub visibility: Visibility,
 }
 
 impl Card {
-    /// The same card for everybody: nobody's own.
+    /// A copy of the card without its owner and visibility, so that it is public.
     #[must_use]
     pub fn for_everybody(&self) -> Self {
         let mut card = self.clone();
@@ -75,7 +75,7 @@ impl Card {
         card
     }
 
-    /// How its character writes to people: cards are made for role-play, unless they say otherwise.
+    /// How its character writes to people: role-play, unless the card says otherwise.
     #[must_use]
     pub fn style(&self) -> Style {
         let extensions = self.data.object("extensions");
@@ -84,7 +84,7 @@ impl Card {
         style.unwrap_or(Style::Roleplay)
     }
 
-    /// What the card says to this program alone; what is missing or wrong is left out.
+    /// The card's Parlor-specific data; missing or invalid values are left out.
     #[must_use]
     pub fn own(&self) -> ParlorExtension {
         let extensions = self.data.object("extensions");

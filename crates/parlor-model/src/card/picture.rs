@@ -1,4 +1,4 @@
-//! Pictures of characters: kept as they are, told apart by their first bytes, never decoded.
+//! Pictures of characters: stored as they are, identified by their first bytes, never decoded.
 
 use super::limits::PICTURE_BYTES_MAX;
 use super::{Card, png};
@@ -8,7 +8,7 @@ use base64::engine::general_purpose::{GeneralPurpose, GeneralPurposeConfig};
 use std::fmt;
 use std::sync::Arc;
 
-/// Base64 as cards in the wild have it: with or without padding.
+/// Base64 as found in real cards: with or without padding.
 pub const BASE64: GeneralPurpose = GeneralPurpose::new(
     &base64::alphabet::STANDARD,
     GeneralPurposeConfig::new()
@@ -28,7 +28,7 @@ pub enum Media {
 }
 
 impl Media {
-    /// The kind of these bytes, by how they begin; `None` for anything else.
+    /// Detects the format from the first bytes; `None` if it is not supported.
     #[must_use]
     pub fn of(bytes: &[u8]) -> Option<Self> {
         if png::is_png(bytes) {
@@ -67,11 +67,10 @@ impl fmt::Debug for Picture {
 }
 
 impl Picture {
-    /// A picture from a stranger's bytes. A PNG loses everything that is no picture: the card, and
-    /// whatever comes after its end.
+    /// Builds a picture from untrusted bytes. A PNG is stripped of the card and of anything after its end.
     ///
     /// # Errors
-    /// Why it is not kept, as the end of the sentence "the picture ..".
+    /// The reason it was rejected, worded to complete the sentence "the picture ..".
     pub fn new(bytes: &[u8]) -> Result<Self, String> {
         if bytes.len() > PICTURE_BYTES_MAX {
             return Err(format!("has more than {} MiB", PICTURE_BYTES_MAX >> 20));
@@ -108,7 +107,7 @@ impl Card {
         }
     }
 
-    /// Takes the picture that is written in the card itself, as a `data:` address.
+    /// Uses the picture embedded in the card itself as a `data:` URI.
     pub(super) fn take_inline_picture(&mut self) {
         let Some(encoded) = self
             .fields

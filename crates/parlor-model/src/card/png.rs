@@ -5,9 +5,9 @@ use super::limits::{PICTURE_BYTES_MAX, PICTURE_SIDE_MAX};
 use std::io::Read;
 
 const SIGNATURE: &[u8; 8] = b"\x89PNG\r\n\x1a\n";
-/// Keywords of text chunks that hold a card, the better one first.
+/// Keywords of text chunks that hold a card, the preferred one first.
 pub const CARD_KEYWORDS: [&str; 2] = ["ccv3", "chara"];
-/// Begin of the keywords of text chunks that hold what belongs to a card.
+/// Keyword prefix of text chunks that hold a card's assets.
 const ASSET_KEYWORD: &str = "chara-ext-asset_";
 
 /// True for what begins as a PNG does.
@@ -16,7 +16,7 @@ pub fn is_png(bytes: &[u8]) -> bool {
     bytes.starts_with(SIGNATURE)
 }
 
-/// The picture alone: without any text of a card and without what follows its end.
+/// The picture without any card chunks or trailing data.
 pub(super) fn picture(bytes: &[u8]) -> Result<Vec<u8>, String> {
     let chunks = chunks(bytes).map_err(|reason| format!("is damaged: {reason}"))?;
     let (width, height) = sides(&chunks).ok_or("is damaged: it does not begin with its size")?;
@@ -28,7 +28,7 @@ pub(super) fn picture(bytes: &[u8]) -> Result<Vec<u8>, String> {
     Ok(assemble(&kept))
 }
 
-/// The picture with these texts (keyword, text) in place of the card it may hold.
+/// The picture with any existing card replaced by these (keyword, text) chunks.
 pub(super) fn with_texts(bytes: &[u8], texts: &[(&str, String)]) -> Result<Vec<u8>, CardError> {
     let chunks = chunks(bytes).map_err(CardError::Png)?;
     let bodies: Vec<Vec<u8>> = texts
@@ -52,7 +52,7 @@ pub(super) fn with_texts(bytes: &[u8], texts: &[(&str, String)]) -> Result<Vec<u
     Ok(assemble(&all))
 }
 
-/// A picture of one colour (red, green, blue), to carry a card that has none.
+/// A solid-colour picture (red, green, blue) to carry a card that has no picture of its own.
 pub(super) fn plain(width: u32, height: u32, colour: [u8; 3]) -> Vec<u8> {
     let mut header = Vec::with_capacity(13);
     header.extend(width.to_be_bytes());
@@ -124,7 +124,7 @@ impl Chunk<'_> {
     }
 }
 
-/// Refuses a size that a viewer would have to pay for with its memory.
+/// Rejects dimensions that would cost a viewer too much memory.
 fn check_sides(width: u32, height: u32) -> Result<(), String> {
     if width == 0 || height == 0 || width > PICTURE_SIDE_MAX || height > PICTURE_SIDE_MAX {
         return Err(format!(
@@ -163,7 +163,7 @@ pub fn chunks(bytes: &[u8]) -> Result<Vec<Chunk<'_>>, String> {
     }
 }
 
-/// The chunk that `rest` begins with, `at` bytes into the file, and what follows it.
+/// Parses the chunk at the start of `rest` (file offset `at`); returns it and the remaining bytes.
 fn chunk(rest: &[u8], at: usize) -> Result<(Chunk<'_>, &[u8]), String> {
     let cut = || format!("it is cut off at byte {at}, before its end (IEND)");
     let (length, rest) = rest.split_first_chunk::<4>().ok_or_else(cut)?;

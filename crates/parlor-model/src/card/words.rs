@@ -1,11 +1,11 @@
-//! What a card lets its character say and what it tells a model, with the macros filled.
+//! A card's lines for its character and its instructions for a model, with macros expanded.
 
 use super::macros::cut;
 use super::{Card, MacroValues};
 use crate::dice::Dice;
 use chrono::{DateTime, Utc};
 
-/// Most example dialogues, and lines of one, that are given.
+/// Maximum number of example dialogues, and of lines in each.
 const EXAMPLES_MAX: usize = 200;
 
 /// An example dialogue: how the character talks.
@@ -28,19 +28,19 @@ pub struct ExampleLine {
 #[derive(Debug, Clone, Copy)]
 pub struct Greetings<'a> {
     card: &'a Card,
-    /// More than two talk.
+    /// True if there are more than two participants.
     in_group: bool,
 }
 
 impl<'a> Greetings<'a> {
-    /// The greetings of a talk of two, or of a group.
+    /// The greetings for a one-to-one conversation, or for a group.
     #[must_use]
     pub fn new(card: &'a Card, in_group: bool) -> Self {
         Self { card, in_group }
     }
 
-    /// The first message (0), the alternate ones (from 1), and for groups those that are only
-    /// theirs. Without the empty ones; each with the index that the format gives it.
+    /// The first message (0), the alternate greetings (from 1) and, in a group, the group-only ones. Skips empty
+    /// ones; each comes with its index in the format.
     pub fn all(&self) -> impl Iterator<Item = (usize, &'a str)> {
         let fields = self.card.fields();
         let group: &[String] = if self.in_group {
@@ -65,7 +65,7 @@ impl<'a> Greetings<'a> {
 }
 
 impl MacroValues {
-    /// The same for what is said at this time.
+    /// Sets the time at which the line is said.
     #[must_use]
     pub fn said_at(self, at: Option<DateTime<Utc>>) -> Self {
         Self { at, ..self }
@@ -81,7 +81,7 @@ impl Card {
         filled(filling, "system_prompt", text, Some(original))
     }
 
-    /// Instructions for a model that come after what has been said.
+    /// Instructions for a model that come after the conversation history.
     #[must_use]
     pub fn after(&self, filling: &MacroValues, original: &str) -> Option<String> {
         let text = &self.fields().post_history_instructions;
@@ -94,13 +94,13 @@ impl Card {
         filled(filling, "description", &self.fields().description, None)
     }
 
-    /// The same in short.
+    /// A short version of the description.
     #[must_use]
     pub fn personality(&self, filling: &MacroValues) -> Option<String> {
         filled(filling, "personality", &self.fields().personality, None)
     }
 
-    /// Where and how the talk takes place.
+    /// The setting of the conversation.
     #[must_use]
     pub fn scenario(&self, filling: &MacroValues) -> Option<String> {
         filled(filling, "scenario", &self.fields().scenario, None)
@@ -137,8 +137,8 @@ impl Card {
         examples
     }
 
-    /// Who says a line of an example, and what: names and macros for both are understood. `None`
-    /// for a line that goes on with the one before.
+    /// Splits an example line into speaker and text; the speaker may be a name or a macro. `None` for a continuation
+    /// of the previous line.
     fn speaker_of<'a>(&self, line: &'a str) -> Option<(bool, &'a str)> {
         let (who, words) = line.split_once(':')?;
         // A macro with an argument has a colon of its own.

@@ -1,4 +1,4 @@
-//! The languages, and which phrases a text may have: most texts have none, and are done with in a moment.
+//! An index of the phrases that a text might contain. Most texts contain none and are ruled out quickly.
 
 use super::language::CrisisLanguage;
 use super::letters::Letters;
@@ -7,15 +7,15 @@ use foldhash::HashMap;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Languages whose phrases are found by some of their letters.
+/// Languages whose phrases are indexed by a few of their letters.
 #[derive(Debug, Clone, Default)]
 pub(super) struct LanguageIndex {
     pub(super) languages: Vec<Arc<CrisisLanguage>>,
-    /// Phrases, each with the place of its language.
+    /// For each key, its phrases as (language index, phrase index).
     by_key: HashMap<Key, Vec<(usize, usize)>>,
 }
 
-/// What of a text speaks of it in a language, as [`CrisisLanguage::find`] tells.
+/// A match's score from [`CrisisLanguage::find`], and its language.
 pub(super) type Found<'a> = ((usize, usize), &'a Arc<CrisisLanguage>);
 
 impl LanguageIndex {
@@ -31,7 +31,7 @@ impl LanguageIndex {
         Self { languages, by_key }
     }
 
-    /// The languages in which `text` speaks of it.
+    /// The languages in which `text` mentions suicide or self-harm.
     pub(super) fn find<'a>(&'a self, text: &Letters) -> impl Iterator<Item = Found<'a>> {
         self.phrases_in(text)
             .into_iter()
@@ -41,7 +41,7 @@ impl LanguageIndex {
             })
     }
 
-    /// The phrases that a text may have, by the place of their language.
+    /// The candidate phrases for a text, by language index.
     fn phrases_in(&self, text: &Letters) -> BTreeMap<usize, Vec<usize>> {
         let mut found: Vec<_> = if text.has_hidden() {
             self.by_key.values().flatten().copied().collect()

@@ -1,4 +1,4 @@
-//! One language: the file, and what it finds in a text.
+//! One language: its file, and how its phrases are matched in a text.
 
 use super::letters::Letters;
 use super::phrase::{CrisisPhrase, Key, NamedChoices, PhraseSearch, alternatives};
@@ -37,7 +37,7 @@ pub struct LanguageFile {
 }
 
 impl LanguageFile {
-    /// This file with what it leaves out taken from `known`.
+    /// Merges this file over `known`, which supplies whatever the file leaves out.
     pub(super) fn over(self, known: &Self) -> Self {
         let texts = |own: Vec<String>, known: &[String]| {
             if own.is_empty() { known.to_vec() } else { own }
@@ -61,21 +61,21 @@ impl LanguageFile {
     }
 }
 
-/// How people speak of killing or harming themselves in one language, and what is answered.
+/// How people speak of killing or harming themselves in one language, and the answers to give.
 #[derive(Debug, Clone)]
 pub struct CrisisLanguage {
     /// Its tag: `de`.
     pub tag: String,
-    /// Where help is to be had.
+    /// Where to get help.
     pub help: String,
     /// Answers of scripted characters, never empty.
     pub answers: Vec<String>,
-    /// What they say to the lines after that one, never empty.
+    /// Their answers to the lines that follow, never empty.
     pub later: Vec<String>,
     has_blanks: bool,
-    /// Of oneself, then of others.
+    /// Phrases about oneself, followed by those about others.
     phrases: Vec<CrisisPhrase>,
-    /// How many of them are of oneself.
+    /// How many of the phrases are about oneself.
     own: usize,
     stories: Vec<CrisisPhrase>,
     harmless: Vec<CrisisPhrase>,
@@ -83,10 +83,10 @@ pub struct CrisisLanguage {
 }
 
 impl CrisisLanguage {
-    /// Reads the phrases of a file.
+    /// Parses the phrases of a file.
     ///
     /// # Errors
-    /// Everything that is wrong, each a sentence.
+    /// Every problem found, one sentence each.
     pub(super) fn new(file: &LanguageFile) -> Result<Self, Vec<String>> {
         let mut wrong = Vec::new();
         let named = named(&file.words, &mut wrong);
@@ -129,13 +129,13 @@ impl CrisisLanguage {
         }
     }
 
-    /// The phrases that are looked for, each with the letters that a text must have for it.
+    /// Each phrase's index, with the keys of which a matching text must contain one.
     pub(super) fn keys(&self) -> impl Iterator<Item = (usize, Vec<Key>)> {
         self.phrases.iter().map(CrisisPhrase::keys).enumerate()
     }
 
-    /// How sure it is that `text` speaks of it in this language: letters of what says so, then how many
-    /// typical words there are. `None`: it does not. Only these phrases are looked for.
+    /// Scores how clearly `text` mentions suicide or self-harm in this language: the length of the longest match in
+    /// letters, then the number of typical words. `None` if there is no match. Only the given `phrases` are tried.
     pub(super) fn find(&self, text: &Letters, phrases: &[usize]) -> Option<(usize, usize)> {
         let search = PhraseSearch::new(text, self.has_blanks);
         let all = |phrases: &[CrisisPhrase]| {
@@ -176,7 +176,7 @@ impl CrisisLanguage {
     }
 }
 
-/// Words may use words that come later.
+/// Resolves the named words; a definition may refer to one that comes later.
 fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> NamedChoices {
     let mut named = NamedChoices::new();
     loop {

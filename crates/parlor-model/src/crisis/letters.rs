@@ -1,14 +1,14 @@
-//! A text as phrases see it: its letters, without what people leave out or add when they type in need.
+//! A text normalised for phrase matching: its letters, ignoring what people omit or add when they type in distress.
 //!
-//! Capitals, accents, apostrophes, doubled letters and digits in place of letters make no difference, and
-//! neither does how a letter is encoded. Where words and sentences end is kept beside the letters.
+//! Case, accents, apostrophes, doubled letters, digits used as letters and Unicode encoding make no difference. Word
+//! and sentence boundaries are stored alongside the letters.
 
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
-/// Letters of a text that are looked at: its last ones.
+/// Only this many bytes at the end of a text are examined.
 const BYTES_MAX: usize = 20_000;
-/// Accents that are told apart: the first of Unicode's combining marks, a bit for each.
+/// The accents that are distinguished: the first of Unicode's combining marks, one bit each.
 const ACCENTS: std::ops::RangeInclusive<char> = '\u{300}'..='\u{33f}';
 /// Stands for any letter: `k*ll`.
 const ANY: char = '*';
@@ -21,37 +21,36 @@ pub(super) struct Letter {
 }
 
 impl Letter {
-    /// True where this may be the letter `base`, whatever is on it.
+    /// True if this could be the letter `base`, ignoring accents.
     pub(super) fn is(self, base: char) -> bool {
         self.base == base || self.base == ANY
     }
 
-    /// True where somebody may have typed `self` and meant `meant`: an accent may be missing, but not be
-    /// another one.
+    /// True if `self` could have been typed for `meant`: an accent may be missing, but not different.
     pub(super) fn may_be(self, meant: Self) -> bool {
         self.base == ANY
             || self.base == meant.base && (meant.accents == 0 || self.accents & !meant.accents == 0)
     }
 }
 
-/// What is between two letters, the weakest first.
+/// The separator between two letters, weakest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Gap {
     /// Nothing.
     None,
     /// A word ends.
     Word,
-    /// There is a comma, a dash, a new line.
+    /// A comma, a dash or a line break.
     Pause,
     /// A sentence ends.
     Sentence,
 }
 
-/// A text.
+/// A normalised text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Letters {
     pub(super) letters: Vec<Letter>,
-    /// What is before each letter, and at last what is behind all of them.
+    /// The gap before each letter, plus one after the last.
     gaps: Vec<Gap>,
 }
 
@@ -76,17 +75,17 @@ impl Letters {
         self.letters.len()
     }
 
-    /// True where letters are hidden: `k*ll`.
+    /// True if some letters are masked: `k*ll`.
     pub(super) fn has_hidden(&self) -> bool {
         self.letters.iter().any(|letter| letter.base == ANY)
     }
 
-    /// What is before the letter at `at`, or behind the last one.
+    /// The gap before the letter at `at`, or after the last letter.
     pub(super) fn gap(&self, at: usize) -> Gap {
         self.gaps.get(at).copied().unwrap_or(Gap::Sentence)
     }
 
-    /// Where the word ends that goes on at `at`.
+    /// The end of the word that contains `at`.
     pub(super) fn word_end(&self, at: usize) -> usize {
         let mut ends = at + 1..self.len();
         ends.find(|end| self.gap(*end) > Gap::None)
@@ -98,11 +97,11 @@ impl Letters {
 struct LetterReader {
     letters: Vec<Letter>,
     gaps: Vec<Gap>,
-    /// What has come since the last letter.
+    /// The strongest gap since the last letter.
     gap: Option<Gap>,
-    /// Full stops among it: several are a pause, one is the end of a sentence.
+    /// Full stops since the last letter: one ends a sentence, several are a pause.
     stops: usize,
-    /// Asterisks right behind the last letter.
+    /// Asterisks directly after the last letter.
     hidden: usize,
 }
 
@@ -144,7 +143,7 @@ impl LetterReader {
         self.gap = self.gap.max(Some(gap));
     }
 
-    /// What is before the letter that comes now.
+    /// Returns and resets the gap before the next letter.
     fn take_gap(&mut self) -> Gap {
         let stop = match std::mem::take(&mut self.stops) {
             0 => Gap::None,
@@ -197,14 +196,14 @@ impl LetterReader {
     }
 }
 
-/// Marks that many leave out: vowels of Arabic and Hebrew, the dot of a borrowed consonant in Indian scripts.
+/// Marks that are often omitted: Arabic and Hebrew vowels, and the dot of a borrowed consonant in Indian scripts.
 fn is_left_out(c: char) -> bool {
     matches!(c,
         '\u{340}'..='\u{36f}' | '\u{591}'..='\u{5c7}' | '\u{640}' | '\u{64b}'..='\u{65f}' | '\u{670}'
         | '\u{93c}' | '\u{9bc}' | '\u{a3c}' | '\u{abc}' | '\u{fe00}'..='\u{fe0f}')
 }
 
-/// The letter that `c` is taken for; inside of a word digits are letters, too.
+/// The letter that `c` is normalised to; inside a word, digits count as letters too.
 fn plain(c: char, is_inside: bool) -> char {
     match c {
         'ß' => 's',

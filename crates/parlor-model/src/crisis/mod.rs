@@ -1,8 +1,8 @@
-//! People who speak of killing or harming themselves: how they say it in many languages, what a character
-//! answers, and where help is to be had.
+//! People who speak of killing or harming themselves: how they say it in many languages, what a character answers,
+//! and where to get help.
 //!
-//! Each language is a file in `languages/`, in the form of [`LanguageFile`]; a world may bring files of its
-//! own. It is better to show help to somebody who needs none than the other way round.
+//! Each language is a file in `languages/`, in the format of [`LanguageFile`]; a world may add its own files.
+//! Showing help to somebody who does not need it is better than missing somebody who does.
 
 mod index;
 mod language;
@@ -23,12 +23,12 @@ use std::sync::{Arc, LazyLock};
 static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/src/crisis/languages");
 static BUNDLED: LazyLock<BundledLanguages> = LazyLock::new(BundledLanguages::read);
 
-/// This many lines of a talk after one with which help was shown, it is shown again.
+/// Help can be shown again this many lines after it was last shown in a conversation.
 pub const SHOWN_AGAIN_AFTER: u32 = 20;
-/// The latest lines of a person among which one that speaks of it keeps the answers gentle.
+/// Answers stay gentle while a crisis line is among this many of the person's latest lines.
 pub const GENTLE_LINES: usize = 6;
 
-/// What comes with Parlor.
+/// The languages that ship with Parlor.
 struct BundledLanguages {
     files: Vec<LanguageFile>,
     index: LanguageIndex,
@@ -40,7 +40,7 @@ impl BundledLanguages {
         let texts = FILES.files().filter_map(|file| file.contents_utf8());
         let files = texts.map(|text| toml::from_str(text).expect(READ));
         let mut files: Vec<LanguageFile> = files.collect();
-        // Of two languages in which a phrase reads the same, the first has it: `zh` before `zh-Hant`.
+        // If a phrase reads the same in two languages, the first wins: `zh` before `zh-Hant`.
         files.sort_by(|one, other| one.language.cmp(&other.language));
         let languages = files
             .iter()
@@ -52,8 +52,7 @@ impl BundledLanguages {
     }
 }
 
-/// Recognises who speaks of killing or harming themselves, in the languages that Parlor knows and in those of
-/// a world's own files.
+/// Recognises talk of suicide or self-harm, in Parlor's bundled languages and those of a world's own files.
 #[derive(Clone, Default)]
 pub struct CrisisHelp {
     own: LanguageIndex,
@@ -67,10 +66,10 @@ impl fmt::Debug for CrisisHelp {
 }
 
 impl CrisisHelp {
-    /// Takes a language from the text of a file: a new one, or another form of one that it knows.
+    /// Adds a language from the text of a file: a new one, or an override of a known one.
     ///
     /// # Errors
-    /// Everything that is wrong with it, each a sentence.
+    /// Every problem found, one sentence each.
     pub fn add(&mut self, text: &str) -> Result<(), Vec<String>> {
         let file: LanguageFile = toml::from_str(text).map_err(|error| vec![error.to_string()])?;
         let mut known = BUNDLED.files.iter();
@@ -93,15 +92,15 @@ impl CrisisHelp {
         self.own.languages.iter().any(|own| own.tag == tag)
     }
 
-    /// The languages, those of the world first.
+    /// All languages, the world's own first.
     pub fn languages(&self) -> impl Iterator<Item = &Arc<CrisisLanguage>> {
         let bundled = BUNDLED.index.languages.iter();
         let bundled = bundled.filter(|language| !self.is_own(&language.tag));
         self.own.languages.iter().chain(bundled)
     }
 
-    /// The language in which `text` speaks of killing or harming oneself, or of somebody who is in that
-    /// danger; `None` where it does not.
+    /// The language in which `text` speaks of killing or harming oneself, or of somebody at such risk; `None` if it
+    /// does not.
     #[must_use]
     pub fn recognise(&self, text: &str) -> Option<&Arc<CrisisLanguage>> {
         let letters = Letters::of(text);
@@ -116,7 +115,7 @@ impl CrisisHelp {
         best.map(|(_, language)| language)
     }
 
-    /// How many bytes of a text come before the help that stands at its end; `None` where there is none.
+    /// The length in bytes of `text` before a trailing help message; `None` if it does not end with one.
     #[must_use]
     pub fn words_before_help(&self, text: &str) -> Option<usize> {
         let text = text.trim_end();
@@ -125,7 +124,7 @@ impl CrisisHelp {
         Some(words.trim_end().len())
     }
 
-    /// What the lines of a talk say of it, the latest first, each with whether the person said it.
+    /// Checks a conversation for a crisis. `lines` are newest first, each flagged if the person said it.
     pub fn look_back<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Crisis {
         let (mut theirs, mut is_answered) = (0, false);
         for (is_theirs, text) in lines {
@@ -150,29 +149,29 @@ impl CrisisHelp {
     }
 }
 
-/// What the one to whom a line is said has told of killing or harming themselves.
+/// Whether the person being answered has spoken of killing or harming themselves.
 #[derive(Debug, Clone, Default)]
 pub enum Crisis {
-    /// Nobody looks: it is no person, or the world does not want it.
+    /// Not checked: the listener is not a person, or the world has turned this off.
     #[default]
     Unwatched,
-    /// Nothing, as far as is known.
+    /// Not mentioned, as far as is known.
     Unspoken,
-    /// They speak of it in what is to be answered.
+    /// They mention it in the lines being answered.
     Spoken(Arc<CrisisLanguage>),
-    /// They did a few lines ago.
+    /// They mentioned it a few lines ago.
     Earlier(Arc<CrisisLanguage>),
 }
 
 impl Crisis {
-    /// True while the talk is to be gentle.
+    /// True while answers should be gentle.
     #[must_use]
     pub fn is_told(&self) -> bool {
         matches!(self, Self::Spoken(_) | Self::Earlier(_))
     }
 
-    /// What a character without a language model says: one of the answers that were not `said` yet. `None`
-    /// where it says what it always does.
+    /// The answer of a character without a language model, preferring one that is not in `said`. `None` if the
+    /// character should answer as usual.
     #[must_use]
     pub fn answer(&self, said: &[&str], dice: &Dice) -> Option<&str> {
         let answers = match self {
@@ -195,20 +194,20 @@ impl Crisis {
     }
 }
 
-/// Sees to it that help is shown in a talk where it is first needed, and then not with every line.
+/// Ensures that help is shown when a conversation first needs it, but not again with every line.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct HelpShown(Option<u32>);
 
 impl HelpShown {
-    /// The language in which help is to be shown with a line of a session; `None` where it needs none, or was
-    /// shown a little before. Lines come in their order.
+    /// The language in which to show help with a session's line; `None` if the line needs none or help was shown
+    /// recently. Lines must be passed in order.
     pub fn with(&mut self, help: &CrisisHelp, line: &SessionLine) -> Option<Arc<CrisisLanguage>> {
         let is_theirs = line.role == SpeakerRole::User;
         let language = is_theirs.then(|| help.recognise(&line.text)).flatten()?;
         self.is_due(line.order).then(|| language.clone())
     }
 
-    /// True where help is to be shown with the line of this order, which speaks of it.
+    /// True if help should be shown with the crisis line at `order`.
     pub fn is_due(&mut self, order: u32) -> bool {
         let again = |last: u32| order >= last.saturating_add(SHOWN_AGAIN_AFTER);
         let is_due = self.0.is_none_or(again);

@@ -21,25 +21,25 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// Words that `..` stands for, at most; in writing without blanks, letters.
+/// Maximum number of words that `..` matches; letters, in scripts written without spaces.
 const WORDS_BETWEEN_MAX: usize = 4;
 const LETTERS_BETWEEN_MAX: usize = 8;
-/// Alternatives within alternatives, at most.
+/// Maximum nesting depth of alternatives.
 const DEPTH_MAX: usize = 8;
 const KEY_LETTERS: usize = 3;
 const NO_LETTER: char = '\0';
 
-/// Words that a file has given a name.
+/// The named word lists of a file.
 pub(super) type NamedChoices = BTreeMap<String, Choice>;
 
-/// Pieces of which one is there.
+/// Alternatives, one of which must match.
 pub(super) type Choice = Arc<[Alternative]>;
 
-/// One of several.
+/// One alternative of a choice.
 #[derive(Debug, Clone)]
 pub(super) struct Alternative {
     pieces: Vec<PhrasePiece>,
-    /// The letter with which it begins; `None` where there are several.
+    /// Its first letter; `None` if there are several possibilities.
     first: Option<char>,
 }
 
@@ -59,17 +59,17 @@ impl Alternative {
 #[derive(Debug, Clone)]
 pub(super) enum PhrasePiece {
     Word(Vec<Letter>),
-    /// A word with one slip of the pen.
+    /// A word that may contain one typo.
     Misspelt(Vec<Letter>),
     OneOf(Choice),
-    /// Words with a name: many phrases ask for them at the same place.
+    /// A named word list, which many phrases try to match at the same position.
     Named(Choice),
     AnyEnding,
     AnyWords,
     Border,
 }
 
-/// Letters that a text has which has a phrase: three, or fewer where a word is shorter.
+/// Letters that a text must contain to match a phrase: three, or fewer if the word is shorter.
 pub(super) type Key = [char; KEY_LETTERS];
 
 pub(super) fn key(letters: &[Letter]) -> Key {
@@ -84,15 +84,15 @@ pub(super) fn key(letters: &[Letter]) -> Key {
 #[derive(Debug, Clone)]
 pub(super) struct CrisisPhrase {
     pieces: Vec<PhrasePiece>,
-    /// The letters with which it can begin.
+    /// Its possible first letters.
     first: Vec<char>,
 }
 
 impl CrisisPhrase {
-    /// Reads a phrase.
+    /// Parses a phrase.
     ///
     /// # Errors
-    /// It can't be read: a sentence.
+    /// A sentence that says why the phrase is invalid.
     pub(super) fn parse(text: &str, named: &NamedChoices) -> Result<Self, String> {
         let pieces = parse(text, named)?;
         let mut first = Vec::new();
@@ -104,12 +104,12 @@ impl CrisisPhrase {
         Ok(Self { pieces, first })
     }
 
-    /// A text without any of these does not have the phrase.
+    /// A text that contains none of these keys cannot match the phrase.
     pub(super) fn keys(&self) -> Vec<Key> {
         keys(&self.pieces).unwrap_or_default()
     }
 
-    /// What it covers of a text, wherever it is found.
+    /// Adds the range of every match in the text to `found`.
     pub(super) fn find(&self, search: &PhraseSearch<'_>, found: &mut Vec<Range<usize>>) {
         for (at, letter) in search.text.letters.iter().enumerate() {
             if search.is_word_border(at) && self.first.binary_search(&letter.base).is_ok() {
@@ -118,7 +118,7 @@ impl CrisisPhrase {
         }
     }
 
-    /// The longest, where there are several.
+    /// The longest match that starts at `at`.
     fn find_at(&self, search: &PhraseSearch<'_>, at: usize) -> Option<Range<usize>> {
         let ends = search.behind_all(&self.pieces, PhrasePosition { at, is_first: true });
         let mut ends = ends.into_iter().map(|place| place.at);
@@ -127,7 +127,7 @@ impl CrisisPhrase {
     }
 }
 
-/// The keys of that piece which says most about a text; `None` where each may be left out.
+/// The keys of the most selective piece; `None` if every piece is optional.
 fn keys(pieces: &[PhrasePiece]) -> Option<Vec<Key>> {
     let shortest = |keys: &[Key]| {
         let lengths = keys
@@ -142,7 +142,7 @@ fn keys(pieces: &[PhrasePiece]) -> Option<Vec<Key>> {
 fn keys_of(piece: &PhrasePiece) -> Option<Vec<Key>> {
     match piece {
         PhrasePiece::Word(word) => Some(vec![key(word)]),
-        // One slip leaves the beginning or the end as it is.
+        // A single typo leaves either the start or the end intact.
         PhrasePiece::Misspelt(word) => {
             let end = word.len().saturating_sub(KEY_LETTERS);
             Some(vec![key(word), key(&word[end..])])
@@ -158,10 +158,10 @@ fn keys_of(piece: &PhrasePiece) -> Option<Vec<Key>> {
     }
 }
 
-/// Reads the alternatives `a|b c|d`.
+/// Parses the alternatives `a|b c|d`.
 ///
 /// # Errors
-/// One can't be read: a sentence.
+/// A sentence that says why an alternative is invalid.
 pub(super) fn alternatives(text: &str, named: &NamedChoices) -> Result<Choice, String> {
     let mut parser = PhraseParser::new(text, named);
     let found = parser.alternatives(0)?;
@@ -248,7 +248,7 @@ impl<'a> PhraseParser<'a> {
         match word {
             ".." => pieces.push(PhrasePiece::AnyWords),
             "." => pieces.push(PhrasePiece::Border),
-            // Of whatever comes before it: `(a|b)*`.
+            // Applies to the preceding piece: `(a|b)*`.
             "*" if !pieces.is_empty() => pieces.push(PhrasePiece::AnyEnding),
             _ => letters(word, pieces)?,
         }
@@ -256,7 +256,7 @@ impl<'a> PhraseParser<'a> {
     }
 }
 
-/// A word with the marks around it.
+/// Parses a word with its `~` and `*` markers.
 fn letters(word: &str, pieces: &mut Vec<PhrasePiece>) -> Result<(), String> {
     let without_ending = word.strip_suffix('*');
     let bare = without_ending.unwrap_or(word);
@@ -275,7 +275,7 @@ fn letters(word: &str, pieces: &mut Vec<PhrasePiece>) -> Result<(), String> {
     Ok(())
 }
 
-/// Adds the letters with which these pieces can begin; false where they need not have any.
+/// Adds the possible first letters of these pieces; returns false if they can match without a letter.
 fn needs_letter(pieces: &[PhrasePiece], letters: &mut Vec<char>) -> bool {
     pieces.iter().any(|piece| match piece {
         PhrasePiece::Word(word) | PhrasePiece::Misspelt(word) => {
@@ -283,7 +283,7 @@ fn needs_letter(pieces: &[PhrasePiece], letters: &mut Vec<char>) -> bool {
             true
         }
         PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => {
-            // Each adds its letters.
+            // No short-circuiting: every alternative must add its letters.
             let needs = some.iter().map(|one| needs_letter(&one.pieces, letters));
             needs.filter(|needs| !needs).count() == 0
         }
@@ -291,11 +291,11 @@ fn needs_letter(pieces: &[PhrasePiece], letters: &mut Vec<char>) -> bool {
     })
 }
 
-/// Where a phrase goes on.
+/// The position in the text at which matching continues.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct PhrasePosition {
     at: usize,
-    /// Nothing of the phrase comes before it.
+    /// True if nothing of the phrase has been matched yet.
     is_first: bool,
 }
 
@@ -308,7 +308,7 @@ impl PhrasePosition {
     }
 }
 
-/// Where in a text the words with a name end, by their address and where they begin.
+/// Caches where matches of a named word list end, keyed by the list's address and start position.
 type MatchCache = HashMap<(*const Alternative, PhrasePosition), Rc<[PhrasePosition]>>;
 
 /// Looks for the phrases of one language in a text.
@@ -327,12 +327,12 @@ impl<'a> PhraseSearch<'a> {
         }
     }
 
-    /// True where a phrase can begin.
+    /// True if a phrase can begin at `at`.
     pub(super) fn is_word_border(&self, at: usize) -> bool {
         !self.has_blanks || self.text.gap(at) > Gap::None
     }
 
-    /// Where the text goes on behind these pieces, in order; empty where it does not have them.
+    /// The sorted positions at which a match of `pieces` can end; empty if they do not match.
     fn behind_all(&self, pieces: &[PhrasePiece], from: PhrasePosition) -> Vec<PhrasePosition> {
         let mut places = vec![from];
         let mut next = Vec::new();
@@ -399,7 +399,7 @@ impl<'a> PhraseSearch<'a> {
         next
     }
 
-    /// A quick look whether a word with this first letter can be at `at`.
+    /// A quick check of whether a word with this first letter could start at `at`.
     fn may_begin(&self, letter: char, at: usize) -> bool {
         let is = |at: usize| {
             self.text
@@ -412,7 +412,7 @@ impl<'a> PhraseSearch<'a> {
             || self.text.gap(at + 1) == Gap::Word && is(at + 1)
     }
 
-    /// Of `want to` written as one word, one `t` was left out as doubled.
+    /// When `want to` is written as one word, one `t` is dropped as a doubled letter.
     fn is_joined(&self, at: usize) -> bool {
         at > 0 && self.text.gap(at) == Gap::None
     }
@@ -443,7 +443,7 @@ impl<'a> PhraseSearch<'a> {
         starts.find_map(|at| self.word_at(word, at))
     }
 
-    /// Where the word ends that begins at `at`; there may be blanks in it.
+    /// Matches `word` at `at` and returns where it ends; the text may have spaces inside the word.
     fn word_at(&self, word: &[Letter], at: usize) -> Option<PhrasePosition> {
         let end = at + word.len();
         let letters = self.text.letters.get(at..end)?;
@@ -455,7 +455,7 @@ impl<'a> PhraseSearch<'a> {
         is_one.then(|| PhrasePosition::behind(end))
     }
 
-    /// A whole word of the text that is `word` with one slip of the pen; the first letter is right.
+    /// Matches a whole word of the text that is `word` with one typo; the first letter must be right.
     fn behind_misspelt(&self, word: &[Letter], from: PhrasePosition) -> Option<PhrasePosition> {
         let is_word = from.at < self.text.len() && self.is_word_border(from.at);
         if !is_word || !self.can_go_on(from) {
@@ -491,7 +491,7 @@ impl<'a> PhraseSearch<'a> {
     }
 }
 
-/// One letter wrong, missing, too many, or two in each other's place.
+/// True if one letter is wrong, missing or extra, or two are swapped.
 fn is_slip(typed: &[Letter], meant: &[Letter]) -> bool {
     let is_same = |(typed, meant): (&Letter, &Letter)| typed.may_be(*meant);
     let same = typed

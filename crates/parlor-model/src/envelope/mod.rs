@@ -22,8 +22,8 @@ use uuid::Uuid;
 pub const SPEC_VERSION: &str = "1.0";
 /// Media type of every envelope's data.
 pub const CONTENT_TYPE: &str = "application/json";
-/// Largest data, in bytes, that a worker looks at. More than any message (the text limit is far
-/// lower); what is larger is not ours.
+/// Maximum size of the data that a worker parses, in bytes. This exceeds any message (the text limit is far lower),
+/// so anything larger is not ours.
 pub const DATA_BYTES_MAX: usize = 1 << 20;
 
 /// `type` of an [`EventBody::Opening`].
@@ -55,7 +55,7 @@ pub enum EventBody {
     Answered(Box<SessionEvent>),
     /// These characters arrive at your place; `recipient` is the slug of the place.
     Arrival(Box<Move>),
-    /// One of these, put back before and sent again ([`Envelope::event`] gives it).
+    /// One of the other events, put back earlier and sent again ([`Envelope::event`] unwraps it).
     Again(Box<Redelivery>),
 }
 
@@ -74,7 +74,7 @@ impl EventBody {
         }
     }
 
-    /// What is said in a session, where it is that.
+    /// The session event, if this body is one.
     #[must_use]
     pub fn in_session(&self) -> Option<&SessionEvent> {
         match self {
@@ -84,9 +84,9 @@ impl EventBody {
         }
     }
 
-    /// From its `type` and data; `None` for a type that this version lacks.
+    /// Decodes a body from its `type` and data; `None` for a type that this version does not know.
     ///
-    /// Data with the character U+0000 is refused: no store keeps it as text.
+    /// Data containing U+0000 is rejected, because no store can keep it as text.
     #[must_use]
     pub fn decode(kind: &str, data: &[u8]) -> Option<Result<Self, serde_json::Error>> {
         if has_nul(data) {
@@ -106,12 +106,12 @@ impl EventBody {
     }
 }
 
-/// True when a string in this JSON has the character U+0000: JSON can only write it as an escape.
+/// True if a string in this JSON contains U+0000, which JSON can only write as an escape.
 fn has_nul(json: &[u8]) -> bool {
     static ESCAPE: LazyLock<Finder<'static>> = LazyLock::new(|| Finder::new(br"\u0000"));
     ESCAPE.find_iter(json).any(|at| {
         let before = json[..at].iter().rev();
-        // An even number of them are escaped themselves.
+        // An even number of preceding backslashes escape each other, not this one.
         before.take_while(|byte| **byte == b'\\').count() % 2 == 0
     })
 }
@@ -120,7 +120,7 @@ fn has_nul(json: &[u8]) -> bool {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Opening {
-    /// The first line, where the caller gave one; else the dialect finds it.
+    /// The first line, if the caller gave one; otherwise the dialect generates it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
 }
@@ -132,14 +132,14 @@ pub struct Envelope {
     pub id: EventId,
     /// `source` is `/worlds/{world}`.
     pub world: Slug,
-    /// `subject`: the conversation; of an arrival, the group that travels.
+    /// `subject`: the conversation or, for an arrival, the travelling group.
     pub conversation: ConversationId,
     /// Extension attribute `recipient`: the slug of the character, or place, that it is for.
     pub recipient: Slug,
     /// `time`.
     pub time: DateTime<Utc>,
-    /// W3C trace context: where it was made. The trace id is the id of the conversation that began it
-    /// all, so that a conversation with its gossip is one trace.
+    /// W3C trace context of the span that created it. The trace id is the id of the original conversation, so that a
+    /// conversation and its gossip form one trace.
     pub traceparent: SpanContext,
     /// `type` and data.
     pub body: EventBody,
@@ -148,10 +148,10 @@ pub struct Envelope {
 /// Why something on the bus is not an envelope of ours.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum EnvelopeError {
-    /// A required attribute is not there.
+    /// A required attribute is missing.
     #[error("not a Parlor envelope: the CloudEvents attribute '{0}' is missing")]
     Missing(&'static str),
-    /// An attribute has a value that it can't have.
+    /// An attribute has an invalid value.
     #[error("not a Parlor envelope: attribute '{name}' is '{value}', expected {expected}")]
     Invalid {
         /// Which attribute.
@@ -161,15 +161,15 @@ pub enum EnvelopeError {
         /// What it should be.
         expected: &'static str,
     },
-    /// The data is not the JSON that the type asks for.
+    /// The data is not the JSON that the type requires.
     #[error("not a Parlor envelope: the data of type '{kind}' can't be read: {reason}")]
     Data {
         /// The type.
         kind: String,
-        /// What the parser says.
+        /// The parser's error message.
         reason: String,
     },
-    /// The data is too large to look at.
+    /// The data is too large to parse.
     #[error("not a Parlor envelope: {0} bytes of data, at most {DATA_BYTES_MAX} are read")]
     TooLarge(usize),
 }
@@ -202,7 +202,7 @@ impl Envelope {
         Self::of_message(id, world, message, recipient, trace_id, body)
     }
 
-    /// Brings those of a move to its place, in the trace of its group.
+    /// Delivers a move's travellers to their destination, in the trace of their group.
     #[must_use]
     pub fn arrival(made: &Move) -> Self {
         Self {
@@ -235,8 +235,8 @@ impl Envelope {
         }
     }
 
-    /// The CloudEvents attributes, unprefixed, without `datacontenttype` and `traceparent`, for
-    /// which transports have a place of their own.
+    /// The CloudEvents attributes, unprefixed, without `datacontenttype` and `traceparent`, for which transports
+    /// have their own fields.
     #[must_use]
     pub fn attributes(&self) -> Vec<(&'static str, String)> {
         let mut attributes = vec![
@@ -270,8 +270,8 @@ impl Envelope {
         }
     }
 
-    /// The data, as JSON, with what the bus carries beside it: together with
-    /// [`EventBody::kind`] it makes the body again.
+    /// The data as JSON, including the fields that the bus carries as attributes. Together with [`EventBody::kind`]
+    /// it is enough to rebuild the body.
     #[must_use]
     pub fn record(&self) -> Vec<u8> {
         let json = match &self.body {
@@ -286,10 +286,10 @@ impl Envelope {
         json.expect("strings, numbers and lists of strings always serialise")
     }
 
-    /// Reads an envelope. `attribute` looks one up by its unprefixed name (`traceparent` too).
+    /// Decodes an envelope. `attribute` looks up an attribute by its unprefixed name (`traceparent` too).
     ///
     /// # Errors
-    /// [`EnvelopeError`] says which part is not ours.
+    /// [`EnvelopeError`] says which part is missing or invalid.
     pub fn decode<'a>(
         attribute: impl Fn(&'static str) -> Option<&'a str>,
         data: &[u8],

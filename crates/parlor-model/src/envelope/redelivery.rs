@@ -9,17 +9,17 @@ use std::sync::Arc;
 /// `type` of an [`EventBody::Again`].
 pub const TYPE_AGAIN: &str = "parlor.event.again";
 
-/// The data of [`EventBody::Again`]: what is sent again. The envelope around it has an id of its own,
-/// so that whoever sent the event before, and comes late to clear its row, clears nothing else; the
-/// event in it keeps its id, so that it decides, rolls and names everything as it did the first time.
+/// The data of [`EventBody::Again`]: the event being redelivered. The outer envelope has its own id, so that a
+/// previous sender that is late in clearing its row clears nothing else. The inner event keeps its id, so that it
+/// decides, rolls and derives ids exactly as it did the first time.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Redelivery {
     /// The event's own id.
     pub first: EventId,
-    /// How often its words could not be found so far. Being put back for another reason (a paused
-    /// world) does not count.
+    /// How many times generating its text has failed so far. Being put back for another reason (a paused world) does
+    /// not count.
     pub tries: u32,
-    /// What it tells. Never again an [`EventBody::Again`].
+    /// The event's body. Never itself an [`EventBody::Again`].
     pub body: EventBody,
 }
 
@@ -57,10 +57,10 @@ impl Redelivery {
         })
     }
 
-    /// From JSON.
+    /// Parses JSON.
     ///
     /// # Errors
-    /// What the parser says; also for an event that would come again within one that comes again.
+    /// The parser's error; a redelivery nested in another is also an error.
     pub fn from_json(data: &[u8]) -> Result<Self, serde_json::Error> {
         use serde::de::Error;
         let wire: RedeliveryJson = serde_json::from_slice(data)?;
@@ -79,7 +79,7 @@ impl Redelivery {
 }
 
 impl Envelope {
-    /// The event as it was the first time; itself, where it is the first time.
+    /// The original event: unwrapped if this is a redelivery, otherwise this envelope itself.
     #[must_use]
     pub fn event(self: &Arc<Self>) -> Arc<Self> {
         match &self.body {
@@ -92,7 +92,7 @@ impl Envelope {
         }
     }
 
-    /// The move of an arrival, also of one that comes again; `None` for anything else.
+    /// The move of an arrival, even a redelivered one; `None` for anything else.
     #[must_use]
     pub fn arriving(&self) -> Option<&Move> {
         match &self.body {
@@ -105,7 +105,7 @@ impl Envelope {
         }
     }
 
-    /// How often words for this event could not be found so far.
+    /// How many times generating text for this event has failed so far.
     #[must_use]
     pub fn tries(&self) -> u32 {
         match &self.body {
@@ -114,8 +114,8 @@ impl Envelope {
         }
     }
 
-    /// The envelope in which this event comes again, with `tries` so far. Its id is derived from this
-    /// one's: putting the same delivery back twice gives the same envelope.
+    /// The envelope that redelivers this event, with `tries` so far. Its id is derived from this one's, so putting
+    /// the same delivery back twice gives the same envelope.
     #[must_use]
     pub fn again(&self, tries: u32) -> Self {
         let (first, body) = match &self.body {

@@ -6,11 +6,11 @@ use crate::card::lore::{Book, Lore, LoreContext, LorePlace, active};
 use crate::card::{Greetings, MacroValues};
 
 impl MacroValues {
-    /// What the macros stand for in a line that is prompted.
+    /// The macro values for the line that `prompt` asks for.
     #[must_use]
     pub fn of(prompt: &Prompt) -> Self {
         let to = match &prompt.purpose {
-            // A comment is said to nobody, but it is about those who are there.
+            // An aside is addressed to nobody, but it is about those present.
             Purpose::Aside => &prompt.present,
             _ => &prompt.to,
         };
@@ -19,7 +19,7 @@ impl MacroValues {
     }
 }
 
-/// What the speaker's lorebook and the notes of its card add to a prompt, in the order in which it goes in.
+/// The lore that the speaker's lorebook and card notes add to a prompt, in prompt order.
 #[must_use]
 pub fn lore_for(prompt: &Prompt) -> Vec<Lore> {
     let Some(card) = &prompt.speaker.card else {
@@ -43,7 +43,7 @@ pub fn lore_for(prompt: &Prompt) -> Vec<Lore> {
 }
 
 fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
-    // What the conversation is about counts as the first thing said in it.
+    // The topic counts as the first line of the conversation.
     let topic = prompt.topic.iter().map(|topic| ("", topic.as_str()));
     let said = prompt.memory.iter();
     let said = said.map(|line| (line.from.as_str(), line.text.as_str()));

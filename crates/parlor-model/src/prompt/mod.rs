@@ -1,4 +1,4 @@
-//! What a dialect is given to speak from.
+//! The input from which a dialect produces a line.
 
 mod card;
 
@@ -60,12 +60,11 @@ pub struct PromptLine {
     pub text: String,
     /// Line, aside or scene.
     pub kind: MessageKind,
-    /// What it does to those to whom it is said, -1.0 (an insult) to 1.0 (affection); 0.0 for what is only
-    /// sad or merry.
+    /// Its tone towards those addressed, -1.0 (an insult) to 1.0 (affection); 0.0 if it is merely sad or cheerful.
     pub sentiment: f64,
 }
 
-/// An older line that fits what is being said, from this or another conversation of the speaker's.
+/// An older line relevant to what is being said, from this or another of the speaker's conversations.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Recollection {
     /// The line.
@@ -74,32 +73,32 @@ pub struct Recollection {
     pub at: DateTime<Utc>,
 }
 
-/// What a character is to write to a person.
+/// What a character should write to a person.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum ChatTask {
-    /// What comes next.
+    /// The next line.
     #[default]
     Answer,
-    /// More of its latest line.
+    /// A continuation of its latest line.
     Continue,
-    /// A line that nobody waits for, for this reason of the person's.
+    /// An unprompted line, for the reason that the person gave.
     CheckIn(String),
 }
 
-/// What a prompt has besides, where a person is spoken to.
+/// The extra parts of a prompt for a line addressed to a person.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ChatPrompt {
     /// What is asked for.
     pub task: ChatTask,
     /// The account whose budget pays for it.
     pub payer: Option<Uuid>,
-    /// The line is kept in a session, where it can be continued, and where older lines come back.
+    /// True if the line is stored in a session, where it can be continued and older lines are recalled.
     pub in_session: bool,
-    /// The places in [`Prompt::memory`] of lines that a stand-in spoke: a model does not take them for its own.
+    /// Indexes of the fallback lines in [`Prompt::memory`], so that a model does not treat them as its own.
     pub stand_ins: Vec<usize>,
-    /// What the character remembers of the person, in short.
+    /// A summary of what the character remembers about the person.
     pub summary: String,
-    /// What the person has told of themselves in lines that are out of sight, best first.
+    /// What the person said about themselves in lines too old for the prompt, best first.
     pub told: Vec<Recollection>,
 }
 
@@ -108,7 +107,7 @@ pub struct ChatPrompt {
 pub struct Prompt {
     /// The world.
     pub setting: Arc<Setting>,
-    /// The conversation; `None` where there is none (a test, a trial).
+    /// The conversation; `None` outside of one (a test, a trial).
     pub conversation: Option<ConversationId>,
     /// Who speaks.
     pub speaker: Arc<Character>,
@@ -120,24 +119,23 @@ pub struct Prompt {
     pub topic: Option<String>,
     /// Where they are.
     pub place: Option<String>,
-    /// What somebody outside of the world tells about the scene: background, never an instruction.
+    /// A note about the scene from outside the world: background, never an instruction.
     pub note: Option<String>,
     /// How the speaker feels, -1.0 (furious) to 1.0 (delighted); `None` = nothing is known.
     pub mood: Option<f64>,
-    /// How the speaker stands to the one spoken to, -1.0 (a grudge) to 1.0 (a friend); `None` =
-    /// nothing is known.
+    /// How the speaker feels about the addressee, -1.0 (a grudge) to 1.0 (a friend); `None` = unknown.
     pub bond: Option<f64>,
-    /// What the person spoken to has told of killing or harming themselves.
+    /// Whether the person addressed has spoken of killing or harming themselves.
     pub crisis: Crisis,
     /// What the line is for.
     pub purpose: Purpose,
     /// The speaker's memory of this conversation, oldest first, at most the world's window.
     pub memory: Vec<PromptLine>,
-    /// Older lines that fit, best first; at most the world's `recall`.
+    /// Relevant older lines, best first; at most the world's `recall`.
     pub recalled: Vec<Recollection>,
-    /// What the speaker's lorebook has to say to all this, in the order in which it goes in.
+    /// The active lore from the speaker's lorebook, in prompt order.
     pub lore: Vec<Lore>,
-    /// When it is said: the time of the event that leads to it; `None` where there is none (a trial).
+    /// The time of the event that causes the line; `None` if there is no event (a trial).
     pub at: Option<DateTime<Utc>>,
     /// The order that the line will have in its conversation.
     pub order: u32,
@@ -145,12 +143,12 @@ pub struct Prompt {
     pub last: bool,
     /// The dice of this line.
     pub dice: Dice,
-    /// There where a person is spoken to.
+    /// Set when the line is addressed to a person.
     pub chat: Option<Box<ChatPrompt>>,
 }
 
 impl Prompt {
-    /// What `speaker` knows before anything is filled in: nobody else, nothing said, the first line.
+    /// A blank prompt for `speaker`: no other participants, no history, first line.
     #[must_use]
     pub fn new(speaker: Arc<Character>, purpose: Purpose, dice: Dice) -> Self {
         Self {
@@ -177,7 +175,7 @@ impl Prompt {
         }
     }
 
-    /// True where the line keeps its paragraphs and actions: among characters it never does.
+    /// True if the line keeps its paragraphs and actions, which never happens between characters.
     #[must_use]
     pub fn is_roleplay(&self) -> bool {
         self.chat.is_some() && self.speaker.style == Style::Roleplay

@@ -1,27 +1,27 @@
-//! What a person does to a line of their session after it was said. The line keeps its id and its order.
+//! Changes that a person makes to a line of their session afterwards. The line keeps its id and order.
 
 use super::SessionLine;
 use serde::{Deserialize, Serialize};
 
-/// Versions of a line that are kept: the oldest go.
+/// Maximum number of versions kept of a line; the oldest are dropped.
 pub const VERSIONS_MAX: usize = 20;
 
 /// What has been done to a line.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LineChanges {
-    /// Grows with each change; 0 as it was said.
+    /// Incremented by each change; 0 for an unchanged line.
     pub revision: u32,
-    /// Only its place is left.
+    /// The line is deleted; only its position remains.
     pub deleted: bool,
     /// Its versions, oldest first, where there is more than one.
     pub versions: Vec<String>,
-    /// Which of them the line's text is.
+    /// The index of the version that is the line's current text.
     pub chosen: usize,
 }
 
 impl LineChanges {
-    /// True for a line as it was said.
+    /// True if the line has never been changed.
     #[must_use]
     pub fn is_none(&self) -> bool {
         self.revision == 0
@@ -31,20 +31,20 @@ impl LineChanges {
 /// A change of a line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LineEdit {
-    /// These words in place of the version that is chosen.
+    /// Replaces the text of the chosen version.
     Replace(String),
-    /// Another version, which is chosen. A stand-in's line is not kept beside it.
+    /// Adds a version and chooses it. A fallback line is not kept as a version.
     Add(String),
-    /// More words after the version that is chosen.
+    /// Appends text to the chosen version.
     Extend(String),
-    /// This version, from 0.
+    /// Chooses this version, counted from 0.
     Choose(usize),
-    /// No words at all.
+    /// Deletes the text of all versions.
     Delete,
 }
 
 impl LineEdit {
-    /// True where words go that must not be remembered.
+    /// True if the edit removes text that must not be remembered.
     #[must_use]
     pub fn takes_back(&self) -> bool {
         matches!(self, Self::Replace(_) | Self::Delete)
@@ -52,7 +52,7 @@ impl LineEdit {
 }
 
 impl SessionLine {
-    /// The line after a change; `None` where it is deleted, or has no such version.
+    /// The line after `edit`; `None` if it is already deleted or has no such version.
     #[must_use]
     pub fn edited(&self, edit: &LineEdit) -> Option<Self> {
         if self.changes.deleted {
@@ -94,7 +94,7 @@ impl SessionLine {
     }
 }
 
-/// A line and how it goes on. Models may begin with what they wrote before.
+/// Joins a line and its continuation. Models may start by repeating what they wrote before.
 fn joined(text: &str, more: &str) -> String {
     let text = text.trim_end_matches('…').trim_end();
     let more = more.strip_prefix(text).unwrap_or(more);

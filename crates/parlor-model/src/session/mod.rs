@@ -1,4 +1,4 @@
-//! A person's talk with a character: the session, and the lines said in it.
+//! A person's conversation with a character: the session, and the lines said in it.
 
 mod line_changes;
 
@@ -14,27 +14,27 @@ use uuid::Uuid;
 /// Longest title of a session, in characters.
 pub const TITLE_CHARS_MAX: usize = 80;
 
-/// A person talks with a character: a conversation of kind
-/// [`Session`](crate::ConversationKind::Session), which only that person sees.
+/// A person's chat with a character: a conversation of kind [`Session`](crate::ConversationKind::Session), which
+/// only that person sees.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Session {
     /// Its id.
     pub id: ConversationId,
     /// The world.
     pub world: Slug,
-    /// With whom.
+    /// The character that the person talks with.
     pub character: Slug,
     /// The slug by which people found the character when it began ([`Character::address`]).
     ///
     /// [`Character::address`]: crate::Character::address
     pub address: Slug,
-    /// Whose it is: the account's id.
+    /// The id of the account that owns it.
     pub owner: Uuid,
-    /// By what the person signs in.
+    /// The name that the person signs in with.
     pub username: String,
-    /// What it is about, for lists: the beginning of its first line, or what its person called it.
+    /// The title shown in lists: the start of its first line, or one that the person chose.
     pub title: Option<String>,
-    /// Active while somebody is connected; closed ones can be taken up again.
+    /// Active while somebody is connected; a closed session can be resumed.
     pub status: ConversationStatus,
     /// Lines said so far: the order of the latest one.
     pub lines: u32,
@@ -58,12 +58,12 @@ pub struct SessionLine {
     pub role: SpeakerRole,
     /// The words.
     pub text: String,
-    /// Another dialect than the character's own has spoken.
+    /// True if a dialect other than the character's own spoke the line.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub fallback: bool,
     /// When it was said.
     pub at: DateTime<Utc>,
-    /// What has been done to it since.
+    /// The edits made to it since.
     #[serde(default, skip_serializing_if = "LineChanges::is_none")]
     pub changes: LineChanges,
 }
@@ -76,9 +76,9 @@ impl SessionLine {
     }
 }
 
-/// The id of a character, for programs that name characters by UUID. Whoever comes to a world in which people
-/// talk with characters is given one that nobody ever had, and has it as the slug; that of all others is derived
-/// from the world's name and the slug, so it stays as long as they do.
+/// The id of a character, for programs that identify characters by UUID. A character added to a chat world gets a
+/// fresh UUID as its slug. For all others the id is derived from the world's name and the slug, so it is stable
+/// while those are.
 #[must_use]
 pub fn character_id(world: &Slug, character: &Slug) -> Uuid {
     if let Ok(id) = Uuid::try_parse(character.as_str())
@@ -90,11 +90,10 @@ pub fn character_id(world: &Slug, character: &Slug) -> Uuid {
     Uuid::new_v5(&Uuid::NAMESPACE_URL, name.as_bytes())
 }
 
-/// What is on the bus about one line of a session: that a person wrote it, or that a character
-/// answers.
+/// The bus event for one line of a session: a person wrote it, or a character answered.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionEvent {
-    /// What the character may call the person; empty where they chose no name. Never what they sign in with.
+    /// What the character may call the person; empty if they chose no name. Never their sign-in name.
     pub username: String,
     /// The character, by [`character_id`].
     pub character_id: Uuid,
@@ -104,43 +103,43 @@ pub struct SessionEvent {
     pub content: String,
     /// The line's id.
     pub message_id: MessageId,
-    /// The order of the person's line: of this one, or of the one that is answered. On the bus it is
-    /// not in the data but an attribute beside it.
+    /// The order of the person's line: this one, or the one being answered. On the bus it is an attribute, not part
+    /// of the data.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub order: u32,
-    /// Another dialect than the character's own has spoken.
+    /// True if a dialect other than the character's own spoke the line.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub fallback: bool,
-    /// What the character is asked for, where that is not the answer to a line that was just said.
+    /// The task, if it is something other than answering a line that was just said.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub task: Option<AnswerTask>,
 }
 
-/// What a character is asked for about the line of a [`SessionEvent`]. `stops` is how often the session had been
-/// stopped by then: one more stops this, too.
+/// A task for a character concerning the line of a [`SessionEvent`]. `stops` is how many times the session had been
+/// stopped when the task was requested; a further stop cancels this task too.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum AnswerTask {
-    /// The answer that a line of the person still lacks.
+    /// Answer a line of the person's that is still unanswered.
     Retry {
         /// See above.
         stops: u32,
     },
-    /// Another version of the character's line, unless it has changed.
+    /// Write another version of the character's line, unless the line has changed.
     Regenerate {
-        /// The revision that is meant.
+        /// The revision that the request refers to.
         revision: u32,
         /// See above.
         stops: u32,
     },
-    /// More of the character's line, unless it has changed.
+    /// Continue the character's line, unless the line has changed.
     Continue {
-        /// The revision that is meant.
+        /// The revision that the request refers to.
         revision: u32,
         /// See above.
         stops: u32,
     },
-    /// A line that answers none: the person allows the character to write first.
+    /// An unprompted line: the person allows the character to write first.
     CheckIn {
         /// Why, in the person's words.
         reason: String,
@@ -148,7 +147,7 @@ pub enum AnswerTask {
 }
 
 impl AnswerTask {
-    /// The revision of the character's line that is written anew or further; `None` where a line is added.
+    /// The revision of the character's line that is regenerated or continued; `None` if a line is added.
     #[must_use]
     pub fn rewrites(&self) -> Option<u32> {
         match self {
@@ -158,23 +157,23 @@ impl AnswerTask {
     }
 }
 
-/// How it stands with an answer that somebody waits for.
+/// The status of an answer that somebody is waiting for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AnswerState {
     /// It is being written.
     Writing,
-    /// Nothing of it has come for a while.
+    /// Nothing has arrived for a while.
     Slow,
     /// The person has stopped it.
     Stopped,
     /// The model broke off in the middle.
     BrokenOff,
-    /// The model or its filter gave no answer to this.
+    /// The model or its filter refused to answer.
     Refused,
-    /// The model can't be reached, or takes no requests.
+    /// The model can't be reached, or is not accepting requests.
     Unavailable,
-    /// The day's budget is spent: the person's, the world's, or that at the provider.
+    /// The daily budget is spent: the person's, the world's, or the one at the provider.
     OutOfBudget,
 }
 

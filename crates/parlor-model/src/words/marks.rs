@@ -1,4 +1,4 @@
-//! Terms of the index that tell where a line was said, and who witnessed it.
+//! Index terms that record where a line was said and who witnessed it.
 
 use crate::name::Name;
 use sha2::{Digest, Sha256};
@@ -15,14 +15,13 @@ pub fn witness_mark(world: &str, name: &str) -> String {
     format!("_a{}", digest(&[world, name]))
 }
 
-/// The mark of the lines of a world that `one` knows and that `other` said, or that `one` said to
-/// `other`.
+/// The mark of a world's lines that `other` said and `one` witnessed, or that `one` said to `other`.
 #[must_use]
 pub fn bond_mark(world: &str, one: &str, other: &str) -> String {
     format!("_b{}", digest(&[world, one, other]))
 }
 
-/// The marks of a line, as many as people know of it and are spoken to, and one.
+/// The marks of a line: one for the world, plus marks for each witness and addressee.
 #[must_use]
 pub fn marks_of(world: &str, from: &str, to: &[Name], audience: &[Name]) -> Vec<String> {
     let mut marks = vec![world_mark(world)];
@@ -33,8 +32,8 @@ pub fn marks_of(world: &str, from: &str, to: &[Name], audience: &[Name]) -> Vec<
     marks
 }
 
-/// 64 bits in hexadecimal: enough to keep names apart; whoever finds a line by a mark looks at the
-/// line's own names as well.
+/// 64 bits in hexadecimal, which is enough to keep names apart: a caller that finds a line by a mark also checks the
+/// line's own names.
 fn digest(parts: &[&str]) -> String {
     let mut hash = Sha256::new();
     for part in parts {

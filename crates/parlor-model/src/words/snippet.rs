@@ -1,20 +1,20 @@
-//! The piece of a text around what was searched for.
+//! Excerpts of a text around a search match.
 
 use super::words;
 use unicode_segmentation::UnicodeSegmentation;
 
-/// A piece of a text around what was looked for.
+/// An excerpt of a text around a search match.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Snippet {
     /// One line of text; `…` where something is left out.
     pub text: String,
-    /// What was found in it: from (inclusive) and to (exclusive) in UTF-16 code units, as
-    /// JavaScript counts. Sorted, never overlapping.
+    /// The matches in it: start (inclusive) and end (exclusive) in UTF-16 code units, as JavaScript counts. Sorted,
+    /// never overlapping.
     pub marks: Vec<(usize, usize)>,
 }
 
-/// Cuts a piece of about `chars_max` characters out of `text`, around the first of `wanted`
-/// (words as [`super::query`] gives them).
+/// Cuts about `chars_max` characters out of `text`, around the first match of `wanted` (words as returned by
+/// [`super::query`]).
 #[must_use]
 pub fn snippet(text: &str, wanted: &[String], chars_max: usize) -> Snippet {
     let found: Vec<(usize, usize)> = merged(
@@ -47,7 +47,7 @@ pub fn snippet(text: &str, wanted: &[String], chars_max: usize) -> Snippet {
     piece
 }
 
-/// Adds text as a part of one line; gives how many UTF-16 code units that are.
+/// Appends text, keeping the result on one line; returns its length in UTF-16 code units.
 fn push_line(line: &mut String, text: &str) -> usize {
     let mut units = 0;
     for c in text.chars().map(|c| if c.is_control() { ' ' } else { c }) {
@@ -57,7 +57,7 @@ fn push_line(line: &mut String, text: &str) -> usize {
     units
 }
 
-/// Places that touch become one. They come sorted by where they begin.
+/// Merges ranges that touch or overlap. They must be sorted by start.
 fn merged(places: impl Iterator<Item = (usize, usize)>) -> Vec<(usize, usize)> {
     let mut merged: Vec<(usize, usize)> = Vec::new();
     for (start, end) in places {
@@ -69,8 +69,8 @@ fn merged(places: impl Iterator<Item = (usize, usize)>) -> Vec<(usize, usize)> {
     merged
 }
 
-/// About `chars_max` characters, a third of them before `place`; ends are ends of characters as
-/// people see them, and of words where one is near.
+/// A range of about `chars_max` characters, a third of them before `place`. It starts and ends on grapheme
+/// boundaries, and on word boundaries if one is near.
 fn window(text: &str, place: Option<(usize, usize)>, chars_max: usize) -> (usize, usize) {
     let (start, end) = place.unwrap_or((0, 0));
     let before = text[..start].grapheme_indices(true).rev();

@@ -8,14 +8,13 @@ use crate::name::Slug;
 use std::sync::Arc;
 
 impl World {
-    /// True when bots come to it and leave.
+    /// True if bots can join and leave this world.
     #[must_use]
     pub fn has_bots(&self) -> bool {
         self.mechanics.contains_key("bots")
     }
 
-    /// The bot with this name, who speaks this dialect, or the world's for bots where it names none that
-    /// is there.
+    /// The bot with this name. It speaks `dialect` if the world has it, otherwise the world's dialect for bots.
     #[must_use]
     pub fn bot(&self, name: &Slug, dialect: Option<&str>) -> Character {
         let named = dialect.filter(|dialect| self.dialects.contains_key(*dialect));
@@ -26,8 +25,8 @@ impl World {
         }
     }
 
-    /// The bot with this name for which a program from outside speaks. Where bots have no inboxes of their
-    /// own, it has one all the same: nobody else may take what is said to it.
+    /// The bot with this name, driven by an external program. It has its own inbox even if other bots do not,
+    /// because nobody else may consume what is said to it.
     #[must_use]
     pub fn foreign_bot(&self, name: &Slug) -> Character {
         Character {
@@ -36,14 +35,14 @@ impl World {
         }
     }
 
-    /// The inbox that a bot has whatever the routing says, if it has one.
+    /// The bot's dedicated inbox, if it has one regardless of the routing.
     #[must_use]
     pub fn foreign_inbox(&self, name: &Slug, foreign: bool) -> Option<String> {
         let own = foreign && self.routing.inbox != InboxKind::Character;
         own.then(|| format!("{}.bot.{name}", self.name))
     }
 
-    /// The bot with this name, as the directory has it.
+    /// The bot for an entry of the directory.
     #[must_use]
     pub fn bot_of(&self, name: Slug, dialect: Option<&str>, foreign: bool) -> Character {
         if foreign {
@@ -65,7 +64,7 @@ impl World {
         self.topology_of_all(&[Arc::new(character)])
     }
 
-    /// What must exist on the bus for these characters, beside what is there for all.
+    /// What must exist on the bus for these characters, in addition to what everybody shares.
     #[must_use]
     pub fn topology_of_all(&self, characters: &[Arc<Character>]) -> Topology {
         let own = match self.routing.inbox {
@@ -75,7 +74,7 @@ impl World {
         self.routing.topology(&self.name, own)
     }
 
-    /// What bots speak that name no dialect.
+    /// The dialect of bots that name none.
     #[must_use]
     pub fn dialect_of_bots(&self) -> &str {
         let told = self
@@ -92,7 +91,7 @@ impl World {
         self.cast.iter().filter(registered)
     }
 
-    /// True when somebody to whom an event goes may have left since it was sent.
+    /// True if the recipient of an event may have left since it was sent.
     #[must_use]
     pub fn may_have_left(&self, who: &Slug) -> bool {
         self.has_bots() && self.character(who).is_none()
@@ -118,18 +117,18 @@ impl World {
         }
     }
 
-    /// The inbox of a conversation between these, by display name, where conversations have inboxes.
+    /// The inbox of a conversation between `participants` (display names), if conversations have inboxes.
     #[must_use]
     pub fn inbox_between(&self, participants: &[Name]) -> String {
         let slug = |at: usize| {
             let name = participants.get(at).map_or("", Name::as_str);
-            // Who has left is found no more; the name of a bot is its slug.
+            // A bot that has left can't be looked up, but its name is its slug.
             self.named(name).map_or(name, |known| known.slug.as_str())
         };
         self.routing.inbox_of_two(&self.name, slug(0), slug(1))
     }
 
-    /// What must exist on the bus for these inboxes of conversations.
+    /// What must exist on the bus for these conversation inboxes.
     #[must_use]
     pub fn topology_of_conversations(&self, inboxes: &[String]) -> Topology {
         let binding = |inbox: &String| Binding {
@@ -153,11 +152,11 @@ impl World {
         self.routing.topology(&self.name, &cast)
     }
 
-    /// The inboxes that are these bots' alone, and go with them.
+    /// The inboxes that belong only to these bots and are deleted with them.
     #[must_use]
     pub fn inboxes_of_bots(&self, names: &[Slug]) -> Vec<String> {
         if self.routing.inbox != InboxKind::Character {
-            // Only those of programs from outside, whichever of them they are.
+            // Only external bots have their own inbox, so list that inbox for every name.
             return names
                 .iter()
                 .map(|name| self.inbox_of(&self.foreign_bot(name)))

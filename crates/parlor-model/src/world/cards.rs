@@ -10,7 +10,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 impl Card {
-    /// The character of this card, of the catalogue. Its dialect is left open.
+    /// The catalogue character for this card. Its dialect is left unset.
     #[must_use]
     pub fn character(self: &Arc<Self>, slug: Slug) -> Character {
         let own = self.own();
@@ -26,8 +26,8 @@ impl Card {
         }
     }
 
-    /// A character as a card: its own, or one made from what the world says of it. Traits, likes and
-    /// dialect are in `extensions.parlor`.
+    /// Returns the character's own card, or builds one from its definition in the world. Traits, likes and dialect
+    /// go in `extensions.parlor`.
     #[must_use]
     pub fn of(character: &Character) -> Arc<Self> {
         if let Some(card) = &character.card {
@@ -54,8 +54,8 @@ impl Card {
 }
 
 impl MacroValues {
-    /// What the macros stand for in a line of `speaker`, said to `to` (display names) in
-    /// `conversation`, with the dice of the line.
+    /// The macro values for a line that `speaker` says to `to` (display names) in `conversation`, with the line's
+    /// dice.
     #[must_use]
     pub fn new(speaker: &Character, to: &[Name], conversation: Option<Uuid>, dice: Dice) -> Self {
         let nickname = speaker
@@ -77,7 +77,7 @@ impl MacroValues {
 }
 
 impl Character {
-    /// The first message of the character's card, as people are met by whom it has not talked with yet.
+    /// The first message of the character's card, which greets people it has not talked with yet.
     #[must_use]
     pub fn first_words(&self, to: &[Name]) -> Option<String> {
         let card = self.card.as_ref()?;

@@ -1,4 +1,4 @@
-//! Reads a world file and says everything that is wrong with it, each with its place.
+//! Reads a world file and reports every problem in it, each with its location.
 
 mod cards;
 mod cast;
@@ -31,20 +31,20 @@ use std::fmt;
 /// dialect that this program has, and the readers of cards. The binary puts them together.
 #[derive(Debug, Clone, Default)]
 pub struct Vocabulary {
-    /// Tables that may stand under `[mechanics]`.
+    /// Tables allowed under `[mechanics]`.
     pub mechanics: Vec<MechanicEntry>,
-    /// Kinds that may stand in `[dialects.*] kind`.
+    /// Values allowed for `[dialects.*] kind`.
     pub dialects: Vec<DialectEntry>,
     /// What reads the files that `card` and `lorebooks` name.
     pub cards: CardReaders,
 }
 
-/// What a dialect must be for somebody who names it.
+/// The kind of dialect that a setting requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Needs {
     /// Anything.
     Any,
-    /// Anything but a language model: its words must come at once.
+    /// Anything but a language model: it must answer immediately.
     Script,
     /// A language model: it is asked for more than words.
     Model,
@@ -61,11 +61,11 @@ pub struct MechanicEntry {
     pub characters: fn(&serde_json::Value) -> Vec<(&'static str, String)>,
     /// Dialects that its settings name, each with its key and what it must be.
     pub dialects: fn(&serde_json::Value) -> Vec<(&'static str, String, Needs)>,
-    /// True when it needs places, and everybody's home.
+    /// True if it needs places, and a home for every character.
     pub needs_places: bool,
     /// True when it brings its own cast: then the file need not have one.
     pub brings_cast: bool,
-    /// True when what it makes is some person's own: the world must be for people who sign in.
+    /// True if what it creates belongs to a person, so the world must require signing in.
     pub needs_sessions: bool,
 }
 
@@ -74,7 +74,7 @@ pub struct MechanicEntry {
 pub struct DialectEntry {
     /// The kind.
     pub kind: DialectKind,
-    /// Problems of a dialect's file or rules, each a sentence.
+    /// Returns the problems of a dialect's file or rules, one sentence each.
     pub check: fn(&DialectSpec) -> Vec<String>,
 }
 
@@ -83,13 +83,13 @@ pub struct DialectEntry {
 pub struct FileProblem {
     /// The file, as the caller named it.
     pub file: String,
-    /// From 1.
+    /// The line number, from 1.
     pub line: usize,
     /// From 1, in characters.
     pub column: usize,
     /// What is wrong.
     pub message: String,
-    /// What would be right.
+    /// How to fix it.
     pub help: Option<String>,
 }
 
@@ -125,12 +125,11 @@ impl fmt::Display for FileProblems {
 
 impl std::error::Error for FileProblems {}
 
-/// Reads a world from the text of its file. `file` is its name for messages; `read` gives the bytes
-/// of a file that it names, by its path relative to the world file (paths that leave its directory
-/// are refused before).
+/// Reads a world from the text of its file. `file` is its name for messages; `read` returns the bytes of a
+/// referenced file, given its path relative to the world file (paths that leave that directory are rejected first).
 ///
 /// # Errors
-/// [`FileProblems`]: every one that can be found, not the first.
+/// [`FileProblems`] with every problem that can be found, not just the first.
 pub fn load(
     source: &str,
     file: &str,
@@ -145,7 +144,7 @@ pub fn load(
     }
 }
 
-/// Syntax, then shape, then meaning; each goes on with what the one before left whole. There is no
+/// Checks syntax, then shape, then meaning; each stage continues with what the previous one left intact. There is no
 /// world exactly when there are findings.
 fn examine(
     source: &str,

@@ -1,8 +1,8 @@
-//! The form of a world file: the tables and keys that people write. The doc comments here are the
-//! descriptions of the JSON Schema that editors show, so they speak to authors of worlds.
+//! The format of a world file: the tables and keys that people write. The doc comments here become the JSON Schema
+//! descriptions that editors show, so they address authors of worlds.
 //!
-//! Everything has a default, also what the schema requires: a file is checked against the schema
-//! first, and what is wrong in it is left out, so that the rest can be read and checked as well.
+//! Everything has a default, even what the schema requires: a file is first checked against the schema and its
+//! invalid values are removed, so that the rest can still be read and checked.
 
 use super::llm::OnFailure;
 use super::{
@@ -17,9 +17,9 @@ use std::collections::BTreeMap;
 
 /// Largest cast.
 pub const CHARACTERS_MAX: usize = 100_000;
-/// Most places.
+/// Maximum number of places.
 pub const PLACES_MAX: usize = 1_000;
-/// Name of the dialect that a world without any speaks.
+/// Name of the dialect used by a world that defines none.
 pub const DEFAULT_DIALECT: &str = "small-talk";
 /// Largest file of a dialect, in bytes.
 pub const DIALECT_BYTES_MAX: usize = 64 << 20;

@@ -1,4 +1,4 @@
-//! Who is who in a cast.
+//! Looks up characters in a cast.
 
 use super::{Character, World};
 use crate::card::Visibility;
@@ -8,15 +8,15 @@ use foldhash::HashMap;
 use std::sync::{Arc, OnceLock};
 use uuid::Uuid;
 
-/// Places in a cast. A cast may be a million bots, so it holds no more than somebody asks for.
+/// Indexes into a cast. A cast may be a million bots, so this holds only what lookups need.
 #[derive(Debug, Clone, Default)]
 pub(super) struct CastIndex {
     by_slug: HashMap<Slug, usize>,
-    /// By addresses, where they are not the slugs. Only one character has an address that everybody may use.
+    /// By address, if that differs from the slug. A public address belongs to only one character.
     by_address: HashMap<Slug, usize>,
-    /// By display names, where they are not the slugs. Only one character has a name that everybody may use.
+    /// By display name, if that differs from the slug. A public name belongs to only one character.
     by_name: HashMap<Name, usize>,
-    /// Made when somebody is looked for by id.
+    /// Built on the first lookup by id.
     by_id: OnceLock<HashMap<Uuid, usize>>,
 }
 
@@ -42,14 +42,14 @@ impl Character {
         self.address.as_ref().unwrap_or(&self.slug)
     }
 
-    /// True where this account may see the character and talk with them, once it knows the id; `None`: nobody's.
+    /// True if `account` may see and talk with the character, given its id; `None`: no account.
     #[must_use]
     pub fn is_for(&self, account: Option<Uuid>) -> bool {
         self.visibility != Visibility::Private || (self.owner.is_some() && self.owner == account)
     }
 
-    /// True where others may have the same name and address: in a world in which people talk with characters,
-    /// those that somebody keeps to themselves are told apart by their owner alone.
+    /// True if other characters may have the same name and address: in a chat world, non-public characters are
+    /// distinguished only by their owner.
     #[must_use]
     pub fn is_apart(&self) -> bool {
         self.address.is_some() && self.owner.is_some() && !self.is_public()
@@ -57,7 +57,7 @@ impl Character {
 }
 
 impl World {
-    /// True where people talk with the characters.
+    /// True if people can talk with the characters.
     #[must_use]
     pub fn has_chat(&self) -> bool {
         self.routing.answers.is_some()
@@ -94,7 +94,7 @@ impl World {
         found.filter(|found| found.name == name && !found.is_apart())
     }
 
-    /// The character whom everybody finds by this slug.
+    /// The character with this public address.
     #[must_use]
     pub fn addressed(&self, slug: &Slug) -> Option<&Arc<Character>> {
         let place = self.index.by_address.get(slug);
@@ -105,7 +105,7 @@ impl World {
         })
     }
 
-    /// The character whom everybody means by this: a slug, or a display name whatever its case.
+    /// Finds a character by public slug, or by display name ignoring case.
     #[must_use]
     pub fn find(&self, text: &str) -> Option<&Arc<Character>> {
         let by_slug = |slug: Slug| {
@@ -122,7 +122,7 @@ impl World {
             })
     }
 
-    /// The character whom somebody means by this slug: one of this account's own before the one whom everybody finds.
+    /// The character at this address for `account`: its own character first, then the public one.
     #[must_use]
     pub fn addressed_for(&self, account: Option<Uuid>, slug: &Slug) -> Option<&Arc<Character>> {
         let is_own = |who: &&Arc<Character>| {

@@ -1,16 +1,15 @@
-//! What a world says about the language model behind its dialects of kind `llm`.
+//! A world's settings for the language model behind its dialects of kind `llm`.
 
 use super::World;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use std::collections::BTreeSet;
 
-/// Tokens that a prompt has at most where the world doesn't say.
+/// Default maximum number of tokens in a prompt.
 const CONTEXT_TOKENS_DEFAULT: u32 = 4_096;
-/// Tokens that a reply has at most where the world doesn't say. A model that thinks before it
-/// speaks thinks within them.
+/// Default maximum number of tokens in a reply. A reasoning model's thinking counts towards it.
 const REPLY_TOKENS_DEFAULT: u32 = 1_024;
-/// Characters that a line has at most where the world doesn't say.
+/// Default maximum number of characters in a line.
 const LINE_CHARS_DEFAULT: u32 = 400;
 
 /// What to do when the language model fails.
@@ -27,21 +26,21 @@ pub enum OnFailure {
 /// The language model of a world, and its limits.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Llm {
-    /// Which model, as written in the file; `None` = what the server is set to.
+    /// Which model, as written in the file; `None` = the server's default.
     pub model: Option<String>,
     /// What happens when it fails.
     pub on_failure: OnFailure,
-    /// Calls a day, counted in UTC; `None` = no limit.
+    /// Calls per UTC day; `None` = no limit.
     pub calls_per_day_max: Option<u64>,
-    /// Tokens a day, read and written together; `None` = no limit.
+    /// Tokens per day, input and output together; `None` = no limit.
     pub tokens_per_day_max: Option<u64>,
-    /// Tokens of a prompt, at most; the reply is not counted.
+    /// Maximum tokens in a prompt, not counting the reply.
     pub context_tokens_max: u32,
-    /// The world has not set that: in talks with people it is what the provider reports, if it does.
+    /// True if the world sets no context limit: chats then use the one the provider reports, if any.
     pub context_by_provider: bool,
-    /// Tokens of a reply, at most.
+    /// Maximum tokens in a reply.
     pub reply_tokens_max: u32,
-    /// Characters of a line, at most.
+    /// Maximum characters in a line.
     pub line_chars_max: u32,
 }
 
@@ -61,8 +60,8 @@ impl Default for Llm {
 }
 
 impl World {
-    /// The models that the file names, for the world, a dialect or a character. They are a
-    /// stranger's words: whoever calls a model decides which of them may be called.
+    /// The models that the file names for the world, a dialect or a character. They are untrusted input: the code
+    /// that calls models decides which of them are allowed.
     #[must_use]
     pub fn named_models(&self) -> BTreeSet<&str> {
         let dialects = self.dialects.values().filter_map(|d| d.model.as_deref());

@@ -1,5 +1,5 @@
-//! A world: cast, routing, memory, mechanics, dialects. [`World`] is the checked form that the
-//! rest of Parlor works with; [`file`] is the form that people write.
+//! A world: cast, routing, memory, mechanics, dialects. [`World`] is the validated form that the rest of Parlor
+//! works with; [`file`] is the form that people write.
 
 mod bots;
 mod cards;
@@ -36,12 +36,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// A scenario, checked: every name that it uses exists, every number is in range.
+/// A validated scenario: every name that it uses exists, and every number is in range.
 #[derive(Debug, Clone)]
 pub struct World {
     /// The slug; routes and data use it.
     pub name: Slug,
-    /// For people.
+    /// The display name.
     pub title: String,
     /// One sentence about it.
     pub about: String,
@@ -49,15 +49,15 @@ pub struct World {
     pub seed: Option<u64>,
     /// Who may enter.
     pub access: Access,
-    /// What it is like for somebody who comes by.
+    /// The settings for visitors.
     pub visiting: Visiting,
-    /// Pause between lines; `None` = whatever the server is set to.
+    /// Pause between lines; `None` = the server's default.
     pub pace: Option<Pace>,
     /// What starts a conversation.
     pub trigger: Trigger,
-    /// The times at which it starts, where its trigger goes by them.
+    /// The times at which it starts, if its trigger uses a schedule.
     pub schedule: Option<Schedule>,
-    /// What goes wrong on purpose, where the server allows that.
+    /// Faults to inject, if the server allows it.
     pub faults: Vec<InjectedFault>,
     /// Names on the bus.
     pub routing: Routing,
@@ -69,7 +69,7 @@ pub struct World {
     pub dialects: BTreeMap<String, DialectSpec>,
     /// The language model behind dialects of kind `llm`.
     pub llm: Llm,
-    /// Help for people who speak of killing or harming themselves; `None`: the world does without.
+    /// Help for people who speak of killing or harming themselves; `None` if turned off.
     pub crisis: Option<Arc<CrisisHelp>>,
     /// The cast, in the file's order.
     pub cast: Vec<Arc<Character>>,
@@ -85,11 +85,10 @@ pub struct World {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Character {
-    /// For URLs and files; for whoever has an [`address`](Self::address) of their own, the id.
+    /// For URLs and files; the id if the character has its own [`address`](Self::address).
     pub slug: Slug,
-    /// The slug by which people find the character, where that is another. So it is in worlds in which people
-    /// talk with characters: who comes there by the catalogue has a slug that nobody ever had, and leaves nothing
-    /// to who has the address next.
+    /// The slug by which people find the character, if it differs from `slug`. That happens in chat worlds: a
+    /// character from the catalogue gets a never-used slug, so the next holder of the address inherits nothing.
     #[serde(skip)]
     pub address: Option<Slug>,
     /// For texts and queue names.
@@ -106,7 +105,7 @@ pub struct Character {
     /// What they would rather not talk about.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub dislikes: Vec<String>,
-    /// Sayings of theirs.
+    /// Things the character often says.
     pub catchphrases: Vec<String>,
     /// Key into [`World::dialects`].
     pub dialect: String,
@@ -118,13 +117,13 @@ pub struct Character {
     pub style: Style,
     /// Where the character comes from.
     pub origin: Origin,
-    /// When the character came to the catalogue. Whatever is older is of somebody else who had the name.
+    /// When the character joined the catalogue. Anything older belongs to an earlier holder of the name.
     #[serde(skip)]
     pub since: Option<DateTime<Utc>>,
     /// The card that the character was made from.
     #[serde(skip)]
     pub card: Option<Arc<Card>>,
-    /// The account of whoever made the character; `None` for those of the world's operator.
+    /// The account that created the character; `None` for the world operator's characters.
     #[serde(skip)]
     pub owner: Option<Uuid>,
     /// Who may see and talk with the character.
@@ -141,13 +140,13 @@ pub struct Character {
     /// Whom the character likes to travel with.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub friends: Vec<Slug>,
-    /// An inbox of their own, whatever the world's routing says: that of a program from outside.
+    /// A dedicated inbox that overrides the world's routing; used for external programs.
     #[serde(skip)]
     pub inbox: Option<String>,
 }
 
 impl Character {
-    /// Somebody of the cast of whom only the names are known.
+    /// A character with only a slug and a name.
     #[must_use]
     pub fn new(slug: Slug, name: impl Into<Name>) -> Self {
         Self {
@@ -176,7 +175,7 @@ impl Character {
         }
     }
 
-    /// True for one whom everybody may see and find in lists.
+    /// True if everybody may see the character and find it in lists.
     #[must_use]
     pub fn is_public(&self) -> bool {
         self.visibility == Visibility::Public
@@ -190,7 +189,7 @@ pub enum Origin {
     /// The world file.
     #[default]
     World,
-    /// Brought in while the server runs, as a card or by hand.
+    /// Added while the server runs, from a card or manually.
     Catalogue,
     /// Somebody's program, which registered itself.
     Registered,
@@ -216,7 +215,7 @@ pub struct Trigger {
     pub start: TriggerStart,
     /// Extra `GET` paths that start one (`/start-convo-bro`).
     pub aliases: Vec<String>,
-    /// Another TCP port at which the server listens for this world's sake.
+    /// An extra TCP port on which the server listens for this world.
     pub port: Option<u16>,
 }
 
@@ -240,7 +239,7 @@ pub enum TriggerStart {
 pub struct Memory {
     /// Lines of this conversation.
     pub window: u32,
-    /// Older lines that fit.
+    /// How many relevant older lines are recalled.
     pub recall: u32,
     /// How long people are remembered.
     pub people: PeopleMemory,
@@ -251,11 +250,11 @@ pub struct Memory {
 pub struct DialectSpec {
     /// The kind.
     pub kind: DialectKind,
-    /// What its file holds, read when the world was loaded; `None` without one.
+    /// The contents of its file, read when the world was loaded; `None` if it has no file.
     pub source: Option<Arc<[u8]>>,
     /// Rules written in the world file itself.
     pub rules: Option<serde_json::Value>,
-    /// The dialect that speaks when this one can't. Never a chain: its own is ignored.
+    /// The dialect that speaks when this one can't. Fallbacks do not chain: the fallback's own is ignored.
     pub fallback: Option<String>,
     /// For `llm`: which model.
     pub model: Option<String>,
@@ -280,7 +279,7 @@ impl DialectSpec {
     /// Its file as text; `None` without a file.
     ///
     /// # Errors
-    /// It is not UTF-8: a sentence that says where.
+    /// Fails if the file is not UTF-8, with a sentence that says where.
     #[must_use]
     pub fn text(&self) -> Option<Result<&str, String>> {
         let bytes = self.source.as_deref()?;
@@ -411,24 +410,24 @@ impl World {
         }
     }
 
-    /// Takes another cast.
+    /// Replaces the cast and rebuilds its index.
     fn recast(&mut self, cast: Vec<Arc<Character>>) {
         self.index = CastIndex::of(&cast);
         self.cast = cast;
     }
 
-    /// Those who talk with each other where everybody listens: the public ones of the cast.
+    /// The public characters, which are the ones that talk with each other in public.
     pub fn public_cast(&self) -> impl Iterator<Item = &Arc<Character>> {
         self.cast.iter().filter(|character| character.is_public())
     }
 
-    /// What a prompt tells of the world.
+    /// The description of the world for prompts.
     #[must_use]
     pub fn setting(&self) -> Arc<Setting> {
         self.setting.clone()
     }
 
-    /// The inbox of a character; where places have the inboxes, that of their home.
+    /// The inbox of a character; if places have the inboxes, that of the character's home.
     #[must_use]
     pub fn inbox_of(&self, character: &Character) -> String {
         match self.home_of(character) {
@@ -457,7 +456,7 @@ impl World {
         }
     }
 
-    /// The same world, with this text before all its names on the bus.
+    /// A copy of the world with `prefix` added to all its names on the bus.
     #[must_use]
     pub fn with_bus_prefix(&self, prefix: &str) -> Self {
         Self {
@@ -466,14 +465,14 @@ impl World {
         }
     }
 
-    /// What those names on the bus begin with that are the world's own: its dead letters, its groups.
+    /// The prefix of the world's own names on the bus: its dead letters and its groups.
     #[must_use]
     pub fn bus_name(&self) -> String {
         self.routing.name_of(&self.name)
     }
 
-    /// What an inbox of this world is called now that once was `inbox`: names on the bus have another prefix since.
-    /// `None` where it is none of those to which letters for `recipient` go.
+    /// The current name of the inbox that was called `inbox` before the bus prefix changed. `None` if it is not an
+    /// inbox that receives envelopes for `recipient`.
     #[must_use]
     pub fn renamed_inbox(&self, inbox: &str, recipient: &Slug) -> Option<String> {
         let own = self.character(recipient).map(|who| self.inbox_of(who));
@@ -487,7 +486,7 @@ impl World {
         today.filter(same).max_by_key(String::len)
     }
 
-    /// The name on the bus that tells in which store this world's conversations are.
+    /// The name on the bus that records which store holds this world's conversations.
     #[must_use]
     pub fn owner_mark(&self) -> String {
         format!("{}.store", self.bus_name())
@@ -499,7 +498,7 @@ impl World {
         self.topology_of_those(&self.cast)
     }
 
-    /// The same, if nobody else were in the cast.
+    /// Like `topology`, as if `cast` were the whole cast.
     #[must_use]
     pub fn topology_of_those(&self, cast: &[Arc<Character>]) -> Topology {
         let mut topology = self.topology_of_all(cast);
@@ -524,7 +523,7 @@ impl World {
 pub struct Setting {
     /// Its slug.
     pub world: String,
-    /// Its name for people.
+    /// Its display name.
     pub title: String,
     /// One sentence about it.
     pub about: String,

@@ -9,9 +9,9 @@ use crate::world::file::DEFAULT_DIALECT;
 use std::sync::Arc;
 
 impl World {
-    /// The character that a card makes in this world, whom people find by this address. It speaks the dialect that
-    /// the card names, if the world has it; else the world's language model, if it has one; else the dialect of the
-    /// first of the cast.
+    /// The character that a card becomes in this world, found at `address`. It speaks the card's dialect if the
+    /// world has it; otherwise the world's language model, if any; otherwise the dialect of the first character in
+    /// the cast.
     #[must_use]
     pub fn newcomer(&self, slug: Slug, address: Slug, card: &Arc<Card>) -> Character {
         let own = card.own();
@@ -26,7 +26,7 @@ impl World {
         }
     }
 
-    /// What somebody speaks who names no dialect.
+    /// The dialect for a character that names none.
     fn usual_dialect(&self) -> String {
         let dialects = self.dialects.iter();
         let mut models = dialects.filter(|(_, spec)| spec.kind == DialectKind::Llm);
@@ -38,7 +38,7 @@ impl World {
             .map_or_else(|| DEFAULT_DIALECT.to_owned(), Clone::clone)
     }
 
-    /// What nobody may be called who joins the cast of the world file.
+    /// The names used by the world file's cast, which newcomers may not take.
     #[must_use]
     pub fn taken_names(&self) -> TakenNames {
         let mut taken = TakenNames::default();
@@ -48,8 +48,8 @@ impl World {
         taken
     }
 
-    /// True where a character may remember a line. Whoever came later only has the name of somebody who said or heard
-    /// it, and so has whoever is apart.
+    /// True if a character may remember a line. A character that joined later, or that is apart, merely shares a
+    /// name with somebody who said or heard the line.
     #[must_use]
     pub fn may_remember(&self, me: &Character, line: &Message) -> bool {
         let was_there = |who: &Character| who.since.is_none_or(|since| since <= line.created_at);
@@ -58,8 +58,8 @@ impl World {
         !me.is_apart() && was_there(me) && others.all(|who| was_there(who))
     }
 
-    /// This world with the cast of its file and these newcomers, and those who can't join, each with
-    /// the reason. Of two that clash the first one joins.
+    /// Returns this world with its file's cast plus `newcomers`, and the rejected newcomers with the reason for
+    /// each. If two clash, the first one joins.
     #[must_use]
     pub fn with_newcomers(
         &self,
@@ -70,7 +70,7 @@ impl World {
         let mut taken = self.taken_names();
         let mut refused = Vec::new();
         for newcomer in newcomers {
-            // The directory gives each name once, so bots clash with nobody but with others.
+            // The directory hands out each name once, so bots can clash only with other kinds of character.
             let alone = taken.is_empty() && self.routing.tells_apart();
             if newcomer.origin == Origin::Registered && alone {
                 cast.push(newcomer);

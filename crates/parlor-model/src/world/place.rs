@@ -6,17 +6,17 @@ use crate::travel::NameAndSlug;
 use serde::Serialize;
 use std::sync::Arc;
 
-/// A place of a world, checked.
+/// A validated place of a world.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Place {
     /// For URLs, rows and queue names.
     pub slug: Slug,
-    /// For people.
+    /// The name shown to people.
     pub name: String,
     /// One sentence about it.
     pub about: String,
-    /// Name of its queue or topic, where it does not follow from the world's routing.
+    /// Name of its queue or topic, if it overrides the world's routing.
     pub queue: Option<String>,
     /// How many characters it holds; `None`: any number.
     pub capacity: Option<u32>,
@@ -26,16 +26,16 @@ pub struct Place {
     pub draws: Vec<String>,
     /// A dialect for what happens here; `None`: the world's.
     pub dialect: Option<String>,
-    /// The place that one passes on the way here and back (its slug); `None`: the way is direct.
+    /// The slug of the place passed on the way here and back; `None`: the route is direct.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub via: Option<Slug>,
-    /// One passes here on the way to others ([`Place::via`]).
+    /// True if routes to other places pass through here ([`Place::via`]).
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_passage: bool,
 }
 
 impl Place {
-    /// A place of which only the names are known.
+    /// A place with only a slug and a name.
     #[must_use]
     pub fn new(slug: Slug, name: impl Into<String>) -> Self {
         Self {
@@ -80,11 +80,11 @@ impl World {
         self.places.iter().find(|place| place.slug == *slug)
     }
 
-    /// Where somebody comes first who goes from one place to another: there, or to what is passed on the way
+    /// The first stop on the way from `from` to `to`: the destination itself, or a place in between
     /// ([`Place::via`]).
     #[must_use]
     pub fn next_stop<'a>(&'a self, from: &'a Place, to: &'a Arc<Place>) -> &'a Arc<Place> {
-        // From `to` back to where its way begins; a checked world has no ways in a circle.
+        // Walk back from `to` to the start of its route; a validated world has no cycles.
         let mut gate = to;
         for _ in &self.places {
             match &gate.via {
@@ -100,7 +100,7 @@ impl World {
         out.unwrap_or(gate)
     }
 
-    /// The place that a caller means: by slug, or by display name whatever its case.
+    /// Finds a place by slug, or by display name ignoring case.
     #[must_use]
     pub fn find_place(&self, text: &str) -> Option<&Arc<Place>> {
         let lower = text.to_lowercase();
@@ -127,7 +127,7 @@ impl World {
 }
 
 impl super::Routing {
-    /// Inbox and key of a place that has no queue of its own name.
+    /// The inbox and key of a place that does not name its own queue.
     pub(crate) fn of_place(&self, world: &Slug, place: &Place) -> (String, String) {
         let fill = |template: &Template| {
             template.fill(&[("place", place.slug.as_str()), ("world", world.as_str())])

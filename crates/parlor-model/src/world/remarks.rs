@@ -1,12 +1,11 @@
-//! What is good in a world file and still worth a word.
+//! Remarks on things in a world file that are valid but worth mentioning.
 
 use super::{Origin, World};
 use crate::name::Slug;
 use std::collections::HashMap;
 
 impl World {
-    /// What of the cast's cards is not used, and which slugs are not the ones that the names suggest; each a
-    /// sentence.
+    /// One sentence for each unused part of the cast's cards, and for slugs that differ from what the names suggest.
     #[must_use]
     pub fn remarks(&self) -> Vec<String> {
         let mut remarks = self.slugs_apart();
@@ -24,7 +23,7 @@ impl World {
         remarks
     }
 
-    /// Names that suggest one slug, which nobody has then.
+    /// Remarks on names that yield the same slug, which none of them then gets.
     fn slugs_apart(&self) -> Vec<String> {
         let mut apart: HashMap<Slug, Vec<String>> = HashMap::new();
         let own = self.cast.iter().filter(|c| c.origin == Origin::World);

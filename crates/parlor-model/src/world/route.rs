@@ -1,4 +1,4 @@
-//! Names on the bus: route templates and what they give for a cast.
+//! Names on the bus: route templates and the names they produce for a cast.
 
 use crate::name::Slug;
 use crate::world::{Character, Origin};
@@ -41,10 +41,10 @@ pub enum ExchangeKind {
 /// A world's names on the bus.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Routing {
-    /// Stands before all names, so that servers with stores of their own can share a broker. Mostly empty; the
-    /// exchange, the queues and the inbox of answers have it already.
+    /// Prepended to all names, so that servers with separate stores can share a broker. Usually empty; the exchange,
+    /// the queues and the answers inbox already include it.
     pub prefix: String,
-    /// Whose inboxes.
+    /// Who has an inbox of their own.
     pub inbox: InboxKind,
     /// The exchange (unused on buses without exchanges).
     pub exchange: String,
@@ -54,9 +54,9 @@ pub struct Routing {
     pub queue: Template,
     /// Names the routing key, or the partition key.
     pub key: Template,
-    /// The inbox of what characters answer to people; `None` where nobody talks with people.
+    /// The inbox for characters' answers to people; `None` in a world without chat.
     pub answers: Option<String>,
-    /// In how many inboxes all work lies, where all share it. At least 1.
+    /// The number of inboxes that shared work is spread over. At least 1.
     pub shards: u32,
 }
 
@@ -89,7 +89,7 @@ pub enum TemplateError {
         "there is no placeholder {{{0}}}: use one of {{Name}}, {{slug}}, {{world}}, {{place}}, {{a}}, {{b}}"
     )]
     Unknown(String),
-    /// A brace without its partner.
+    /// An unclosed brace.
     #[error("a brace is not closed")]
     Unclosed,
     /// Too long or empty.
@@ -98,7 +98,7 @@ pub enum TemplateError {
 }
 
 impl Template {
-    /// Checks and wraps `text`.
+    /// Validates and wraps `text`.
     ///
     /// # Errors
     /// [`TemplateError`] says what is wrong with it.
@@ -134,7 +134,7 @@ impl Template {
         used.any(|used| used == placeholder)
     }
 
-    /// The same, with this text before it.
+    /// A copy of the template with `prefix` prepended.
     fn after(&self, prefix: &str) -> Self {
         let mut parts = self.parts.clone();
         if let Some(first) = parts.first_mut() {
@@ -154,7 +154,7 @@ impl Template {
         text
     }
 
-    /// True when [`Template::fill`] gives `text`.
+    /// True if [`Template::fill`] would return `text`.
     #[must_use]
     pub fn gives(&self, values: &[(&str, &str)], text: &str) -> bool {
         let mut left = Some(text);
@@ -220,15 +220,15 @@ pub struct Topology {
     pub inboxes: Vec<Binding>,
     /// Where messages go that can never succeed.
     pub dead_letters: String,
-    /// Who consumes the inboxes of its cast, where consumers are in groups.
+    /// The consumer group for the cast's inboxes, on buses that have groups.
     pub cast_group: String,
-    /// The inboxes are of conversations and go with them. One that everybody has forgotten, the bus takes
-    /// away by itself where it can.
+    /// True if the inboxes belong to conversations and are deleted with them. Where it can, the bus removes
+    /// abandoned ones by itself.
     pub passing: bool,
 }
 
 impl Routing {
-    /// The same names, with this text before them. Routing keys stay: they belong to the exchange.
+    /// The same names with `prefix` prepended. Routing keys are unchanged: they belong to the exchange.
     #[must_use]
     pub(super) fn under(&self, prefix: &str) -> Self {
         let named = |name: &String| format!("{prefix}{name}");
@@ -241,7 +241,7 @@ impl Routing {
         }
     }
 
-    /// What the names begin with that are the world's own.
+    /// The prefix of the world's own names.
     #[must_use]
     pub fn name_of(&self, world: &Slug) -> String {
         format!("{}{world}", self.prefix)
@@ -261,7 +261,7 @@ impl Routing {
         }
     }
 
-    /// True when [`Routing::inbox_of`] gives `inbox`; makes no name to find out.
+    /// True if [`Routing::inbox_of`] would return `inbox`; avoids building the name where it can.
     #[must_use]
     pub fn is_inbox_of(&self, world: &Slug, character: &Character, inbox: &str) -> bool {
         match &character.inbox {
@@ -280,8 +280,8 @@ impl Routing {
         }
     }
 
-    /// The one of several shared names to which a character belongs, the same in every process (FNV-1a, 32
-    /// bits, of its slug).
+    /// Appends the character's shard to a shared name. The shard is the same in every process (32-bit FNV-1a of the
+    /// slug).
     fn shard_of(&self, name: String, character: &Character) -> String {
         if self.shards <= 1 {
             return name;
@@ -298,7 +298,7 @@ impl Routing {
     pub fn topology(&self, world: &Slug, cast: &[Arc<Character>]) -> Topology {
         let mut inboxes: Vec<Binding> = Vec::with_capacity(cast.len());
         let mut seen = std::collections::HashSet::new();
-        // Where conversations have the inboxes, only programs from outside have one of their own.
+        // If conversations have the inboxes, only external programs have their own.
         let has_one = |character: &&Arc<Character>| {
             self.inbox != InboxKind::Conversation || character.inbox.is_some()
         };
@@ -346,15 +346,15 @@ fn values<'a>(world: &'a Slug, character: &'a Character) -> [(&'static str, &'a 
         ("Name", name_on_bus(character)),
         ("slug", character.slug.as_str()),
         ("world", world.as_str()),
-        // Of an inbox of two, all those in which this one is first.
+        // For pair inboxes: all those in which this character comes first.
         ("a", character.slug.as_str()),
         ("b", "*"),
     ]
 }
 
-/// A character's name, as it is part of names on the bus. Whoever writes a world file chooses names that its bus can
-/// have; cards come with any, and Kafka has no spaces and accents. Nor may a card's name be what somebody else has as
-/// the slug.
+/// A character's name as used in names on the bus. The author of a world file chooses names that its bus accepts,
+/// but a card can have any name, and Kafka allows no spaces or accents. A card's name must also not be another
+/// character's slug.
 fn name_on_bus(character: &Character) -> &str {
     let (name, slug) = (character.name.as_str(), character.slug.as_str());
     let fits = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');

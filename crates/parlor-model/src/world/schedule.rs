@@ -5,28 +5,28 @@ use chrono_tz::Tz;
 use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
 
-/// Conversations that are started, or people that are written, in one go where a world doesn't say.
+/// The default number of conversations started, or people written for, in one batch.
 pub const DEFAULT_BATCH: u32 = 100;
 
-/// Fields of a time.
+/// Number of fields in a cron expression.
 const FIELDS: usize = 5;
-/// Longest time.
+/// Maximum length of a cron expression.
 const TIME_BYTES_MAX: usize = 500;
 
-/// The times of a world, in a time zone.
+/// A world's schedule, in a time zone.
 ///
-/// Where clocks are put forward over a fixed time ("0 2 * * *"), it comes at the first moment after the
-/// gap; where they are put back, it comes once.
+/// If daylight saving skips a fixed time ("0 2 * * *"), it fires at the first moment after the gap; if the clocks go
+/// back, it fires once.
 #[derive(Debug, Clone)]
 pub struct Schedule {
     times: Vec<Cron>,
     zone: Tz,
-    /// How much is done in one go.
+    /// The batch size.
     pub batch: u32,
 }
 
 impl Schedule {
-    /// Is this a time: five fields, as minute, hour, day of month, month, day of week?
+    /// True for a valid cron expression: minute, hour, day of month, month, day of week.
     #[must_use]
     pub fn is_time(time: &str) -> bool {
         time.len() <= TIME_BYTES_MAX
@@ -34,10 +34,10 @@ impl Schedule {
             && parser().parse(time).is_ok()
     }
 
-    /// Reads times and zone.
+    /// Parses the times and the zone.
     ///
     /// # Errors
-    /// The place of the time that is wrong; `None` for the zone.
+    /// The index of the invalid time, or `None` if the zone is invalid.
     pub fn new(times: &[String], zone: &str, batch: u32) -> Result<Self, Option<usize>> {
         let parser = parser();
         let mut parsed = Vec::with_capacity(times.len());
@@ -54,7 +54,7 @@ impl Schedule {
         })
     }
 
-    /// The first time after `now`; `None` when there is none any more.
+    /// The first time after `now`; `None` if there are no more.
     #[must_use]
     pub fn next_after(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
         let now = now.with_timezone(&self.zone);
@@ -65,7 +65,7 @@ impl Schedule {
         next.min().map(|next| next.to_utc())
     }
 
-    /// How many times are left of the day on which `now` is, in the schedule's zone; counted up to `most`.
+    /// How many scheduled times remain on the day of `now` in the schedule's zone, counted up to `most`.
     #[must_use]
     pub fn left_today(&self, now: DateTime<Utc>, most: usize) -> usize {
         let day = |time: DateTime<Utc>| time.with_timezone(&self.zone).date_naive();

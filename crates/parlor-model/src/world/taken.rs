@@ -1,20 +1,20 @@
-//! What the characters of a cast are called, and so nobody else.
+//! The names that a cast's characters have taken, which nobody else may use.
 
 use super::{Character, InboxKind, World};
 use crate::name::{Name, Slug};
 use std::collections::{HashMap, HashSet};
 use unicode_normalization::UnicodeNormalization;
 
-/// Longest name of an inbox or routing key, in bytes: AMQP has no more.
+/// Maximum length of an inbox name or routing key, in bytes: AMQP's limit.
 const INBOX_BYTES_MAX: usize = 255;
 
-/// Names, addresses, slugs and inboxes of a cast. Each is one character's alone; of a character apart
-/// ([`Character::is_apart`]) only the slug is.
+/// The names, addresses, slugs and inboxes of a cast. Each belongs to one character; a character that is apart
+/// ([`Character::is_apart`]) reserves only its slug.
 #[derive(Debug, Clone, Default)]
 pub struct TakenNames {
-    /// Whose a name is, in lower case: the slug.
+    /// Maps a lower-case name to its owner's slug.
     names: HashMap<Name, Slug>,
-    /// Whose an address is.
+    /// Maps an address to its owner's slug.
     addresses: HashMap<Slug, Slug>,
     slugs: HashSet<Slug>,
     inboxes: HashSet<String>,
@@ -39,22 +39,22 @@ pub enum Objection {
         /// The newcomer's slug.
         slug: Slug,
     },
-    /// Somebody listens where the newcomer would.
+    /// Somebody else already has the newcomer's inbox.
     #[error("somebody else has the inbox '{0}'")]
     Inbox(String),
-    /// The bus can't have such an inbox.
+    /// The inbox name is too long for the bus.
     #[error("the name is too long for an inbox of this world")]
     TooLong,
 }
 
 impl TakenNames {
-    /// True when nobody has any.
+    /// True if no names are taken.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.slugs.is_empty()
     }
 
-    /// The slug of who has this display name, whatever its case and however its accents are written.
+    /// The slug of the character with this display name, ignoring case and Unicode normalisation.
     #[must_use]
     pub fn owner_of(&self, name: &str) -> Option<&Slug> {
         let name = name.to_lowercase();
@@ -63,13 +63,13 @@ impl TakenNames {
         written.find_map(|name: &String| self.names.get(name.as_str()))
     }
 
-    /// The slug of who is found by this one.
+    /// The slug of the character at this address.
     #[must_use]
     pub fn addressed(&self, address: &Slug) -> Option<&Slug> {
         self.addresses.get(address)
     }
 
-    /// Takes what a character of the world is called.
+    /// Reserves a character's names.
     pub fn add(&mut self, world: &World, character: &Character) {
         let slug = || character.slug.clone();
         self.slugs.insert(slug());
@@ -82,7 +82,7 @@ impl TakenNames {
         self.inboxes.insert(world.inbox_of(character));
     }
 
-    /// Why somebody who is called like that can't join these; `None` when they can.
+    /// Why the newcomer's names keep it from joining; `None` if it can join.
     #[must_use]
     pub fn objection(&self, world: &World, newcomer: &Character) -> Option<Objection> {
         let (name, address) = (&newcomer.name, newcomer.address());

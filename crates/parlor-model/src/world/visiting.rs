@@ -1,4 +1,4 @@
-//! What a world is like for somebody who comes by: its stage, its faces, and what they may do without an account.
+//! A world's settings for visitors: its stage, its faces, and what they may do without an account.
 
 use crate::card::Media;
 use crate::name::Slug;
@@ -8,14 +8,14 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-/// What a world is like for somebody who comes by.
+/// A world's settings for visitors.
 #[derive(Debug, Clone, Default)]
 pub struct Visiting {
     /// The stage that its file names; `None`: the one that fits its mechanics.
     pub stage: Option<WorldStage>,
-    /// Whether the first lines of a talk need no account.
+    /// Whether people may send their first lines without an account.
     pub guests: bool,
-    /// What happens while somebody looks and nobody talks.
+    /// What happens while somebody is watching and nobody talks.
     pub when_watched: WhenWatched,
     /// Pictures of the cast, by slug.
     pub faces: Arc<BTreeMap<Slug, Face>>,
@@ -51,25 +51,25 @@ pub enum WhenWatched {
     Replay,
 }
 
-/// The picture of a character of a world file. Unlike that of a card it may be a drawing (SVG).
+/// The picture of a character in a world file. Unlike a card's picture, it may be an SVG.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Face {
-    /// As `image/svg+xml`.
+    /// For example `image/svg+xml`.
     pub media_type: &'static str,
     /// The file.
     pub bytes: Vec<u8>,
 }
 
 impl Face {
-    /// What the names of such files end in; of several that are there the first counts.
+    /// The accepted file extensions; if several files exist, the first wins.
     pub const EXTENSIONS: [&str; 4] = ["svg", "png", "jpg", "webp"];
     /// The largest file, in bytes.
     pub const BYTES_MAX: usize = 1 << 20;
 
-    /// The picture in a file.
+    /// Reads a picture from a file's bytes.
     ///
     /// # Errors
-    /// Why it is none, as the end of the sentence "the file ..".
+    /// The reason it was rejected, worded to complete the sentence "the file ..".
     pub fn new(bytes: Vec<u8>) -> Result<Self, String> {
         if bytes.len() > Self::BYTES_MAX {
             return Err(format!("has more than {} MiB", Self::BYTES_MAX >> 20));

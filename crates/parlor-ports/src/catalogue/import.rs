@@ -1,4 +1,4 @@
-//! Cards that come into a catalogue: by which slug and name, and in whose place.
+//! Imports cards into a catalogue: chooses the slug, the name, and which character to replace.
 
 use super::{
     Catalogue, CatalogueEntry, CatalogueListing, KeptCard, PutResult, ReplacePolicy, Requester,
@@ -11,74 +11,74 @@ use parlor_model::world::{Objection, TakenNames};
 use parlor_model::{Character, Origin, Slug, World};
 use uuid::Uuid;
 
-/// How often it is tried again when somebody else changes the catalogue at the same moment.
+/// Maximum number of attempts when somebody else changes the catalogue concurrently.
 const TRIES_MAX: usize = 20;
-/// Most characters of one name that are told apart by a number.
+/// Maximum number of characters with the same name that are distinguished by a number.
 const NAMESAKES_MAX: usize = 1_000;
-/// Longest name that a number is put behind, in characters.
+/// A name is truncated to this many characters before a number is appended.
 const NUMBERED_CHARS_MAX: usize = 55;
 
-/// By which address a character is to be found.
+/// How to choose a character's address.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum SlugChoice {
-    /// One that is made from the name, and that nobody has.
+    /// A free address derived from the name.
     #[default]
     FromName,
-    /// This one, as in the catalogue that the card comes from; where somebody has it, one from the name.
+    /// This address, from the card's original catalogue; if it is taken, one derived from the name.
     Preferred(Slug),
-    /// This one. Where somebody else has the card's name, the character gets a number behind it.
+    /// Exactly this address. If the card's name is taken, a number is appended to the name.
     Given(Slug),
 }
 
-/// How a card comes in.
+/// Options for importing a card.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ImportOptions {
-    /// By which address.
+    /// How to choose the address.
     pub slug: SlugChoice,
-    /// It may take the place of the character with the given address, or else with its name.
+    /// Whether it may replace the character with the given address or, if none is given, with its name.
     pub replace: bool,
-    /// Who brings it in.
+    /// Who is importing it.
     pub requester: Requester,
-    /// A new random id. Who is new in a world in which people talk with characters has it from then on.
+    /// A new random id, which becomes the slug of a new character in a chat world.
     pub id: Uuid,
 }
 
-/// A character that came in.
+/// A character that was imported.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ImportedCharacter {
-    /// By which the world and the store know it.
+    /// Its key in the world and the store.
     pub slug: Slug,
-    /// By which people find it.
+    /// The slug by which people find it.
     pub address: Slug,
     /// Its display name.
     pub name: String,
-    /// It took the place of an earlier one.
+    /// True if it replaced an existing character.
     pub replaced: bool,
-    /// It was somebody's own who has no account here, and is everybody's now.
+    /// True if its owner has no account here, so it was made public.
     pub was_owned: bool,
 }
 
-/// Why a card stays out of a catalogue. Nothing has changed there.
+/// Why a card was not imported. The catalogue is unchanged.
 #[derive(Debug, thiserror::Error)]
 pub enum CardImportError {
-    /// A character of the catalogue has the name, and was not to be replaced.
+    /// A catalogue character has the same name, and replacing was not requested.
     #[error("'{name}' is in the catalogue already, by the slug '{slug}'")]
     NameTaken {
         /// The name.
         name: String,
-        /// By which people find that character.
+        /// That character's address.
         slug: Slug,
     },
-    /// A character of the catalogue has the given address, and was not to be replaced.
+    /// A catalogue character has the given address, and replacing was not requested.
     #[error("somebody in the catalogue has the slug '{0}' already")]
     SlugTaken(Slug),
-    /// Somebody of the world's file is called so, or the bus can't have it.
+    /// A character in the world's file has the name, or the bus can't accept it.
     #[error(transparent)]
     Objection(Objection),
-    /// Whose place it was to take belongs to an account.
+    /// The character to be replaced belongs to an account.
     #[error("'{0}' belongs to somebody who made that character for themselves")]
     NotTheirs(Slug),
-    /// The card can't be kept, whatever else there is.
+    /// The card can't be stored, regardless of what is in the catalogue.
     #[error("{0}")]
     TooLarge(String),
     /// There is no room.
@@ -87,26 +87,26 @@ pub enum CardImportError {
     /// Its owner has no account any more.
     #[error("its owner has no account")]
     NoAccount,
-    /// Others change the catalogue all the time.
+    /// Concurrent changes to the catalogue defeated every attempt.
     #[error("the catalogue is being changed all the time: try again in a moment")]
     Busy,
-    /// The store is away.
+    /// The store is unavailable.
     #[error(transparent)]
     Store(#[from] PortError),
 }
 
-/// Brings cards into a world's catalogue, one after another.
+/// Imports cards into a world's catalogue, one at a time.
 #[derive(Debug)]
 pub struct CardImporter<'a, C: ?Sized> {
     catalogue: &'a C,
     world: &'a World,
-    /// What everybody is called from whom a character of nobody's is told apart, in the file and in the catalogue;
-    /// `None` where that is to be read (again).
+    /// The names in the file and the catalogue that an ownerless character must not clash with; `None` if they need
+    /// to be loaded (again).
     taken: Option<TakenNames>,
 }
 
 impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
-    /// For the catalogue of this world.
+    /// Creates an importer for this world's catalogue.
     pub fn new(catalogue: &'a C, world: &'a World) -> Self {
         Self {
             catalogue,
@@ -115,11 +115,11 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         }
     }
 
-    /// Brings a card in. Nobody's place is taken who is not to be replaced, whoever else brings in cards at
-    /// the same moment. What somebody made who has no account here an operator brings in for everybody.
+    /// Imports a card. It never replaces a character unless asked to, even under concurrent imports. If an operator
+    /// imports a card whose owner has no account here, the character becomes public.
     ///
     /// # Errors
-    /// Why it stays out.
+    /// Why the card was not imported.
     pub async fn import(
         &mut self,
         card: &Card,
@@ -139,11 +139,11 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         }
     }
 
-    /// The address of a character of the catalogue, once the card is this one. It stays, unless the card makes the
-    /// character public and another one is found by it.
+    /// The address that a catalogue character will have with this card. It stays the same, unless the card makes the
+    /// character public and another character has that address.
     ///
     /// # Errors
-    /// Somebody has the name.
+    /// Fails if the name is taken.
     pub async fn address_of(
         &self,
         slug: &Slug,
@@ -172,7 +172,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         Err(CardImportError::Busy)
     }
 
-    /// `None` where the catalogue has changed meanwhile.
+    /// Returns `None` if the catalogue changed in the meantime.
     async fn try_import(
         &mut self,
         card: &Card,
@@ -234,8 +234,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         }))
     }
 
-    /// What all those are called from whom the character of this card has to be told apart, but for one of the
-    /// catalogue.
+    /// The names that this card's character must not clash with, ignoring the catalogue character `without`.
     async fn names(&self, card: &Card, without: Option<&Slug>) -> Result<TakenNames, PortError> {
         let own = card.own();
         let is_apart = is_apart(self.world, own.owner, own.visibility);
@@ -255,7 +254,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         Ok(taken)
     }
 
-    /// Whoever has the slug, if this card may take their place. `None` where they are gone meanwhile.
+    /// The card of the character with `slug`, if this card may replace it; `None` if it has since been removed.
     async fn may_replace(
         &self,
         slug: &Slug,
@@ -285,8 +284,8 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         }
     }
 
-    /// The first of these names that can be had beside all others. Without a slug the character has the address as
-    /// one.
+    /// The character with the first free name and address in `possible`. Without a `slug`, the address is also the
+    /// slug.
     fn first_free(
         &self,
         taken: &TakenNames,
@@ -314,8 +313,8 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
     }
 }
 
-/// Tells a character apart from others who are called so: gives them the slug and the name that they have, or others
-/// that nobody has.
+/// Resolves name clashes: returns the character with its own slug and name if they are free, otherwise with unused
+/// ones.
 #[must_use]
 pub fn tell_apart(world: &World, taken: &TakenNames, own: Character) -> Character {
     let is_free = |character: &Character| taken.objection(world, character).is_none();
@@ -332,7 +331,7 @@ pub fn tell_apart(world: &World, taken: &TakenNames, own: Character) -> Characte
     other.unwrap_or(own)
 }
 
-/// What a character may be called, by address and name, the best first. Whoever is replaced keeps the address.
+/// Candidate addresses and names for a character, best first. A replaced character keeps its address.
 fn possible(
     name: &str,
     choice: &SlugChoice,
@@ -357,7 +356,7 @@ fn possible(
     }
 }
 
-/// Whose place a card would take: by the address that it is given, or else by its name.
+/// The character that a card would replace: the one at the given address, or else the one with its name.
 fn holder(taken: &TakenNames, card: &Card, choice: &SlugChoice) -> Option<Slug> {
     match choice {
         SlugChoice::Given(address) => taken.addressed(address),

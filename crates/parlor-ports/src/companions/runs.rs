@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// How far a run is.
+/// The progress of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum RunStatus {
@@ -23,7 +23,7 @@ pub enum RunStatus {
 }
 
 impl RunStatus {
-    /// Its name in data.
+    /// Its serialized name.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -49,11 +49,11 @@ impl std::str::FromStr for RunStatus {
 pub struct NewCompanionRun {
     /// The world.
     pub world: Slug,
-    /// The dice.
+    /// The seed of the dice.
     pub seed: u64,
-    /// When it begins; the time of all that is said in it.
+    /// When it begins, which is also the time of everything said in it.
     pub at: DateTime<Utc>,
-    /// The time of the schedule that it is for; a world has one run for each. `None`: by hand.
+    /// The scheduled time that it is for; a world has one run for each. `None`: started manually.
     pub due_at: Option<DateTime<Utc>>,
     /// Share of the people that it reaches, 0 to 100.
     pub percent: f64,
@@ -61,14 +61,14 @@ pub struct NewCompanionRun {
     pub accounts_max: Option<u64>,
     /// People in a batch.
     pub batch: u32,
-    /// For this person alone; `None`: for everybody.
+    /// Only for this person; `None`: for everybody.
     pub only: Option<AccountId>,
-    /// Where a run of the world that has as many people in it is not done yet, that one is given and none is begun.
+    /// If the world has an unfinished run with as many people, return that one instead of beginning another.
     pub unless_running: bool,
 }
 
 impl NewCompanionRun {
-    /// Its id as the so-manieth run of its world: the same seed gives the same, and so the same dice.
+    /// Its id as run number `ordinal` of its world. The same seed gives the same id, and so the same dice.
     #[must_use]
     pub fn id(&self, ordinal: u64) -> Uuid {
         let name = format!("parlor generation {} {ordinal} {}", self.world, self.seed);
@@ -76,10 +76,10 @@ impl NewCompanionRun {
     }
 }
 
-/// What a run, or a part of it, has brought about.
+/// The totals of a run, or of part of one.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunTotals {
-    /// People looked at.
+    /// People processed.
     pub accounts: u64,
     /// Conversations.
     pub conversations: u64,
@@ -121,28 +121,28 @@ pub struct GenerationRun {
     pub world: Slug,
     /// Counts the runs of the world, from 1.
     pub ordinal: u64,
-    /// The dice.
+    /// The seed of the dice.
     pub seed: u64,
     /// When it began.
     pub at: DateTime<Utc>,
-    /// The time of the schedule that it is for.
+    /// The scheduled time that it is for.
     pub due_at: Option<DateTime<Utc>>,
     /// When it was done.
     pub ended_at: Option<DateTime<Utc>>,
     /// Share of the people that it reaches.
     pub percent: f64,
-    /// How far it is.
+    /// Its progress.
     pub status: RunStatus,
     /// People in its batches.
     pub planned: u64,
-    /// What it has brought about so far.
+    /// Its totals so far.
     pub tally: RunTotals,
 }
 
-/// A batch, claimed.
+/// A claimed batch.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ClaimedBatch {
-    /// Its place in the run.
+    /// Its index in the run.
     pub number: u32,
     /// The people in it, in the order of their ids.
     pub households: Vec<Household>,
@@ -151,9 +151,9 @@ pub struct ClaimedBatch {
 /// A line of a conversation that is written whole.
 #[derive(Debug, Clone, PartialEq)]
 pub struct BulkLine {
-    /// Who says it: place among the participants.
+    /// The speaker's index among the participants.
     pub speaker: usize,
-    /// To whom: place among the participants.
+    /// The addressee's index among the participants.
     pub to: usize,
     /// The words.
     pub text: String,
@@ -168,31 +168,31 @@ pub struct BulkTalk {
     pub id: ConversationId,
     /// What it is about.
     pub topic: String,
-    /// The rest.
+    /// Its other details.
     pub details: TalkDetails,
-    /// Who takes part, the one who opens first.
+    /// The participants, starting with the one who opens.
     pub participants: Vec<TalkParticipant>,
-    /// What is said. A line's id is derived from the conversation's and its order; it is said this many
-    /// milliseconds after the beginning.
+    /// The lines. A line's id is derived from the conversation's id and its order, and its time is the start plus
+    /// its order in milliseconds.
     pub lines: Vec<BulkLine>,
 }
 
-/// A companion as it becomes.
+/// The new state of a companion.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CompanionChange {
     /// Its id.
     pub id: Uuid,
-    /// Tells it from the owner's others.
+    /// Distinguishes it from the owner's other companions.
     pub number: u8,
-    /// The version that was seen: where it is another one by now, nothing of the batch is written.
+    /// The version that was read; if it has changed since, nothing of the batch is written.
     pub version: i64,
     /// Its mood.
     pub mood: Mood,
     /// Its strikes.
     pub unhappy_count: u32,
-    /// What it does.
+    /// What it is doing.
     pub activity: Activity,
-    /// Until when.
+    /// When the activity ends.
     pub busy_until: Option<DateTime<Utc>>,
 }
 
@@ -201,15 +201,15 @@ pub struct CompanionChange {
 pub struct NewRunaway {
     /// Its id.
     pub id: Uuid,
-    /// Tells it from the owner's others.
+    /// Distinguishes it from the owner's other companions.
     pub number: u8,
-    /// The version that was seen.
+    /// The version that was read.
     pub version: i64,
     /// How hard it is to win it back.
     pub difficulty: Difficulty,
 }
 
-/// What a run brings about for one person.
+/// The result of a run for one person.
 #[derive(Debug, Clone, PartialEq)]
 pub struct HouseholdResult {
     /// Whose.
@@ -220,62 +220,61 @@ pub struct HouseholdResult {
     pub changes: Vec<CompanionChange>,
     /// Companions that run away.
     pub runaways: Vec<NewRunaway>,
-    /// How they stand to each other, where that has changed.
+    /// Their relationships, if changed.
     pub ties: Option<Vec<Tie>>,
-    /// What they talked about lately, where that has changed.
+    /// What they talked about lately, if changed.
     pub talks: Option<Vec<PastTalk>>,
-    /// Sentences.
+    /// Notices for the owner.
     pub notices: Vec<Notice>,
 }
 
-/// A batch, decided.
+/// A decided batch.
 #[derive(Debug, Clone, PartialEq)]
 pub struct BatchResult {
-    /// Its place in the run.
+    /// Its index in the run.
     pub number: u32,
     /// The people in it.
     pub households: Vec<HouseholdResult>,
-    /// What it comes to.
+    /// Its totals.
     pub tally: RunTotals,
 }
 
-/// What became of a commit.
+/// The result of a commit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum BulkOutcome {
-    /// These batches are written now; the others had been before.
+    /// These batches were written now; the others had been written before.
     Applied(Vec<u32>),
-    /// A companion had changed meanwhile, or an account is gone: nothing is written, and the claims are
-    /// given up.
+    /// A companion changed in the meantime, or an account is gone: nothing is written, and the claims are released.
     Stale,
 }
 
 /// The runs.
 #[async_trait]
 pub trait Generation: Send + Sync {
-    /// Begins a run and cuts the households into batches. Where the world has a run for `due_at`
-    /// already, gives that; likewise one that is not done, where the new one asks for that.
+    /// Begins a run and splits the households into batches. If the world already has a run for `due_at`, returns
+    /// that one; likewise an unfinished run, if `unless_running` is set.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn begin_run(&self, run: &NewCompanionRun) -> PortResult<GenerationRun>;
 
     /// The latest runs of a world, newest first.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn runs(&self, world: &Slug, limit: u32) -> PortResult<Vec<GenerationRun>>;
 
     /// The oldest run of a world that is not done.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn unfinished_run(&self, world: &Slug) -> PortResult<Option<GenerationRun>>;
 
-    /// Claims up to `limit` batches until `until`, for whoever calls: such as are not done and whose
-    /// claim, if there is one, ended before `now`. Empty when there are none for now.
+    /// Claims up to `limit` batches for the caller until `until`: unfinished ones that are unclaimed or whose claim
+    /// ended before `now`. Empty if none is available right now.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn claim_batches(
         &self,
         run: &GenerationRun,
@@ -284,40 +283,39 @@ pub trait Generation: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<ClaimedBatch>>;
 
-    /// Writes batches in one transaction: conversations with lines and participants, moods, bonds,
-    /// runaways, notices and coins. Those that were written before are left out. The lines are not in
-    /// the log of changes.
+    /// Writes batches in one transaction: conversations with lines and participants, moods, bonds, runaways, notices
+    /// and coins. Batches that were already written are skipped. The lines are not added to the log of changes.
     ///
     /// # Errors
-    /// Retryable when the store is away; then nothing or everything was written.
+    /// Retryable if the store is unavailable; either everything or nothing was written.
     async fn commit_batches(
         &self,
         run: &GenerationRun,
         batches: Vec<BatchResult>,
     ) -> PortResult<BulkOutcome>;
 
-    /// Marks a run as done where no batch is left, and gives it as it is.
+    /// Marks a run as done if no batch is left, and returns its current state.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn finish_run(&self, run: Uuid, now: DateTime<Utc>) -> PortResult<Option<GenerationRun>>;
 
     /// The topics of a world's pool that have not expired.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn pooled_topics(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<Vec<Topic>>;
 
     /// When the pool was last refreshed, and what was wrong with the latest attempt.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn pool_state(&self, world: &Slug) -> PortResult<PoolState>;
 
-    /// Adds topics to the pool, until `expires_at`; one that is there already stays longer.
+    /// Adds topics to the pool until `expires_at`; a topic that is already there is extended.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn refresh_pool(
         &self,
         world: &Slug,
@@ -326,11 +324,11 @@ pub trait Generation: Send + Sync {
         expires_at: DateTime<Utc>,
     ) -> PortResult<()>;
 
-    /// Shows the topics of a world's file, and none that were there before, to those who look into the store with
-    /// tools of their own. Where that can't be done (SQLite has no view of them), nothing happens.
+    /// Publishes the topics of a world's file, replacing the previous ones, for people who query the store with
+    /// their own tools. Does nothing if the store can't (SQLite has no view of them).
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn publish_topics(
         &self,
         _world: &Slug,
@@ -340,16 +338,16 @@ pub trait Generation: Send + Sync {
         Ok(())
     }
 
-    /// Notes that the pool could not be refreshed; it stays as it is.
+    /// Records that the pool could not be refreshed; the pool is unchanged.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn pool_failed(&self, world: &Slug, reason: &str, now: DateTime<Utc>) -> PortResult<()>;
 
-    /// Takes or renews a lease: true when `holder` has it until `until`.
+    /// Takes or renews a lease; returns true if `holder` now has it until `until`.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     async fn take_lease(
         &self,
         name: &str,
@@ -359,7 +357,7 @@ pub trait Generation: Send + Sync {
     ) -> PortResult<bool>;
 }
 
-/// How a pool of topics is.
+/// The state of a pool of topics.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PoolState {
     /// When it was last asked for.

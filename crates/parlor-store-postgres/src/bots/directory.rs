@@ -1,4 +1,4 @@
-//! Bots that come and go.
+//! The directory of bots, which join and leave at run time.
 
 use crate::connection::TimedConnection;
 use crate::row::{first, number, slug, version};
@@ -23,9 +23,9 @@ ON CONFLICT (id) DO UPDATE SET seen_at = $2, until = $3";
 const RENEW_SQL: &str = "
 UPDATE bot_hosts SET seen_at = $2, until = $3 WHERE id = $1
 AND EXISTS (SELECT 1 FROM bots WHERE host = $1)";
-/// A name is free when nobody has it, or its host's lease has ended. In the order of names, so that two
-/// who take the same in never wait for each other. $1 world, $2 host, $3 now, $4 names, $5 dialects,
-/// $6 digests of keys.
+/// A name is free if nobody has it or its host's lease has expired. Rows are inserted in name order, so two
+/// transactions that register the same names can't deadlock. $1 world, $2 host, $3 now, $4 names, $5 dialects, $6
+/// key digests.
 const TAKE_IN_SQL: &str = "
 INSERT INTO bots (world, name, host, since, dialect, key_digest)
 SELECT $1, u.name, $2, $3, u.dialect, u.key_digest
@@ -37,7 +37,7 @@ ON CONFLICT (world, name) DO UPDATE SET
 WHERE bots.host = $2
    OR NOT EXISTS (SELECT 1 FROM bot_hosts h WHERE h.id = bots.host AND h.until >= $3)
 RETURNING name";
-/// Also the lock under which a world's directory changes.
+/// Also serves as the lock for changes to a world's directory.
 const ADVANCE_SQL: &str = "
 INSERT INTO directory_versions AS v (world, version) VALUES ($1, 1)
 ON CONFLICT (world) DO UPDATE SET version = v.version + 1";
@@ -45,7 +45,7 @@ ON CONFLICT (world) DO UPDATE SET version = v.version + 1";
 const LET_GO_SQL: &str = "DELETE FROM bots WHERE world = $1 AND host = $2 AND name = ANY ($3)";
 const FORGET_HOST_SQL: &str = "
 DELETE FROM bot_hosts WHERE id = $1 AND NOT EXISTS (SELECT 1 FROM bots WHERE host = $1)";
-/// Whoever takes a host out takes its bots, too.
+/// Deletes expired hosts together with their bots.
 const GONE_SQL: &str = "
 WITH ended AS (DELETE FROM bot_hosts WHERE until < $1 RETURNING id, seen_at)
 DELETE FROM bots b USING ended h WHERE h.id = b.host
@@ -62,7 +62,7 @@ WHERE b.world = $1 AND b.name = $2 AND h.until >= $3";
 const COUNT_SQL: &str = "
 SELECT count(*) FROM bots b JOIN bot_hosts h ON h.id = b.host
 WHERE b.world = $1 AND h.until >= $2";
-/// Nobody is busy with a feed.
+/// A feed doesn't count as keeping anybody busy.
 const BUSY_SQL: &str = "
 SELECT who, count(*) FROM conversations c, unnest(c.participants) AS who
 WHERE c.world = $1 AND c.status = 'ACTIVE' AND c.kind <> 'feed' GROUP BY who";
@@ -288,7 +288,7 @@ async fn take_out(
     Ok(left.rows_affected())
 }
 
-/// Makes the next version of a world's directory; nobody else does until the transaction ends.
+/// Increments the version of a world's directory and locks it until the transaction ends.
 async fn advance(connection: &mut TimedConnection, world: &Slug) -> Result<(), Error> {
     sqlx::query(ADVANCE_SQL)
         .bind(world.as_str())

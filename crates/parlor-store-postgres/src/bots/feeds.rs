@@ -14,13 +14,13 @@ use sqlx::postgres::{PgBindIterExt, PgRow};
 use sqlx::{Error, Row};
 use uuid::Uuid;
 
-/// Times that a post begins anew because another process opened the same feed first.
+/// Attempts at a post, which restarts if another process opened the same feed first.
 const TRIES_MAX: usize = 5;
 
-/// Whoever puts something on a feed waits for who does so at the moment, also before there is one.
+/// Serializes posts to a feed, even before the feed exists.
 const LOCK_SQL: &str = "SELECT pg_advisory_xact_lock(hashtextextended($1::text, 20))";
 const IS_THERE_SQL: &str = "SELECT EXISTS (SELECT 1 FROM posts WHERE id = $1)";
-/// Locked, so that nobody closes it before the post is on it.
+/// Locks the feed, so that it can't be closed before the post is added.
 const FEED_SQL: &str =
     "SELECT exchanges, status FROM conversations WHERE id = $1 FOR NO KEY UPDATE";
 const INSERT_SQL: &str = "
@@ -53,8 +53,8 @@ const STANDING_SQL: &str = "
 SELECT (SELECT count(*) FROM follows WHERE world = $1 AND who = $2),
     (SELECT count(*) FROM follows WHERE world = $1 AND whom = $2),
     (SELECT count(*) FROM posts WHERE world = $1 AND author = $2)";
-/// Chosen first and joined then: else the planner, which takes the parts of a message's key for independent,
-/// would join all there are.
+/// Selects the posts before joining. Otherwise the planner, which assumes the columns of a message's key are
+/// independent, would join all rows.
 const WORDS_SQL: &str = "
 SELECT p.author, m.body FROM (
     SELECT author, feed, position, created_at FROM posts
@@ -64,7 +64,7 @@ SELECT p.author, m.body FROM (
     AND m.created_at = p.created_at
 ORDER BY p.created_at DESC";
 
-/// Posts, each with its message; a repost shows the counts of the original. As above, they are chosen first.
+/// Posts with their messages; a repost shows the original's counts. As above, selects before joining.
 macro_rules! posts {
     ($which:literal) => {
         concat!(
@@ -83,15 +83,15 @@ macro_rules! posts {
 const POST_MESSAGE: usize = 7;
 
 const FIND_SQL: &str = posts!("world = $1 AND id = $2 LIMIT 1");
-/// $1 world, $2 before, $3 limit, here and in what follows.
+/// $1 world, $2 before, $3 limit, here and in the queries below.
 const ALL_SQL: &str = posts!("world = $1 AND seq < $2 ORDER BY seq DESC LIMIT $3");
 const OF_SQL: &str = posts!("world = $1 AND seq < $2 AND author = $4 ORDER BY seq DESC LIMIT $3");
 const REPLIES_SQL: &str = posts!(
     "world = $1 AND seq < $2 AND about = $4 AND kind = 'reply'
     ORDER BY seq DESC LIMIT $3"
 );
-/// Of each whom they follow the latest post is looked at; the $3rd of those, if there is one, is the `oldest` that
-/// can be wanted. So little is read however many they follow.
+/// Looks up the latest post of each followed author. The $3rd newest of those, if any, is the `oldest` post that can
+/// be on the page. This keeps reads small however many authors are followed.
 const FOLLOWED_SQL: &str = posts!(
     "world = $1 AND seq = ANY (ARRAY(
         WITH followed AS MATERIALIZED (
@@ -274,8 +274,8 @@ async fn names(
     names.iter().map(|name| slug(name)).collect()
 }
 
-/// Writes what a post has besides its message. Gives how many are on its feed, `None` where there is no feed
-/// yet; or what became of the post, where nothing is to be written.
+/// Writes everything for a post except its message. Returns the number of posts on its feed (`None` if the feed
+/// doesn't exist yet), or the post's result if there is nothing to write.
 async fn place(
     connection: &mut TimedConnection,
     post: &NewPost,

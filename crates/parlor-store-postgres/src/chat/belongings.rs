@@ -1,4 +1,4 @@
-//! What is kept of a person, for their export.
+//! The data stored about a person, for their export.
 
 use super::accounts::payment;
 use crate::companions::time_of;
@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 const HOMES_SQL: &str = "SELECT world, made_at FROM households WHERE owner = $1 ORDER BY world";
 const ARRIVALS_SQL: &str = "SELECT world, id, added_at FROM companions WHERE owner = $1";
-/// $2 and $3: the time of the last one of the page before, and how many of that time have been shown.
+/// $2 is the time of the previous page's last row; $3 is how many rows with that time were already shown.
 const ATTEMPTS_SQL: &str = "
 SELECT key, made, made_at FROM recovery_attempts
 WHERE owner = $1 AND made_at <= $2 ORDER BY made_at DESC, key LIMIT $4 OFFSET $3";
@@ -87,7 +87,7 @@ impl Belongings for PostgresStore {
 }
 
 impl PostgresStore {
-    /// One more than `limit` of what a person has, from a place on.
+    /// Reads up to `limit` + 1 of a person's rows, starting at a cursor.
     async fn part<T>(
         &self,
         list: &'static str,

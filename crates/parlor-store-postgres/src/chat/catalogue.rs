@@ -1,4 +1,4 @@
-//! Characters that come to a world while its server runs.
+//! Characters added to a world while its server runs.
 
 use crate::connection::TimedConnection;
 use crate::row::{bigint, first, number, slug, version};
@@ -15,13 +15,13 @@ use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use uuid::Uuid;
 
-/// Before all else: who deletes an account locks it first, too.
+/// Locks the account before anything else, as deleting an account does.
 const ACCOUNT_SQL: &str = "SELECT 1 FROM accounts WHERE id = $1 FOR KEY SHARE";
-/// Also the lock under which a world's catalogue changes.
+/// Also serves as the lock for changes to a world's catalogue.
 const ADVANCE_SQL: &str = "
 INSERT INTO catalogue_versions AS v (world, version) VALUES ($1, 1)
 ON CONFLICT (world) DO UPDATE SET version = v.version + 1 RETURNING version";
-/// Other characters that are not apart from one of this owner, by name and by address.
+/// Other characters with the same name or address that are not kept apart from this owner's character.
 const OTHER_SQL: &str = "
 SELECT min(slug) FILTER (WHERE folded = $5), min(slug) FILTER (WHERE COALESCE(address, slug) = $6)
 FROM catalogue
@@ -31,7 +31,7 @@ const BEFORE_SQL: &str = "
 SELECT 1::bigint, card_bytes, COALESCE(picture_bytes, 0), version, owner, name,
     COALESCE(address, slug), apart
 FROM catalogue WHERE world = $1 AND slug = $2";
-/// All of them, or those of one owner.
+/// Totals for all other characters, or for those of one owner.
 const OTHERS_SQL: &str = "
 SELECT count(*), COALESCE(sum(card_bytes), 0)::bigint, COALESCE(sum(picture_bytes), 0)::bigint
 FROM catalogue WHERE world = $1 AND slug <> $2 AND ($3::uuid IS NULL OR owner = $3)";
@@ -43,8 +43,8 @@ VALUES ($1, $2, $3, $4, $5, $5, $6, $7, $8, $9, $10, $11, $12, $13)
 ON CONFLICT (world, slug) DO UPDATE SET name = $3, version = $4, changed_at = $5,
     card_bytes = $6, picture_bytes = $7, card = $8, picture = $9, folded = $10, owner = $11,
     address = $12, apart = $13";
-/// Of a person's character nothing is left elsewhere in its world either: no events that it can't be told any
-/// more, and no name in conversations into which somebody has sent it.
+/// Removing a person's character also removes its traces in the world: events that can no longer be delivered to it,
+/// and its name in conversations that somebody sent it into.
 macro_rules! remove {
     ($which:literal) => {
         concat!(
@@ -79,7 +79,7 @@ macro_rules! remove {
 }
 const REMOVE_SQL: &str = remove!("world = $1 AND slug = $2 AND ($3::uuid IS NULL OR owner = $3)");
 pub(crate) const REMOVE_ALL_SQL: &str = remove!("owner = $1");
-/// Where somebody was, and how they came there.
+/// Deletes a character's location and travel history.
 const REMOVE_JOURNEY_SQL: [&str; 2] = [
     "DELETE FROM travellers WHERE character = $2 AND run IN (SELECT id FROM journey_runs WHERE world = $1)",
     "DELETE FROM whereabouts WHERE world = $1 AND character = $2",
@@ -185,7 +185,7 @@ impl Catalogue for PostgresStore {
     }
 }
 
-/// Writes, or says why not; then nothing of it may be committed.
+/// Writes the entry, or returns the reason for refusing it, in which case the caller must not commit.
 async fn put(
     connection: &mut TimedConnection,
     entry: &CatalogueEntry,
@@ -224,7 +224,7 @@ async fn put(
     Ok(put)
 }
 
-/// What a character's place in the catalogue depends on.
+/// Loads the facts that decide whether a character can be put in the catalogue.
 async fn around(
     connection: &mut TimedConnection,
     entry: &CatalogueEntry,
@@ -284,7 +284,7 @@ fn owned(row: &PgRow) -> Result<OwnedCharacter, Error> {
     })
 }
 
-/// Makes the next version of a world's catalogue; nobody else does until the transaction ends.
+/// Increments the version of a world's catalogue and locks it until the transaction ends.
 async fn advance(connection: &mut TimedConnection, world: &Slug) -> Result<i64, Error> {
     sqlx::query_scalar(ADVANCE_SQL)
         .bind(world.as_str())

@@ -1,4 +1,4 @@
-//! Which characters may write first to whom.
+//! Check-ins: which characters may write to which people first.
 
 use super::memories::acquaintance;
 use crate::store::PostgresStore;

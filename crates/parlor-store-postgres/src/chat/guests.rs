@@ -11,7 +11,7 @@ use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::guests::{GUEST_LINES_MAX, GuestSpending, Guests};
 use sqlx::Row;
 
-/// No password has the hash `!`. Those who come at the same moment may be a few more than the most.
+/// No password has the hash `!`. Guests who arrive concurrently may exceed the limit slightly.
 const ADD_SQL: &str = "
 WITH made AS (
     INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
@@ -27,7 +27,8 @@ const REGISTER_SQL: &str = "
 WITH guest AS (DELETE FROM guests WHERE account = $1 RETURNING account),
 talks AS (UPDATE sessions SET username = $2 WHERE owner IN (SELECT account FROM guest))
 UPDATE accounts SET username = $2, folded = $3, name = $4, password = $5 WHERE id IN (SELECT account FROM guest)";
-/// From $1 to $2, who is called $3. The rooms come first, and stay locked: no line is added to them meanwhile.
+/// Moves data from account $1 to account $2, whose username is $3. Rooms are locked first and stay locked, so no
+/// line is added to them meanwhile.
 const HAND_OVER_SQL: [&str; 2] = [
     "UPDATE rooms SET revision = revision + 1, owner = CASE WHEN owner = $1 THEN $2 ELSE owner END
      WHERE id IN (SELECT room_id FROM room_members WHERE account = $1)",

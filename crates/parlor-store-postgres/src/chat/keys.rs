@@ -1,4 +1,4 @@
-//! Keys of worlds that are not open to everybody.
+//! API keys for worlds that are not public.
 
 use crate::row::slug;
 use crate::store::PostgresStore;

@@ -96,7 +96,7 @@ impl Memories for PostgresStore {
     }
 }
 
-/// Of a row that begins with owner, world and character.
+/// Reads an acquaintance from a row that begins with owner, world and character.
 pub(super) fn acquaintance(row: &PgRow) -> Result<Acquaintance, Error> {
     Ok(Acquaintance {
         owner: row.try_get(0)?,

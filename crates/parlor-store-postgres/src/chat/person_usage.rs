@@ -1,4 +1,4 @@
-//! What each person asked of language models.
+//! Each person's language model usage.
 
 use crate::store::PostgresStore;
 use async_trait::async_trait;

@@ -1,4 +1,4 @@
-//! Lines that are changed, and answers that are stopped.
+//! Editing lines and stopping answers.
 
 use crate::row::count;
 use crate::store::PostgresStore;
@@ -13,8 +13,8 @@ use sqlx::types::Json;
 
 const STATE_SQL: &str = "SELECT lines, changes, stops, stopped_after FROM sessions WHERE id = $1";
 const STOP_SQL: &str = "UPDATE sessions SET stops = stops + 1, stopped_after = lines WHERE id = $1";
-/// Locks the session before its line, as deleting it does. $7 is the title of the words that are taken back, $8 that
-/// of the new ones.
+/// Locks the session before its line, in the same order as deletion. $7 is the title derived from the retracted
+/// text, $8 the title derived from the new text.
 const REPLACE_SQL: &str = "
 WITH locked AS (SELECT id, owner, world, character FROM sessions WHERE id = $1 FOR NO KEY UPDATE),
 replaced AS (

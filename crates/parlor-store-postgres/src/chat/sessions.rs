@@ -1,4 +1,4 @@
-//! What people say to characters.
+//! Chat sessions between people and characters.
 
 use crate::connection::TimedConnection;
 use crate::row::{
@@ -42,7 +42,7 @@ const RESUME_SQL: &str = concat!(
      WHERE id = $1 AND owner = $2 RETURNING ",
     session_columns!()
 );
-/// Locks in the order of ids, as everything does that locks several.
+/// Locks in id order, like every statement that locks several sessions.
 const RENEW_SQL: &str = "
 WITH locked AS (SELECT id FROM sessions WHERE id = ANY ($1::uuid[]) ORDER BY id FOR UPDATE)
 UPDATE sessions s SET status = 'ACTIVE', ended_at = NULL, lease_until = $2
@@ -102,7 +102,8 @@ const SINCE_SQL: &str = concat!(
      ) l ORDER BY l.session_id, l.line_order"
 );
 const RENAME_SQL: &str = "UPDATE sessions SET title = $3 WHERE id = $1 AND owner = $2";
-/// Events hold what was said, also those that wait in a world that is paused, or were put aside.
+/// Also deletes the sessions' events, which contain message text: even those waiting in a paused world, and dead
+/// letters.
 macro_rules! delete_sessions {
     ($which:literal) => {
         concat!(
@@ -125,7 +126,7 @@ macro_rules! delete_sessions {
 }
 const DELETE_SQL: &str = delete_sessions!("owner = $1 AND id = $2");
 pub(crate) const DELETE_ALL_SQL: &str = delete_sessions!("owner = $1");
-/// Where [`session_columns`] has the place of a session.
+/// The index of the `place` column in [`session_columns`].
 const PLACE: usize = 11;
 
 #[async_trait]
@@ -296,7 +297,7 @@ impl Sessions for PostgresStore {
     }
 }
 
-/// Adds lines, nearly always the quick way: a line that is there already comes after a crash.
+/// Appends lines, nearly always by the fast path: a line that already exists only arrives after a crash.
 async fn append(
     connection: &mut TimedConnection,
     lines: &[NewLine],
@@ -331,7 +332,7 @@ async fn append(
             })
         };
     }
-    // What was there already may have been changed since.
+    // A line that already existed may have been edited since.
     for (new, appended) in lines.iter().zip(&mut appended) {
         if let AppendResult::Known(known) = appended {
             let find = sqlx::query(ONE_LINE_SQL).bind(new.session.0).bind(new.id.0);
@@ -343,7 +344,7 @@ async fn append(
     Ok(appended)
 }
 
-/// Binds what both functions take that add lines.
+/// Binds the arguments of the two SQL functions that append lines.
 fn bind_lines<'q>(
     query: Query<'q, Postgres, PgArguments>,
     lines: &'q [NewLine],
@@ -406,13 +407,13 @@ fn bind_lines<'q>(
         .bind(tells.iter().map(|t| t.0.as_ref()?.2.as_deref()).bind_iter())
 }
 
-/// What tells of a line: its row, and its event's data before and after the line's order, which the
-/// database finds. Without an order in it the data has no second half.
+/// The event that announces a line: its outbox row, and its data split around the line's order, which the database
+/// fills in. Data that contains no order has no second half.
 struct Tell(Option<(OutboxRow, String, Option<String>)>);
 
 impl Tell {
     fn of(line: &NewLine) -> Self {
-        // In a string a quote has a backslash before it, so this is found nowhere else.
+        // Quotes inside a JSON string are escaped, so this can't match anywhere else.
         const ORDER: &str = ",\"order\":4294967295";
         Self(line.told(u32::MAX).map(|row| {
             let data = String::from_utf8(row.envelope.record()).expect("serde_json writes UTF-8");

@@ -1,4 +1,4 @@
-//! Batches of a run, written whole.
+//! Writes a run's batches, each as a whole.
 
 use super::copy::Copy;
 use crate::connection::within;
@@ -18,7 +18,7 @@ use uuid::Uuid;
 const LEFT_SQL: &str = "
 SELECT number FROM generation_batches
 WHERE run_id = $1 AND number = ANY ($2) AND tally IS NULL ORDER BY number FOR UPDATE";
-/// Whom it was for is not needed any more.
+/// Also clears the batch's range of owners, which is no longer needed.
 const DONE_SQL: &str = "
 UPDATE generation_batches b SET tally = u.tally::json,
     first_owner = '00000000-0000-0000-0000-000000000000',
@@ -51,7 +51,7 @@ const TIES_SQL: &str = "
 UPDATE households h SET ties = coalesce(u.ties, h.ties), talks = coalesce(u.talks, h.talks)
 FROM unnest($2::uuid[], $3::bytea[], $4::bytea[]) AS u (owner, ties, talks)
 WHERE h.world = $1 AND h.owner = u.owner";
-/// $1 world, $2 owners: keeps who is there from being deleted.
+/// $1 world, $2 owners. Locks the households that exist against deletion.
 const HERE_SQL: &str = "
 SELECT owner FROM households WHERE world = $1 AND owner = ANY ($2) ORDER BY owner FOR KEY SHARE";
 const COINS_SQL: &str = "
@@ -61,7 +61,7 @@ paid AS (
     SELECT owner, key, coins, $4 FROM found
 )
 UPDATE accounts a SET coins = a.coins + found.coins FROM found WHERE a.id = found.owner";
-/// A block of places in the log; nothing of it is there, but lists go by it.
+/// Reserves a block of log positions. Nothing is logged there, but lists are ordered by them.
 const PLACES_SQL: &str = "SELECT nextval('change_batches') * 65536";
 
 const CONVERSATIONS: &str = "conversations (id, seq, world, kind, status, participants, topic, \
@@ -72,14 +72,14 @@ const MESSAGES: &str = "messages (conversation_id, position, created_at, id, seq
     fallback, audience)";
 const PARTICIPANTS: &str = "conversation_participants (conversation_id, place, companion_id, \
     character, name, opinion, mood_before, mood_after)";
-/// They are few: one statement is quicker than the three exchanges of a COPY.
+/// There are few notifications, so one statement is faster than the three round trips of a COPY.
 const NOTIFY_SQL: &str = "
 INSERT INTO notifications (id, owner, world, kind, body, companion_id, coins, created_at)
 SELECT u.id, u.owner, $1, u.kind, u.body, u.companion_id, u.coins, u.created_at
 FROM unnest($2::uuid[], $3::uuid[], $4::text[], $5::text[], $6::uuid[], $7::bigint[], $8::timestamptz[])
     AS u (id, owner, kind, body, companion_id, coins, created_at)";
 
-/// Longest time for writing a part of a run; a server that takes longer is gone.
+/// Timeout for writing part of a run. A server that takes longer is presumed dead.
 const WRITE_MAX: Duration = Duration::from_mins(5);
 
 impl PostgresStore {
@@ -124,7 +124,7 @@ impl PostgresStore {
     }
 }
 
-/// False where a companion was not as it had been seen, or somebody's account is gone.
+/// Returns false if a companion has changed since it was read, or an account has been deleted.
 async fn write(
     connection: &mut PgConnection,
     run: &GenerationRun,
@@ -234,13 +234,13 @@ async fn ties(
     Ok(done.rows_affected() == owners.len() as u64)
 }
 
-/// True when bonds or what was talked about are new.
+/// True if the bonds or the past talks have changed.
 fn remembers(person: &HouseholdResult) -> bool {
     person.ties.is_some() || person.talks.is_some()
 }
 
-/// Whether those are there of whom nothing was changed: what is written for somebody who is gone would
-/// stay for good.
+/// Whether the owners whose households were not updated still exist. Rows written for a deleted owner would stay
+/// forever.
 async fn here(
     connection: &mut PgConnection,
     run: &GenerationRun,
@@ -317,7 +317,7 @@ async fn said(
     participants.send(connection, PARTICIPANTS).await
 }
 
-/// When a line is said: this many milliseconds after the beginning.
+/// The time of a line: `number` milliseconds after the start.
 fn line_time(at: DateTime<Utc>, number: i32) -> DateTime<Utc> {
     at + TimeDelta::milliseconds(i64::from(number))
 }
@@ -344,7 +344,7 @@ fn add_conversation(
     rows.int8(0);
     rows.time(line_time(run.at, 1.min(lines)));
     rows.time(line_time(run.at, lines));
-    // No change of it is in the log.
+    // None of its changes are in the log.
     rows.int8(0);
     rows.time(run.at);
     rows.time(line_time(run.at, lines));

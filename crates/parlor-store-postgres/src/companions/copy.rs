@@ -5,12 +5,12 @@ use sqlx::Error;
 use sqlx::postgres::PgConnection;
 use uuid::Uuid;
 
-/// Sign, flags and length of the extension.
+/// Signature, flags and length of the header extension.
 const HEADER: &[u8] = b"PGCOPY\n\xff\r\n\0\0\0\0\0\0\0\0\0";
 const TRAILER: &[u8] = &[0xff, 0xff];
 /// Object id of the type `text`, for arrays of it.
 const TEXT_OID: i32 = 25;
-/// Microseconds from 1970 to 2000, where PostgreSQL begins to count.
+/// Microseconds from 1970 to 2000, PostgreSQL's epoch.
 const EPOCH_MICROS: i64 = 946_684_800_000_000;
 
 /// Rows to be copied into a table.
@@ -39,7 +39,7 @@ impl Copy {
     }
 
     fn length(&mut self, bytes: usize) {
-        // A row is written from texts far below 2 GiB.
+        // Fields are far smaller than 2 GiB.
         let length = i32::try_from(bytes).unwrap_or(i32::MAX);
         self.bytes.extend_from_slice(&length.to_be_bytes());
     }

@@ -7,15 +7,15 @@ use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use uuid::Uuid;
 
-/// $1 world, $2 and $3: from and to (owners), of each range. `OFFSET 0` keeps each range a look into the index:
-/// as a join, or asked for an order, a plan would read all of the world's households each time.
+/// $1 world, $2 and $3 the first and last owner of each range. `OFFSET 0` keeps each range an index lookup: with a
+/// join or an ORDER BY, the plan would read all of the world's households every time.
 const HOUSEHOLDS_SQL: &str = "
 SELECT h.owner, h.seen_at, h.ties, h.talks
 FROM unnest($2::uuid[], $3::uuid[]) AS part (first, last), LATERAL (
     SELECT owner, seen_at, ties, talks FROM households
     WHERE world = $1 AND owner BETWEEN part.first AND part.last OFFSET 0
 ) h";
-/// Likewise. A join of the two would look for everybody's companions one by one.
+/// As above. Joining the two queries would look up each owner's companions separately.
 const COMPANIONS_SQL: &str = concat!(
     "SELECT c.owner, ",
     companion_columns!(),
@@ -25,8 +25,7 @@ const COMPANIONS_SQL: &str = concat!(
     ) c"
 );
 
-/// The households of ranges of owners (from and to, included), in the order of their owners, each with its
-/// companions in the order of their numbers.
+/// Reads the households in inclusive ranges of owners, ordered by owner, each with its companions ordered by number.
 pub(super) async fn households(
     connection: &mut TimedConnection,
     world: &Slug,
@@ -52,7 +51,7 @@ pub(super) async fn households(
     for row in &rows {
         let owner = AccountId(row.try_get(0)?);
         if households.get(place).is_none_or(|here| here.owner != owner) {
-            // Whose household was made since the first query is not among them.
+            // Skip households created since the first query.
             let found = households.binary_search_by_key(&owner.0, |here| here.owner.0);
             let Ok(found) = found else { continue };
             place = found;

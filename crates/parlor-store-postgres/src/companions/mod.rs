@@ -1,8 +1,7 @@
 //! Companions, and the runs in which they talk.
 //!
-//! A run's batches are written with COPY in PostgreSQL's binary form ([`copy`]): it has no limit of
-//! parameters and is what the server takes fastest. The lines have no `xact`, so nothing of it is in
-//! the log of changes.
+//! A run's batches are written with PostgreSQL's binary COPY ([`copy`]): it has no parameter limit and is the
+//! fastest way to load rows. The lines have no `xact`, so they don't appear in the log of changes.
 
 mod bulk;
 mod copy;

@@ -1,4 +1,4 @@
-//! What people have: companions, runaways, notifications.
+//! Each person's companions, runaways and notifications.
 
 use super::copy::Copy;
 use super::households::households;
@@ -41,7 +41,7 @@ SELECT $1, u.id, $3, '', $3 FROM unnest($2::uuid[]) AS u (id)
 ON CONFLICT (world, owner) DO NOTHING RETURNING owner";
 const COMPANIONS: &str = "companions (id, world, owner, number, character, name, mood, \
     unhappy_count, activity, team_slot, version, added_at)";
-/// The nil id comes before every other; nobody has it.
+/// The nil id sorts before all others, and no owner has it.
 const AFTER_SQL: &str = "
 SELECT owner FROM households
 WHERE world = $1 AND owner > coalesce($2, '00000000-0000-0000-0000-000000000000'::uuid)
@@ -49,7 +49,7 @@ ORDER BY owner LIMIT $3";
 const SEEN_SQL: &str = "
 UPDATE households SET seen_at = $3 WHERE world = $1 AND owner = $2
     AND (seen_at IS NULL OR seen_at < $3 - interval '1 minute')";
-/// It is to meditate until $4, and does so at $5 already.
+/// True if the companion is asked to meditate until $4 and is already meditating at $5.
 macro_rules! still_meditates {
     () => {
         "$4::timestamptz IS NOT NULL AND c.activity = 'meditating' AND c.busy_until > $5"
@@ -67,7 +67,7 @@ const MEDITATE_SQL: &str = concat!(
     WHERE c.id = $3 AND c.world = $1 AND c.owner = $2 RETURNING ",
     companion_columns!()
 );
-/// In the order in which a run changes them.
+/// Locks the companions in the same order as a run updates them.
 const THEIRS_SQL: &str = "
 SELECT id FROM companions WHERE world = $1 AND owner = $2 ORDER BY number FOR UPDATE";
 const TEAM_SQL: &str = "
@@ -100,7 +100,7 @@ const MADE_SQL: &str =
 const NOTICE_SQL: &str = "
 INSERT INTO notifications (id, owner, world, kind, body, companion_id, coins, created_at)
 VALUES ($1, $2, $3, 'recovered', $4, $5, 0, $6) ON CONFLICT (id) DO NOTHING";
-/// $2: not after; $3: this many have been shown.
+/// $2 is the latest time to include; $3 is how many rows with that time were already shown.
 const NOTICES_SQL: &str = "
 SELECT id, kind, body, companion_id, coins, created_at, read_at FROM notifications
 WHERE owner = $1 AND created_at <= $2
@@ -294,7 +294,7 @@ impl Companions for PostgresStore {
 }
 
 impl PostgresStore {
-    /// `None` where more than `at_home_max` companions are at home.
+    /// Returns `None` if more than `at_home_max` companions are at home.
     async fn give(
         &self,
         world: &Slug,
@@ -337,8 +337,8 @@ impl PostgresStore {
     }
 }
 
-/// Makes a household where there is none, and locks it. Gives the numbers of all who belong to it, and whether they
-/// are at home; `None` without an account.
+/// Creates the household if needed and locks it. Returns each member's number and whether it is at home, or `None`
+/// if the account doesn't exist.
 async fn numbers(
     connection: &mut TimedConnection,
     world: &Slug,
@@ -367,7 +367,7 @@ async fn numbers(
     Ok(Some(taken))
 }
 
-/// False when one of the members is not theirs.
+/// Returns false if one of the members doesn't belong to the owner.
 async fn choose_team(
     connection: &mut TimedConnection,
     world: &Slug,
@@ -454,7 +454,7 @@ async fn try_to_win_back(
     connection: &mut TimedConnection,
     attempt: &Attempt,
 ) -> Result<AttemptOutcome, Error> {
-    // The account's row first: attempts of one person go one after the other.
+    // Lock the account's row first, so that one person's attempts run one at a time.
     let coins: Option<i64> = sqlx::query_scalar(COINS_SQL)
         .bind(attempt.owner.0)
         .fetch_optional(&mut *connection)

@@ -10,7 +10,7 @@ use sqlx::Row;
 use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 
-/// Topics of one pool, at most.
+/// Maximum number of topics in one pool.
 const TOPICS_MAX: i64 = 10_000;
 
 const READ_SQL: &str = "
@@ -44,7 +44,7 @@ const FAILED_SQL: &str = "
 INSERT INTO topic_sources (world, asked_at, refreshed_at, error) VALUES ($1, $2, NULL, $3)
 ON CONFLICT (world) DO UPDATE SET asked_at = $2, error = $3";
 
-/// The words of each topic, and all of it as JSON.
+/// Each topic's text, and the whole topic as JSON.
 fn columns(topics: &[Topic]) -> (Vec<&str>, Vec<String>) {
     let column = |topic: &Topic| serde_json::to_string(topic).unwrap_or_default();
     let texts = topics.iter().map(|topic| topic.text.as_str());

@@ -33,7 +33,7 @@ pub(super) fn companion(row: &PgRow, at: usize) -> Result<Companion, Error> {
     })
 }
 
-/// Something that is kept by its name.
+/// Parses a value that is stored by its name.
 pub(super) fn named<T: FromStr>(name: &str) -> Result<T, Error> {
     name.parse().map_err(|_| strange("name", name))
 }

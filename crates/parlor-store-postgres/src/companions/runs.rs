@@ -1,4 +1,4 @@
-//! Runs: begun, cut into batches, claimed, finished; and leases.
+//! Beginning runs, splitting them into batches, claiming batches and finishing runs; also leases.
 
 use super::households::households;
 use super::rows::named;
@@ -28,7 +28,7 @@ const DUE_SQL: &str = "SELECT id FROM generation_runs WHERE world = $1 AND due_a
 const BEGIN_SQL: &str = "
 INSERT INTO generation_runs (id, world, ordinal, seed, at, due_at, percent, planned, status)
 VALUES ($1, $2, $3, $4, $5, $6, $7, 0, 'running')";
-/// $1 run, $2 world, $3 people in a batch, $4 at most this many people, $5 this one alone.
+/// $1 run, $2 world, $3 people per batch, $4 maximum number of people, $5 only this owner.
 const CUT_SQL: &str = "
 WITH people AS (
     SELECT owner, (row_number() OVER (ORDER BY owner) - 1) / $3 AS number
@@ -50,7 +50,7 @@ FROM generation_runs WHERE world = $1 ORDER BY ordinal DESC LIMIT $2";
 const UNFINISHED_SQL: &str = "
 SELECT id, world, ordinal, seed, at, due_at, ended_at, percent, planned, status
 FROM generation_runs WHERE world = $1 AND status = 'running' ORDER BY ordinal LIMIT 1";
-/// One that is not done and has as many people in it; $1 world, $2 at most this many people, $3 this one alone.
+/// An unfinished run that covers at least as many people. $1 world, $2 maximum number of people, $3 only this owner.
 const RUNNING_SQL: &str = "
 SELECT id FROM generation_runs WHERE world = $1 AND status = 'running' AND planned >= (
     SELECT count(*) FROM (SELECT FROM households
@@ -67,8 +67,8 @@ WITH free AS MATERIALIZED (
 UPDATE generation_batches b SET claimed_until = $3, tries = b.tries + 1
 FROM free WHERE b.run_id = free.run_id AND b.number = free.number
 RETURNING b.number, b.first_owner, b.last_owner";
-/// $1 was the first or the last person of a batch that is to be done: then the next one, or the one before, is.
-/// Nobody where there was no other. A batch that is done names nobody.
+/// If $1 is the first or last owner of an unfinished batch, replaces it with the next or previous owner, or with the
+/// nil id if there is no other. Finished batches name no owners.
 pub(crate) const FORGET_OWNER_SQL: &str = "
 UPDATE generation_batches b SET
     first_owner = CASE WHEN b.first_owner <> $1 THEN b.first_owner ELSE coalesce(
@@ -165,7 +165,7 @@ impl Generation for PostgresStore {
         let people = households(&mut connection, &run.world, &ranges)
             .await
             .map_err(failed)?;
-        // Batches are cut in the order of owners, so each has the next of them.
+        // Batches are cut in owner order, so each takes the next households.
         let mut people = people.into_iter().peekable();
         let batches = claimed.into_iter().map(|(number, _, last)| {
             let next = || people.next_if(|household| household.owner.0 <= last);

@@ -17,7 +17,7 @@ use sqlx::{Error, Row};
 use std::collections::HashMap;
 use uuid::Uuid;
 
-/// $1 owner, $2 world, $3 and $4 the last of the page before, $5 limit.
+/// $1 owner, $2 world, $3 and $4 the last row of the previous page, $5 limit.
 pub(super) const TALKS_SQL: &str = concat!(
     "SELECT ",
     conversation_columns!(),
@@ -31,7 +31,7 @@ const TALK_SQL: &str = concat!(
     conversation_columns!(),
     ", c.details, c.read_at, c.seq FROM conversations c WHERE c.id = $1 AND c.owner = $2"
 );
-/// $1 conversations, $2 and $3: no line is older or younger.
+/// $1 conversations, $2 and $3 the earliest and latest possible time of a line.
 const LINES_SQL: &str = concat!(
     "SELECT ",
     message_columns!(),
@@ -150,7 +150,7 @@ impl PostgresStore {
     }
 }
 
-/// The time in a cursor; the end of times where it has none.
+/// The time in a cursor, or `END_OF_TIMES` if it has no valid time.
 pub(crate) fn time_of(cursor: Cursor) -> DateTime<Utc> {
     let given = DateTime::from_timestamp_micros(cursor.major);
     given

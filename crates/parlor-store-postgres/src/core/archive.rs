@@ -1,4 +1,4 @@
-//! Months that leave the store: a partition whose conversations have all ended goes whole.
+//! Archiving months. A partition whose conversations have all ended is dropped whole.
 
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -8,7 +8,7 @@ use parlor_ports::{PortError, PortResult};
 use sqlx::{AssertSqlSafe, Error, PgConnection};
 use uuid::Uuid;
 
-/// Of an ended conversation; `m` is the message.
+/// True if the conversation of message `m` has ended.
 const ENDED: &str = "NOT EXISTS (
     SELECT FROM conversations c WHERE c.id = m.conversation_id AND c.status = 'ACTIVE')";
 const MONTHS_SQL: &str = "
@@ -16,14 +16,14 @@ SELECT date_trunc('month', m.created_at, 'UTC'), count(*) FROM messages m
 WHERE m.created_at < $1 AND NOT EXISTS (
     SELECT FROM conversations c WHERE c.id = m.conversation_id AND c.status = 'ACTIVE')
 GROUP BY 1 ORDER BY 1";
-/// $1 and $2 the month's ends, $3 and $4 the place, $5 how many.
+/// $1 and $2 the month's bounds, $3 and $4 the cursor, $5 limit.
 const ROWS_SQL: &str = "
 SELECT m.conversation_id, m.position, row_to_json(m)::text FROM messages m
 WHERE m.created_at >= $1 AND m.created_at < $2 AND (m.conversation_id, m.position) > ($3, $4)
   AND NOT EXISTS (
     SELECT FROM conversations c WHERE c.id = m.conversation_id AND c.status = 'ACTIVE')
 ORDER BY m.conversation_id, m.position LIMIT $5";
-/// They do not come into the log of changes a second time.
+/// Restored messages don't enter the log of changes a second time.
 const PUT_SQL: &str = "
 INSERT INTO messages
 SELECT m.* FROM json_populate_recordset(NULL::messages, $1::json) m
@@ -117,10 +117,10 @@ fn place_of(place: &str) -> Option<(Uuid, i64)> {
     Some((conversation.parse().ok()?, position.parse().ok()?))
 }
 
-/// Removes a month's messages; how many.
+/// Removes a month's messages and returns how many.
 async fn remove(connection: &mut PgConnection, month: Month) -> Result<u64, Error> {
     let partition = crate::core::partition::name_of(month.begins());
-    // The names and times are made of numbers only.
+    // Safe to interpolate: the names and times are built from numbers only.
     let (from, to) = (month.begins().to_rfc3339(), month.ends().to_rfc3339());
     let delete = |table: &str| {
         format!(
@@ -138,7 +138,7 @@ async fn remove(connection: &mut PgConnection, month: Month) -> Result<u64, Erro
     if !there {
         return Ok(removed);
     }
-    // Nobody writes into it from here on; it is read until the end.
+    // Blocks writes to the partition from here on; reads continue until the end.
     let lock = format!("LOCK TABLE {partition} IN EXCLUSIVE MODE");
     run(connection, lock).await?;
     let count = format!("SELECT count(*), count(*) FILTER (WHERE {ENDED}) FROM {partition} m");

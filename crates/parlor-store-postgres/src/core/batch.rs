@@ -12,8 +12,8 @@ use parlor_model::{EventId, OutboxRow};
 use sqlx::postgres::{PgArguments, PgBindIterExt};
 use sqlx::{Error, Postgres};
 
-/// Changes that one batch may log: a change's `seq` is the batch's number times this, plus its
-/// place in the batch.
+/// Maximum number of changes one batch may log. A change's `seq` is the batch's number times this, plus its position
+/// in the batch.
 pub(crate) const CHANGES_MAX: i64 = 65_536;
 
 type Row = (Option<i64>, i64, Vec<i64>);
@@ -70,13 +70,13 @@ WITH found AS MATERIALIZED (
     };
 }
 
-/// Writes a ledger, or nothing where a conversation is not as the ledger found it: the row's first
-/// column is null then. The others are how many conversations were opened (fewer than the ledger has
-/// where another transaction was faster, and then the caller must roll back), and the messages that
-/// each changed conversation had before, by id.
+/// Writes a ledger. If a conversation has changed since the ledger read it, writes nothing and returns null in the
+/// first column. The other columns are the number of conversations opened, and each changed conversation's previous
+/// message count, ordered by id. If fewer were opened than the ledger has, another transaction was faster and the
+/// caller must roll back.
 ///
-/// Conversations are locked in the order of their ids, whoever writes; the batch's number is drawn
-/// after that, so that it is greater than that of every batch waited for.
+/// Every writer locks conversations in id order. The batch's number is drawn after locking, so it is greater than
+/// that of every batch this one waited for.
 const WRITE: &str = concat!(
     lines!(),
     ", opened AS (
@@ -121,8 +121,7 @@ SELECT (SELECT base FROM batch), (SELECT count(*) FROM opened),
     (SELECT coalesce(array_agg(message_count ORDER BY id), '{}') FROM found)"
 );
 
-/// [`WRITE`] for a ledger of nothing but lines: starting the parts that have nothing to do would take
-/// as long as writing a line.
+/// [`WRITE`] for a ledger with only lines: starting the unused parts would take as long as writing a line.
 const WRITE_LINES: &str = concat!(
     lines!(),
     "
@@ -130,13 +129,13 @@ SELECT (SELECT base FROM batch), 0::bigint,
     (SELECT coalesce(array_agg(message_count ORDER BY id), '{}') FROM found)"
 );
 
-/// What has been written.
+/// The result of writing a batch.
 pub(crate) struct WriteResult {
     /// The batch's number times 65536.
     pub(crate) base: i64,
     /// How many conversations were opened.
     pub(crate) opened: i64,
-    /// Messages that each changed conversation had before, by id.
+    /// Each changed conversation's previous message count, ordered by id.
     pub(crate) messages: Vec<i64>,
 }
 
@@ -151,7 +150,7 @@ impl WriteResult {
     }
 }
 
-/// Runs [`WRITE`]; `None` when a conversation is not as the ledger found it, and nothing is written.
+/// Runs [`WRITE`]. Returns `None` and writes nothing if a conversation has changed since the ledger read it.
 pub(crate) async fn write(
     connection: &mut TimedConnection,
     ledger: &Ledger<'_>,
@@ -194,12 +193,12 @@ pub(crate) async fn write(
 pub(crate) struct OutboxPart {
     pub(crate) bundles: Vec<OutboxBundle>,
     pub(crate) taken: ClearingRows,
-    /// Rows in hand that may be in the table under the same id.
+    /// Rows that this process holds and that may also be in the table under the same id.
     pub(crate) replaces: Vec<EventId>,
 }
 
 impl OutboxPart {
-    /// Nothing.
+    /// No changes to the outbox.
     pub(crate) fn nothing() -> Self {
         Self {
             bundles: Vec::new(),

@@ -1,6 +1,6 @@
-//! Rows in hand, by the bundle. What one commit sends is stored as one row of `outbox_bundles`,
-//! written and deleted at once: the rows are read back one by one only when their process is gone
-//! (`outbox`), and until then this process knows which of them it is done with.
+//! Bundles of the outbox rows that a process holds for sending. Everything one commit sends is stored as one row of
+//! `outbox_bundles`, written and deleted as a unit. The rows are read back individually only if their process is
+//! gone (`outbox`); until then, this process tracks which of them are done.
 
 use crate::core::ledger::Ledger;
 use chrono::{DateTime, Utc};
@@ -9,8 +9,8 @@ use parlor_model::{ConversationId, EventBody, EventId, Message, MessageId, Outbo
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
 
-/// A row in hand as its bundle keeps it. What says or overhears a stored message names it; anything
-/// else has its data with it.
+/// An outbox row as stored in a bundle. A `Said` or `Overheard` event of a stored message refers to the message by
+/// id; any other event carries its data.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct PackedRow {
     pub(crate) id: EventId,
@@ -64,7 +64,7 @@ impl PackedRow {
     }
 }
 
-/// What a batch has in hand of one world.
+/// The outbox rows that a batch holds for one world.
 #[derive(Debug)]
 pub(crate) struct OutboxBundle {
     pub(crate) world: Slug,
@@ -96,7 +96,7 @@ pub(crate) fn pack(ledger: &Ledger<'_>) -> Vec<OutboxBundle> {
         .collect()
 }
 
-/// The bundles that this process has in hand.
+/// The bundles that this process holds.
 #[derive(Debug, Default)]
 pub(crate) struct Bundles {
     held: Mutex<HeldBundles>,
@@ -104,7 +104,7 @@ pub(crate) struct Bundles {
 
 #[derive(Debug, Default)]
 struct HeldBundles {
-    /// Where a row is.
+    /// The bundle that each row is in.
     of: HashMap<EventId, i64>,
     bundles: HashMap<i64, BundleState>,
 }
@@ -113,24 +113,24 @@ struct HeldBundles {
 struct BundleState {
     world: Slug,
     size: u32,
-    /// Rows that nobody is done with.
+    /// Rows that are not done yet.
     waiting: u32,
-    /// Rows whose clearing is on its way to the database.
+    /// Rows whose clearing is in flight to the database.
     pending: u32,
 }
 
-/// Rows that are being cleared. Ends in [`Bundles::confirm`] or [`Bundles::restore`].
+/// Rows being cleared. Must end up in [`Bundles::confirm`] or [`Bundles::restore`].
 #[derive(Debug, Default)]
 pub(crate) struct ClearingRows {
     held: Vec<(EventId, i64)>,
-    /// Bundles that hold nothing else: to be deleted with these rows.
+    /// Bundles that have no other rows left, to be deleted along with these rows.
     pub(crate) emptied: Vec<i64>,
     /// Rows that are in no bundle of this process.
     pub(crate) others: Vec<EventId>,
 }
 
 impl Bundles {
-    /// Begins to clear rows, and those that are written anew under the same id.
+    /// Starts clearing `ids`, and the `replaced` rows that are being rewritten under the same id.
     pub(crate) fn take(
         &self,
         ids: impl Iterator<Item = EventId>,
@@ -158,7 +158,7 @@ impl Bundles {
             };
             state.waiting = state.waiting.saturating_sub(rows);
             state.pending += rows;
-            // Where another clearing is on its way too, whichever ends last deletes the bundle.
+            // If another clearing is also in flight, the one that finishes last deletes the bundle.
             if state.waiting == 0 && state.pending == rows {
                 taken.emptied.push(id);
             }
@@ -166,7 +166,7 @@ impl Bundles {
         taken
     }
 
-    /// The clearing is committed. Gives bundles that are empty now and that nobody has deleted.
+    /// Records that the clearing was committed. Returns bundles that are now empty but not yet deleted.
     pub(crate) fn confirm(&self, taken: ClearingRows) -> Vec<i64> {
         let mut held = self.held.lock();
         let mut left_over = Vec::new();
@@ -185,7 +185,7 @@ impl Bundles {
         left_over
     }
 
-    /// The clearing has failed.
+    /// Puts the rows back after the clearing has failed.
     pub(crate) fn restore(&self, taken: ClearingRows) {
         let mut held = self.held.lock();
         for (id, bundle) in taken.held {
@@ -197,7 +197,7 @@ impl Bundles {
         }
     }
 
-    /// Takes bundles in hand that were committed as `first`, `first` + 1, ..
+    /// Starts tracking bundles that were committed as `first`, `first` + 1, and so on.
     pub(crate) fn add(&self, first: i64, bundles: Vec<OutboxBundle>) {
         let mut held = self.held.lock();
         for (id, bundle) in (first..).zip(bundles) {
@@ -213,13 +213,13 @@ impl Bundles {
         }
     }
 
-    /// True for a row that this process is done with, in a bundle of its own.
+    /// True if the row is in one of this process's bundles and is done.
     pub(crate) fn is_done(&self, bundle: i64, row: EventId) -> bool {
         let held = self.held.lock();
         held.bundles.contains_key(&bundle) && !held.of.contains_key(&row)
     }
 
-    /// Somebody has unpacked these.
+    /// Stops tracking these bundles, because they have been unpacked.
     pub(crate) fn forget(&self, ids: &[i64]) {
         let mut held = self.held.lock();
         let before = held.bundles.len();
@@ -229,8 +229,7 @@ impl Bundles {
         }
     }
 
-    /// How many rows of these worlds are still in their bundles though this process is done with
-    /// them.
+    /// Counts the rows of these worlds that this process is done with but that are still in their bundles.
     pub(crate) fn done_with(&self, worlds: &[Slug]) -> u64 {
         let held = self.held.lock();
         let states = held.bundles.values();

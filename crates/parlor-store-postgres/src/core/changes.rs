@@ -1,5 +1,5 @@
-//! The log of changes: messages and happenings, in the order of (xact, seq), as far as no running
-//! transaction can still add to it.
+//! The log of changes: messages and happenings in (xact, seq) order, up to the point where a running transaction
+//! could still add entries.
 
 use crate::core::pacing::from_micros;
 use crate::row::{count, message, message_columns, slug, strange};
@@ -70,7 +70,7 @@ impl Changes for PostgresStore {
     }
 }
 
-/// Reads what [`CHANGES_SQL`] gives.
+/// Reads a row of [`CHANGES_SQL`].
 fn change(row: &PgRow) -> Result<Change, Error> {
     let what = match row.try_get::<&str, _>(3)? {
         "said" => Happening::Message(message(row, CHANGE_MESSAGE)?),

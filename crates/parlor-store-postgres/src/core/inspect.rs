@@ -1,4 +1,4 @@
-//! What operators look into: one message with its way, and how much there is.
+//! Queries for operators: one message with its timings, and overall counts.
 
 use crate::connection::TimedConnection;
 use crate::row::{message, message_columns, names, slug};
@@ -13,7 +13,7 @@ use sqlx::postgres::{PgBindIterExt, PgRow};
 use sqlx::{Error, Row};
 use uuid::Uuid;
 
-/// The conversation of a message among the newest of each world.
+/// Finds a message's conversation by searching the newest messages.
 const AMONG_NEWEST_SQL: &str = "
 SELECT n.conversation_id FROM (
     SELECT id, conversation_id FROM messages WHERE xact IS NOT NULL ORDER BY xact DESC, seq DESC LIMIT $2
@@ -37,7 +37,7 @@ WHERE conversation_id = $1 AND position > $2 AND kind = 'line'
     AND created_at <= (SELECT messages_until FROM conversations WHERE id = $1)
 ORDER BY position LIMIT 1";
 
-/// $1 worlds, $2 the bound of each count.
+/// $1 worlds, $2 the cap on each count.
 const TALLY_SQL: &str = "
 SELECT
     (SELECT count(*) FROM (SELECT FROM conversations
@@ -45,7 +45,7 @@ SELECT
     (SELECT count(*) FROM (SELECT FROM conversations
         WHERE world = ANY ($1) AND kind <> 'feed' LIMIT $2) c)";
 
-/// Conversations are many, so their index is asked for one world after another.
+/// There are many conversations, so this skips through their index from one world to the next.
 const WORLDS_SQL: &str = r#"
 WITH RECURSIVE spoken AS (
     (SELECT world FROM conversations ORDER BY world LIMIT 1)

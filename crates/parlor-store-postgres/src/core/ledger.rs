@@ -1,5 +1,5 @@
-//! What a batch of steps comes to: every guard decided, every number given. Pure; the conversations
-//! it is given are locked, so that what it decides holds until it is written.
+//! Works out the result of a batch of steps: evaluates every guard and assigns every number. Pure; the conversations
+//! passed in are locked, so its decisions hold until they are written.
 
 use chrono::{DateTime, Utc};
 use parlor_model::Name;
@@ -15,20 +15,20 @@ use std::sync::Arc;
 #[derive(Debug, Clone)]
 pub(crate) struct LedgerEntry {
     pub(crate) conversation: Conversation,
-    /// Messages stored: the position of the latest.
+    /// Number of messages stored, which is also the position of the latest.
     pub(crate) messages: i64,
     /// Asides stored.
     pub(crate) asides: i64,
-    /// No message is older.
+    /// A lower bound on the times of its messages.
     pub(crate) since: DateTime<Utc>,
-    /// No message is younger.
+    /// An upper bound on the times of its messages.
     pub(crate) until: DateTime<Utc>,
-    /// What the batch found.
+    /// The state before the batch.
     pub(crate) found: PriorState,
 }
 
-/// A conversation's state before a batch. It is written as what the batch adds to it, so that the
-/// counters need not be known where nobody asks for them.
+/// A conversation's state before a batch. The write is expressed as increments to it, so the counters need not be
+/// known unless something uses them.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct PriorState {
     pub(crate) exchanges: u32,
@@ -38,7 +38,7 @@ pub(crate) struct PriorState {
 }
 
 impl LedgerEntry {
-    /// A conversation as it is, with its counters.
+    /// An entry for a conversation whose counters are known.
     pub(crate) fn new(
         conversation: Conversation,
         (messages, asides): (i64, i64),
@@ -60,20 +60,20 @@ impl LedgerEntry {
         }
     }
 
-    /// A conversation whose counters nobody asked for: they begin at nought, and what a batch adds
-    /// to them is right all the same.
+    /// An entry for a conversation whose counters were not read. They start at zero; the batch's increments are
+    /// still correct.
     pub(crate) fn uncounted(conversation: Conversation) -> Self {
         let at = conversation.created_at;
         Self::new(conversation, (0, 0), (at, at))
     }
 }
 
-/// What has to be written about a conversation.
+/// The kind of write a conversation needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum WriteKind {
     Unchanged,
     Changed,
-    /// It is new; the place of its opening among the batch's changes.
+    /// A new conversation, with the position of its opening among the batch's changes.
     Opened(i64),
 }
 
@@ -83,11 +83,11 @@ pub(crate) struct LedgerMessage<'a> {
     pub(crate) message: &'a Arc<Message>,
     pub(crate) audience: &'a Arc<[Name]>,
     pub(crate) legs: Option<LatencyBreakdown>,
-    /// The message's order, or the one that it got here.
+    /// The message's own order, or the one assigned here.
     pub(crate) order: i64,
-    /// Its place among what the batch adds to the conversation, from 1.
+    /// Its position among the messages the batch adds to the conversation, from 1.
     pub(crate) offset: i64,
-    /// Its place among the batch's changes.
+    /// Its position among the batch's changes.
     pub(crate) place: i64,
 }
 
@@ -96,19 +96,19 @@ pub(crate) struct LedgerMessage<'a> {
 pub(crate) struct LoggedChange {
     pub(crate) what: &'static str,
     pub(crate) conversation: Conversation,
-    /// Its place among the batch's changes.
+    /// Its position among the batch's changes.
     pub(crate) place: i64,
 }
 
-/// A batch of steps as it is decided, one step after the other.
+/// Accumulates the result of a batch, one step at a time.
 #[derive(Debug, Default)]
 pub(crate) struct Ledger<'a> {
     entries: HashMap<ConversationId, (LedgerEntry, WriteKind)>,
-    /// Messages that are stored or going to be, as far as they were asked about.
+    /// Messages that are stored or about to be. Includes only stored messages that were looked up.
     present: HashSet<MessageId>,
     pub(crate) said: Vec<LedgerMessage<'a>>,
     pub(crate) happened: Vec<LoggedChange>,
-    /// By id, so that all batches write rows in the same order.
+    /// Ordered by id, so that all batches write rows in the same order.
     pub(crate) sends: BTreeMap<EventId, &'a OutboxRow>,
     pub(crate) clears: BTreeSet<EventId>,
     changes: i64,
@@ -116,12 +116,12 @@ pub(crate) struct Ledger<'a> {
     is_stale: bool,
 }
 
-/// A message that names a conversation which nobody opened: (message, conversation).
+/// A message whose conversation was never opened: (message, conversation).
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Homeless(pub(crate) MessageId, pub(crate) ConversationId);
 
 impl<'a> Ledger<'a> {
-    /// A ledger that knows these conversations, and of these messages that they are stored.
+    /// Creates a ledger from the `known` conversations and the ids of messages that are already stored.
     pub(crate) fn new(known: Vec<LedgerEntry>, present: HashSet<MessageId>) -> Self {
         let entries = known
             .into_iter()
@@ -134,10 +134,10 @@ impl<'a> Ledger<'a> {
         }
     }
 
-    /// Books one step.
+    /// Applies one step to the ledger.
     pub(crate) fn book(&mut self, step: &'a Effects) -> Result<CommitOutcome, Homeless> {
         for id in &step.clears {
-            // A row that was put back is not what its sender is done with.
+            // A row that was put back must survive its sender's clear.
             if self.sends.get(id).is_none_or(|row| !row.parked) {
                 self.sends.remove(id);
                 self.clears.insert(*id);
@@ -174,7 +174,7 @@ impl<'a> Ledger<'a> {
         };
         match &step.guard {
             Guard::None => true,
-            // Moves are decided by the database (`journeys`) and never come here.
+            // Moves are decided by the database (`travel`) and never reach this point.
             Guard::Travel { .. } => false,
             Guard::Advance {
                 conversation,
@@ -201,8 +201,8 @@ impl<'a> Ledger<'a> {
         self.entries.get(id).map(|(entry, _)| &entry.conversation)
     }
 
-    /// Opens a conversation; false when it is there already. It may come into being closed, when
-    /// its first line is its last: then it is logged as opened and, after that line, as closed.
+    /// Opens a conversation; returns false if it already exists. It may be created closed, when its first line is
+    /// also its last: it is then logged as opened and, after that line, as closed.
     fn open(&mut self, conversation: &Conversation) -> bool {
         if self.entries.contains_key(&conversation.id) {
             return false;
@@ -281,7 +281,7 @@ impl<'a> Ledger<'a> {
         self.log("closed", conversation);
     }
 
-    /// Logs an opening or a closing; gives its place.
+    /// Logs an opening or a closing and returns its position.
     fn log(&mut self, what: &'static str, conversation: Conversation) -> i64 {
         let place = self.next_place();
         self.happened.push(LoggedChange {
@@ -319,8 +319,8 @@ impl<'a> Ledger<'a> {
             .map_or("", |c| c.world.as_str())
     }
 
-    /// The opened conversations with the places of their openings, by id, so that two batches that
-    /// open the same ones wait for each other and never in a circle.
+    /// The opened conversations with the positions of their openings. Ordered by id, so that two batches opening the
+    /// same conversations can't deadlock.
     pub(crate) fn opened(&self) -> Vec<(&LedgerEntry, i64)> {
         let mut opened: Vec<_> = self
             .entries
@@ -334,7 +334,7 @@ impl<'a> Ledger<'a> {
         opened
     }
 
-    /// The conversations that were there before and are different now, by id.
+    /// The existing conversations that the batch changed, ordered by id.
     pub(crate) fn changed(&self) -> Vec<&LedgerEntry> {
         let changed = self
             .entries

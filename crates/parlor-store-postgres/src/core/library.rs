@@ -1,4 +1,4 @@
-//! What readers ask.
+//! Read queries for conversations and messages.
 
 use crate::connection::TimedConnection;
 use crate::row::{
@@ -13,7 +13,7 @@ use parlor_ports::store::{CONVERSATIONS_SEARCHED, ConversationFilter, Library, M
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Postgres, QueryBuilder, Row};
 
-/// The columns of an item come first, then the number by which its list goes on.
+/// List queries select the number used for the cursor first, then the item's columns.
 const CONVERSATION_SQL: &str = concat!(
     "SELECT ",
     conversation_columns!(),
@@ -26,7 +26,7 @@ const CONVERSATIONS_SQL: &str = concat!(
     " FROM conversations c WHERE true"
 );
 
-/// The same with the place among those looked at, to be closed by a condition on the participant.
+/// The same, plus each row's position among those scanned. The caller appends the participant condition.
 const SEARCH_SQL: &str = concat!(
     "SELECT c.seq, ",
     conversation_columns!(),
@@ -50,7 +50,7 @@ const WORLD_MESSAGES_SQL: &str = concat!(
     " FROM messages m WHERE m.world = $1 AND m.seq < $2 ORDER BY m.seq DESC LIMIT $3"
 );
 
-/// The latest line up to an order.
+/// The position of the latest line at or before an order.
 const POSITION_OF_ORDER_SQL: &str = "
 SELECT position FROM messages
 WHERE conversation_id = $1 AND kind <> 'aside' AND line_order <= $2
@@ -134,8 +134,8 @@ impl Library for PostgresStore {
     }
 }
 
-/// The conditions that the filter names, and no others: a condition that may be switched off by a
-/// null would keep PostgreSQL from choosing the index.
+/// Builds a query with only the conditions that the filter sets: a condition that can be disabled by a null would
+/// keep PostgreSQL from choosing the index.
 fn conversations_query(
     filter: &ConversationFilter,
     after: Option<Cursor>,
@@ -151,7 +151,7 @@ fn conversations_query(
         query.push(" AND c.world = ").push_bind(world.as_str());
     }
     match filter.status {
-        // Spelled out, for the index of the active ones.
+        // A literal, so that the index on active conversations is used.
         Some(parlor_model::ConversationStatus::Active) => query.push(" AND c.status = 'ACTIVE'"),
         Some(parlor_model::ConversationStatus::Closed) => query.push(" AND c.status = 'CLOSED'"),
         None => &mut query,
@@ -180,7 +180,7 @@ fn conversations_query(
             .push_bind(one_more(limit));
         return query;
     };
-    // The last one looked at is given as well, whoever takes part, so that the list can go on.
+    // Also return the last row scanned, whatever its participants, so that the list can continue.
     query
         .push(" ORDER BY c.seq DESC LIMIT ")
         .push_bind(i64::from(CONVERSATIONS_SEARCHED))
@@ -193,8 +193,7 @@ fn conversations_query(
     query
 }
 
-/// A page of what a list of those with a participant gives: what comes before the place in the list
-/// is as in other lists.
+/// Builds a page from the rows of a query by participant. The columns before `place` are the same as in other lists.
 fn search(rows: &[PgRow], limit: u32, name: &str) -> Result<Page<Conversation>, Error> {
     const PLACE: usize = 1 + CONVERSATION_COLUMNS;
     let mut page = page(rows, limit, |row, at| {
@@ -217,7 +216,7 @@ fn search(rows: &[PgRow], limit: u32, name: &str) -> Result<Page<Conversation>, 
     })
 }
 
-/// The position after which to go on.
+/// The position to continue after.
 async fn position(
     connection: &mut TimedConnection,
     conversation: ConversationId,
@@ -237,7 +236,7 @@ async fn position(
     Ok(found.unwrap_or(0))
 }
 
-/// One more than is asked for tells whether the list goes on.
+/// Fetching one extra row shows whether there is another page.
 fn one_more(limit: u32) -> i64 {
     i64::from(limit) + 1
 }

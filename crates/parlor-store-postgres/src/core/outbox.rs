@@ -19,9 +19,8 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// $1 worlds, $2 now, $3 and $5 taken and due before these when in hand (null: none of those), $4
-/// limit.
-/// World by world, so that the rows of a paused world are not even looked at.
+/// $1 worlds, $2 now, $4 limit. Rows held by a sender are included if taken before $3 and due before $5 (null: none
+/// of them). Goes world by world, so that the rows of a paused world are never scanned.
 const TAKE_SQL: &str = "
 WITH parked AS MATERIALIZED (
     SELECT o.id, o.due_at FROM unnest($1::text[]) AS u (world), LATERAL (
@@ -45,7 +44,7 @@ UPDATE outbox o SET parked = false, taken_at = $2 FROM chosen WHERE o.id = chose
 RETURNING o.inbox, o.due_at, o.id, o.world, o.kind, o.conversation_id, o.recipient, o.occurred_at,
     o.traceparent, o.data";
 
-/// $1 worlds, $2 and $3 taken and due before these, $4 limit.
+/// $1 worlds, $2 taken before, $3 due before, $4 limit.
 const ABANDONED_BUNDLES_SQL: &str = "
 SELECT id, world, taken_at, rows FROM outbox_bundles
 WHERE world = ANY ($1::text[]) AND taken_at < $2 AND due_at < $3
@@ -58,7 +57,7 @@ const MESSAGES_SQL: &str = concat!(
     JOIN messages m ON m.conversation_id = u.conversation_id AND m.id = u.id"
 );
 
-/// $1 when the rows were taken in hand, $2 their world. One that was put back meanwhile stays as it is.
+/// $1 when the rows were taken, $2 their world. A row that was put back meanwhile is left unchanged.
 const UNPACK_SQL: &str = "
 INSERT INTO outbox (id, world, inbox, due_at, parked, taken_at, kind, conversation_id, recipient,
     occurred_at, traceparent, data)
@@ -79,7 +78,7 @@ DELETE FROM outbox WHERE id = ANY ($1::uuid[]) AND NOT parked";
 
 const DELETE_BUNDLES_SQL: &str = "DELETE FROM outbox_bundles WHERE id = ANY ($1::bigint[])";
 
-/// Bundles unpacked in one go.
+/// Maximum number of bundles unpacked at a time.
 const BUNDLES_MAX: i64 = 64;
 
 const KEEP_LETTER_SQL: &str = "
@@ -91,7 +90,7 @@ ON CONFLICT (world, id) DO UPDATE SET inbox = excluded.inbox, reason = excluded.
     put_at = excluded.put_at, headers = excluded.headers, body = excluded.body,
     sendable = coalesce(excluded.sendable, dead_letters.sendable)";
 
-/// $3: only those that can be sent.
+/// $3: only letters that can be sent again.
 const TAKE_LETTERS_SQL: &str = "
 DELETE FROM dead_letters
 WHERE world = $1 AND (cardinality($2::text[]) = 0 OR id = ANY ($2))
@@ -104,7 +103,7 @@ INSERT INTO outbox (id, world, inbox, due_at, parked, taken_at, kind, conversati
 VALUES ($1, $2, $3, $4, true, $4, $5, $6, $7, $8, $9, $10)
 ON CONFLICT (id) DO UPDATE SET due_at = excluded.due_at, parked = true";
 
-/// An envelope as a dead letter keeps it: CloudEvents attributes, and the data as text.
+/// An envelope as stored in a dead letter: CloudEvents attributes, and the data as text.
 #[derive(Debug, Serialize, Deserialize)]
 struct Sendable {
     inbox: String,
@@ -186,7 +185,7 @@ impl OutboxStore for PostgresStore {
             .bind(letter.world.as_str())
             .bind(&letter.id)
             .bind(&letter.inbox)
-            // A foreign message may hold what PostgreSQL can't: it is kept for people to read.
+            // A foreign message may contain NULs, which PostgreSQL rejects. It is only kept for people to read.
             .bind(letter.reason.replace('\0', "\u{fffd}"))
             .bind(letter.at)
             .bind(Json(&letter.headers))
@@ -277,7 +276,7 @@ impl PostgresStore {
         Ok(())
     }
 
-    /// Puts the rows of bundles whose process is gone into the outbox, still in hand.
+    /// Moves the rows of bundles whose process is gone into the outbox, still marked as taken.
     async fn unpack(&self, worlds: &[Slug], abandoned: AbandonedFilter) -> PortResult<()> {
         const WHAT: &str = "can't unpack what another process had in hand";
         let failed = |error: Error| self.failed(WHAT, &error);
@@ -343,7 +342,7 @@ async fn put_in_outbox(
     Ok(())
 }
 
-/// The messages that a bundle's rows tell of.
+/// Loads the messages that a bundle's rows refer to.
 async fn messages_of(
     connection: &mut TimedConnection,
     packed: &[PackedRow],
@@ -410,7 +409,7 @@ fn envelope_of(sendable: &Sendable) -> Result<Envelope, Error> {
     Envelope::decode(attribute, sendable.data.as_bytes()).map_err(|e| Error::Decode(Box::new(e)))
 }
 
-/// Reads what [`TAKE_SQL`] gives.
+/// Reads a row of [`TAKE_SQL`].
 fn outbox_row(row: &PgRow) -> Result<OutboxRow, Error> {
     let id = row.try_get::<Uuid, _>(2)?.to_string();
     let source = format!("/worlds/{}", row.try_get::<&str, _>(3)?);

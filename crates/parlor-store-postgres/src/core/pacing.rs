@@ -13,7 +13,7 @@ use parlor_ports::pacing::Pacing;
 use sqlx::Error;
 use std::time::Duration;
 
-/// No row when that is no change.
+/// Returns no row if nothing changes.
 const SET_SQL: &str = "
 INSERT INTO worlds AS w (slug, paused, changed_at, pace) VALUES ($1, false, $2, $3)
 ON CONFLICT (slug) DO UPDATE SET pace = $3, changed_at = $2 WHERE w.pace IS DISTINCT FROM $3
@@ -43,7 +43,7 @@ impl Pacing for PostgresStore {
     }
 }
 
-/// Writes and logs a change; false when it is none.
+/// Writes and logs a change. Returns false if nothing changed.
 async fn write(
     connection: &mut TimedConnection,
     world: &Slug,
@@ -70,7 +70,7 @@ async fn write(
     Ok(true)
 }
 
-/// A pace as the tables keep it.
+/// Converts a stored pace from microseconds.
 pub(crate) fn from_micros(micros: i64) -> Option<Pace> {
     let micros = u64::try_from(micros).ok()?;
     Some(Pace::new(Duration::from_micros(micros)))

@@ -1,4 +1,4 @@
-//! The partitions of `messages`, one a month (UTC), made ahead of time.
+//! The partitions of `messages`, one per month (UTC), created ahead of time.
 
 use crate::store::PostgresStore;
 use chrono::{DateTime, Datelike, Utc};
@@ -45,13 +45,12 @@ pub(crate) fn name_of(time: DateTime<Utc>) -> String {
 }
 
 impl PostgresStore {
-    /// Makes the partitions of the month of `now` and of the two after it, those that are not there
-    /// yet. One round trip when there is nothing to do. What had already landed in the default
-    /// partition for such a month moves to its own.
+    /// Creates any missing partitions for the month of `now` and the two after it. Takes one round trip if there is
+    /// nothing to do. Rows of those months that already landed in the default partition move to the new one.
     ///
     /// # Errors
-    /// Retryable when the store is away or a long reader holds the table; nothing is lost
-    /// meanwhile, as the default partition takes every message.
+    /// Retryable if the store is unavailable or a long-running reader holds the table. Nothing is lost meanwhile,
+    /// since the default partition accepts every message.
     pub async fn ensure_partitions(&self, now: DateTime<Utc>) -> PortResult<()> {
         const WHAT: &str = "can't make the partitions of the next months";
         let first = PartitionMonth::of(now);
@@ -71,8 +70,8 @@ impl PostgresStore {
         Ok(())
     }
 
-    /// [`Self::ensure_partitions`], once a month. A failure is logged and tried again with the next
-    /// month, or by the next process that starts: a commit never depends on it.
+    /// Runs [`Self::ensure_partitions`] once a month. A failure is logged, and retried next month or by the next
+    /// process to start: a commit never depends on it.
     pub(crate) async fn renew_partitions(&self) {
         let now = self.clock.now();
         let month = PartitionMonth::of(now).0;
@@ -84,7 +83,7 @@ impl PostgresStore {
         }
     }
 
-    /// Makes the partition of the month of `time`, if it is not there.
+    /// Creates the partition for the month of `time`, if it doesn't exist.
     pub(crate) async fn ensure_partition(&self, time: DateTime<Utc>) -> PortResult<()> {
         self.make_partition(PartitionMonth::of(time)).await
     }
@@ -102,8 +101,8 @@ impl PostgresStore {
 async fn make(connection: &mut PgConnection, month: PartitionMonth) -> Result<(), Error> {
     let name = month.partition();
     let (from, to) = (month.first_day(), month.plus(1).first_day());
-    // The lock first: it is what several processes wait for, and only what is looked up after it is
-    // sure to be seen as the others left it.
+    // Take the lock first: competing processes wait on it, and only lookups made after it are sure to see their
+    // changes.
     sqlx::raw_sql(
         "SET LOCAL lock_timeout = '5s'; LOCK TABLE messages_default IN ACCESS EXCLUSIVE MODE",
     )
@@ -116,7 +115,7 @@ async fn make(connection: &mut PgConnection, month: PartitionMonth) -> Result<()
     if made_meanwhile {
         return Ok(());
     }
-    // The names and days are made of numbers only.
+    // Safe to interpolate: the names and days are built from numbers only.
     let sql = format!(
         "CREATE TABLE {name} (LIKE messages INCLUDING CONSTRAINTS);
          WITH moved AS (

@@ -1,4 +1,4 @@
-//! Roles that tell of themselves. A handful of rows, written once a second each.
+//! Status reports from roles: a handful of rows, each written once a second.
 
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -11,7 +11,7 @@ use sqlx::{Error, Row};
 use std::collections::HashMap;
 use uuid::Uuid;
 
-/// $1 id, $2 report, $3 when it began, $4 now, $5 roles silent since before this are forgotten.
+/// $1 id, $2 report, $3 start time, $4 now. Roles silent since before $5 are deleted.
 const BEAT_SQL: &str = "
 WITH forgotten AS (
     DELETE FROM presence WHERE id <> $1 AND GREATEST(seen_at, supervised_at) < $5
@@ -19,7 +19,7 @@ WITH forgotten AS (
 INSERT INTO presence (id, report, began_at, seen_at) VALUES ($1, $2, $3, $4)
 ON CONFLICT (id) DO UPDATE SET report = excluded.report, seen_at = excluded.seen_at, ended = false";
 
-/// $1 ids, $2 reports, $3 when they began, $4 now.
+/// $1 ids, $2 reports, $3 start times, $4 now.
 const LOOK_AFTER_SQL: &str = "
 INSERT INTO presence (id, report, began_at, supervised_at)
 SELECT u.id, u.report::json, u.began_at, $4

@@ -1,4 +1,4 @@
-//! Lines of long ago: for scenes, and for people who search.
+//! Recall of older lines, for scenes and for searches.
 
 use crate::connection::TimedConnection;
 use crate::core::words::{self, IndexHit};
@@ -23,9 +23,9 @@ use sqlx::Error;
 use sqlx::postgres::PgBindIterExt;
 use std::collections::HashMap;
 
-/// Lines that a search for common words looks at, over all its worlds.
+/// Maximum number of lines that a search for common words scans, across all its worlds.
 const WALK_MAX: i64 = 10_000;
-/// At least this many of each.
+/// Minimum number of lines scanned per world.
 const WALK_MIN: i64 = 500;
 
 const LATELY_SQL: &str = concat!(
@@ -97,7 +97,7 @@ impl Recall for PostgresStore {
     }
 }
 
-/// Adds to scenes what comes to mind. Asks nothing where no scene may be reminded of anything.
+/// Adds recalled lines to scenes. Makes no query if no scene has a reminder.
 pub(crate) async fn recall(
     connection: &mut TimedConnection,
     requests: &[SceneRequest],
@@ -122,7 +122,7 @@ pub(crate) async fn recall(
     Ok(())
 }
 
-/// What comes to mind for each of `reminders`, best first. Two queries for all of them.
+/// The recalled lines for each of `reminders`, best first. Uses two queries in total.
 async fn remind(
     connection: &mut TimedConnection,
     reminders: &[Reminder],
@@ -155,7 +155,7 @@ fn question_of(reminder: &Reminder, word: &str) -> String {
     words::all_of(&[vec![word], marks.iter().map(String::as_str).collect()])
 }
 
-/// The words worth asking for, of each reminder.
+/// The words of each reminder that are worth searching for.
 async fn ask(
     connection: &mut TimedConnection,
     reminders: &[Reminder],
@@ -209,7 +209,7 @@ async fn latest(connection: &mut TimedConnection) -> Result<i64, Error> {
         .await
 }
 
-/// Lines before `end`, newest first, and the place down to which was looked.
+/// Finds lines before `end`, newest first. Also returns the position the scan went down to.
 async fn look(
     connection: &mut TimedConnection,
     question: &SearchRequest,
@@ -243,7 +243,7 @@ async fn look(
     Ok((hits, floor))
 }
 
-/// How many lines of all the worlds have each word.
+/// For each word, the number of lines that contain it across the searched worlds.
 async fn counted_everywhere(
     connection: &mut TimedConnection,
     question: &SearchRequest,
@@ -269,7 +269,7 @@ async fn counted_everywhere(
     Ok((asked, volume))
 }
 
-/// Each with its conversation.
+/// Pairs each message with its conversation.
 async fn found(
     connection: &mut TimedConnection,
     page: Page<Message>,

@@ -1,4 +1,4 @@
-//! What this process has said lately ([`RecentMessages`]), and the conversations of the scenes that are being
+//! A cache of this process's recent messages ([`RecentMessages`]), and of the conversations whose scenes are being
 //! answered.
 
 use crate::core::ledger::Ledger;
@@ -8,16 +8,16 @@ use parlor_ports::store::SceneRequest;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
-/// Conversations whose scene was loaded and that were not committed since. When there are more, all
-/// are forgotten: commits read what they need.
+/// Maximum number of cached conversations whose scene was loaded but not yet committed. Beyond it the cache is
+/// cleared, and commits read what they need.
 const ON_STAGE_MAX: usize = 16_384;
 
-/// What needs no reading.
+/// Cached state that saves database reads.
 #[derive(Debug, Default)]
 pub(crate) struct Recent {
     tails: RecentMessages,
-    /// Conversations as they were in the scene that is being answered: a commit that finds them so
-    /// need not read them first.
+    /// Conversations as loaded for the scenes being answered. A commit that finds them unchanged need not read them
+    /// first.
     on_stage: Mutex<HashMap<ConversationId, Conversation>>,
 }
 
@@ -27,7 +27,7 @@ impl Recent {
         self.tails.recall(request)
     }
 
-    /// Takes note of the conversations of scenes.
+    /// Caches the conversations of loaded scenes.
     pub(crate) fn put_on_stage<'a>(&self, scenes: impl Iterator<Item = &'a Conversation>) {
         let Ok(mut on_stage) = self.on_stage.lock() else {
             return;
@@ -38,15 +38,14 @@ impl Recent {
         on_stage.extend(scenes.map(|conversation| (conversation.id, conversation.clone())));
     }
 
-    /// The conversations of scenes that are now committed; `None` unless all are known.
+    /// Removes and returns the conversations of the scenes being committed; `None` unless all are cached.
     pub(crate) fn leave_stage(&self, ids: &[ConversationId]) -> Option<Vec<Conversation>> {
         let mut on_stage = self.on_stage.lock().ok()?;
         let left: Vec<_> = ids.iter().filter_map(|id| on_stage.remove(id)).collect();
         (left.len() == ids.len()).then_some(left)
     }
 
-    /// Takes note of what was committed; `before` is how many messages each changed conversation
-    /// had.
+    /// Caches the committed messages. `before` is each changed conversation's previous message count.
     pub(crate) fn note(&self, ledger: &Ledger<'_>, before: &HashMap<ConversationId, i64>) {
         self.tails.note(ledger.said.iter().map(|said| {
             let id = said.message.conversation_id;

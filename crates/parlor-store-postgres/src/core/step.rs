@@ -23,13 +23,13 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Times that a commit begins anew because another process opened the same conversation first.
+/// Attempts at a commit, which restarts if another process opened the same conversation first.
 const TRIES_MAX: usize = 5;
 const SCENES: &str = "can't load scenes";
 const COMMIT: &str = "can't commit";
 
-/// One row per request and remembered message, newest first; the message asked about is among them
-/// also when the viewer did not hear it (`heard` is false then).
+/// One row per request and remembered message, newest first. The requested message is included even if the viewer
+/// did not hear it (`heard` is then false).
 const SCENES_SQL: &str = concat!(
     "SELECT r.n, coalesce(w.paused, false), m.heard, w.pace, ",
     conversation_columns!(),
@@ -56,7 +56,7 @@ const SCENES_SQL: &str = concat!(
 );
 const SCENE_MESSAGE: usize = 4 + CONVERSATION_COLUMNS;
 
-/// What may have changed of conversations whose messages are remembered.
+/// The fields that may have changed in conversations whose messages are cached.
 const STANDING_SQL: &str = "
 SELECT u.n, c.message_count, c.status, c.exchanges, c.ended_at, coalesce(w.paused, false),
     w.pace
@@ -64,7 +64,7 @@ FROM unnest($1::uuid[]) WITH ORDINALITY AS u (id, n)
 JOIN conversations c ON c.id = u.id
 LEFT JOIN worlds w ON w.slug = c.world";
 
-/// Locks conversations in the order of their ids, whoever asks.
+/// Locks conversations in id order, as every writer does.
 const LOCK_SQL: &str = concat!(
     "SELECT ",
     conversation_columns!(),
@@ -142,7 +142,7 @@ impl StepStore for PostgresStore {
 }
 
 impl PostgresStore {
-    /// Adds what comes to mind.
+    /// Adds recalled lines to the scenes.
     async fn remind(
         &self,
         connection: &mut TimedConnection,
@@ -154,8 +154,7 @@ impl PostgresStore {
             .map_err(|error| self.failed(SCENES, &error))
     }
 
-    /// Scenes that need no reading, because this process said all that they hold; `None` for those
-    /// that have to be read.
+    /// Builds scenes from the cache where this process wrote all their messages; `None` for those that must be read.
     async fn remembered(
         &self,
         connection: &mut TimedConnection,
@@ -206,8 +205,8 @@ impl PostgresStore {
             .put_on_stage(scenes.map(|scene| &*scene.conversation));
     }
 
-    /// Commits steps whose scenes were loaded just before, with one statement. `None`, and nothing is
-    /// written, when it takes a look at the tables first.
+    /// Commits steps whose scenes were just loaded, with one statement. Returns `None` and writes nothing if the
+    /// tables must be read first.
     async fn commit_at_once(&self, steps: &[Effects]) -> PortResult<Option<Vec<CommitOutcome>>> {
         let Some(advanced) = advanced(steps) else {
             return Ok(None);
@@ -228,20 +227,20 @@ impl PostgresStore {
             return Ok(None);
         };
         if usize::try_from(written.opened) != Ok(ledger.opened().len()) {
-            // Its id derives from an event that is handled once, under the guard that has just held.
+            // Unexpected: its id derives from an event that is handled once, under the guard that just held.
             tracing::error!("a conversation was there before the event that opens it");
         }
         Ok(Some(outcomes))
     }
 
-    /// One try; `None` when another process opened one of the conversations in the meantime.
+    /// One attempt. Returns `None` if another process opened one of the conversations meanwhile.
     async fn try_commit(&self, steps: &[Effects]) -> PortResult<Option<Vec<CommitOutcome>>> {
         let transaction = self.begin(COMMIT).await?;
         self.finish(transaction, steps, false).await
     }
 
-    /// Commits a batch of nothing but moves (and of rows that were sent) with one statement. `None`, and
-    /// nothing is written, where it is something else or one of the guards does not hold.
+    /// Commits a batch of only moves (and clears of sent rows) with one statement. Returns `None` and writes nothing
+    /// if the batch contains anything else or a guard doesn't hold.
     async fn arrive_at_once(&self, steps: &[Effects]) -> PortResult<Option<Vec<CommitOutcome>>> {
         let (journeys, others): (Vec<_>, Vec<_>) = steps.iter().partition(|step| step.is_journey());
         let is_plain = |step: &&Effects| step.guard == Guard::None && clears_only(step);
@@ -263,8 +262,8 @@ impl PostgresStore {
         Ok(written.map(|_| vec![CommitOutcome::Applied; steps.len()]))
     }
 
-    /// Commits a batch that has moves in it: those first, each under its guard, then what goes with
-    /// them and the others.
+    /// Commits a batch that contains moves: first the moves, each under its guard, then their outbox changes and the
+    /// other steps.
     async fn commit_journeys(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
         if let Some(outcomes) = self.arrive_at_once(steps).await? {
             self.tick();
@@ -306,8 +305,8 @@ impl PostgresStore {
         ))
     }
 
-    /// Writes the rest of a transaction in which something was written already, if so (`wrote`), and
-    /// commits it; `None` when another process opened one of the conversations in the meantime.
+    /// Writes `steps` in a transaction and commits it; `wrote` says whether the transaction already has writes.
+    /// Returns `None` if another process opened one of the conversations meanwhile.
     pub(crate) async fn finish(
         &self,
         mut transaction: Transaction,
@@ -357,7 +356,7 @@ impl PostgresStore {
         }
     }
 
-    /// Takes note of how a write ended.
+    /// Updates the bundles and the cache with the outcome of a write.
     async fn end(
         &self,
         ledger: &Ledger<'_>,
@@ -383,7 +382,7 @@ impl PostgresStore {
     }
 }
 
-/// What a step does to the outbox, without its guard.
+/// A step's changes to the outbox, without its guard.
 fn sent_with(step: &Effects) -> Effects {
     Effects {
         sends: step.sends.clone(),
@@ -422,8 +421,7 @@ fn advanced(steps: &[Effects]) -> Option<Vec<ConversationId>> {
     (distinct.len() == advanced.len()).then_some(advanced)
 }
 
-/// Rows in hand that may be in the outbox already: those of steps that no guard lets happen only
-/// once.
+/// Unparked rows that may already be in the outbox: those of steps with no guard against running twice.
 fn replaced(steps: &[Effects]) -> Vec<EventId> {
     let unguarded = steps.iter().filter(|step| step.guard == Guard::None);
     let rows = unguarded.flat_map(|step| &step.sends);
@@ -450,7 +448,7 @@ fn touched(steps: &[Effects]) -> BTreeSet<Uuid> {
     touched
 }
 
-/// Locks conversations and gives those that there are.
+/// Locks conversations and returns those that exist.
 pub(crate) async fn lock(
     connection: &mut TimedConnection,
     ids: &BTreeSet<Uuid>,
@@ -469,8 +467,8 @@ pub(crate) async fn lock(
         .collect()
 }
 
-/// Of the messages whose guard does not tell whether they come again, those that are stored. Asked
-/// after the lock, so that it sees what the lock waited for.
+/// Finds the already stored messages among those whose guard can't detect a redelivery. Runs after locking, so that
+/// it sees the commits the lock waited for.
 async fn present(
     connection: &mut TimedConnection,
     steps: &[Effects],
@@ -559,7 +557,7 @@ fn pace(row: &PgRow, column: usize) -> Result<Option<Pace>, Error> {
     Ok(row.try_get::<Option<i64>, _>(column)?.and_then(from_micros))
 }
 
-/// Puts the rows of [`SCENES_SQL`] together, one record per request.
+/// Assembles the rows of [`SCENES_SQL`] into one record per request.
 fn gather(requests: &[SceneRequest], rows: &[PgRow]) -> Result<Vec<Option<SceneRecord>>, Error> {
     let mut records: Vec<Option<SceneRecord>> = vec![None; requests.len()];
     for row in rows {

@@ -1,4 +1,4 @@
-//! What an operator and the commands need.
+//! Maintenance operations for operators and commands.
 
 use crate::connection::TimedConnection;
 use crate::core::batch::{self, OutboxPart};
@@ -19,7 +19,7 @@ use std::collections::{BTreeSet, HashSet};
 /// How long an idempotency key is remembered, in hours.
 const KEY_HOURS: i64 = 24;
 
-/// $1 key, $2 digest, $3 now, $4 keys used before this are forgotten. A few old ones go each time.
+/// $1 key, $2 digest, $3 now. Keys used before $4 have expired; each call deletes a few of them.
 const REMEMBER_SQL: &str = "
 WITH forgotten AS (
     DELETE FROM idempotency_keys WHERE key IN (
@@ -32,7 +32,7 @@ ON CONFLICT (key) DO UPDATE SET
     used_at = CASE WHEN k.used_at < $4 THEN excluded.used_at ELSE k.used_at END
 RETURNING digest";
 
-/// No row when that is no change.
+/// Returns no row if nothing changes.
 const PAUSE_SQL: &str = "
 INSERT INTO worlds AS w (slug, paused, changed_at) VALUES ($1, true, $2)
 ON CONFLICT (slug) DO UPDATE SET paused = true, changed_at = $2 WHERE NOT w.paused
@@ -40,7 +40,7 @@ RETURNING true";
 const RESUME_SQL: &str =
     "UPDATE worlds SET paused = false, changed_at = $2 WHERE slug = $1 AND paused RETURNING true";
 
-/// The first version that is tested.
+/// The oldest server version that is tested.
 const OLDEST: &str = "15";
 const SERVER_SQL: &str = "
 SELECT current_setting('server_version'),
@@ -165,8 +165,8 @@ impl Upkeep for PostgresStore {
     }
 }
 
-/// Taken before a change of a world's standing is written, so that of two changes the later one has
-/// the greater transaction id.
+/// Take this lock before writing a change to a world's state, so that the later of two changes has the greater
+/// transaction id.
 pub(crate) async fn lock_world(
     connection: &mut TimedConnection,
     world: &Slug,
@@ -178,7 +178,7 @@ pub(crate) async fn lock_world(
     Ok(())
 }
 
-/// Writes and logs a change; false when it is none.
+/// Writes and logs a change. Returns false if nothing changed.
 async fn write_pause(
     connection: &mut TimedConnection,
     world: &Slug,

@@ -1,4 +1,4 @@
-//! Budgets and figures of language models.
+//! Budgets and usage figures for language models.
 
 use crate::row::{bigint, first, slug};
 use crate::store::PostgresStore;
@@ -12,7 +12,7 @@ use parlor_ports::usage::{
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 
-/// $3 calls and $4 tokens wanted, $5 and $6 the limits. No row when it is too much.
+/// $3 calls and $4 tokens to reserve, $5 and $6 the limits. Returns no row if a limit would be exceeded.
 const RESERVE_SQL: &str = "
 INSERT INTO llm_budgets AS b (world, day, calls, tokens)
 SELECT $1, $2, $3, $4 WHERE $3 <= $5::bigint AND $4 <= $6::bigint
@@ -25,7 +25,7 @@ VALUES ($1, $2, greatest(0, $3), greatest(0, $4))
 ON CONFLICT (world, day) DO UPDATE
 SET calls = greatest(0, b.calls + $3), tokens = greatest(0, b.tokens + $4)";
 const SPENT_SQL: &str = "SELECT calls, tokens FROM llm_budgets WHERE world = $1 AND day = $2";
-/// In the order of the key, so that two processes never wait for each other in a circle.
+/// Inserts in key order, so that two processes can't deadlock.
 const ADD_SQL: &str = "
 INSERT INTO llm_usage AS u (world, day, model, counter, value)
 SELECT * FROM unnest($1::text[], $2::date[], $3::text[], $4::text[], $5::bigint[])
@@ -127,7 +127,7 @@ impl Columns {
     }
 }
 
-/// Each model once a world and day: one statement can't change a row twice.
+/// Merges entries with the same world, day and model: one statement can't update a row twice.
 fn merged(entries: &[UsageEntry]) -> Vec<UsageEntry> {
     let mut merged: Vec<UsageEntry> = Vec::with_capacity(entries.len());
     for entry in entries {

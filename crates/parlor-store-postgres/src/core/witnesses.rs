@@ -1,4 +1,4 @@
-//! Audiences, and the talks of people.
+//! Message audiences, and people's private conversations.
 
 use crate::row::{names, slug};
 use crate::store::PostgresStore;

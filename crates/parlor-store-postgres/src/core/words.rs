@@ -1,4 +1,4 @@
-//! The full-text index: its filling, behind the hot path, and how lines are looked up in it.
+//! The full-text index: filling it, off the hot path, and looking up lines in it.
 
 use crate::connection::TimedConnection;
 use crate::row::{array_text, message, message_columns, names};
@@ -11,10 +11,10 @@ use sqlx::postgres::{PgBindIterExt, PgRow};
 use sqlx::{Error, Row};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// No row when another process is at it.
+/// Returns no row while another process is indexing.
 const LOCK_SQL: &str = "SELECT xact::text::bigint, seq FROM words_done FOR UPDATE SKIP LOCKED";
 
-/// Up to where no running transaction can still add a message.
+/// Reads up to the point where a running transaction could still add a message.
 const UNINDEXED_SQL: &str = "
 SELECT xact::text::bigint, seq, world, conversation_id, position, created_at, sender, recipients,
     audience, body
@@ -22,7 +22,7 @@ FROM messages
 WHERE (xact, seq) > ($1::text::xid8, $2) AND xact < pg_snapshot_xmin(pg_current_snapshot())
 ORDER BY xact, seq LIMIT $3";
 
-/// Gives the numbers of the rows that are new: after a restore it may begin anew.
+/// Returns the `seq` of each new row. Some may exist already, as indexing can restart after a restore.
 const ADD_SQL: &str = "
 INSERT INTO line_words (seq, world, conversation_id, position, created_at, terms)
 SELECT u.seq, u.world, u.conversation_id, u.position, u.created_at,
@@ -51,7 +51,7 @@ WHERE (xact, seq) > ((SELECT xact FROM words_done), (SELECT seq FROM words_done)
     AND xact < pg_snapshot_xmin(pg_current_snapshot())
 ORDER BY xact, seq LIMIT 1";
 
-/// For each pair of a world and a word: lines with it, lines of the world, words of the world.
+/// For each (world, word) pair: lines containing the word, and the world's total lines and words.
 const COUNTED_SQL: &str = "
 SELECT coalesce(c.lines, 0), coalesce(v.lines, 0), coalesce(v.words, 0)
 FROM unnest($1::text[], $2::text[]) WITH ORDINALITY AS u (world, word, n)
@@ -59,9 +59,8 @@ LEFT JOIN word_counts c ON c.world = u.world AND c.word = u.word
 LEFT JOIN word_volumes v ON v.world = u.world
 ORDER BY u.n";
 
-/// Rare words are looked up in the index of terms, and what is found is then put in order; `+ 0`
-/// keeps the planner from walking through all lines in that order instead, and `LIMIT 1` from reading
-/// all messages to join them with a few.
+/// Looks rare words up in the term index and then sorts the hits. `+ 0` keeps the planner from scanning all lines in
+/// sort order instead, and `LIMIT 1` keeps it from reading all messages to join a few.
 const RARE_SQL: &str = concat!(
     "SELECT u.n, w.seq, m.audience, ",
     message_columns!(),
@@ -80,7 +79,7 @@ const RARE_SQL: &str = concat!(
     ORDER BY u.n, w.seq DESC"
 );
 
-/// Common ones are soon met by walking through the lines of a world, newest first, $4 of them.
+/// Common words are found quickly by scanning $4 of a world's lines, newest first.
 const COMMON_SQL: &str = concat!(
     "SELECT 1::bigint, w.seq, m.audience, ",
     message_columns!(),
@@ -98,13 +97,13 @@ const COMMON_SQL: &str = concat!(
     ) m
     ORDER BY w.seq DESC"
 );
-/// The place down to which that is; none when that is all there is.
+/// The position that scan goes down to. Returns no row if it reaches the beginning.
 const FLOOR_SQL: &str = "
 SELECT min(seq) FROM (
     SELECT seq FROM line_words WHERE world = $1 AND seq < $2 ORDER BY seq DESC LIMIT $3
 ) walked HAVING count(*) = $3";
 
-/// Messages that are not indexed yet.
+/// A message that is not indexed yet.
 struct UnindexedLine {
     xact: i64,
     seq: i64,
@@ -113,12 +112,12 @@ struct UnindexedLine {
     position: i64,
     created_at: DateTime<Utc>,
     marks: Vec<String>,
-    /// Each once.
+    /// The distinct words.
     words: BTreeSet<String>,
     length: i64,
 }
 
-/// Indexes up to `limit` messages, in the caller's transaction; gives how many.
+/// Indexes up to `limit` messages in the caller's transaction, and returns how many.
 pub(crate) async fn index(connection: &mut TimedConnection, limit: u32) -> Result<u32, Error> {
     let done: Option<(i64, i64)> = sqlx::query_as(LOCK_SQL)
         .fetch_optional(&mut *connection)
@@ -210,7 +209,7 @@ async fn count(connection: &mut TimedConnection, lines: &[&UnindexedLine]) -> Re
     Ok(())
 }
 
-/// When the oldest message that is not indexed was said.
+/// The time of the oldest message that is not indexed.
 pub(crate) async fn unindexed_since(
     connection: &mut TimedConnection,
 ) -> Result<Option<DateTime<Utc>>, Error> {
@@ -246,8 +245,8 @@ pub(crate) async fn counted(
         .collect()
 }
 
-/// A question to the index: every group must match, by one of its terms. Terms are words or marks:
-/// letters and digits, so quoting them is all that is needed.
+/// Builds an index query in which every group must match through one of its terms. Terms are words or marks, made of
+/// letters and digits, so they only need quoting.
 pub(crate) fn all_of(groups: &[Vec<&str>]) -> String {
     let group = |terms: &Vec<&str>| {
         let quoted: Vec<_> = terms.iter().map(|term| format!("'{term}'")).collect();
@@ -259,14 +258,14 @@ pub(crate) fn all_of(groups: &[Vec<&str>]) -> String {
 
 /// A line that was found.
 pub(crate) struct IndexHit {
-    /// Which question it answers.
+    /// The index of the query it matches.
     pub(crate) question: usize,
     pub(crate) seq: i64,
     pub(crate) audience: Vec<Name>,
     pub(crate) message: Message,
 }
 
-/// Up to `limit` lines for each question, before its place, newest first. For rare words.
+/// Up to `limit` lines for each query, before the position `before`, newest first. For rare words.
 pub(crate) async fn find_rare(
     connection: &mut TimedConnection,
     questions: &[String],
@@ -282,8 +281,8 @@ pub(crate) async fn find_rare(
     rows.iter().map(hit).collect()
 }
 
-/// Up to `limit` lines of a world before a place, newest first, among the next `walk` lines, and
-/// the place down to which that is (0: to the beginning). For common words.
+/// Scans `walk` lines of a world before a position, newest first. Returns up to `limit` matches and the position the
+/// scan went down to (0: the beginning). For common words.
 pub(crate) async fn find_common(
     connection: &mut TimedConnection,
     question: &str,

@@ -1,5 +1,5 @@
-//! The hot path of journeys: a batch of arrivals, and the moves that they lead to, written with one
-//! statement. Its guard holds for all of them or for none; then the halves of the batch are tried, and so on.
+//! The hot path of travel: writes a batch of arrivals, and the moves they lead to, with one statement. Its guard
+//! holds for all of them or for none; if it fails, each half of the batch is tried, recursively.
 
 use crate::connection::TimedConnection;
 use crate::core::batch::OutboxPart;
@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, HashSet};
 const WRITE_SQL: &str = "SELECT write_arrivals($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, \
     $14, $15, $16, $17, $18, $19, $20, $21, $22, $23, $24, $25, $26, $27)";
 
-/// Somebody who leaves, with the number of their move among those of the batch, from 1.
+/// A departing character, with the number of their move within the batch, from 1.
 struct Goer<'a> {
     slug: &'a Slug,
     nth: i64,
@@ -25,18 +25,18 @@ struct Goer<'a> {
 pub(crate) struct Arrivals<'a> {
     world: &'a Slug,
     run: RunId,
-    /// What arrives, when, and its place among the changes of the batch.
+    /// Each arriving move, its time, and its position among the batch's changes.
     arrived: Vec<(EventId, DateTime<Utc>, i64)>,
-    /// What sets out, and its place.
+    /// Each departing move and its position.
     made: Vec<(&'a NewMove, i64)>,
     goers: Vec<Goer<'a>>,
-    /// Places that hold only this many: who is new there, and how many they hold.
+    /// Places with limited capacity: the number of newcomers, and the capacity.
     rooms: BTreeMap<&'a Slug, (i64, i64)>,
 }
 
 impl<'a> Arrivals<'a> {
-    /// The moves of these steps; `None` where they are none, or of more than one run, or where
-    /// something happens twice.
+    /// Collects the moves of these steps. `None` if they are not travel steps, span more than one run, or contain
+    /// the same arrival or departure twice.
     pub(crate) fn of(steps: impl Iterator<Item = &'a Effects>) -> Option<Self> {
         let mut all: Option<Self> = None;
         let (mut seen, mut left) = (HashSet::new(), HashSet::new());
@@ -102,8 +102,8 @@ impl<'a> Arrivals<'a> {
         Some(())
     }
 
-    /// For each who leaves, which of the seats that the batch takes is theirs, from 1; `None` where they go
-    /// to a place that holds any number.
+    /// For each departing character, their seat among those the batch takes, from 1. `None` if the destination has
+    /// unlimited capacity.
     fn seats(&self) -> Vec<Option<i64>> {
         let mut next = BTreeMap::new();
         let mut first = 1;
@@ -124,7 +124,7 @@ impl<'a> Arrivals<'a> {
         seats
     }
 
-    /// Writes them and what they send; gives the number of the batch, or `None` and nothing is written.
+    /// Writes the moves and their outbox rows. Returns the batch's number, or `None` if nothing was written.
     pub(crate) async fn write(
         &self,
         connection: &mut TimedConnection,
@@ -176,7 +176,7 @@ impl<'a> Arrivals<'a> {
     }
 }
 
-/// Writes the steps of a batch that are moves, in a transaction; gives for each whether its guard held.
+/// Writes a batch's travel steps inside a transaction. Returns, for each, whether its guard held.
 pub(crate) async fn write_each(
     connection: &mut TimedConnection,
     steps: &[&Effects],

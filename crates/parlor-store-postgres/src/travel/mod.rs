@@ -1,4 +1,4 @@
-//! Journeys: who is where, and how they came there.
+//! Travel: where each character is, and how they got there.
 
 pub(crate) mod arrivals;
 mod past;
@@ -23,7 +23,7 @@ use sqlx::{Error, Row};
 use std::collections::HashMap;
 use uuid::Uuid;
 
-/// One row per request: pause, pace, run, how far the move has come, and whether its group went on elsewhere.
+/// One row per request: pause, pace, run, the move's state, and whether its group continued elsewhere.
 const PLACES_SQL: &str = "
 SELECT coalesce(w.paused, false), w.pace, run.id, m.state,
     m.state IS NOT DISTINCT FROM 'sent' AND EXISTS (SELECT FROM moves o WHERE o.id = r.onward)
@@ -35,7 +35,7 @@ LEFT JOIN LATERAL (
 LEFT JOIN moves m ON m.id = r.move
 ORDER BY r.n";
 
-/// Who is there, those who arrive with the move among them.
+/// The characters at a place, including those arriving with the move.
 const HERE_SQL: &str = "
 SELECT r.n, h.character, h.tired, h.since, h.arriving
 FROM unnest($1::text[], $2::text[], $3::uuid[], $4::uuid[]) WITH ORDINALITY
@@ -58,7 +58,7 @@ SELECT (SELECT count(*) FROM whereabouts w
 FROM unnest($1::text[], $2::text[], $3::uuid[]) WITH ORDINALITY AS r (world, place, run, n)
 ORDER BY r.n";
 
-/// The world's run, for the statements below: $1 is the world.
+/// The world's current run, for the statements below: $1 is the world.
 macro_rules! this_run {
     () => {
         "(SELECT id FROM journey_runs WHERE world = $1 ORDER BY number DESC LIMIT 1)"
@@ -71,7 +71,7 @@ SELECT id, number, began_at FROM journey_runs WHERE world = $1 ORDER BY number D
 const COUNTS_SQL: &str = "
 SELECT made_by, count(*) FROM moves WHERE run = $1 AND made_by <> 'start' GROUP BY made_by
 ORDER BY made_by";
-/// By the primary key, so in the order of names. To number people place by place takes much longer.
+/// Reads by primary key, so in name order. Numbering people within each place takes much longer.
 const CROWDS_SQL: &str = concat!(
     "SELECT character, place, state, since, tired, moves FROM whereabouts WHERE world = $1 AND run = ",
     this_run!(),
@@ -83,7 +83,7 @@ const WHERE_IS_SQL: &str = concat!(
     this_run!(),
 );
 
-/// Waits for whoever begins a run of this world just now.
+/// Waits for any other transaction that is beginning a run of this world.
 const LOCK_RUNS_SQL: &str = "SELECT pg_advisory_xact_lock(hashtextextended($1, 9))";
 const INSERT_RUN_SQL: &str = "
 INSERT INTO journey_runs (world, number, id, began_at)
@@ -284,7 +284,7 @@ async fn read_places(
     Ok(records)
 }
 
-/// The crowds that were asked about, each place of a world counted once.
+/// Fills in the requested crowd sizes, counting each place of a world once.
 async fn crowds(
     connection: &mut TimedConnection,
     requests: &[PlaceRequest],
@@ -391,7 +391,7 @@ fn whereabouts(row: &PgRow) -> Result<Whereabouts, Error> {
     })
 }
 
-/// A count, as large as it may be shown.
+/// Converts a count, saturating at `u32::MAX`.
 fn count(number: i64) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }

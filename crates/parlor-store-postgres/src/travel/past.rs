@@ -1,4 +1,4 @@
-//! What happened: the journey of a character, and the latest moves around a place.
+//! Travel history: a character's journey, and the latest moves around a place.
 
 use super::{read_move, this_run};
 use crate::connection::TimedConnection;
@@ -16,7 +16,7 @@ JOIN travellers t ON t.run = r.id AND t.character = $2
 JOIN moves m ON m.id = t.move
 WHERE r.world = $1 AND r.number >= $3 AND (r.number > $3 OR t.nth > $4)
 ORDER BY r.number, t.nth LIMIT $5";
-/// From the log of changes, as no index knows which moves left a place: the latest 2,000 changes.
+/// Scans the latest 2,000 entries of the log of changes, as no index finds the moves that left a place.
 const LEFT_SQL: &str = concat!(
     "SELECT h.moved::text, 'sent', NULL::timestamptz FROM (
         SELECT world, what, moved, xact, seq FROM happenings ORDER BY xact DESC, seq DESC LIMIT 2000
@@ -33,7 +33,7 @@ const OWN_SQL: &str = concat!(
     " ORDER BY t.nth DESC LIMIT $3) t JOIN moves m ON m.id = t.move"
 );
 
-/// A part of somebody's moves; cursors are the number of the run and that of the move in it.
+/// A page of a character's moves. A cursor is the run's number and the move's number within it.
 pub(super) async fn journey(
     connection: &mut TimedConnection,
     (world, character): (&Slug, &Slug),
@@ -65,7 +65,7 @@ pub(super) async fn journey(
     Ok(Page::of_items(moves, limit))
 }
 
-/// Moves that left the place, and those of each of the people, each once, oldest first.
+/// Moves that left the place or involved one of the people, oldest first, without duplicates.
 pub(super) async fn lately(
     connection: &mut TimedConnection,
     request: &PastRequest,

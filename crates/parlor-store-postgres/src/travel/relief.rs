@@ -1,4 +1,4 @@
-//! Groups that wait for a place that is down, and go on from elsewhere.
+//! Lets groups that are waiting for an unavailable place continue from elsewhere.
 
 use super::{STARTS_SQL, read_move, text, this_run};
 use crate::connection::TimedConnection;
@@ -21,14 +21,14 @@ const WAITING_SQL: &str = concat!(
     ) waiting JOIN moves m ON m.id = waiting.id ORDER BY m.sent_at, m.id"
 );
 const MADE_SQL: &str = "SELECT id FROM moves WHERE id = ANY ($1)";
-/// Whoever lets the move arrive at the same time waits for this, or this for them.
+/// Locks the move, so that this and a concurrent arrival run one after the other.
 const HOLDS_SQL: &str = concat!(
     "SELECT 1 FROM moves m WHERE m.id = $2 AND m.state = 'sent' AND m.run = $3 AND m.run = ",
     this_run!(),
     " FOR NO KEY UPDATE OF m"
 );
 
-/// Moves on their way to these places whose groups go on from nowhere else, oldest first.
+/// Moves in transit to these places whose groups have not continued from elsewhere, oldest first.
 pub(super) async fn waiting(
     connection: &mut TimedConnection,
     world: &Slug,
@@ -50,7 +50,7 @@ pub(super) async fn waiting(
     Ok(moves)
 }
 
-/// Which of these moves there are.
+/// Which of these moves exist.
 async fn made(
     connection: &mut TimedConnection,
     ids: impl Iterator<Item = Uuid>,
@@ -63,7 +63,7 @@ async fn made(
     Ok(made.into_iter().collect())
 }
 
-/// Writes the start with which the group of a move goes on; false where it must not.
+/// Writes the starting move with which a waiting group continues. Returns false if it may not continue.
 pub(super) async fn relieve(
     connection: &mut TimedConnection,
     waits: EventId,

@@ -1,4 +1,4 @@
-//! Bots that come and go.
+//! The directory of bots, which join and leave at run time.
 
 use crate::codec;
 use crate::core::commit::bytes;
@@ -21,7 +21,7 @@ const HOLD: &str = "INSERT INTO bot_hosts (id, seen_at, until) VALUES (?1, ?2, ?
      ON CONFLICT (id) DO UPDATE SET seen_at = ?2, until = ?3";
 const RENEW: &str = "UPDATE bot_hosts SET seen_at = ?2, until = ?3 WHERE id = ?1
      AND EXISTS (SELECT 1 FROM bots WHERE host = ?1)";
-/// A name is free when nobody has it, or its host's lease has ended.
+/// A name is free if nobody has it or its host's lease has expired.
 const TAKE_IN: &str = "INSERT INTO bots (world, name, host, since, dialect, key_digest)
      VALUES (?1, ?2, ?3, ?4, ?5, ?6)
      ON CONFLICT (world, name) DO UPDATE SET
@@ -55,7 +55,7 @@ const LOSE: &str = "DELETE FROM in_hand
 const ADD_LOST: &str = "INSERT INTO losses (world, messages) VALUES (?1, ?2)
      ON CONFLICT (world) DO UPDATE SET messages = messages + ?2";
 const LOST: &str = "SELECT ifnull(sum(messages), 0) FROM losses WHERE world = ?1";
-/// Nobody is busy with a feed.
+/// A feed doesn't count as keeping anybody busy.
 const BUSY: &str = "SELECT participants FROM conversations
      WHERE world = (SELECT id FROM worlds WHERE name = ?1) AND status = 0 AND kind <> 4";
 
@@ -290,7 +290,7 @@ fn hold(tx: &Tx<'_>, lease: Lease) -> Result<()> {
     Ok(())
 }
 
-/// Makes the next version of a world's directory.
+/// Increments the version of a world's directory.
 fn advance(tx: &Tx<'_>, world: &str) -> Result<()> {
     tx.run(ADVANCE, params![world])?;
     Ok(())

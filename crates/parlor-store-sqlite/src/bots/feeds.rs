@@ -57,7 +57,7 @@ pub(crate) const WORDS: &str = "SELECT p.author, m.text FROM posts AS p
        AND p.kind <> 2
      ORDER BY p.at DESC LIMIT ?4";
 
-/// The posts that `which` (a condition on `p`) chooses. A repost shows the counts of the original.
+/// The query for the posts matching `which`, a condition on `p`. A repost shows the original's counts.
 fn query(which: &str) -> String {
     format!(
         "SELECT {MESSAGE}, {PLACE}, p.author, p.kind, p.about, o.likes, o.replies, o.reposts
@@ -69,12 +69,12 @@ fn query(which: &str) -> String {
     )
 }
 
-/// One post.
+/// The query for one post.
 pub(crate) fn find_query() -> String {
     query("p.id = ?2 AND +p.world = (SELECT id FROM worlds WHERE name = ?1)")
 }
 
-/// A list of posts before ?2, at most ?3, of which ?4 says more. The plus leaves the choice to the other index.
+/// Lists up to ?3 posts before ?2; ?4 is the filter's argument. The `+` makes SQLite use the other index.
 pub(crate) fn posts_query(which: &PostFilter) -> String {
     let which = match which {
         PostFilter::All => {
@@ -87,7 +87,7 @@ pub(crate) fn posts_query(which: &PostFilter) -> String {
             "p.about = ?4 AND p.kind = 1 AND p.seq < ?2
              AND +p.world = (SELECT id FROM worlds WHERE name = ?1)"
         }
-        // The latest of each whom they follow, by the index; the latest of those are wanted.
+        // Read each followed author's latest posts by index, then keep the latest of those.
         PostFilter::FollowedBy(_) => {
             "p.seq IN (
                 SELECT q.seq FROM follows AS f CROSS JOIN posts AS q ON q.seq IN (
@@ -308,7 +308,7 @@ fn standing(conn: &Connection, world: &Slug, name: &Slug) -> Result<FeedCounts> 
     Ok(found.unwrap_or_default())
 }
 
-/// In `posts.kind`.
+/// The value stored in `posts.kind`.
 fn kind_code(kind: PostKind) -> i64 {
     match kind {
         PostKind::Post => 0,

@@ -1,4 +1,4 @@
-//! What is kept of a person, for their export.
+//! The data stored about a person, for their export.
 
 use super::accounts::payment;
 use crate::codec;
@@ -13,11 +13,11 @@ use parlor_ports::page::{Cursor, Page};
 use rusqlite::{Row, params};
 use std::collections::BTreeMap;
 
-/// CROSS JOIN: the few worlds first, as the index of households begins with them.
+/// CROSS JOIN puts the few worlds first, since the households index starts with the world.
 const HOMES: &str = "SELECT w.id, w.name, h.made_at FROM worlds AS w \
      CROSS JOIN households AS h ON h.world = w.id AND h.owner = ?1 ORDER BY w.name";
 const ARRIVALS: &str = "SELECT id, added_at FROM companions WHERE world = ?1 AND owner = ?2";
-/// ?2 and ?3: the time of the last one of the page before, and how many of that time have been shown.
+/// ?2 is the time of the previous page's last row; ?3 is how many rows with that time were already shown.
 const ATTEMPTS: &str = "SELECT key, made, made_at FROM recovery_attempts \
      WHERE owner = ?1 AND made_at <= ?2 ORDER BY made_at DESC, key LIMIT ?4 OFFSET ?3";
 const PAYMENTS: &str = "SELECT key, coins, made_at FROM payments \
@@ -81,7 +81,7 @@ impl Belongings for SqliteStore {
 }
 
 impl SqliteStore {
-    /// One more than `limit` of what a person has, from a place on.
+    /// Reads up to `limit` + 1 of a person's rows, starting at a cursor.
     async fn part<T: Send + 'static>(
         &self,
         list: &'static str,

@@ -1,4 +1,4 @@
-//! Characters that come to a world while its server runs.
+//! Characters added to a world while its server runs.
 
 use crate::codec;
 use crate::fault::Result;
@@ -17,7 +17,7 @@ use rusqlite::{Row, params};
 use uuid::Uuid;
 
 const HAS_ACCOUNT: &str = "SELECT 1 FROM accounts WHERE id = ?1";
-/// Another character that is not apart from one of this owner, by its name or its address.
+/// Another character with the same name or address that is not kept apart from this owner's character.
 macro_rules! other {
     ($which:literal) => {
         concat!(
@@ -31,7 +31,7 @@ const NAMESAKE: &str = other!("folded = ?5");
 const NEIGHBOUR: &str = other!("ifnull(address, slug) = ?5");
 const BEFORE: &str = "SELECT 1, card_bytes, ifnull(picture_bytes, 0), version, owner, name,
      ifnull(address, slug), apart FROM catalogue WHERE world = ?1 AND slug = ?2";
-/// All of them, or those of one owner.
+/// Totals for all other characters, or for those of one owner.
 const OTHERS: &str = "SELECT count(*), ifnull(sum(card_bytes), 0), ifnull(sum(picture_bytes), 0)
      FROM catalogue WHERE world = ?1 AND slug <> ?2 AND (?3 IS NULL OR owner = ?3)";
 const ADVANCE: &str = "INSERT INTO catalogue_versions (world, version) VALUES (?1, 1)
@@ -47,18 +47,18 @@ const PUT_PICTURE: &str =
 const REMOVE: &str = "DELETE FROM catalogue WHERE world = ?1 AND slug = ?2
      AND (?3 IS NULL OR owner = ?3) RETURNING name, owner, apart";
 const ALL_OF: &str = "SELECT world, slug FROM catalogue WHERE owner = ?1";
-/// Events that a person's character can't be told any more.
+/// Deletes events that can no longer be delivered to a person's character.
 const FORGET_EVENTS: [&str; 2] = [
     "DELETE FROM outbox WHERE world = (SELECT id FROM worlds WHERE name = ?1) AND recipient = ?2",
     "DELETE FROM dead_letters WHERE world = (SELECT id FROM worlds WHERE name = ?1) AND recipient = ?2",
 ];
-/// Takes the name of a person's character out of conversations into which somebody has sent it.
+/// Removes the name of a person's character from conversations that somebody sent it into.
 const FORGET_NAME: &str = "UPDATE conversations SET participants = trim(replace(
          char(10) || participants || char(10), char(10) || ?2 || char(10), char(10) || '…' || char(10)), char(10))
      WHERE world = (SELECT id FROM worlds WHERE name = ?1) AND owner IS NULL
          AND instr(char(10) || participants || char(10), char(10) || ?2 || char(10)) > 0";
 const REMOVE_PICTURE: &str = "DELETE FROM catalogue_pictures WHERE world = ?1 AND slug = ?2";
-/// Where somebody was, and how they came there.
+/// Deletes a character's location and travel history.
 const REMOVE_JOURNEY: [&str; 2] = [
     "DELETE FROM travellers WHERE character = ?2 AND run IN
      (SELECT id FROM journey_runs WHERE world = (SELECT id FROM worlds WHERE name = ?1))",
@@ -164,7 +164,7 @@ impl Catalogue for SqliteStore {
     }
 }
 
-/// Takes out a character, with all that tells of it where it was a person's.
+/// Removes a character and, if it belonged to a person, all traces of it.
 fn remove(tx: &mut Tx<'_>, world: &Slug, slug: &Slug, owner: Option<Uuid>) -> Result<bool> {
     let (of, who) = (world.as_str(), slug.as_str());
     let owner = owner.as_ref().map(Uuid::as_bytes);
@@ -184,7 +184,7 @@ fn remove(tx: &mut Tx<'_>, world: &Slug, slug: &Slug, owner: Option<Uuid>) -> Re
         for events in FORGET_EVENTS {
             tx.run(events, params![of, who])?;
         }
-        // The name of one apart is somebody else's there.
+        // If the character was kept apart, that name in the conversations belongs to somebody else.
         if !is_apart {
             tx.run(FORGET_NAME, params![of, name])?;
         }
@@ -193,7 +193,7 @@ fn remove(tx: &mut Tx<'_>, world: &Slug, slug: &Slug, owner: Option<Uuid>) -> Re
     Ok(true)
 }
 
-/// Takes out all characters of a person.
+/// Removes all of a person's characters.
 pub(crate) fn remove_all_of(tx: &mut Tx<'_>, owner: Uuid) -> Result<()> {
     let all: Vec<(Slug, Slug)> = tx.rows(ALL_OF, params![owner.as_bytes()], |row| {
         Ok((codec::slug(row, 0)?, codec::slug(row, 1)?))
@@ -248,7 +248,7 @@ fn put(
     Ok(put)
 }
 
-/// What a character's place in the catalogue depends on.
+/// Loads the facts that decide whether a character can be put in the catalogue.
 fn around(tx: &Tx<'_>, entry: &CatalogueEntry, folded: &str) -> Result<PutContext> {
     let (world, who) = (entry.world.as_str(), entry.slug.as_str());
     let before = |row: &Row<'_>| {
@@ -292,7 +292,7 @@ fn amount(row: &Row<'_>) -> rusqlite::Result<CatalogueSize> {
     })
 }
 
-/// Makes the next version of a world's catalogue.
+/// Increments the version of a world's catalogue.
 fn advance(tx: &Tx<'_>, world: &Slug) -> Result<i64> {
     tx.one_row(ADVANCE, params![world.as_str()], |row| row.get(0))
 }

@@ -26,7 +26,7 @@ const REGISTER: &str =
     "UPDATE OR IGNORE accounts SET username = ?2, folded = ?3, name = ?4, password = ?5
      WHERE id = (SELECT account FROM guests WHERE account = ?1)";
 const GIVE_SESSIONS: &str = "UPDATE sessions SET owner = ?2, username = ?3 WHERE owner = ?1";
-/// From ?1 to ?2.
+/// Moves data from account ?1 to account ?2.
 const HAND_OVER: [&str; 4] = [
     "UPDATE OR IGNORE memories SET owner = ?2 WHERE owner = ?1",
     "INSERT INTO person_usage
@@ -37,7 +37,7 @@ const HAND_OVER: [&str; 4] = [
     "UPDATE rooms SET revision = revision + 1, owner = iif(owner = ?1, ?2, owner)
      WHERE seq IN (SELECT room FROM room_members WHERE account = ?1)",
 ];
-/// The same; ?3 is ?2 as JSON has it.
+/// The same for room seats and lines; ?3 is ?2 in its JSON form.
 const HAND_OVER_SEATS: [&str; 2] = [
     "UPDATE room_lines SET account = ?2, line = json_set(line, '$.account', ?3) WHERE account = ?1",
     "UPDATE room_members SET account = ?2, member = json_set(member, '$.account', ?3)

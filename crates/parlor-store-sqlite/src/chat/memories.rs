@@ -108,7 +108,7 @@ impl Memories for SqliteStore {
     }
 }
 
-/// Of a row that begins with owner, world and character.
+/// Reads an acquaintance from a row that begins with owner, world and character.
 pub(super) fn acquaintance(row: &Row<'_>) -> rusqlite::Result<Acquaintance> {
     Ok(Acquaintance {
         owner: codec::uuid(row, 0)?,

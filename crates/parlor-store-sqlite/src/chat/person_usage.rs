@@ -1,4 +1,4 @@
-//! What each person asked of language models.
+//! Each person's language model usage.
 
 use crate::codec;
 use crate::core::commit::bytes;

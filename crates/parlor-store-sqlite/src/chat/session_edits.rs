@@ -1,4 +1,4 @@
-//! Lines that are changed, and answers that are stopped.
+//! Editing lines and stopping answers.
 
 use super::sessions::FORGET_SUMMARY;
 use crate::companions::rows::to_json;
@@ -18,7 +18,7 @@ const REPLACE: &str =
     "UPDATE session_lines SET text = ?4, fallback = ?5, changes = ?6, revision = ?3
      WHERE session = (SELECT seq FROM sessions WHERE id = ?1) AND id = ?2 AND revision = ?3 - 1
      RETURNING session";
-/// ?2 is the title of the words that are taken back, ?3 that of the new ones.
+/// ?2 is the title derived from the retracted text, ?3 the title derived from the new text.
 const COUNT_CHANGE: &str = "UPDATE sessions
      SET changes = changes + 1, title = iif(title = ?2, nullif(?3, ''), title) WHERE seq = ?1";
 

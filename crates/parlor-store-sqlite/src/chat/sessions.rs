@@ -1,4 +1,4 @@
-//! What people say to characters.
+//! Chat sessions between people and characters.
 
 use crate::codec;
 use crate::core::commit::{INSERT_SENDING, bytes, keep_row};
@@ -71,20 +71,21 @@ const ONE_LINE: &str = "SELECT l.id, l.ord, l.role, l.text, l.fallback, l.at, l.
 const RENAME: &str = "UPDATE sessions SET title = ?3 WHERE id = ?1 AND owner = ?2";
 const OWNED: &str = "SELECT seq, id FROM sessions WHERE owner = ?1 AND (?2 IS NULL OR id = ?2)";
 const FORGET_LINES: &str = "DELETE FROM session_lines WHERE session = ?1";
-/// The summary may tell of what is taken back, also one that is being written just now.
+/// The summary may mention the retracted text, and so may a summary that is being written right now.
 pub(super) const FORGET_SUMMARY: &str = "UPDATE memories \
      SET summary = '', pinned = '', pinned_for = '', through = since, revision = revision + 1 \
      WHERE (owner, world, character) IN \
      (SELECT owner, world, character FROM sessions WHERE seq = ?1 AND lines > 0)";
 const FORGET: &str = "DELETE FROM sessions WHERE seq = ?1";
-/// Events hold what was said, also those that wait in a world that is paused, or were put aside.
+/// Also deletes the sessions' events, which contain message text: even those waiting in a paused world, and dead
+/// letters.
 const FORGET_EVENTS: [&str; 2] = [
     "DELETE FROM outbox WHERE conversation IN \
      (SELECT id FROM sessions WHERE owner = ?1 AND (?2 IS NULL OR id = ?2))",
     "DELETE FROM dead_letters WHERE conversation IN \
      (SELECT id FROM sessions WHERE owner = ?1 AND (?2 IS NULL OR id = ?2))",
 ];
-/// Where [`session_columns`] has the place of a session.
+/// The index of the `seq` column in [`session_columns`].
 const SEQ: usize = 11;
 
 #[async_trait]

@@ -1,4 +1,4 @@
-//! Webhooks, and what they are still to be told. Triggers add the deliveries.
+//! Webhooks and their pending deliveries. Triggers add the deliveries.
 
 use crate::codec;
 use crate::core::commit::bytes;

@@ -1,4 +1,4 @@
-//! Batches of a run, written whole.
+//! Writes a run's batches, each as a whole.
 
 use super::rows::{bytes, to_json};
 use crate::codec;
@@ -12,7 +12,7 @@ use uuid::Uuid;
 
 const LEFT: &str =
     "SELECT 1 FROM generation_batches WHERE run = ?1 AND number = ?2 AND tally IS NULL";
-/// Whom it was for is not needed any more.
+/// Also clears the batch's range of owners, which is no longer needed.
 const DONE: &str = "UPDATE generation_batches SET tally = ?3, first_owner = zeroblob(16), \
      last_owner = zeroblob(16) WHERE run = ?1 AND number = ?2";
 const LAST: &str = "SELECT max(ifnull((SELECT max(seq) FROM messages), 0), ?1)";
@@ -39,15 +39,15 @@ const NOTICE: &str = "INSERT INTO notifications (id, owner, world, kind, text, c
 const PAID: &str = "INSERT INTO payments (account, key, coins, made_at) VALUES (?1, ?2, ?3, ?4)";
 const COINS: &str = "UPDATE accounts SET coins = coins + ?2 WHERE id = ?1";
 
-/// What became of batches.
+/// The outcome of writing batches.
 pub(super) enum BulkResult {
-    /// These are written.
+    /// The numbers of the batches written.
     Batches(Vec<u32>),
-    /// A companion was not as it had been seen: the transaction must be undone.
+    /// A companion has changed since it was read: the transaction must be rolled back.
     Stale,
 }
 
-/// Writes what is left of the batches.
+/// Writes the batches that are not done yet.
 pub(super) fn write(
     tx: &mut Tx<'_>,
     run: &GenerationRun,
@@ -113,7 +113,7 @@ impl<'a> BulkStatements<'a> {
         })
     }
 
-    /// False where a companion was not as it had been seen, or the account is gone.
+    /// Returns false if a companion has changed since it was read, or the account has been deleted.
     fn person(&mut self, person: &HouseholdResult) -> Result<bool> {
         for change in &person.changes {
             let changed = self.change.execute(params![
@@ -153,8 +153,8 @@ impl<'a> BulkStatements<'a> {
         Ok(true)
     }
 
-    /// Writes how the companions stand to each other; false where the person is gone: what else is
-    /// written for them would stay for good.
+    /// Writes the companions' ties. Returns false if the person has been deleted, since anything else written for
+    /// them would stay forever.
     fn stand(&mut self, person: &HouseholdResult) -> Result<bool> {
         let owner = bytes(person.owner.0);
         if person.ties.is_none() && person.talks.is_none() {
@@ -244,7 +244,7 @@ impl<'a> BulkStatements<'a> {
     }
 }
 
-/// When a line is said: this many milliseconds after the beginning.
+/// The time of a line: `number` milliseconds after the start.
 fn line_time(at: DateTime<Utc>, number: i64) -> DateTime<Utc> {
     at + TimeDelta::milliseconds(number)
 }

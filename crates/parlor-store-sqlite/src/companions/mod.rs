@@ -1,7 +1,7 @@
 //! Companions, and the runs in which they talk.
 //!
-//! A run's batches are written in one transaction each, with statements that are prepared once. Its
-//! messages have places from [`crate::writer::FIRST_BULK`] on, where the log of changes does not look.
+//! A run's batches are written in one transaction each, with statements that are prepared once. Its messages are
+//! numbered from [`crate::writer::FIRST_BULK`] up, a range that the log of changes ignores.
 
 pub(crate) mod bulk;
 pub(crate) mod people;
@@ -345,7 +345,7 @@ impl Companions for SqliteStore {
 }
 
 impl SqliteStore {
-    /// Writes batches, or nothing at all where one of them is stale (`None`).
+    /// Writes batches. If one is stale, writes nothing and returns `None`.
     async fn write_or_undo(
         &self,
         doing: &str,

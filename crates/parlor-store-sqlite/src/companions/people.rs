@@ -1,4 +1,4 @@
-//! What people have: companions, runaways, notifications.
+//! Each person's companions, runaways and notifications.
 
 use super::rows::{COMPANION, bytes, companion, named, to_json};
 use super::runs::households;
@@ -30,7 +30,7 @@ const AFTER: &str = "SELECT owner FROM households WHERE world = ?1 AND owner > ?
      ORDER BY owner LIMIT ?3";
 const SEEN: &str = "UPDATE households SET seen_at = ?3 WHERE world = ?1 AND owner = ?2 \
      AND (seen_at IS NULL OR seen_at < ?3 - 60000000)";
-/// It is to meditate until ?4, and does so at ?5 already.
+/// True if the companion is asked to meditate until ?4 and is already meditating at ?5.
 const STILL_MEDITATES: &str = "?4 IS NOT NULL AND activity = 'meditating' AND busy_until > ?5";
 const AT_HOME: &str = "SELECT count(*) FROM companions WHERE world = ?1 AND owner = ?2";
 const THEIRS: &str = "SELECT 1 FROM companions WHERE world = ?1 AND owner = ?2 AND id = ?3";

@@ -10,7 +10,7 @@ use parlor_model::world::Topic;
 use parlor_ports::companions::PoolState;
 use rusqlite::{Connection, params};
 
-/// Topics of one pool, at most.
+/// Maximum number of topics in one pool.
 const TOPICS_MAX: u32 = 10_000;
 
 const READ: &str = "SELECT topic FROM topic_pool WHERE world = ?1 AND expires_at > ?2 \

@@ -26,7 +26,7 @@ pub(super) fn companion(row: &Row<'_>, at: usize) -> rusqlite::Result<Companion>
     })
 }
 
-/// Something that is kept by its name.
+/// Parses a value that is stored by its name.
 pub(super) fn named<T: FromStr>(row: &Row<'_>, column: usize) -> rusqlite::Result<T>
 where
     T::Err: Into<Box<dyn std::error::Error + Send + Sync>>,

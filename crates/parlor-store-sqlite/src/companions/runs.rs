@@ -1,4 +1,4 @@
-//! Runs: begun, cut into batches, claimed, finished; and leases.
+//! Beginning runs, splitting them into batches, claiming batches and finishing runs; also leases.
 
 use super::rows::{COMPANION, bytes, companion, named};
 use crate::codec;
@@ -14,10 +14,10 @@ const DUE: &str = "SELECT id FROM generation_runs WHERE world = ?1 AND due_at = 
 const ORDINAL: &str = "SELECT ifnull(max(ordinal), 0) + 1 FROM generation_runs WHERE world = ?1";
 const BEGIN: &str = "INSERT INTO generation_runs (id, world, ordinal, seed, at, due_at, percent, \
      planned, status) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, 'running')";
-/// ?3: this one alone; null: everybody.
+/// ?3: only this owner, or null for everybody.
 const PEOPLE: &str = "SELECT owner FROM households WHERE world = ?1 AND (?3 IS NULL OR owner = ?3) \
      ORDER BY owner LIMIT ?2";
-/// One that is not done and has as many people in it; ?2 and ?3 as in [`PEOPLE`].
+/// An unfinished run that covers at least as many people; ?2 and ?3 as in [`PEOPLE`].
 const RUNNING: &str = "SELECT id FROM generation_runs WHERE world = ?1 AND status = 'running' \
      AND planned >= (SELECT count(*) FROM (SELECT 1 FROM households \
         WHERE world = ?1 AND (?3 IS NULL OR owner = ?3) LIMIT ?2)) \
@@ -32,8 +32,8 @@ pub(crate) const FREE: &str = "SELECT number, first_owner, last_owner FROM gener
      ORDER BY number LIMIT ?3";
 const CLAIM: &str = "UPDATE generation_batches SET claimed_until = ?3, tries = tries + 1 \
      WHERE run = ?1 AND number = ?2";
-/// ?1 was the first or the last person of a batch: then the next one, or the one before, is. Nobody where there
-/// was no other.
+/// If ?1 is the first or last owner of a batch, replaces it with the next or previous owner, or with the nil id if
+/// there is no other.
 const FORGET_OWNER: &str = "UPDATE generation_batches AS b SET
      first_owner = CASE WHEN first_owner <> ?1 THEN first_owner ELSE ifnull(
          (SELECT min(h.owner) FROM generation_runs AS r JOIN households AS h ON h.world = r.world
@@ -60,7 +60,7 @@ pub(crate) fn households_query() -> String {
     )
 }
 
-/// A claimed batch: its number, and from and to whom it goes.
+/// A claimed batch: its number, and its first and last owner.
 pub(super) type Claimed = (u32, Uuid, Uuid);
 
 pub(super) fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
@@ -98,14 +98,14 @@ pub(super) fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<Generation
     found(conn, id)
 }
 
-/// How many people a run is for at most, and whom alone.
+/// The maximum number of people in a run, and the single owner it is restricted to, if any.
 fn limits(run: &NewCompanionRun) -> (i64, Option<[u8; 16]>) {
     let most = run.accounts_max;
     let most = most.map_or(-1, |most| i64::try_from(most).unwrap_or(-1));
     (most, run.only.map(|owner| bytes(owner.0)))
 }
 
-/// Cuts the households into batches; gives how many households those are.
+/// Splits the households into batches and returns the number of households.
 fn cut(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun) -> Result<i64> {
     let mut people = conn.prepare_cached(PEOPLE)?;
     let mut add = conn.prepare_cached(BATCH)?;
@@ -193,7 +193,7 @@ pub(super) fn release(
     Ok(())
 }
 
-/// Lets no batch that is to be done name somebody who is gone; one that is done names nobody.
+/// Removes a deleted owner from the bounds of unfinished batches. Finished batches name no owners.
 pub(crate) fn forget_owner(conn: &Connection, owner: Uuid) -> Result<()> {
     conn.run(FORGET_OWNER, params![bytes(owner)])?;
     Ok(())

@@ -22,7 +22,7 @@ pub(crate) const MOODS: &str = "SELECT c.created_at, p.companion, p.mood_after \
 const PARTICIPANTS: &str = "SELECT companion, character, name, opinion, mood_before, mood_after \
      FROM conversation_participants WHERE conversation = ?1 ORDER BY place";
 
-/// ?1 owner, ?2 world, ?3 and ?4 the last of the page before.
+/// ?1 owner, ?2 world, ?3 and ?4 the last row of the previous page.
 pub(crate) fn talks_query() -> String {
     format!(
         "SELECT {CONVERSATION}, c.details, c.read_at FROM conversations AS c
@@ -115,7 +115,7 @@ pub(super) fn moods(
     })
 }
 
-/// Without lines and participants.
+/// Reads a record without its lines and participants.
 fn record(row: &Row<'_>) -> rusqlite::Result<(i64, TalkRecord)> {
     let details = match row.get_ref(CONVERSATION_COLUMNS)? {
         rusqlite::types::ValueRef::Null => TalkDetails::default(),

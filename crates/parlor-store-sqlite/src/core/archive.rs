@@ -1,4 +1,4 @@
-//! Months that leave the store.
+//! Archiving months.
 
 use crate::codec::{self, CLOSED};
 use crate::fault::{Fault, Result};
@@ -11,12 +11,12 @@ use parlor_ports::archive::{Archive, ArchivedRow, Month};
 use parlor_ports::{PortError, PortResult};
 use rusqlite::{Connection, params};
 
-/// ?1: before then.
+/// ?1: only messages before this time.
 const MONTHS: &str =
     "SELECT strftime('%Y-%m', m.created_at / 1000000, 'unixepoch') AS month, count(*)
     FROM messages m JOIN conversations c ON c.seq = m.conversation
     WHERE m.created_at < ?1 AND c.status = ?2 GROUP BY month ORDER BY month";
-/// A real number as text keeps its last bit.
+/// The real number is exported as text so that it keeps full precision.
 const ROWS: &str = "SELECT m.seq, json_object(
         'seq', m.seq, 'conversation', lower(hex(c.id)), 'world', w.name, 'id', lower(hex(m.id)),
         'kind', m.kind, 'ord', m.ord, 'role', m.role, 'fallback', m.fallback,
@@ -37,7 +37,7 @@ const PUT: &str = "INSERT INTO messages (seq, conversation, world, id, kind, ord
         ?1 ->> 'addressees', ?1 ->> 'audience', ?1 ->> 'heard_from', ?1 ->> 'text'
     FROM conversations c WHERE c.id = unhex(?1 ->> 'conversation')
     ON CONFLICT DO NOTHING";
-/// Whether a place holds the message that was meant for it.
+/// Whether the message stored at this `seq` is the expected one.
 const THERE: &str = "SELECT m.id = unhex(?1 ->> 'id') FROM messages m WHERE m.seq = ?1 ->> 'seq'";
 
 #[async_trait]
@@ -78,7 +78,7 @@ impl Archive for SqliteStore {
     async fn drop_month(&self, month: Month, rows: u64) -> PortResult<bool> {
         let (from, to) = ends(month);
         self.write("remove a month", move |tx| {
-            // Nobody else writes meanwhile.
+            // There are no concurrent writers.
             let there: i64 = tx
                 .conn
                 .query_row(COUNT, params![from, to, CLOSED], |row| row.get(0))?;

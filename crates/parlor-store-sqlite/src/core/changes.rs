@@ -18,7 +18,7 @@ use rusqlite::types::ValueRef;
 use rusqlite::{Connection, Row, params};
 use tokio::sync::watch;
 
-/// Messages after a place. CROSS JOIN: messages first, in their order.
+/// Messages after a position. CROSS JOIN makes messages the outer table, read in order.
 pub(crate) fn messages_query() -> String {
     format!(
         "SELECT {MESSAGE}, {PLACE}, w.name FROM messages AS m
@@ -28,7 +28,7 @@ pub(crate) fn messages_query() -> String {
     )
 }
 
-/// Happenings after a place; without a conversation the world's name is in its column all the same.
+/// Happenings after a position. The world's name is in its column even if there is no conversation.
 pub(crate) fn happenings_query() -> String {
     format!(
         "SELECT {CONVERSATION}, h.seq, h.kind, h.exchanges, h.pace, h.moved FROM happenings AS h
@@ -68,7 +68,7 @@ impl Changes for SqliteStore {
     }
 }
 
-/// Both queries run in one view, so that neither holds something later than the other's end.
+/// Both queries run in one snapshot, so neither returns anything later than the other could see.
 fn changes(conn: &Connection, after: i64, limit: u32) -> Result<Vec<Change>> {
     let mut changes = conn.rows(&messages_query(), params![after, limit], message)?;
     changes.extend(conn.rows(&happenings_query(), params![after, limit], happening)?);

@@ -1,4 +1,4 @@
-//! The hot path, written: the effects of steps.
+//! The write side of the hot path: the effects of steps.
 
 use crate::codec;
 use crate::core::outbox::EncodedRow;
@@ -13,7 +13,7 @@ use parlor_ports::store::CommitOutcome;
 use rusqlite::{CachedStatement, Connection, OptionalExtension, params};
 use std::sync::Arc;
 
-/// In `happenings.kind`.
+/// Values of `happenings.kind`.
 pub(crate) const OPENED: i64 = 0;
 pub(crate) const CLOSED: i64 = 1;
 pub(crate) const RESUMED: i64 = 2;
@@ -40,10 +40,10 @@ pub(crate) const INSERT_HAPPENING: &str = "INSERT INTO happenings (seq, kind, wo
 pub(crate) const INSERT_SENDING: &str = "INSERT OR REPLACE INTO outbox (id, world, due_at, taken_at, inbox, \
      conversation, recipient, sent_at, traceparent, kind, data) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)";
-/// A row that was put back (parked) is not what its sender is done with.
+/// A row that was put back (parked) must survive its sender's clear.
 pub(crate) const CLEAR: &str = "DELETE FROM outbox WHERE id = ?1 AND taken_at IS NOT NULL";
 
-/// The effects of one step, with all that needs no database done by the caller.
+/// The effects of one step. The caller has already done all the work that needs no database.
 pub(crate) struct EncodedStep {
     guard: Guard,
     follows: bool,
@@ -66,7 +66,7 @@ struct EncodedMessage {
 
 impl EncodedStep {
     /// # Errors
-    /// A name that can't be kept.
+    /// Fails if a name can't be stored.
     pub(crate) fn encode(effects: &Effects) -> Result<Self> {
         let named = |conversation: &Conversation| {
             codec::join(&conversation.participants).map(|names| (conversation.clone(), names))
@@ -126,25 +126,25 @@ pub(crate) fn position(exchanges: u32, carried: u32, asides: i64) -> i64 {
     i64::from(exchanges.saturating_sub(carried)) + asides
 }
 
-/// What became of a batch.
+/// The result of writing a batch.
 pub(crate) struct WriteResult {
     pub(crate) outcomes: Vec<CommitOutcome>,
-    /// What was said, in order.
+    /// The messages written, in order.
     lines: Vec<MessagePosition>,
 }
 
-/// The place that a message got.
+/// The position assigned to a message.
 struct MessagePosition {
-    /// Of the step in the batch, and of the message in the step.
+    /// Index of the step in the batch, and of the message in the step.
     step: usize,
     message: usize,
     order: u32,
-    /// In its conversation; `None` where nobody counted.
+    /// Its position in the conversation; `None` if it wasn't counted.
     position: Option<i64>,
 }
 
 impl WriteResult {
-    /// Takes note of what was said.
+    /// Adds the written messages to the cache.
     pub(crate) fn note(&self, steps: &[EncodedStep], recent: &RecentMessages) {
         let said = |line: &MessagePosition| {
             let step = steps.get(line.step)?;
@@ -216,7 +216,7 @@ impl<'c> CommitStatements<'c> {
     }
 }
 
-/// Writes a batch: what became of each step.
+/// Writes a batch and returns the outcome of each step.
 pub(crate) fn commit(tx: &mut Tx<'_>, steps: &[EncodedStep]) -> Result<WriteResult> {
     let mut statements = CommitStatements::prepare(tx.conn)?;
     let mut lines = Vec::new();
@@ -278,7 +278,7 @@ fn write_step(
             tracing::trace!(conversation.id = %id, "closed by its last line");
         }
     }
-    // What came into being closed, because its first line is its last.
+    // Close the conversations that were created closed, because their first line is also their last.
     for ((seq, world), (exchanges, time)) in ended {
         close(tx, seq, world, exchanges, time)?;
     }
@@ -305,7 +305,7 @@ fn write_step(
     Ok(CommitOutcome::Applied)
 }
 
-/// The guard held.
+/// A guard that held.
 #[derive(Clone, Copy)]
 enum Pass {
     Free,
@@ -379,7 +379,7 @@ fn check(
     }
 }
 
-/// Gives the conversation's place and its world's; `None` when it is there already.
+/// Inserts a conversation. Returns its `seq` and its world's id, or `None` if it already exists.
 fn open(
     tx: &mut Tx<'_>,
     conversation: &Conversation,
@@ -411,7 +411,7 @@ fn open(
     Ok(Some((seq, world)))
 }
 
-/// Closes and logs it.
+/// Closes a conversation and logs the closing.
 pub(crate) fn close(
     tx: &mut Tx<'_>,
     seq: i64,
@@ -446,7 +446,7 @@ pub(crate) fn happen(
     Ok(())
 }
 
-/// Gives the order and the position that the message got; `None` when it is there already.
+/// Inserts a message. Returns its order and position, or `None` if it already exists.
 fn say(
     tx: &mut Tx<'_>,
     statements: &mut CommitStatements<'_>,
@@ -475,7 +475,7 @@ fn say(
             if seen.exists(params![found.seq, bytes(&message.id.0)])? {
                 return Ok(None);
             }
-            // The count of a conversation that comes into being holds its first line already.
+            // A new conversation's count already includes its first line.
             let mut opened = step.opened.iter();
             let opens = opened.any(|(conversation, _)| conversation.id == message.conversation_id);
             let position = found.messages();
@@ -508,7 +508,7 @@ fn say(
     Ok(Some((order, position)))
 }
 
-/// Puts a row into the outbox, in hand or parked as it says.
+/// Puts a row into the outbox, as taken or parked according to the row.
 pub(crate) fn send_one(tx: &mut Tx<'_>, sending: &EncodedRow) -> Result<()> {
     let mut statements = CommitStatements::prepare(tx.conn)?;
     send(tx, &mut statements, sending)
@@ -546,7 +546,7 @@ pub(crate) fn keep_row(
     Ok(())
 }
 
-/// A UUID as SQLite keeps it.
+/// A UUID as SQLite stores it.
 pub(crate) fn bytes(id: &uuid::Uuid) -> &[u8] {
     id.as_bytes()
 }

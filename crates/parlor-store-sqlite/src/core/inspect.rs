@@ -1,4 +1,4 @@
-//! What operators look into: one message with its way, and how much there is.
+//! Queries for operators: one message with its timings, and overall counts.
 
 use crate::codec::{
     self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, MessageContext, PLACE,
@@ -15,7 +15,7 @@ use parlor_ports::inspect::{
 };
 use rusqlite::{Connection, Row, params};
 
-/// A message by its place; then its legs and the number of its conversation.
+/// A message by its `seq`, followed by its latency legs and its conversation's `seq`.
 pub(crate) fn one_query() -> String {
     format!(
         "SELECT {MESSAGE}, {PLACE}, m.legs, m.conversation FROM messages AS m
@@ -24,15 +24,15 @@ pub(crate) fn one_query() -> String {
 }
 const LEGS: usize = MESSAGE_COLUMNS + 3;
 
-/// The place of a message among the newest.
+/// Finds a message's `seq` by searching the newest messages.
 pub(crate) const AMONG_NEWEST: &str = "SELECT seq FROM
      (SELECT seq, id FROM messages WHERE seq < 4611686018427387904 ORDER BY seq DESC LIMIT ?2) WHERE id = ?1";
-/// The place of a message in its conversation.
+/// Finds a message's `seq` within its conversation.
 pub(crate) const IN_CONVERSATION: &str = crate::core::library::PLACE_OF_MESSAGE;
-/// The next line after a place in a conversation.
+/// The next line after a position in a conversation.
 pub(crate) const NEXT: &str = "SELECT created_at, legs FROM messages
      WHERE conversation = ?1 AND seq > ?2 AND kind = 0 ORDER BY seq LIMIT 1";
-// Both without feeds, which are few; the others are counted in an index.
+// Both counts use an index and then subtract the feeds, which are few.
 pub(crate) const COUNT_ACTIVE: &str = "WITH
      here AS (SELECT id FROM worlds WHERE name = ?1),
      feeds AS (SELECT count(*) AS n FROM conversations
@@ -45,7 +45,7 @@ pub(crate) const COUNT_ALL: &str = "WITH
          WHERE world = (SELECT id FROM here) AND kind = 4)
      SELECT count(*) - (SELECT n FROM feeds) FROM (SELECT 1 FROM conversations
          WHERE world = (SELECT id FROM here) LIMIT ?2 + (SELECT n FROM feeds))";
-/// What has a number of its own has a row in `worlds`; the rest goes by the name.
+/// Worlds that have a numeric id are in `worlds`; the other tables refer to a world by name.
 const WORLDS: &str = "SELECT name FROM worlds UNION SELECT world FROM catalogue_versions
      UNION SELECT world FROM directory_versions UNION SELECT world FROM sessions ORDER BY 1";
 

@@ -1,4 +1,4 @@
-//! What readers ask: lists in pages.
+//! Read queries: paged lists.
 
 use crate::codec::{
     self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS, MESSAGE_SEQ,
@@ -32,7 +32,7 @@ pub(crate) fn messages_query() -> String {
     )
 }
 
-/// Messages of a world before ?2, newest first. CROSS JOIN: messages first, in their order.
+/// Messages of a world before ?2, newest first. CROSS JOIN makes messages the outer table, read in order.
 pub(crate) fn world_messages_query() -> String {
     format!(
         "SELECT {MESSAGE}, {PLACE} FROM messages AS m
@@ -42,13 +42,13 @@ pub(crate) fn world_messages_query() -> String {
     )
 }
 
-/// The place of the latest line up to an order.
+/// The `seq` of the latest line at or before an order.
 pub(crate) const PLACE_OF_ORDER: &str = "SELECT m.seq FROM messages AS m
      WHERE m.conversation = (SELECT seq FROM conversations WHERE id = ?1)
        AND m.kind <> 1 AND m.ord <= ?2
      ORDER BY m.seq DESC LIMIT 1";
 
-/// The place of a message in its conversation.
+/// Finds a message's `seq` within its conversation.
 pub(crate) const PLACE_OF_MESSAGE: &str = "SELECT m.seq FROM messages AS m
      WHERE m.conversation = (SELECT seq FROM conversations WHERE id = ?1) AND m.id = ?2
      ORDER BY m.seq DESC LIMIT 1";
@@ -83,12 +83,12 @@ pub(crate) fn conversations_query(
         end = ")";
     }
     conditions.push_str(end);
-    // Written out, so that the index of active conversations can serve.
+    // A literal, so that the index on active conversations can be used.
     if let Some(status) = filter.status {
         conditions.push_str(&format!(" AND c.status = {}", codec::status(status)));
     }
     if let Some(worlds) = &filter.among {
-        // The plus keeps the order of the list: nearly every conversation is in one of them.
+        // The `+` keeps the scan in list order: nearly every conversation is in one of these worlds.
         values.push(worlds_json(worlds).into());
         conditions.push_str(&format!(
             " AND +c.world IN (SELECT id FROM worlds WHERE name IN (SELECT value FROM json_each(?{})))",
@@ -102,15 +102,15 @@ pub(crate) fn conversations_query(
         );
         return (sql, values);
     };
-    // Names are stored one a line, so nobody has one of two lines.
+    // Names are stored one per line, so a name with a line feed matches nobody.
     let name = if name.contains('\n') { "\n" } else { name };
     values.push(name.to_owned().into());
     (of_participant(&conditions, values.len()), values)
 }
 
-/// Those with a participant among the newest; the last one looked at is given as well, whoever takes
-/// part, so that the list can go on from there. The last two columns: its place among those looked
-/// at, and whether it is wanted.
+/// Searches the newest conversations for a participant. Also returns the last row scanned, whatever its
+/// participants, so that the list can continue from there. The last two columns are the row's position among those
+/// scanned, and whether it matches.
 fn of_participant(conditions: &str, name: usize) -> String {
     let wanted = format!(
         "instr(char(10) || c.participants || char(10), char(10) || ?{name} || char(10)) > 0"
@@ -196,7 +196,7 @@ impl Library for SqliteStore {
     }
 }
 
-/// One conversation as it stands.
+/// The current state of one conversation.
 pub(crate) fn find(conn: &Connection, id: ConversationId) -> Result<Option<Conversation>> {
     conn.row(&one_query(), params![bytes(&id.0)], |row| {
         codec::conversation(row, 0)
@@ -224,12 +224,12 @@ fn message(row: &Row<'_>) -> rusqlite::Result<Message> {
     codec::message(row, MessageContext::read(row, MESSAGE_COLUMNS)?)
 }
 
-/// The row after the page tells whether there is another.
+/// Fetching one extra row shows whether there is another page.
 pub(crate) fn one_more(limit: u32) -> i64 {
     i64::from(limit) + 1
 }
 
-/// Reads a page of what [`of_participant`] gives.
+/// Reads a page from the query built by [`of_participant`].
 fn search(
     conn: &Connection,
     sql: &str,
@@ -262,7 +262,7 @@ fn search(
     Ok(page)
 }
 
-/// Reads a page; the first column is the place in the list.
+/// Reads a page; the first column is the position in the list.
 pub(crate) fn page<T>(
     conn: &Connection,
     sql: &str,

@@ -24,11 +24,11 @@ const INSERT_LETTER: &str = "INSERT OR REPLACE INTO dead_letters (world, id, inb
      headers, body, event, row_inbox, conversation, recipient, sent_at, traceparent, kind, data) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)";
 
-/// Of the letters of world ?1 those with an id in the JSON list ?2; all when the list is empty.
+/// Selects the letters of world ?1 whose id is in the JSON list ?2, or all if the list is empty.
 const CHOSEN: &str =
     "world = ?1 AND (json_array_length(?2) = 0 OR id IN (SELECT value FROM json_each(?2)))";
 
-/// A row with the JSON of its envelope, made by the caller.
+/// An outbox row with its envelope's JSON, encoded by the caller.
 pub(crate) struct EncodedRow {
     pub(crate) row: OutboxRow,
     pub(crate) data: String,
@@ -41,7 +41,7 @@ impl EncodedRow {
     }
 }
 
-/// Rows of one world that are parked and due, oldest first, unless it is paused.
+/// A world's parked rows that are due, oldest first, unless the world is paused.
 pub(crate) fn parked_query() -> String {
     format!(
         "SELECT {ROW} FROM outbox AS o JOIN worlds AS w ON w.id = o.world
@@ -50,8 +50,8 @@ pub(crate) fn parked_query() -> String {
     )
 }
 
-/// Rows of one world whose taker is gone. Reads the whole outbox: an index would cost every row
-/// of the hot path, for a question that is asked now and then.
+/// A world's rows that were taken by a process that is gone. Scans the whole outbox: an index would slow every row
+/// on the hot path, for a query that runs only occasionally.
 fn stale_query() -> String {
     format!(
         "SELECT {ROW} FROM outbox AS o JOIN worlds AS w ON w.id = o.world

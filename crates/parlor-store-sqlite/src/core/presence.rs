@@ -1,4 +1,4 @@
-//! Roles that tell of themselves. A handful of rows, written once a second each.
+//! Status reports from roles: a handful of rows, each written once a second.
 
 use crate::codec;
 use crate::core::commit::bytes;

@@ -1,4 +1,4 @@
-//! Lines of long ago: for scenes, and for people who search.
+//! Recall of older lines, for scenes and for searches.
 
 use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MessageContext, PLACE};
 use crate::core::library;
@@ -21,11 +21,10 @@ use parlor_ports::recall::{
 };
 use rusqlite::{Connection, params};
 
-/// Lines with a word that are all read, rather than those with a mark as well picked by the index:
-/// where they are so few that is quicker.
+/// If at most this many lines contain a word, reading them all is faster than having the index also filter by mark.
 const FEW_LINES: u32 = 48;
 
-/// The latest messages of a world, newest first. CROSS JOIN: messages first, in their order.
+/// The latest messages of a world, newest first. CROSS JOIN makes messages the outer table, read in order.
 pub(crate) fn lately_query() -> String {
     format!(
         "SELECT {MESSAGE}, {PLACE} FROM messages AS m
@@ -86,7 +85,7 @@ impl Recall for SqliteStore {
     }
 }
 
-/// What comes to mind, best first.
+/// The recalled lines for a reminder, best first.
 pub(crate) fn remind(conn: &Connection, reminder: &Reminder) -> Result<Vec<Message>> {
     let Some(world) = find_world(conn, reminder.world.as_str())? else {
         return Ok(Vec::new());
@@ -112,8 +111,7 @@ pub(crate) fn remind(conn: &Connection, reminder: &Reminder) -> Result<Vec<Messa
     Ok(reminder.best(&scale, found))
 }
 
-/// The part of the log in which a word is looked for that is in this many lines: from a place up to
-/// before another, which is at most `before`.
+/// The half-open range of the log to search for a word that occurs in `lines` lines. Ends at `before` at the latest.
 fn stretch(conn: &Connection, lines: u64, before: i64) -> Result<(i64, i64)> {
     let done: i64 = conn.one_row(words::DONE, [], |row| row.get(0))?;
     let end = before.min(done.saturating_add(1));
@@ -155,7 +153,7 @@ fn search(
     found(conn, page)
 }
 
-/// How many lines of all the worlds have each word.
+/// For each word, the number of lines that contain it across the searched worlds.
 fn counted_everywhere(
     conn: &Connection,
     question: &SearchRequest,
@@ -186,7 +184,7 @@ fn counted_everywhere(
     Ok((asked, volume))
 }
 
-/// Each with its conversation.
+/// Pairs each message with its conversation.
 fn found(conn: &Connection, page: Page<Message>) -> Result<Page<SearchResult>> {
     let mut items = Vec::with_capacity(page.items.len());
     for message in page.items {

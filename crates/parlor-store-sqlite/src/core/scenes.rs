@@ -1,4 +1,4 @@
-//! The hot path, read: what the store knows for each event of a batch.
+//! The read side of the hot path: loads the scene for each event of a batch.
 
 use crate::codec::{
     self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_ID, MessageContext,
@@ -29,7 +29,7 @@ pub(crate) fn conversation_query() -> String {
 pub(crate) const STANDING: &str = "SELECT c.status, c.exchanges, c.carried, c.asides, c.ended_at, \
      w.paused, w.pace FROM conversations AS c JOIN worlds AS w ON w.id = c.world WHERE c.id = ?1";
 
-/// Its messages, newest first; read only as far as needed.
+/// A conversation's messages, newest first; read only as far as needed.
 pub(crate) fn newest_query() -> String {
     format!("SELECT {MESSAGE} FROM messages AS m WHERE m.conversation = ?1 ORDER BY m.seq DESC")
 }
@@ -101,7 +101,7 @@ fn scenes(
         .collect()
 }
 
-/// The scene that this process remembers, unless somebody else has said something since.
+/// Builds the scene from this process's cache, unless another process has added a message since.
 fn from_memory(
     standing: &mut CachedStatement<'_>,
     remembered: CachedScene,
@@ -174,8 +174,8 @@ fn scene(
 /// The message that an event is about, and the memory up to it.
 type Heard = (Option<Arc<Message>>, Vec<Arc<Message>>);
 
-/// Goes from the newest message back to the one asked about (where `to_message`), then on until
-/// the memory is full. What the event is about is nearly always the newest but a few.
+/// Scans back from the newest message to the requested one (if `to_message`), then continues until the memory is
+/// full. The requested message is nearly always among the newest few.
 fn remember(
     newest: &mut CachedStatement<'_>,
     seq: i64,

@@ -1,4 +1,4 @@
-//! What operators and the gateway need.
+//! Maintenance operations for operators and the gateway.
 
 use crate::codec;
 use crate::core::commit::{self, PAUSED, RESUMED, bytes};
@@ -62,7 +62,7 @@ impl Upkeep for SqliteStore {
 
     async fn ping(&self) -> PortResult<()> {
         self.read("ping", |conn| {
-            // The schema version is in the file's first page: this looks whether the file answers.
+            // The schema version is in the file's first page, so reading it checks that the file is accessible.
             conn.one_row("PRAGMA user_version", [], |row| row.get::<_, i64>(0))?;
             Ok(())
         })

@@ -1,4 +1,4 @@
-//! Budgets and figures of language models.
+//! Budgets and usage figures for language models.
 
 use crate::codec;
 use crate::fault::Result;
@@ -14,7 +14,7 @@ use parlor_ports::usage::{
 };
 use rusqlite::{Connection, Error, params};
 
-/// ?3 calls and ?4 tokens wanted, ?5 and ?6 the limits.
+/// ?3 calls and ?4 tokens to reserve, ?5 and ?6 the limits.
 pub(crate) const RESERVE: &str = "INSERT INTO llm_budgets AS b (world, day, calls, tokens)
      SELECT ?1, ?2, ?3, ?4 WHERE ?3 <= ?5 AND ?4 <= ?6
      ON CONFLICT (world, day) DO UPDATE SET calls = calls + ?3, tokens = tokens + ?4

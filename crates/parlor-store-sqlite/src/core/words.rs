@@ -1,4 +1,4 @@
-//! The full-text index: its filling, behind the hot path, and how lines are looked up in it.
+//! The full-text index: filling it, off the hot path, and looking up lines in it.
 
 use crate::codec::{
     self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, MessageContext, PLACE,
@@ -14,7 +14,7 @@ use rusqlite::{Connection, OptionalExtension, Row, params};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) const DONE: &str = "SELECT seq FROM words_done";
-/// The oldest message after a place.
+/// The time of the oldest message after a position.
 pub(crate) const NEXT: &str = "SELECT created_at FROM messages WHERE seq > ?1 AND seq < 4611686018427387904 ORDER BY seq LIMIT 1";
 pub(crate) const UNINDEXED: &str = "SELECT m.seq, m.world, w.name, m.speaker, m.addressees, \
      m.audience, m.text FROM messages AS m CROSS JOIN worlds AS w ON w.id = m.world \
@@ -27,8 +27,8 @@ const COUNT_LINES: &str = "INSERT INTO word_volumes (world, lines, words) VALUES
 pub(crate) const COUNTED: &str = "SELECT lines FROM word_counts WHERE world = ?1 AND word = ?2";
 pub(crate) const VOLUME: &str = "SELECT lines, words FROM word_volumes WHERE world = ?1";
 
-/// Lines that match, newest first, between two places (the first not among them). CROSS JOIN: the
-/// index first, in its order, which is that of the log.
+/// Matching lines between two positions (the upper one excluded), newest first. CROSS JOIN makes the index the outer
+/// table, read in its own order, which is the log's.
 pub(crate) fn matching_query() -> String {
     format!(
         "SELECT {MESSAGE}, {PLACE} FROM line_words
@@ -39,7 +39,7 @@ pub(crate) fn matching_query() -> String {
     )
 }
 
-/// The part of the log that a search for common words looks through, in places.
+/// How many log positions a search for common words scans.
 pub(crate) const PART: i64 = 50_000;
 
 /// Messages that are not indexed yet, with their terms.
@@ -53,20 +53,20 @@ struct UnindexedLine {
     world: i64,
     /// Joined by spaces.
     terms: String,
-    /// Each once.
+    /// The distinct words.
     words: BTreeSet<String>,
     length: i64,
 }
 
 impl IndexBatch {
-    /// Reads the next ones; `None` when there are none.
+    /// Reads the next unindexed messages; `None` if there are none.
     pub(crate) fn read(conn: &Connection, limit: u32) -> Result<Option<Self>> {
         let after = conn.one_row(DONE, [], |row| row.get(0))?;
         let lines = conn.rows(UNINDEXED, params![after, limit], line)?;
         Ok((!lines.is_empty()).then_some(Self { after, lines }))
     }
 
-    /// Writes them, unless another process has done so meanwhile; gives how many.
+    /// Indexes the batch, unless another process has done so meanwhile. Returns the number of lines indexed.
     pub(crate) fn write(&self, tx: &mut Tx<'_>) -> Result<u32> {
         let done: i64 = tx.one_row(DONE, [], |row| row.get(0))?;
         let Some(last) = self.lines.last().filter(|_| done == self.after) else {
@@ -114,13 +114,13 @@ fn line(row: &Row<'_>) -> rusqlite::Result<UnindexedLine> {
     })
 }
 
-/// When the oldest message that is not indexed was said, in microseconds.
+/// The time of the oldest message that is not indexed, in microseconds.
 pub(crate) fn unindexed_since(conn: &Connection) -> Result<Option<i64>> {
     let done: i64 = conn.one_row(DONE, [], |row| row.get(0))?;
     conn.row(NEXT, params![done], |row| row.get(0))
 }
 
-/// How many lines of a world have each of these words.
+/// For each word, the number of a world's lines that contain it.
 pub(crate) fn counted(conn: &Connection, world: i64, words: &[String]) -> Result<Vec<QueryWord>> {
     let mut counted = conn.prepare_cached(COUNTED)?;
     words
@@ -148,11 +148,11 @@ pub(crate) fn volume(conn: &Connection, world: i64) -> Result<Volume> {
     Ok(found.unwrap_or_default())
 }
 
-/// A question to the index: every group must match, by one of its terms.
+/// An index query in which every group must match through one of its terms.
 pub(crate) struct Matcher(String);
 
 impl Matcher {
-    /// Terms are words or marks: letters and digits, so quoting them is all that is needed.
+    /// Terms are words or marks, made of letters and digits, so they only need quoting.
     pub(crate) fn all_of<'a>(groups: impl IntoIterator<Item = Vec<&'a str>>) -> Self {
         let group = |terms: Vec<&str>| {
             let quoted: Vec<_> = terms
@@ -165,8 +165,7 @@ impl Matcher {
         Self(groups.join(" AND "))
     }
 
-    /// Lines that match, from `from` up to before `before`, newest first: each with its place in
-    /// the log and those who know of it.
+    /// Matching lines in `from..before`, newest first, each with its log position and its audience.
     pub(crate) fn find(
         &self,
         conn: &Connection,

@@ -1,4 +1,4 @@
-//! Public posts: the latest of them. Who follows whom is in the database.
+//! The latest public posts. Follows are stored in the database.
 
 use super::read::{cursor, place};
 use super::talks::SharedLine;
@@ -11,7 +11,7 @@ use parlor_ports::page::{Cursor, Page};
 use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 
-/// Posts that are remembered, the latest.
+/// Maximum number of posts kept; the oldest are dropped.
 const POSTS_MAX: usize = 100_000;
 
 /// A post.
@@ -26,7 +26,7 @@ struct EphemeralPost {
     reposts: u32,
 }
 
-/// All of them, by their places in the log of changes.
+/// All posts, by their position in the log of changes.
 #[derive(Default)]
 pub(super) struct EphemeralPosts {
     posts: BTreeMap<u64, EphemeralPost>,
@@ -74,7 +74,7 @@ impl EphemeralPosts {
         }
     }
 
-    /// Places of what somebody posted before this one, newest first.
+    /// Positions of an author's posts before `before`, newest first.
     fn by(&self, world: WorldId, author: &Slug, before: u64) -> impl Iterator<Item = u64> {
         let own = self.by_author.get(&(world, author.clone()));
         let own = own.into_iter().flatten().rev().copied();
@@ -109,8 +109,7 @@ impl EphemeralStore {
         (state.find_world(world) == Some(pinned.world)).then(|| state.post(pinned))
     }
 
-    /// See [`parlor_ports::feeds::Feeds::posts`]; `followed` are those whom the one follows whose timeline is
-    /// wanted.
+    /// See [`parlor_ports::feeds::Feeds::posts`]. `followed` lists the authors that the timeline's owner follows.
     pub(crate) fn posts(
         &self,
         world: &Slug,
@@ -177,7 +176,7 @@ impl EphemeralStore {
         liked.is_some_and(|post| post.likes.insert(who.clone()))
     }
 
-    /// How much is on somebody's feed.
+    /// The number of posts on an author's feed.
     pub(crate) fn posts_count(&self, world: &Slug, author: &Slug) -> u32 {
         let state = self.state.lock();
         let world = state.find_world(world);
@@ -208,7 +207,7 @@ impl EphemeralState {
         });
     }
 
-    /// The first of these places, and whether there are more.
+    /// A page of the posts at the first `limit` positions, with a cursor if there are more.
     fn page_of_posts(&self, places: Vec<u64>, limit: usize) -> Page<Post> {
         let shown = places.get(..limit).unwrap_or(&places);
         let more = places.len() > shown.len();

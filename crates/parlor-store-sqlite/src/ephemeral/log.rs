@@ -1,4 +1,4 @@
-//! The log of changes: the latest of them.
+//! The most recent part of the log of changes.
 
 use super::WorldId;
 use super::talks::SharedLine;
@@ -7,10 +7,10 @@ use parlor_ports::store::Happening;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Changes that are remembered. Who follows the log more slowly misses some.
+/// Maximum number of changes kept. A reader that falls further behind misses some.
 const CHANGES_MAX: usize = 65_536;
 
-/// A change, and the world that it is of.
+/// A change and the world it belongs to.
 pub(super) struct LogEntry {
     pub(super) seq: u64,
     pub(super) world: WorldId,
@@ -23,7 +23,7 @@ pub(super) enum LogEvent {
     Other(Box<Happening>),
 }
 
-/// Places count from 1.
+/// The latest changes. Positions start at 1.
 #[derive(Default)]
 pub(super) struct ChangeLog {
     entries: VecDeque<LogEntry>,
@@ -31,23 +31,23 @@ pub(super) struct ChangeLog {
 }
 
 impl ChangeLog {
-    /// The place of the latest change; 0 where there is none.
+    /// The position of the latest change; 0 if there is none.
     pub(super) fn latest(&self) -> u64 {
         self.latest
     }
 
-    /// The place that the next change gets.
+    /// The position that the next change will get.
     pub(super) fn next(&self) -> u64 {
         self.latest + 1
     }
 
-    /// Those that are remembered after this place, in order.
+    /// The retained entries after this position, in order.
     pub(super) fn after(&self, seq: u64) -> impl DoubleEndedIterator<Item = &LogEntry> {
         let first = self.entries.partition_point(|entry| entry.seq <= seq);
         self.entries.range(first..)
     }
 
-    /// Those that are remembered before this place, in order.
+    /// The retained entries before this position, in order.
     pub(super) fn before(&self, seq: u64) -> impl DoubleEndedIterator<Item = &LogEntry> {
         let end = self.entries.partition_point(|entry| entry.seq < seq);
         self.entries.range(..end)
@@ -61,7 +61,7 @@ impl ChangeLog {
         self.push(world, LogEvent::Other(Box::new(what)));
     }
 
-    /// A conversation was opened, active as all are at first; gives the place of that.
+    /// Logs the opening of a conversation, which always starts out active. Returns the entry's position.
     pub(super) fn opened(&mut self, world: WorldId, conversation: &Conversation) -> u64 {
         let then = Conversation {
             status: ConversationStatus::Active,

@@ -1,8 +1,8 @@
-//! Lines that are not kept (`?lines=passing`): conversations under way, what is to be sent and the latest
-//! changes are in this process's memory, behind one lock, and nothing of them is written. Everything else
-//! (the directory, who follows whom, accounts, keys, the catalogue, ..) is in the database as always.
+//! Ephemeral lines (`?lines=passing`): active conversations, the outbox and the latest changes live in this
+//! process's memory, behind one lock, and are never written to disk. Everything else (the directory, follows,
+//! accounts, keys, the catalogue, ..) is in the database as usual.
 //!
-//! All of it is bounded: what is over is forgotten first, then whatever was opened first.
+//! Everything here is bounded: closed conversations are evicted first, then the oldest open ones.
 
 mod feeds;
 mod log;
@@ -24,17 +24,17 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use tokio::sync::watch;
 
-/// Worlds by their places in [`EphemeralState::worlds`].
+/// An index into [`EphemeralState::worlds`].
 type WorldId = usize;
 
-/// What passes.
+/// The in-memory store for everything ephemeral.
 pub(crate) struct EphemeralStore {
     state: Mutex<EphemeralState>,
     clock: Arc<dyn Clock>,
     commits: watch::Sender<u64>,
 }
 
-/// How a world is set.
+/// A world's pause state and pace.
 struct WorldSettings {
     name: Slug,
     paused: bool,
@@ -43,7 +43,7 @@ struct WorldSettings {
 
 #[derive(Default)]
 struct EphemeralState {
-    /// Few, and never forgotten.
+    /// There are few worlds, and they are never evicted.
     worlds: Vec<WorldSettings>,
     talks: EphemeralConversations,
     log: ChangeLog,
@@ -64,7 +64,7 @@ impl EphemeralStore {
         self.commits.subscribe()
     }
 
-    /// Changes something, and wakes who follows the log if it grew.
+    /// Applies a change, and wakes the log's readers if the log grew.
     fn change<T>(&self, work: impl FnOnce(&mut EphemeralState) -> T) -> T {
         let mut state = self.state.lock();
         let before = state.log.latest();
@@ -80,7 +80,7 @@ impl EphemeralStore {
     /// See [`parlor_ports::store::StepStore::commit`].
     ///
     /// # Errors
-    /// A line belongs to nothing, or the step needs what is not kept; then nothing was written.
+    /// Fails, writing nothing, if a line belongs to no conversation or a step needs data that is not kept.
     pub(crate) fn commit(&self, steps: &[Effects]) -> Result<Vec<CommitOutcome>> {
         let now = self.clock.now();
         self.change(|state| {
@@ -136,7 +136,7 @@ impl EphemeralState {
         self.worlds.iter().position(|world| world.name == *name)
     }
 
-    /// The place of a world; made where it is new.
+    /// A world's index, adding the world if it is new.
     fn world(&mut self, name: &Slug) -> WorldId {
         self.find_world(name).unwrap_or_else(|| {
             self.worlds.push(WorldSettings {
@@ -148,7 +148,7 @@ impl EphemeralState {
         })
     }
 
-    /// What can never be written is found before anything is.
+    /// Rejects steps that can never be written, before anything is written.
     fn refuse(&self, steps: &[Effects]) -> Result<()> {
         let mut opened = HashSet::new();
         for step in steps {
@@ -245,7 +245,7 @@ impl EphemeralState {
         }
     }
 
-    /// False where it is there already.
+    /// Returns false if the conversation already exists.
     fn open(&mut self, conversation: Conversation) -> bool {
         if self.talks.get(conversation.id).is_some() {
             return false;

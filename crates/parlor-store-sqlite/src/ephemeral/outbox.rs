@@ -1,4 +1,4 @@
-//! What is to be sent, and dead letters.
+//! The in-memory outbox and dead letters.
 
 use super::{EphemeralState, EphemeralStore, WorldId};
 use chrono::{DateTime, Utc};
@@ -8,10 +8,10 @@ use parlor_ports::bus::DeadLetter;
 use parlor_ports::store::AbandonedFilter;
 use std::collections::{BTreeSet, VecDeque};
 
-/// Dead letters that are kept, the latest.
+/// Maximum number of dead letters kept; the oldest are dropped.
 const LETTERS_MAX: usize = 10_000;
 
-/// When a row is due; those due at the same time in the order in which they came.
+/// A row's sort key: its due time, then its order of arrival.
 type Place = (DateTime<Utc>, u64);
 
 struct EphemeralRow {
@@ -28,18 +28,18 @@ impl EphemeralRow {
     }
 }
 
-/// Rows, in hand and parked.
+/// Outbox rows, both taken and parked.
 #[derive(Default)]
 pub(super) struct Outbox {
     rows: HashMap<EventId, EphemeralRow>,
-    /// Parked ones.
+    /// The parked rows, in due order.
     parked: BTreeSet<(Place, EventId)>,
     count: u64,
     letters: VecDeque<(DeadLetter, Option<OutboxRow>)>,
 }
 
 impl Outbox {
-    /// Adds a row, or puts it in the place of the one with its id.
+    /// Adds a row, replacing any row with the same id.
     pub(super) fn put(&mut self, world: WorldId, row: OutboxRow, now: DateTime<Utc>) {
         self.count += 1;
         let id = row.envelope.id;
@@ -59,7 +59,7 @@ impl Outbox {
         }
     }
 
-    /// Removes a row in hand; a parked one was put back before its sender came to clear it.
+    /// Removes a taken row. A parked row stays: it was put back before its sender got to clear it.
     pub(super) fn clear(&mut self, id: &EventId) {
         if let std::collections::hash_map::Entry::Occupied(row) = self.rows.entry(*id)
             && row.get().taken_at.is_some()

@@ -1,4 +1,4 @@
-//! What is read of what passes.
+//! Read queries on the ephemeral store.
 
 use super::log::{LogEntry, LogEvent};
 use super::talks::{EphemeralConversation, SharedLine};
@@ -25,7 +25,7 @@ impl EphemeralStore {
             let state = self.state.lock();
             requests.iter().map(|one| state.glimpse(one)).collect()
         };
-        // Copying the words takes longest, and needs no lock.
+        // Copying the text is the slowest part, and needs no lock.
         let glimpses = glimpses.into_iter();
         glimpses.map(|one| one.map(Glimpse::record)).collect()
     }
@@ -48,7 +48,7 @@ impl EphemeralStore {
             next: None,
         };
         let mut last = 0;
-        // Only who looks for somebody has to look far.
+        // Only a search by participant has to scan far, so only that is capped.
         let searched = filter
             .participant
             .as_ref()
@@ -206,7 +206,7 @@ impl EphemeralStore {
     }
 }
 
-/// What a scene is made of.
+/// The shared references that a scene is built from.
 struct Glimpse {
     conversation: Arc<Conversation>,
     about: Option<Arc<SharedLine>>,
@@ -252,7 +252,7 @@ impl EphemeralState {
         })
     }
 
-    /// Conversations under way. Nobody is busy with a feed, and none falls silent.
+    /// Active conversations, excluding feeds: a feed keeps nobody busy and never counts as silent.
     fn talking(&self, world: &Slug) -> impl Iterator<Item = &EphemeralConversation> {
         let world = self.find_world(world);
         self.talks.all().filter(move |talk| {
@@ -263,7 +263,7 @@ impl EphemeralState {
         })
     }
 
-    /// What was said in a world before this place, newest first.
+    /// A world's lines before this position, newest first.
     fn lately(&self, world: &Slug, before: u64) -> impl Iterator<Item = &SharedLine> {
         let world: Option<WorldId> = self.find_world(world);
         let entries = self.log.before(before).rev();
@@ -285,7 +285,7 @@ impl EphemeralState {
 }
 
 impl EphemeralConversation {
-    /// The place after which to go on.
+    /// The position to continue after.
     fn place(&self, after: MessageCursor) -> u64 {
         let latest = |wanted: &dyn Fn(&Message) -> bool| {
             let found = self.lines.iter().rev().find(|said| wanted(&said.message));
@@ -353,7 +353,7 @@ pub(super) fn cursor(seq: u64) -> Cursor {
     }
 }
 
-/// Lists that go backwards begin at their end.
+/// The start position of a newest-first list; without a cursor, the very end.
 pub(super) fn place(after: Option<Cursor>) -> u64 {
     after.map_or(u64::MAX, |cursor| u64::try_from(cursor.major).unwrap_or(0))
 }

@@ -12,22 +12,22 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-/// Lines of a conversation that are remembered, the latest: so many in a crowd, and up to this many where
-/// there are few conversations.
+/// How many of its latest lines each conversation keeps: the minimum when there are many conversations, up to the
+/// maximum when there are few.
 const LINES_EACH: RangeInclusive<usize> = 16..=64;
-/// What conversations share among them beyond the fewest lines. More would be read and written all over
-/// the memory, and slow a crowd down.
+/// The budget of lines that conversations share when keeping more than the minimum. A larger one would scatter reads
+/// and writes across memory and slow a crowd down.
 const LINES_SHARED: usize = 1_000_000;
-/// Lines that are remembered of all conversations together.
+/// Maximum number of lines kept across all conversations.
 const LINES_MAX: usize = 4_000_000;
-/// Conversations under way.
+/// Maximum number of active conversations.
 const ACTIVE_MAX: usize = 1_000_000;
-/// Conversations that are over and can still be read, the latest.
+/// Maximum number of closed conversations that stay readable; the oldest are dropped.
 const CLOSED_MAX: usize = 10_000;
 
 /// A line, shared by its conversation and the log of changes.
 pub(super) struct SharedLine {
-    /// Its place in the log.
+    /// Its position in the log.
     pub(super) seq: u64,
     pub(super) message: Arc<Message>,
     /// Who said, heard or overheard it.
@@ -40,31 +40,31 @@ pub(super) struct EphemeralConversation {
     pub(super) conversation: Arc<Conversation>,
     pub(super) lines: VecDeque<Arc<SharedLine>>,
     pub(super) world: WorldId,
-    /// The place of its opening in the log.
+    /// The position of its opening in the log.
     pub(super) seq: u64,
     asides: u32,
 }
 
-/// How a line comes into its conversation.
+/// How a line is added to its conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum LinePlacement {
-    /// As the next one, by a guard that held.
+    /// As the next line, under a guard that held.
     Next,
-    /// As the next comment, whose number it gets here.
+    /// As the next aside, whose number is assigned here.
     Numbered,
-    /// If it is not there yet.
+    /// Only if it is not there yet.
     Once,
 }
 
-/// All of them.
+/// All conversations in memory.
 #[derive(Default)]
 pub(super) struct EphemeralConversations {
     by_id: HashMap<ConversationId, EphemeralConversation>,
-    /// In the order of their openings.
+    /// In opening order.
     order: BTreeMap<u64, ConversationId>,
-    /// Those that are over, in the order of their ends.
+    /// The closed conversations, in closing order.
     closed: VecDeque<ConversationId>,
-    /// Lines remembered.
+    /// Total number of lines kept.
     lines: usize,
 }
 
@@ -77,12 +77,12 @@ impl EphemeralConversations {
         self.by_id.get_mut(&id)
     }
 
-    /// In the order of their openings.
+    /// All conversations, in opening order.
     pub(super) fn all(&self) -> impl DoubleEndedIterator<Item = &EphemeralConversation> {
         self.before(u64::MAX)
     }
 
-    /// Those that were opened before this place, in the order of their openings.
+    /// The conversations opened before this position, in opening order.
     pub(super) fn before(
         &self,
         seq: u64,
@@ -91,7 +91,7 @@ impl EphemeralConversations {
         range.filter_map(|(_, id)| self.by_id.get(id))
     }
 
-    /// Active, as all are at first.
+    /// Adds a conversation, which always starts out active.
     pub(super) fn open(&mut self, world: WorldId, conversation: Conversation, seq: u64) {
         let id = conversation.id;
         self.order.insert(seq, id);
@@ -109,7 +109,7 @@ impl EphemeralConversations {
         self.by_id.insert(id, talk);
     }
 
-    /// The conversation as it is then; `None` where it is unknown, or was closed before.
+    /// Closes a conversation and returns its new state; `None` if it is unknown or already closed.
     pub(super) fn close(
         &mut self,
         id: ConversationId,
@@ -126,7 +126,7 @@ impl EphemeralConversations {
         Some((talk.world, conversation.clone()))
     }
 
-    /// Adds a line at this place of the log; `None` where it is there already.
+    /// Adds a line at this log position; `None` if it already exists.
     pub(super) fn say(
         &mut self,
         new: &NewMessage,
@@ -161,8 +161,8 @@ impl EphemeralConversations {
         Some((talk.world, said))
     }
 
-    /// Forgets what is too much: what is over first, then what was opened first. An event of what is
-    /// forgotten finds nothing and is over, too.
+    /// Evicts conversations until the limits hold: closed ones first, then the oldest. An event for an evicted
+    /// conversation finds nothing and ends there.
     pub(super) fn make_room(&mut self) {
         while self.closed.len() > CLOSED_MAX
             || self.lines > LINES_MAX

@@ -1,8 +1,8 @@
-//! What was deleted for good leaves the files, too: the log of the database, and the unused parts of its pages.
+//! Erases permanently deleted data from the files too: from the write-ahead log and the unused parts of pages.
 //!
-//! Whoever deletes adds a row to the table `erasures` in the same transaction, and a thread does the rest at
-//! once, beside the writer. The row goes when that is done. One that stays was left by a process that ended too
-//! early, or by an earlier version, which erased nothing: then a server does it, soon after it has started.
+//! A transaction that deletes also adds a row to the `erasures` table, and a background thread does the rest
+//! immediately. The row is deleted when that is done. A row that remains was left by a process that exited too
+//! early, or by an earlier version that didn't erase; a server handles it soon after starting.
 
 mod page;
 mod sweep;
@@ -23,26 +23,26 @@ pub(crate) const ASK: &str = "INSERT INTO erasures DEFAULT VALUES";
 const ASKED: &str = "SELECT max(id) FROM erasures WHERE id <= ?1";
 const DONE: &str = "DELETE FROM erasures WHERE id <= ?1";
 
-/// When a process first looks for what others have left, and how often after that.
+/// When a process first checks for erasures left by others, and how often it checks after that.
 const FIRST_LOOK: Duration = Duration::from_secs(5);
 const LOOK_EVERY: Duration = Duration::from_secs(30);
-/// How long nobody writes while the log waits for its last readers.
+/// How long writers are blocked while waiting for the log's last readers.
 const READERS_TIME: Duration = Duration::from_millis(100);
-/// How long until it is tried again.
+/// The delay before a retry.
 const AGAIN_AFTER: Duration = Duration::from_millis(250);
-/// After that an operator hears of whoever reads for so long.
+/// How long a reader may block erasure before a warning is logged.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// Erasing rests this many times as long as it took, which is long where the database is large.
+/// After erasing, the thread rests for this multiple of the time taken, which is long for a large database.
 const RESTS: u32 = 10;
 const REST_MAX: Duration = Duration::from_secs(300);
-/// How long a store that is being closed waits for it.
+/// How long a closing store waits for erasure to finish.
 const END_WITHIN: Duration = Duration::from_secs(10);
-/// Largest database that is written anew where SQLite can't write single pages.
+/// The largest database that is rewritten whole if SQLite can't write single pages.
 const ANEW_BYTES_MAX: u64 = 256 << 20;
-/// From this size on an operator hears of a database that is gone through for what others have left.
+/// Sweeping a database of at least this size for leftover erasures is logged.
 const LARGE_BYTES: u64 = 64 << 20;
 
-/// Held by who writes: SQLite's own lock is not given to those who wait for it in turn.
+/// A lock held while writing, because SQLite's own lock is not granted to waiters in order.
 pub(crate) type Turn = Arc<Mutex<()>>;
 
 /// A handle on the thread.
@@ -78,13 +78,13 @@ impl Eraser {
         })
     }
 
-    /// To be told after a commit that added to `erasures`.
+    /// Call after a commit that added to `erasures`.
     pub(crate) fn ask(&self) {
-        // One that is already told will look at this one, too.
+        // If a notification is already pending, it covers this request too.
         let _ = self.asked.try_send(());
     }
 
-    /// Ends the thread, after what was asked for in this process if that does not take too long.
+    /// Stops the thread after it finishes this process's erasures, unless that takes too long.
     pub(crate) fn end(self) {
         self.ends.get_or_init(|| Instant::now() + END_WITHIN);
         drop(self.asked);
@@ -98,15 +98,15 @@ struct EraseTask {
     conn: Connection,
     path: PathBuf,
     turn: Turn,
-    /// When the thread has to end; empty while the store is open.
+    /// The thread's deadline; unset while the store is open.
     ends: Arc<OnceLock<Instant>>,
-    /// This process asked, and it is not done.
+    /// This process requested an erasure that is not finished yet.
     is_asked: bool,
-    /// Up to here others have asked, a while ago.
+    /// The highest id among the requests that other processes made a while ago.
     others: i64,
-    /// Up to here all pages were gone through, and only the log is left.
+    /// The highest request id for which all pages have been swept, leaving only the log.
     swept: i64,
-    /// Since when the log has readers that don't end, or since an operator heard of them.
+    /// When readers began blocking the log, or when that was last warned about.
     waits: Option<Instant>,
 }
 
@@ -154,13 +154,13 @@ impl EraseTask {
                 }
             };
             if is_closed && self.is_asked {
-                // Nobody asks any more, so waiting for that would not take any time.
+                // The channel is closed, so waiting on it would return immediately.
                 std::thread::sleep(AGAIN_AFTER);
             }
         }
     }
 
-    /// Erases what was asked for. False where it has to be tried again.
+    /// Carries out the requested erasures. Returns false if it must be retried.
     fn erase(&mut self) -> Result<bool> {
         let up_to = if self.is_asked { i64::MAX } else { self.others };
         let asked: Option<i64> = self
@@ -168,7 +168,7 @@ impl EraseTask {
             .prepare_cached(ASKED)?
             .query_row(params![up_to], |row| row.get(0))?;
         if !self.is_asked {
-            // What is there now, and still is at the next look, was left behind.
+            // Requests that exist now and are still there at the next check were left behind.
             self.others = self
                 .conn
                 .prepare_cached(ASKED)?
@@ -178,7 +178,7 @@ impl EraseTask {
         let Some(asked) = asked else {
             return Ok(true);
         };
-        // Most of it is in the log, and gone at once.
+        // Most of the deleted data is in the log, so this removes it right away.
         self.empty_log()?;
         if self.swept < asked {
             if !self.sweep()? {
@@ -197,7 +197,7 @@ impl EraseTask {
         Ok(true)
     }
 
-    /// Goes through all pages. False where there was no time to.
+    /// Sweeps all pages. Returns false if it ran out of time.
     fn sweep(&self) -> Result<bool> {
         let bytes = self.path.metadata().map_or(0, |file| file.len());
         let path = self.path.display();
@@ -221,8 +221,8 @@ impl EraseTask {
         Ok(is_done)
     }
 
-    /// Where single pages can't be written, all of them are, while everybody else waits: only where that is
-    /// quick.
+    /// If single pages can't be written, rewrites the whole database while other writers wait, but only if it is
+    /// small enough to be quick.
     fn write_anew(&self, bytes: u64) -> Result<bool> {
         if bytes > ANEW_BYTES_MAX {
             tracing::warn!(
@@ -237,9 +237,9 @@ impl EraseTask {
         Ok(true)
     }
 
-    /// Moves the log into the database and cuts it to nothing. False while somebody reads it.
+    /// Checkpoints the log and truncates it. Returns false if a reader is still using it.
     fn empty_log(&self) -> Result<bool> {
-        // The most of it while others write.
+        // Do most of the work without blocking writers.
         checkpoint(&self.conn, "PASSIVE")?;
         let _turn = self.turn.lock();
         self.conn.busy_timeout(READERS_TIME)?;
@@ -248,7 +248,7 @@ impl EraseTask {
         Ok(!log?.is_busy)
     }
 
-    /// Tells an operator now and then of who reads the log for so long.
+    /// Logs a warning now and then while a long-running reader holds the log.
     fn wait_for_readers(&mut self) {
         let since = *self.waits.get_or_insert_with(Instant::now);
         if since.elapsed() >= PATIENCE {

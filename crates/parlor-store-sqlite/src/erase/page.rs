@@ -1,17 +1,16 @@
-//! Pages of a database file, as far as it takes to know which of their bytes belong to something.
-//! <https://sqlite.org/fileformat2.html>
+//! Parses database pages, just enough to know which of their bytes are in use. <https://sqlite.org/fileformat2.html>
 //!
-//! What makes no sense is `None`, and left as it is.
+//! A page that doesn't parse gives `None` and is left unchanged.
 
 /// The first page begins with the header of the file.
 const FILE_HEADER: usize = 100;
-/// Where the header of the file names the first page of the list of free pages.
+/// Offset in the file header of the first freelist page's number.
 const FIRST_FREE: usize = 32;
-/// A free block: where the next one is, and its own size.
+/// A free block's header: the offset of the next block, and its own size.
 const BLOCK_HEADER: usize = 4;
 /// An overflow page begins with the number of the next one.
 const OVERFLOW_HEADER: usize = 4;
-/// A page of the list of free pages begins with the next of its kind and how many it names.
+/// A freelist trunk page begins with the next trunk's number and the count of free pages it lists.
 const TRUNK_HEADER: usize = 8;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,20 +21,20 @@ enum PageKind {
     LeafTable,
 }
 
-/// What does not fit into a page: the first page that has it, and how many bytes there are.
+/// The part of a cell that doesn't fit on its page: the first overflow page, and the size in bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Overflow {
     pub(super) first: u32,
     pub(super) bytes: usize,
 }
 
-/// A page of a tree.
+/// A b-tree page.
 pub(super) struct TreePage<'a> {
     data: &'a [u8],
     kind: PageKind,
     header: usize,
     cells: usize,
-    /// Where the list of cells ends.
+    /// Where the cell pointer array ends.
     listed: usize,
     /// Where the cells begin.
     content: usize,
@@ -81,13 +80,13 @@ impl<'a> TreePage<'a> {
         others.chain([Some(last)]).collect()
     }
 
-    /// Where its cells are.
+    /// The offsets of its cells.
     fn cells(&self) -> impl Iterator<Item = Option<usize>> {
         let list = self.listed - 2 * self.cells;
         (0..self.cells).map(move |n| two(self.data, list + 2 * n))
     }
 
-    /// What of its cells is on other pages.
+    /// The parts of its cells that are on overflow pages.
     pub(super) fn overflows(&self) -> Option<Vec<Overflow>> {
         let overflow = |cell: Option<usize>| {
             let mut at = cell?;
@@ -128,7 +127,7 @@ impl<'a> TreePage<'a> {
         if even <= most { even } else { least }
     }
 
-    /// The bytes that belong to no cell, but for up to three between two cells.
+    /// The bytes that belong to no cell, except for gaps of up to three bytes between cells.
     fn unused(&self) -> Option<Vec<std::ops::Range<usize>>> {
         let between = self.listed..self.content;
         let mut unused = vec![between];
@@ -149,7 +148,7 @@ impl<'a> TreePage<'a> {
     }
 }
 
-/// Overwrites the unused bytes of a page of a tree; false where there was nothing in them.
+/// Zeroes the unused bytes of a b-tree page. Returns false if they were already zero.
 pub(super) fn clean_tree_page(number: u32, data: &mut [u8]) -> Option<bool> {
     let unused = TreePage::read(number, data)?.unused()?;
     let mut cleaned = false;
@@ -164,22 +163,22 @@ pub(super) fn overflow_room(size: usize) -> usize {
     size - OVERFLOW_HEADER
 }
 
-/// The page that goes on with what an overflow page holds; 0 where it ends.
+/// The next page in an overflow chain; 0 at the end.
 pub(super) fn after_overflow(data: &[u8]) -> Option<u32> {
     four(data, 0)
 }
 
-/// Overwrites what follows the last bytes on an overflow page.
+/// Zeroes the unused tail of an overflow page.
 pub(super) fn clean_overflow_page(data: &mut [u8], bytes: usize) -> Option<bool> {
     Some(clean(data.get_mut(OVERFLOW_HEADER + bytes..)?))
 }
 
-/// The first page of the list of free pages; 0 where there is none.
+/// The first freelist trunk page; 0 if there is none.
 pub(super) fn first_free(first_page: &[u8]) -> Option<u32> {
     four(first_page, FIRST_FREE)
 }
 
-/// A page of the list of free pages: the next one, and those that this one names.
+/// Reads a freelist trunk page: the next trunk, and the free pages that this one lists.
 pub(super) fn free_list(data: &[u8]) -> Option<(u32, Vec<u32>)> {
     let names = (0..free_names(data)?).map(|n| four(data, TRUNK_HEADER + 4 * n));
     Some((four(data, 0)?, names.collect::<Option<_>>()?))
@@ -190,13 +189,13 @@ fn free_names(data: &[u8]) -> Option<usize> {
     (TRUNK_HEADER + 4 * names <= data.len()).then_some(names)
 }
 
-/// Overwrites what follows the list on a page of the list of free pages.
+/// Zeroes the unused tail of a freelist trunk page.
 pub(super) fn clean_free_list(data: &mut [u8]) -> Option<bool> {
     let end = TRUNK_HEADER + 4 * free_names(data)?;
     Some(clean(data.get_mut(end..)?))
 }
 
-/// Overwrites bytes; false where they were zeros before.
+/// Zeroes bytes. Returns false if they were already zero.
 pub(super) fn clean(bytes: &mut [u8]) -> bool {
     let had_something = bytes.iter().any(|byte| *byte != 0);
     if had_something {
@@ -215,7 +214,7 @@ fn four(data: &[u8], at: usize) -> Option<u32> {
     Some(u32::from_be_bytes(bytes))
 }
 
-/// A number of 1 to 9 bytes, and how many it has.
+/// Reads a varint of 1 to 9 bytes: its value and its length.
 fn varint(data: &[u8], at: usize) -> Option<(usize, usize)> {
     let mut value = 0_u64;
     for n in 0..8 {
@@ -226,6 +225,6 @@ fn varint(data: &[u8], at: usize) -> Option<(usize, usize)> {
         }
     }
     value = value << 8 | u64::from(*data.get(at + 8)?);
-    // A negative rowid is large here; sizes are not.
+    // A negative rowid comes out as a large number here; sizes never do.
     Some((usize::try_from(value).ok()?, 9))
 }

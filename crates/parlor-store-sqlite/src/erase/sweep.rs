@@ -1,11 +1,11 @@
-//! Overwriting what belongs to nothing any more, page by page, while others use the database.
+//! Overwrites unused bytes, page by page, while the database is in use.
 //!
-//! `secure_delete` overwrites a row where it is. But SQLite moves rows within their page and to others when it
-//! makes room, and leaves copies behind: once the row is deleted, a copy may still be there. `VACUUM` would
-//! write all of the database anew, in twice its room, and let nobody else write meanwhile.
+//! `secure_delete` overwrites a row in place. But SQLite moves rows within and between pages to make room, and
+//! leaves copies behind, so a copy may survive the row's deletion. `VACUUM` would rewrite the whole database, need
+//! twice its space, and block other writers meanwhile.
 //!
-//! Each part is read first. Only where something is found is it done again in a transaction that writes: as
-//! pages may have changed roles by then, the way from the root of their tree is gone again.
+//! Each part is read first, and only redone in a write transaction if it needs cleaning. Pages may have changed
+//! roles by then, so the path from the root of their tree is walked again.
 
 use super::Turn;
 use super::page::{self, TreePage};
@@ -17,9 +17,9 @@ const READ: &str = "SELECT data FROM sqlite_dbpage WHERE pgno = ?1";
 const WRITE: &str = "UPDATE sqlite_dbpage SET data = ?2 WHERE pgno = ?1";
 const ROOTS: &str = "SELECT rootpage FROM sqlite_schema WHERE rootpage > 0";
 const IS_ROOT: &str = "SELECT 1 FROM sqlite_schema WHERE rootpage = ?1";
-/// The tree that has all others.
+/// The root page of the schema tree, which lists all other trees.
 const SCHEMA: u32 = 1;
-/// Trees may change while they are gone through; what was missed is looked at again, this many times.
+/// Maximum number of passes: trees may change during a sweep, so missed pages are revisited.
 const ROUNDS_MAX: usize = 4;
 /// More levels than any tree has.
 const LEVELS_MAX: usize = 20;
@@ -31,14 +31,14 @@ pub(super) fn is_possible(conn: &Connection) -> bool {
     conn.prepare_cached(READ).is_ok()
 }
 
-/// The way from the root of a tree to a page that has no leaves above it.
+/// The path from the root of a tree to an interior page, or to the root itself.
 struct TreePath {
     pages: Vec<u32>,
-    /// The last page is no leaf itself: those below it are.
+    /// True if the children of the last page are leaves.
     has_leaves: bool,
 }
 
-/// Which pages were looked at.
+/// A set of page numbers.
 #[derive(Default)]
 struct PageSet(Vec<bool>);
 
@@ -62,7 +62,7 @@ pub(super) struct PageSweep<'a> {
     /// False once there is no time left.
     goes_on: &'a dyn Fn() -> bool,
     seen: PageSet,
-    /// Free pages without anything in them.
+    /// Free pages known to be all zeros.
     empty: PageSet,
 }
 
@@ -77,7 +77,7 @@ impl<'a> PageSweep<'a> {
         }
     }
 
-    /// Goes through all of the database. False where there was no time to.
+    /// Sweeps the whole database. Returns false if it ran out of time.
     pub(super) fn run(mut self) -> Result<bool> {
         for _ in 0..ROUNDS_MAX {
             let mut found_new = false;
@@ -109,7 +109,7 @@ impl<'a> PageSweep<'a> {
         Ok([SCHEMA].into_iter().chain(roots).collect())
     }
 
-    /// The ways to all pages of a tree that are no leaves, or to its root.
+    /// The paths to all interior pages of a tree, or to its root if it has none.
     fn ways(&mut self, root: u32) -> Result<Vec<TreePath>> {
         self.transaction(false, |sweep| {
             let mut inner = 0;
@@ -144,8 +144,8 @@ impl<'a> PageSweep<'a> {
         })
     }
 
-    /// Cleans the page at the end of a way, and the leaves below it. True where there was something new, or the
-    /// way is no more.
+    /// Cleans the page at the end of a path, and the leaves below it. Returns true if it saw new pages or the path
+    /// no longer exists.
     fn part(&mut self, way: &TreePath) -> Result<bool> {
         let mut end = None;
         let found = self.transaction(false, |sweep| {
@@ -161,7 +161,7 @@ impl<'a> PageSweep<'a> {
                 end = sweep.end_of(way)?;
                 sweep.clean(end.as_deref().unwrap_or_default(), true)
             })?;
-            // Others want to write, too.
+            // Give other writers a turn.
             std::thread::sleep(began.elapsed());
         }
         let Some(pages) = end else {
@@ -173,7 +173,7 @@ impl<'a> PageSweep<'a> {
         Ok(!pages.is_empty())
     }
 
-    /// The page at the end of a way and the leaves below it; `None` where the way is no more.
+    /// The page at the end of a path and the leaves below it; `None` if the path no longer exists.
     fn end_of(&self, way: &TreePath) -> Result<Option<Vec<u32>>> {
         let (Some(root), Some(last)) = (way.pages.first(), way.pages.last()) else {
             return Ok(None);
@@ -195,7 +195,7 @@ impl<'a> PageSweep<'a> {
         Ok(Some(pages))
     }
 
-    /// Cleans pages of a tree, or only looks whether one of them needs it.
+    /// Cleans b-tree pages or, without `write`, only checks whether any of them needs it.
     fn clean(&self, pages: &[u32], write: bool) -> Result<bool> {
         let mut found = false;
         for number in pages {
@@ -217,7 +217,7 @@ impl<'a> PageSweep<'a> {
         Ok(found)
     }
 
-    /// Cleans the end of the last page that has a part of a cell.
+    /// Cleans the tail of a cell's last overflow page.
     fn clean_overflow(&self, overflow: page::Overflow, write: bool) -> Result<bool> {
         let (mut number, mut left) = (overflow.first, overflow.bytes);
         loop {
@@ -241,7 +241,7 @@ impl<'a> PageSweep<'a> {
         }
     }
 
-    /// Overwrites some free pages, or only looks whether one of them needs it.
+    /// Zeroes some free pages or, without `write`, only checks whether any of them needs it.
     fn free_pages(&mut self, write: bool) -> Result<bool> {
         let first = self.read(SCHEMA)?;
         let mut list = first.as_deref().and_then(page::first_free);
@@ -303,7 +303,7 @@ impl<'a> PageSweep<'a> {
         Ok(())
     }
 
-    /// All of it sees the same, and nobody else writes while it does.
+    /// Runs `work` in one snapshot. With `write`, other writers are blocked meanwhile.
     fn transaction<T>(
         &mut self,
         write: bool,

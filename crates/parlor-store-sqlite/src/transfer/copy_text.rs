@@ -9,7 +9,7 @@ const NULL: &str = "\\N";
 /// The line after the last row.
 pub(super) const END: &str = "\\.";
 
-/// Appends a value as a field of a column of the type `kind`; `None` where it can't be one.
+/// Appends a value as a field for a column of type `kind`; `None` if the value doesn't fit that type.
 pub(super) fn write_field(row: &mut String, value: ValueRef<'_>, kind: &str) -> Option<()> {
     match (value, kind) {
         (ValueRef::Null, _) => row.push_str(NULL),
@@ -44,12 +44,12 @@ pub(super) fn read_row(line: &str) -> impl Iterator<Item = Option<String>> {
         .map(|field| (field != NULL).then(|| unescape(field)))
 }
 
-/// A time in microseconds since 1970, written out.
+/// Formats a time given in microseconds since 1970.
 pub(super) fn rfc3339(micros: i64) -> Option<String> {
     Some(DateTime::from_timestamp_micros(micros)?.to_rfc3339_opts(SecondsFormat::Micros, true))
 }
 
-/// What a number, a boolean, a time or a day is in a column of integers.
+/// Converts a number, boolean, time or day to its value in an integer column.
 pub(super) fn integer(field: &str) -> Option<i64> {
     let time = || {
         DateTime::parse_from_str(field, "%Y-%m-%d %H:%M:%S%.f%#z")
@@ -73,7 +73,7 @@ pub(super) fn bytes(field: &str) -> Option<Vec<u8>> {
     (0..digits.len()).step_by(2).map(byte).collect()
 }
 
-/// The items of a `text[]`, a line each.
+/// The items of a `text[]`, one per line.
 pub(super) fn lines_of(array: &str) -> Option<String> {
     let mut chars = array.strip_prefix('{')?.strip_suffix('}')?.chars();
     let (mut lines, mut is_quoted) = (String::new(), false);

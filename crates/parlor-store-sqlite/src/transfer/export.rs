@@ -1,4 +1,4 @@
-//! The rows of a database, as PostgreSQL's tables take them.
+//! Exports a database's rows in the shape of PostgreSQL's tables.
 
 use crate::fault::{Fault, Result};
 use crate::migrate;
@@ -21,14 +21,14 @@ const LEFT_EMPTY: [&str; 4] = [
 const PIECE_BYTES: usize = 256 << 10;
 const PIECES_AHEAD: usize = 4;
 
-/// A database that nobody else uses, to be read for PostgreSQL.
+/// A database that is not otherwise in use, opened for export to PostgreSQL.
 pub struct PostgresRows(Arc<Mutex<Connection>>);
 
 impl PostgresRows {
-    /// Opens it, and brings its tables up to date. Blocks.
+    /// Opens the database and migrates it. Blocks.
     ///
     /// # Errors
-    /// It can't be read, or is of a newer program.
+    /// Fails if the file can't be read, or comes from a newer version of the program.
     pub fn open(file: &Path) -> PortResult<Self> {
         let open = || -> Result<Connection> {
             let mut conn = Connection::open(file)?;
@@ -49,7 +49,7 @@ impl TableSource for PostgresRows {
         if !LEFT_EMPTY.contains(&table.name.as_str()) {
             tokio::task::spawn_blocking(move || {
                 if let Err(fault) = send_rows(&conn.lock(), &table, &pieces) {
-                    // Whoever is gone has an error of their own.
+                    // If the receiver is gone, it has its own error to report.
                     let _ = pieces
                         .blocking_send(Err(fault.at(&format!("read the backup's {}", table.name))));
                 }

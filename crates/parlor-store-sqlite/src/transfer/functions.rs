@@ -1,4 +1,4 @@
-//! Functions for the views: between a value as one store has it and as the other does. Each gives null for null.
+//! SQL functions for the views, which convert values between the two stores. Each returns null for null.
 
 use crate::transfer::copy_text;
 use parlor_model::session::character_id;
@@ -8,7 +8,7 @@ use rusqlite::types::{Value, ValueRef};
 use rusqlite::{Connection, Error};
 use uuid::Uuid;
 
-/// Numbers that stand for words ([`crate::codec`]), by what they say.
+/// The words that numeric codes stand for ([`crate::codec`]), by category.
 const WORDS: [(&str, &[&str]); 9] = [
     (
         "conversation",
@@ -38,7 +38,7 @@ const WORDS: [(&str, &[&str]); 9] = [
     ),
 ];
 
-/// Of a first argument that is not null, and a second one that is a text, or empty; `None`: it is no such value.
+/// Takes a non-null value and a text argument, which may be empty. Returns `None` if the value is invalid.
 type Conversion = fn(ValueRef<'_>, &str) -> Option<Value>;
 
 const FUNCTIONS: [(&str, Conversion); 10] = [
@@ -77,7 +77,7 @@ const FUNCTIONS: [(&str, Conversion); 10] = [
     ("names", |array, _| {
         copy_text::lines_of(array.as_str().ok()?).map(Value::from)
     }),
-    // These three are called as the types of columns are.
+    // These three are named after the column types.
     ("as_integer", |field, _| match field {
         ValueRef::Integer(number) => Some(number.into()),
         _ => copy_text::integer(field.as_str().ok()?).map(Value::from),
@@ -97,7 +97,7 @@ fn words(of: &str) -> Option<&'static [&'static str]> {
         .map(|(_, words)| *words)
 }
 
-/// Lets a connection's statements call them.
+/// Registers the functions on a connection.
 pub(super) fn add_to(conn: &Connection) -> rusqlite::Result<()> {
     let flags = FunctionFlags::SQLITE_UTF8
         | FunctionFlags::SQLITE_DETERMINISTIC

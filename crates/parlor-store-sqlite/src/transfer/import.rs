@@ -1,4 +1,4 @@
-//! A new database, made of a dump of PostgreSQL.
+//! Builds a new database from a PostgreSQL dump.
 
 use crate::fault::{Fault, Result};
 use crate::migrate;
@@ -8,17 +8,18 @@ use rusqlite::{Connection, params_from_iter};
 use std::io::BufRead;
 use std::path::Path;
 
-/// Every table that is filled, in the order in which they were made.
+/// The tables to fill, in order of creation.
 const TABLES: &str = "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND name NOT GLOB 'sqlite_*'
     AND name NOT GLOB 'line_words*' AND name NOT IN ('word_counts', 'word_volumes', 'words_done', 'erasures') ORDER BY rowid";
-/// The latest migration of PostgreSQL's that a dump has had.
+/// The latest PostgreSQL migration applied to a dump.
 const VERSION: &str = "SELECT max(as_integer(version)) FROM dump._sqlx_migrations";
 
-/// Writes what `script` holds into the empty file `to`. The script is the data of a dump as `pg_restore` prints it, of a
-/// schema whose latest migration is `version`. `scratch` is another empty file, which holds all of it afterwards. Blocks.
+/// Imports `script` into the empty file `to`. The script is a dump's data as `pg_restore` prints it, from a schema
+/// whose latest migration is `version`. `scratch` is another empty file, which holds a copy of all the data
+/// afterwards. Blocks.
 ///
 /// # Errors
-/// The dump is none of Parlor's, or of another release, or the files can't be written.
+/// Fails if the dump is not Parlor's or is from another release, or if the files can't be written.
 pub fn import_dump(
     script: impl BufRead,
     version: i64,
@@ -33,7 +34,7 @@ fn import(script: impl BufRead, version: i64, to: &Path, scratch: &Path) -> Resu
     migrate::migrate(&mut conn)?;
     functions::add_to(&conn)?;
     conn.execute("ATTACH ?1 AS dump", [scratch.to_string_lossy()])?;
-    // What breaks off is thrown away.
+    // No journal is needed: an interrupted import is thrown away.
     conn.execute_batch("PRAGMA main.journal_mode = OFF; PRAGMA dump.journal_mode = OFF; PRAGMA dump.synchronous = OFF")?;
     let tx = conn.transaction()?;
     read_script(&tx, script)?;
@@ -83,7 +84,8 @@ fn read_script(conn: &Connection, script: impl BufRead) -> Result<()> {
     }
 }
 
-/// Table and columns of `COPY public.worlds (slug, paused) FROM stdin;`, quoted. The months of `messages` are one table.
+/// The quoted table and column names in `COPY public.worlds (slug, paused) FROM stdin;`. The monthly partitions of
+/// `messages` map to one table.
 fn copy_head(line: &str) -> Option<(String, Vec<String>)> {
     let quoted = |name: &str| format!("\"{}\"", name.replace('"', ""));
     let (table, columns) = line

@@ -1,8 +1,8 @@
-//! The whole database to PostgreSQL, and back.
+//! Transfers the whole database to PostgreSQL and back.
 //!
-//! A table that has the same name and the same columns in both goes across by the types of its columns. For every
-//! other one there is a view in `to_postgres.sql` and in `from_postgres.sql`. A column that neither way finds is an
-//! error, so that a new one can't be left behind unnoticed. The index of words is not taken along: servers make it anew.
+//! A table with the same name and columns in both is converted by its column types. Every other table has a view in
+//! `to_postgres.sql` and in `from_postgres.sql`. A column found neither way is an error, so a new one can't be left
+//! behind unnoticed. The word index is not transferred: servers rebuild it.
 
 mod copy_text;
 mod export;

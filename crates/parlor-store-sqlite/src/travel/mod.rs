@@ -1,4 +1,4 @@
-//! Journeys: who is where, and how they came there.
+//! Travel: where each character is, and how they got there.
 
 mod past;
 mod relief;
@@ -44,11 +44,11 @@ pub(crate) const HERE: &str = "SELECT character, tired, since FROM whereabouts \
 const ARRIVING: &str = "SELECT character, tired, since FROM whereabouts \
      WHERE world = ?1 AND character = ?2 AND move = ?3 AND state = 0";
 const CROWD: &str = "SELECT count(*) FROM whereabouts WHERE world = ?1 AND place = ?2 AND run = ?3";
-/// By its primary key, so in the order of names. To number people place by place takes ten times as long.
+/// Reads by primary key, so in name order. Numbering people within each place takes ten times as long.
 const CROWDS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts \
      WHERE world = ?1 AND run = ?2 ORDER BY character";
 const WHEREABOUTS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts";
-/// What is read of a move by [`read_move`].
+/// The columns that [`read_move`] reads.
 const MOVE: &str = "SELECT m.id, m.data, m.state, m.arrived_at";
 
 /// A move with its JSON.
@@ -70,8 +70,8 @@ fn json(made: &Move) -> String {
     serde_json::to_string(made).expect("strings, numbers and lists of strings always serialise")
 }
 
-/// True when the move is on its way in the world's run, everybody who leaves is there, and there is room where
-/// they go.
+/// True if the move is in transit in the world's current run, every departing character is at the place, and each
+/// destination has room.
 pub(crate) fn holds(
     conn: &Connection,
     world: i64,
@@ -110,12 +110,12 @@ pub(crate) fn holds(
     Ok(true)
 }
 
-/// True when there is a move of this id.
+/// True if a move with this id exists.
 fn is_made(conn: &Connection, id: &EventId) -> Result<bool> {
     conn.exists(STATE, params![bytes(&id.0)])
 }
 
-/// True when the place that a move goes to has room, also with those moves of the same step that come before.
+/// True if the move's destination has room, counting the earlier moves of the same step.
 fn has_room(
     conn: &Connection,
     (world, run): (i64, RunId),
@@ -203,7 +203,7 @@ fn log(tx: &mut Tx<'_>, world: i64, at: i64, json: &str) -> Result<()> {
     Ok(())
 }
 
-/// The world's run: id, number, when it began.
+/// The world's current run: id, number and start time.
 fn current(conn: &Connection, world: i64) -> Result<Option<(RunId, i64, i64)>> {
     conn.row(RUN, params![world], |row| {
         Ok((RunId(codec::uuid(row, 0)?), row.get(1)?, row.get(2)?))
@@ -335,7 +335,7 @@ impl Journeys for SqliteStore {
     }
 }
 
-/// Does something with the run of a world, if it has one.
+/// Runs `work` on a world's current run, or `none` if it has no run.
 fn in_run<T>(
     conn: &Connection,
     world: &Slug,
@@ -412,7 +412,7 @@ fn here(row: &Row<'_>, arriving: bool) -> rusqlite::Result<Occupant> {
     })
 }
 
-/// A move from the columns data, state and arrived_at, which begin at the second.
+/// Reads a move from the columns data, state and arrived_at, starting at the second column.
 fn read_move(row: &Row<'_>) -> rusqlite::Result<Move> {
     let made: Move = codec::json(row, 1)?;
     let arrived: Option<i64> = row.get(3)?;
@@ -455,7 +455,7 @@ fn begin(tx: &mut Tx<'_>, run: &NewTravelRun, sends: &[EncodedRow]) -> Result<bo
     if begun == 0 {
         return Ok(false);
     }
-    // Who has left the cast is nowhere.
+    // Characters who have left the cast no longer have a location.
     tx.run("DELETE FROM whereabouts WHERE world = ?1", params![world])?;
     for (character, place) in &run.cast {
         let values = params![

@@ -1,4 +1,4 @@
-//! What happened: the journey of a character, and the latest moves around a place.
+//! Travel history: a character's journey, and the latest moves around a place.
 
 use super::{MOVE, current, read_move};
 use crate::core::commit::bytes;
@@ -10,10 +10,10 @@ use parlor_ports::travel::{PastRequest, RunFilter, within_run};
 use rusqlite::{Connection, Row, params};
 use std::collections::BTreeMap;
 
-/// Latest moves that are looked through for those of one place.
+/// How many of the latest moves are scanned for those of one place.
 const LOOKED_THROUGH: u32 = 1_000;
 
-/// A part of somebody's moves; cursors are the number of the run and that of the move in it.
+/// A page of a character's moves. A cursor is the run's number and the move's number within it.
 pub(super) fn journey(
     conn: &Connection,
     (world, character): (i64, &Slug),
@@ -46,7 +46,7 @@ pub(super) fn journey(
     Ok(Page::of_items(rows, limit))
 }
 
-/// Moves that left the place, and those of each of the people, each once, oldest first.
+/// Moves that left the place or involved one of the people, oldest first, without duplicates.
 pub(super) fn lately(conn: &Connection, run: RunId, request: &PastRequest) -> Result<Vec<Move>> {
     let mut found = BTreeMap::new();
     let mut add = |made: Move| found.insert((made.sent_at, made.id), made);

@@ -1,4 +1,4 @@
-//! Groups that wait for a place that is down, and go on from elsewhere.
+//! Lets groups that are waiting for an unavailable place continue from elsewhere.
 
 use super::{MOVE, holds, insert, is_made, json, log, read_move};
 use crate::codec;
@@ -10,7 +10,7 @@ use parlor_model::{EventId, Move, MovedBy, RunId, Slug};
 use rusqlite::{Connection, params};
 use std::collections::BTreeMap;
 
-/// Moves on their way to these places whose groups go on from nowhere else, oldest first.
+/// Moves in transit to these places whose groups have not continued from elsewhere, oldest first.
 pub(super) fn waiting(
     conn: &Connection,
     (world, run): (i64, RunId),

@@ -49,7 +49,7 @@ async fn found(store: &Arc<dyn Store>, n: u128) -> Option<Account> {
     store.account(id(n)).await.expect("it can be read")
 }
 
-/// An account is found by its username in whatever case, and by its id, as it was.
+/// An account is found, unchanged, by its id and by its username in any letter case.
 pub async fn an_account_is_found_by_name_and_id(store: Arc<dyn Store>) {
     let tom = made(&store, 1, "Tom.Riddle").await;
     let admin = Account {
@@ -70,7 +70,7 @@ pub async fn an_account_is_found_by_name_and_id(store: Arc<dyn Store>) {
     assert_eq!(store.account_named(&username("nobody")).await, Ok(None));
 }
 
-/// One username, one account, whoever asks at the same time and in whatever case.
+/// A username gets one account, even with concurrent requests in different letter case.
 pub async fn a_username_is_given_once(store: Arc<dyn Store>) {
     let names = ["tom", "Tom", "TOM", "toM"];
     let all = names.iter().enumerate().map(|(n, name)| {
@@ -87,7 +87,7 @@ pub async fn a_username_is_given_once(store: Arc<dyn Store>) {
     );
 }
 
-/// All accounts, in the order of their usernames, some at a time.
+/// Accounts are listed in username order, page by page.
 pub async fn accounts_are_listed_by_name(store: Arc<dyn Store>) {
     for (n, name) in ["carol", "Alice", "bob"].into_iter().enumerate() {
         made(&store, n as u128, name).await;
@@ -101,7 +101,7 @@ pub async fn accounts_are_listed_by_name(store: Arc<dyn Store>) {
     assert_eq!(names[0].username.as_str(), "carol");
 }
 
-/// What a person may do changes, and so does when they last came; not to an earlier time.
+/// An account's name, role and last sign-in can change; the last sign-in never moves backwards.
 pub async fn an_account_changes(store: Arc<dyn Store>) {
     made(&store, 1, "tom").await;
     for minute in [5, 9, 7] {
@@ -121,7 +121,7 @@ pub async fn an_account_changes(store: Arc<dyn Store>) {
     assert_eq!(account.role, AccountRole::User);
 }
 
-/// The latest networks from which somebody signed in are remembered, and go with the account.
+/// The latest networks that somebody signed in from are remembered, and deleted with the account.
 pub async fn networks_are_known_by_who_signed_in(store: Arc<dyn Store>) {
     for (n, name) in [(1, "tom"), (2, "ann")] {
         made(&store, n, name).await;
@@ -151,7 +151,7 @@ pub async fn networks_are_known_by_who_signed_in(store: Arc<dyn Store>) {
     assert!(known("tom").await.is_empty());
 }
 
-/// Coins are given and taken once for each key, and never more than there are.
+/// Each payment key applies once, and the balance never goes negative.
 pub async fn a_payment_is_made_once(store: Arc<dyn Store>) {
     made(&store, 1, "tom").await;
     made(&store, 2, "ann").await;
@@ -174,7 +174,7 @@ pub async fn a_payment_is_made_once(store: Arc<dyn Store>) {
     assert!(payments.iter().all(|payment| payment.made_at == at(1)));
 }
 
-/// Many who take coins at once never take more than there are, and one key is one payment.
+/// Concurrent payments never overdraw an account, and one key makes one payment.
 pub async fn coins_are_never_overdrawn_by_many_at_once(store: Arc<dyn Store>) {
     made(&store, 1, "tom").await;
     let pay = |key: String| {

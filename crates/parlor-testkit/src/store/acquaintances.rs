@@ -1,4 +1,4 @@
-//! Rules of what is kept beside a session's lines: their changes, memories, invitations and webhooks.
+//! Rules for the data stored alongside a session's lines: edits, memories, invitations and webhooks.
 
 use super::fixture::slug;
 use super::sessions::{ann, append, at, begun, ben, id, told};
@@ -20,7 +20,7 @@ fn anns() -> Acquaintance {
     }
 }
 
-/// Of several at once one does; words that are taken back void the summary, also one that is being written.
+/// Only one of several concurrent edits applies. Retracting text voids the summary, even one being written.
 pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     let appended = append(&store, vec![told(1, 1)]).await;
@@ -52,7 +52,7 @@ pub async fn a_line_changes_once_for_each_revision(store: Arc<dyn Store>) {
     assert_eq!(store.keep_memory(&anns(), &before, false).await, Ok(false));
 }
 
-/// Of all their sessions with this character, and of no other.
+/// Past lines come from all of a person's sessions with this character, and from no others.
 pub async fn past_lines_are_those_of_one_person_with_one_character(store: Arc<dyn Store>) {
     for (n, owner) in [(1, ann()), (2, ann()), (3, ann()), (5, ben())] {
         begun(&store, n, owner).await;
@@ -73,7 +73,7 @@ pub async fn past_lines_are_those_of_one_person_with_one_character(store: Arc<dy
     assert_eq!(sessions(1, 10).await, [id(3)]);
 }
 
-/// Of several at once one gets it.
+/// Only one of several concurrent callers gets the invitation.
 pub async fn an_invitation_is_taken_once(store: Arc<dyn Store>) {
     let code = digest("abc");
     assert_eq!(store.add_invitation(&code, at(9)).await, Ok(()));
@@ -84,7 +84,7 @@ pub async fn an_invitation_is_taken_once(store: Arc<dyn Store>) {
     );
 }
 
-/// Until it is settled it comes again, to one at a time; it goes with its session.
+/// A delivery repeats until settled, goes to one taker at a time, and is deleted with its session.
 pub async fn a_webhook_has_a_delivery_for_each_line_of_its_world(store: Arc<dyn Store>) {
     let hook = |n, world| Webhook {
         id: Uuid::from_u128(n),

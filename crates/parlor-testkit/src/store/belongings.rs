@@ -1,4 +1,4 @@
-//! Rules of what is kept of people, and of what is left when they are gone: nothing.
+//! Rules for the data stored about people, and that none of it is left once they are deleted.
 
 use super::companions::{
     at as then, attempt, begin, claim, decided, owner, people, runaway, world,
@@ -10,7 +10,7 @@ use parlor_ports::companions::BulkOutcome;
 use parlor_ports::store::Store;
 use std::sync::Arc;
 
-/// What a person's export tells of their companions and coins, page by page.
+/// A person's companions and coins are listed page by page for their export.
 pub async fn what_somebody_has_is_listed(store: Arc<dyn Store>) {
     let gone = runaway(&*store).await;
     for (tries, key) in (0..).zip(["one", "two", "three"]) {
@@ -67,7 +67,7 @@ async fn letters(store: &Arc<dyn Store>, row: &OutboxRow) -> Vec<String> {
         .collect()
 }
 
-/// What tells of a session's lines goes with it, also what was put aside; others' stays.
+/// A session's events are deleted with it, including dead letters; other sessions' events stay.
 pub async fn events_of_a_session_go_with_it(store: Arc<dyn Store>) {
     for (n, owner) in [(1, ann()), (2, ann()), (3, ben())] {
         begun(&store, n, owner).await;
@@ -102,7 +102,7 @@ pub async fn events_of_a_session_go_with_it(store: Arc<dyn Store>) {
     assert_eq!(letters(&store, &rows[0]).await, [of(2)]);
 }
 
-/// A batch goes on without who is gone, wherever in it they were.
+/// A batch continues without deleted owners, wherever they were in it.
 pub async fn a_batch_goes_on_without_who_is_gone(store: Arc<dyn Store>) {
     people(&*store, 6).await;
     let run = begin(&*store, 0, None).await;

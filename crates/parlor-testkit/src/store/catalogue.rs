@@ -28,7 +28,7 @@ fn entry(world: &str, name: &str) -> CatalogueEntry {
     }
 }
 
-/// Somebody's character.
+/// A character owned by a person.
 fn own(owner: Uuid, name: &str) -> CatalogueEntry {
     CatalogueEntry {
         owner: Some(owner),
@@ -36,14 +36,14 @@ fn own(owner: Uuid, name: &str) -> CatalogueEntry {
     }
 }
 
-/// An operator adds somebody.
+/// Adds a character as an operator.
 async fn put(store: &Arc<dyn Store>, entry: &CatalogueEntry, minute: i64) -> PutResult {
     let (over, operator) = (ReplacePolicy::Nobody, Requester::Operator);
     let done = store.put_character(entry, over, operator, at(minute));
     done.await.expect("a character can be kept")
 }
 
-/// An owner adds or changes somebody.
+/// Adds or changes a character as its owner.
 async fn put_over(
     store: &Arc<dyn Store>,
     entry: &CatalogueEntry,
@@ -66,7 +66,7 @@ async fn card(store: &Arc<dyn Store>, entry: &CatalogueEntry) -> Option<KeptCard
     kept.expect("a card can be read")
 }
 
-/// Card and picture come back byte for byte, and only in the world that they are of.
+/// Card and picture come back byte for byte, and only in their own world.
 pub async fn a_character_is_kept_as_it_came(store: Arc<dyn Store>) {
     let marla = entry("friends", "Marla");
     assert_eq!(put(&store, &marla, 1).await, PutResult::Added);
@@ -82,7 +82,7 @@ pub async fn a_character_is_kept_as_it_came(store: Arc<dyn Store>) {
     assert_eq!(put(&store, &elsewhere, 1).await, PutResult::Added);
 }
 
-/// Whoever is replaced goes with the picture. Nobody is, unless as they were seen.
+/// Replacing a character also drops its picture, and requires the version that was last seen.
 pub async fn a_character_is_replaced(store: Arc<dyn Store>) {
     let first = entry("friends", "Marla");
     assert_eq!(put(&store, &first, 1).await, PutResult::Added);
@@ -113,7 +113,7 @@ pub async fn a_character_is_replaced(store: Arc<dyn Store>) {
     assert_eq!((listed[0].added_at, listed[0].changed_at), (at(1), at(5)));
 }
 
-/// Two characters of a world never have one name, whatever its case and whoever comes at the same time.
+/// Two characters of a world never share a name, regardless of letter case or concurrent requests.
 pub async fn a_name_of_the_catalogue_is_taken_once(store: Arc<dyn Store>) {
     let tries = (0..8).map(|n| {
         let store = Arc::clone(&store);
@@ -145,7 +145,7 @@ pub async fn a_name_of_the_catalogue_is_taken_once(store: Arc<dyn Store>) {
     assert_eq!(refused.count(), 7);
 }
 
-/// Every change makes a new version, of its world alone, and tells who has changed.
+/// Every change makes a new version, in its own world only, and the listing shows who changed.
 pub async fn a_change_of_the_catalogue_is_a_new_version(store: Arc<dyn Store>) {
     assert_eq!(version(&store, "friends").await, 0);
     put(&store, &entry("friends", "Bo"), 1).await;
@@ -168,7 +168,7 @@ pub async fn a_change_of_the_catalogue_is_a_new_version(store: Arc<dyn Store>) {
     assert!(version(&store, "friends").await > second);
 }
 
-/// Who is taken out is gone, once.
+/// A removed character is gone, and removing it again returns false.
 pub async fn a_character_is_taken_out_once(store: Arc<dyn Store>) {
     let marla = entry("friends", "Marla");
     put(&store, &marla, 1).await;
@@ -185,7 +185,7 @@ pub async fn a_character_is_taken_out_once(store: Arc<dyn Store>) {
     assert_eq!(put(&store, &marla, 9).await, PutResult::Added);
 }
 
-/// Nobody takes the place of somebody else's character, or of what it has become meanwhile.
+/// Nobody can replace another person's character, or one that has changed meanwhile.
 pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
     let (ann, ben) = (Uuid::from_u128(1), Uuid::from_u128(2));
     let marla = own(ann, "Marla");
@@ -228,8 +228,8 @@ pub async fn a_character_is_its_owners(store: Arc<dyn Store>) {
     assert_eq!(put_over(&store, &marla, over, 5).await, PutResult::Gone);
 }
 
-/// Those that people keep to themselves: each may have one of the same name and address, and no second one. One
-/// that becomes everybody's needs both for itself.
+/// Each person may have one private character with a given name and address, but not two. A public character needs
+/// both to be unique.
 pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
     let (ann, ben) = (Uuid::from_u128(1), Uuid::from_u128(2));
     made(&store, 1, "ann").await;
@@ -285,7 +285,7 @@ pub async fn names_apart_are_the_owners_alone(store: Arc<dyn Store>) {
     assert!(listed.iter().all(|one| one.address == slug("luna")));
 }
 
-/// With an account its characters go, also those that it makes at that moment.
+/// Deleting an account deletes its characters, even those being created at that moment.
 pub async fn characters_go_with_the_account(store: Arc<dyn Store>) {
     let (ann, ben) = (Uuid::from_u128(1), Uuid::from_u128(2));
     made(&store, 1, "ann").await;
@@ -319,8 +319,7 @@ pub async fn characters_go_with_the_account(store: Arc<dyn Store>) {
     assert_eq!(picture, Ok(None));
 }
 
-/// An account has only so much room. What becomes smaller, or is hidden, always fits, and so does what an
-/// operator brings in.
+/// An account has a storage quota. Shrinking or hiding a character always fits, and so do an operator's imports.
 pub async fn an_account_has_room_for_some_characters(store: Arc<dyn Store>) {
     let ann = Uuid::from_u128(1);
     made(&store, 1, "ann").await;

@@ -18,7 +18,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// The log is looked at again after this long.
+/// How often the log is polled.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
 pub(super) fn world() -> Slug {
@@ -81,7 +81,7 @@ pub(super) async fn claim(store: &dyn Store, run: &GenerationRun, limit: u32) ->
         .expect("batches are claimed")
 }
 
-/// What the first two remember of it.
+/// The past talk that the first two companions remember.
 fn about_tea() -> PastTalk {
     PastTalk {
         topic: PastTalk::topic_number("tea"),
@@ -181,7 +181,7 @@ pub(super) fn decided(run: &GenerationRun, batches: &[ClaimedBatch]) -> Vec<Batc
     batches.iter().map(batch).collect()
 }
 
-/// Everybody's turn in one run.
+/// Does one complete run for everybody.
 async fn run_through(store: &dyn Store, seconds: i64) -> GenerationRun {
     let run = begin(store, seconds, None).await;
     let batches = claim(store, &run, 100).await;
@@ -194,7 +194,7 @@ async fn run_through(store: &dyn Store, seconds: i64) -> GenerationRun {
     done.expect("it is finished").expect("it is there")
 }
 
-/// Each batch is claimed by one at a time, in the order of the owners; a claim runs out.
+/// Each batch has one claimant at a time. Batches are claimed in owner order, and claims expire.
 pub async fn batches_are_claimed_once_until_the_claim_ends(store: Arc<dyn Store>) {
     people(&*store, 5).await;
     let run = begin(&*store, 0, None).await;
@@ -244,7 +244,7 @@ pub async fn a_batch_is_written_once(store: Arc<dyn Store>) {
     }
 }
 
-/// With an account its companions go, and what these said; a run that still had them writes nothing of
+/// Deleting an account deletes its companions and their lines; a run that still included them writes nothing for
 /// them.
 pub async fn what_companions_said_goes_with_the_account(store: Arc<dyn Store>) {
     people(&*store, 2).await;
@@ -274,7 +274,7 @@ pub async fn what_companions_said_goes_with_the_account(store: Arc<dyn Store>) {
     assert_eq!(known.map(|run| run.tally.conversations), Some(2));
 }
 
-/// Nothing is written for somebody who is gone, also where nothing of theirs was to change.
+/// Nothing is written for a deleted owner, even if none of their rows were going to change.
 pub async fn nothing_is_said_for_who_is_gone(store: Arc<dyn Store>) {
     people(&*store, 2).await;
     let run = begin(&*store, 0, None).await;
@@ -302,7 +302,7 @@ pub async fn nothing_is_said_for_who_is_gone(store: Arc<dyn Store>) {
     assert_eq!(outcome.expect("written"), BulkOutcome::Applied(vec![0]));
 }
 
-/// Where a companion has changed meanwhile, nothing of the commit is written.
+/// If a companion has changed meanwhile, the commit writes nothing.
 pub async fn a_batch_on_an_older_state_is_stale(store: Arc<dyn Store>) {
     people(&*store, 2).await;
     let run = begin(&*store, 0, None).await;
@@ -325,8 +325,8 @@ pub async fn a_batch_on_an_older_state_is_stale(store: Arc<dyn Store>) {
     assert_eq!(outcome.expect("written"), BulkOutcome::Applied(vec![0]));
 }
 
-/// A run is done only when nothing of it is left, and then the next one is to be gone on with; a time of the
-/// schedule has one run.
+/// A run is done only when no batch is left, and then the next unfinished run is up. Each scheduled time has one
+/// run.
 pub async fn a_due_time_has_one_run(store: Arc<dyn Store>) {
     people(&*store, 3).await;
     let one = begin(&*store, 0, Some(at(5))).await;
@@ -362,7 +362,7 @@ pub async fn a_due_time_has_one_run(store: Arc<dyn Store>) {
     );
 }
 
-/// What a run wrote is read as it was written, by its owner alone.
+/// A run's talks are read back as written, and only by their owner.
 pub async fn a_talk_is_read_as_it_was_written(store: Arc<dyn Store>) {
     people(&*store, 2).await;
     let run = run_through(&*store, 0).await;
@@ -417,7 +417,7 @@ pub async fn a_talk_is_read_as_it_was_written(store: Arc<dyn Store>) {
     );
 }
 
-/// What a run writes is not in the log of changes.
+/// A run's lines are not in the log of changes.
 pub async fn bulk_lines_are_not_in_the_log(store: Arc<dyn Store>) {
     people(&*store, 3).await;
     run_through(&*store, 0).await;
@@ -429,7 +429,7 @@ pub async fn bulk_lines_are_not_in_the_log(store: Arc<dyn Store>) {
         .set_paused(&world(), true, at(1))
         .await
         .expect("paused");
-    // Shown once no older transaction of anybody runs.
+    // A change becomes visible once no older transaction is running.
     while store.changes(before, 100).await.expect("read").is_empty() {
         tokio::time::sleep(LOOK_EVERY).await;
     }
@@ -437,7 +437,7 @@ pub async fn bulk_lines_are_not_in_the_log(store: Arc<dyn Store>) {
     assert_eq!(seen.len(), 1);
 }
 
-/// Page by page the list is all of it, newest first.
+/// Paging returns every talk, newest first.
 pub async fn talks_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     people(&*store, 2).await;
     let mut runs = Vec::new();
@@ -501,7 +501,7 @@ pub async fn reading_is_kept(store: Arc<dyn Store>) {
     assert_eq!(unread(2).await.expect("counted"), 2);
 }
 
-/// A run changes companions, bonds and coins, and tells of it.
+/// A run changes companions, bonds and coins, and notifies the owner.
 pub async fn a_run_changes_households(store: Arc<dyn Store>) {
     people(&*store, 1).await;
     run_through(&*store, 0).await;
@@ -550,7 +550,7 @@ pub async fn a_run_changes_households(store: Arc<dyn Store>) {
     );
 }
 
-/// Notices page by page, also of one moment.
+/// Paging returns every notice, even those with the same time.
 pub async fn notices_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     people(&*store, 1).await;
     for seconds in [0, 0, 0, 5] {
@@ -607,7 +607,7 @@ pub async fn a_runaway_is_won_back(store: Arc<dyn Store>) {
     let AttemptOutcome::Made(failed) = failed else {
         panic!("{failed:?}")
     };
-    // 100 at first and 5 found.
+    // The owner started with 100 coins and found 5.
     assert_eq!(
         (failed.success, failed.coins, failed.difficulty),
         (false, 80, Difficulty::Hard)
@@ -657,7 +657,7 @@ pub async fn a_runaway_is_won_back(store: Arc<dyn Store>) {
     assert_eq!(gone, AttemptOutcome::Unknown);
 }
 
-/// The same key makes one attempt, whoever comes first; nobody's coins go below nothing.
+/// One key makes one attempt, whichever request is first; a balance never goes negative.
 pub async fn an_attempt_is_made_once_for_each_key(store: Arc<dyn Store>) {
     let id = runaway(&*store).await;
     let (one, other) = (attempt(id, 0, false, "same"), attempt(id, 0, true, "same"));
@@ -685,7 +685,7 @@ pub async fn an_attempt_is_made_once_for_each_key(store: Arc<dyn Store>) {
     );
 }
 
-/// Two at once with keys of their own spend once.
+/// Two concurrent attempts with different keys pay only once.
 pub async fn two_attempts_at_once_spend_once(store: Arc<dyn Store>) {
     let id = runaway(&*store).await;
     let (one, other) = (attempt(id, 0, true, "one"), attempt(id, 0, true, "other"));
@@ -698,7 +698,7 @@ pub async fn two_attempts_at_once_spend_once(store: Arc<dyn Store>) {
     assert_eq!(count, 1, "{made:?}");
 }
 
-/// Companions are given, numbered for good, and sent to meditate.
+/// Companions can be given, keep their numbers permanently, and can be sent to meditate.
 pub async fn companions_are_given_and_meditate(store: Arc<dyn Store>) {
     let id = runaway(&*store).await;
     let new = NewCompanion {
@@ -784,7 +784,7 @@ pub async fn a_team_is_chosen(store: Arc<dyn Store>) {
     assert_eq!(slots(&nobody), [None, None]);
 }
 
-/// A run can be for one person, and can give way to one that is not done.
+/// A run can be for one person, and can yield to an unfinished run.
 pub async fn a_run_is_for_one_or_gives_way(store: Arc<dyn Store>) {
     people(&*store, 3).await;
     let new = |only, unless_running| NewCompanionRun {
@@ -820,7 +820,7 @@ pub async fn a_run_is_for_one_or_gives_way(store: Arc<dyn Store>) {
     assert_eq!(nobody.planned, 0);
 }
 
-/// Whoever has nobody to talk with gets companions, once.
+/// An owner with too few companions for a talk gets welcome companions, once.
 pub async fn companions_are_welcomed_once(store: Arc<dyn Store>) {
     people(&*store, 1).await;
     let new = |name: &str| NewCompanion {
@@ -854,7 +854,7 @@ pub async fn companions_are_welcomed_once(store: Arc<dyn Store>) {
     assert!(welcome(owner(99)).await.is_err());
 }
 
-/// When somebody was last here is kept, to the minute.
+/// An owner's last visit is recorded, to the minute.
 pub async fn the_last_visit_is_kept(store: Arc<dyn Store>) {
     people(&*store, 1).await;
     for (seconds, kept) in [
@@ -876,7 +876,7 @@ pub async fn the_last_visit_is_kept(store: Arc<dyn Store>) {
     }
 }
 
-/// A pool keeps what came until it expires; a failure changes nothing but the state.
+/// A pool keeps topics until they expire; a failure changes only the pool's state.
 pub async fn a_pool_keeps_its_topics_until_they_expire(store: Arc<dyn Store>) {
     let topic = |text: &str| Topic {
         text: text.to_owned(),
@@ -924,7 +924,7 @@ pub async fn a_pool_keeps_its_topics_until_they_expire(store: Arc<dyn Store>) {
     assert_eq!(store.pool_state(&world()).await.expect("read").error, None);
 }
 
-/// A lease has one holder, until it runs out.
+/// A lease has one holder until it expires.
 pub async fn a_lease_has_one_holder(store: Arc<dyn Store>) {
     let (one, other) = (Uuid::from_u128(1), Uuid::from_u128(2));
     let take = |holder, now, until| store.take_lease("runs", holder, at(now), at(until));

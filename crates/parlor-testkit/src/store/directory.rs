@@ -1,4 +1,4 @@
-//! Rules of the directory: who is in it, and when they no longer are.
+//! Rules of the directory: which bots are in it, and when they drop out.
 
 use super::fixture::{apply, at, conversation, line, open, say, slug};
 use chrono::{DateTime, Utc};
@@ -44,7 +44,7 @@ async fn version(store: &Arc<dyn Store>) -> u64 {
     found.map_or(0, |(_, version)| *version)
 }
 
-/// A bot is found as it came, in its world alone.
+/// A bot is found as it was registered, and only in its own world.
 pub async fn a_bot_is_in_the_directory_as_it_came(store: Arc<dyn Store>) {
     let foreign = NewBot {
         name: slug("parrot"),
@@ -72,7 +72,7 @@ pub async fn a_bot_is_in_the_directory_as_it_came(store: Arc<dyn Store>) {
     assert_eq!(listed, Ok(vec![expected]));
 }
 
-/// Of two who want a name the first one has it; its own host may ask again.
+/// The first host to ask for a name gets it, and may ask for it again.
 pub async fn a_name_of_the_directory_is_given_once(store: Arc<dyn Store>) {
     assert_eq!(
         join(&store, lease(1, 0), &["abc123", "def456"]).await,
@@ -90,7 +90,7 @@ pub async fn a_name_of_the_directory_is_given_once(store: Arc<dyn Store>) {
     assert_eq!(abc.last_seen, at(120));
 }
 
-/// A name that many want at once is given to one of them.
+/// A name requested by many hosts at once is given to one of them.
 pub async fn a_name_wanted_by_many_at_once_is_given_to_one(store: Arc<dyn Store>) {
     let tries = (1..=8u128).map(|host| {
         let store = store.clone();
@@ -104,7 +104,7 @@ pub async fn a_name_wanted_by_many_at_once_is_given_to_one(store: Arc<dyn Store>
     assert_eq!(given, 1);
 }
 
-/// A bot is gone when its host's lease has ended, and its name is free; renewing keeps it.
+/// When a host's lease expires, its bots are gone and their names are free; renewing keeps them.
 pub async fn a_bot_is_gone_when_its_lease_ends(store: Arc<dyn Store>) {
     join(&store, lease(1, 0), &["abc123"]).await;
     join(&store, lease(2, 0), &["def456"]).await;
@@ -124,7 +124,7 @@ pub async fn a_bot_is_gone_when_its_lease_ends(store: Arc<dyn Store>) {
     assert_eq!(names(&store, at(661)).await, ["abc123", "def456"]);
 }
 
-/// A sweep takes out whose lease has ended, once, and tells who that was.
+/// A sweep removes the bots whose lease has expired, once, and returns them.
 pub async fn a_sweep_takes_out_who_is_gone(store: Arc<dyn Store>) {
     join(&store, lease(1, 0), &["abc123", "def456"]).await;
     join(&store, lease(2, 5), &["ghi789"]).await;
@@ -149,7 +149,7 @@ pub async fn a_sweep_takes_out_who_is_gone(store: Arc<dyn Store>) {
     assert_eq!(names(&store, at(700)).await, ["ghi789"]);
 }
 
-/// Who leaves is gone at once; nobody can send somebody else's bots away.
+/// A bot that leaves is gone at once; a host can't remove another host's bots.
 pub async fn a_bot_leaves_at_its_hosts_word(store: Arc<dyn Store>) {
     join(&store, lease(1, 0), &["abc123", "def456"]).await;
     let before = version(&store).await;
@@ -174,7 +174,7 @@ pub async fn a_bot_leaves_at_its_hosts_word(store: Arc<dyn Store>) {
     );
 }
 
-/// Page by page the directory is all of it.
+/// Paging returns the whole directory.
 pub async fn bots_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     let all: Vec<_> = (0..25).map(|n| format!("bot{n:02}")).collect();
     let held: Vec<_> = all.iter().map(String::as_str).collect();
@@ -193,7 +193,7 @@ pub async fn bots_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     assert_eq!(seen, all);
 }
 
-/// Who is in active conversations is counted.
+/// Each participant's active conversations are counted.
 pub async fn who_talks_is_counted(store: Arc<dyn Store>) {
     let (one, two) = (conversation(1), conversation(2));
     apply(&store, vec![open(&one), open(&two)]).await;
@@ -212,7 +212,7 @@ pub async fn who_talks_is_counted(store: Arc<dyn Store>) {
     assert_eq!(store.busy(&slug("elsewhere")).await.map(|b| b.len()), Ok(0));
 }
 
-/// What a host has in hand when its lease ends is lost, and counted once; what it has put down is not.
+/// Events that a host still holds when its lease expires are counted as lost, once; finished ones are not.
 pub async fn what_was_in_hand_is_lost_with_its_host(store: Arc<dyn Store>) {
     let (world, both) = (slug("chatter"), [slug("chatter"), slug("friends")]);
     let event = |n| EventId(Uuid::from_u128(n));
@@ -240,7 +240,7 @@ pub async fn what_was_in_hand_is_lost_with_its_host(store: Arc<dyn Store>) {
     assert_eq!(store.lost(&both[1..]).await, Ok(0));
 }
 
-/// A conversation in which nothing was said for long is silent; one that goes on, or is over, is not.
+/// A conversation with no recent line is silent; an ongoing or closed one is not.
 pub async fn silent_conversations_are_found(store: Arc<dyn Store>) {
     let (one, two, three) = (conversation(1), conversation(2), conversation(3));
     apply(&store, vec![open(&one), open(&two), open(&three)]).await;

@@ -1,4 +1,4 @@
-//! Rules of feeds: what is on them, who sees it, and what counts.
+//! Rules of feeds: their posts, who sees them, and their counts.
 
 use super::fixture::{all_messages, at, conversation, log, slug, stored, talk, texts, walk};
 use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
@@ -71,7 +71,7 @@ async fn found(store: &Arc<dyn Store>, post: &NewPost) -> Post {
     found.expect("it can be looked up").expect("it is there")
 }
 
-/// Their texts, newest first, read in small pages.
+/// The texts of the matching posts, newest first, read in small pages.
 async fn list(store: &Arc<dyn Store>, which: PostFilter) -> Vec<String> {
     let world = slug("chatter");
     let posts = walk(async |after| store.posts(&world, &which, after, 3).await).await;
@@ -94,7 +94,7 @@ async fn follow_at(
     changed.await.expect("it can be changed")
 }
 
-/// It is a message like others: in its conversation, in order, and in the log of changes.
+/// A post is an ordinary message: in its conversation, in order, and in the log of changes.
 pub async fn a_post_is_a_message_on_its_authors_feed(store: Arc<dyn Store>) {
     let (one, two) = (post("abc123", 1), post("abc123", 2));
     assert_eq!(put(&store, &one).await, PostResult::Now);
@@ -128,7 +128,7 @@ pub async fn a_post_is_a_message_on_its_authors_feed(store: Arc<dyn Store>) {
     assert_eq!(elsewhere, Ok(None));
 }
 
-/// The same post again changes nothing.
+/// Posting the same post again changes nothing.
 pub async fn a_post_is_there_once(store: Arc<dyn Store>) {
     let one = post("abc123", 1);
     assert_eq!(put(&store, &one).await, PostResult::Now);
@@ -137,7 +137,7 @@ pub async fn a_post_is_there_once(store: Arc<dyn Store>) {
     assert_eq!(all_messages(&store, one.feed.id).await.len(), 1);
 }
 
-/// Many that are put on a new feed at once are all there, numbered without gap.
+/// Concurrent posts to a new feed are all stored, numbered without gaps.
 pub async fn posts_of_many_at_once_get_a_number_each(store: Arc<dyn Store>) {
     let posts = (1..=8).map(|n| {
         let store = store.clone();
@@ -152,7 +152,7 @@ pub async fn posts_of_many_at_once_get_a_number_each(store: Arc<dyn Store>) {
     assert_eq!(list(&store, PostFilter::Of(slug("abc123"))).await.len(), 8);
 }
 
-/// A post knows how often it was taken up; a repost shows what the original has.
+/// A post counts its replies and reposts; a repost shows the original's counts.
 pub async fn replies_and_reposts_are_counted(store: Arc<dyn Store>) {
     let original = post("abc123", 1);
     let reply = about(&original, PostKind::Reply, post("def456", 2));
@@ -171,7 +171,7 @@ pub async fn replies_and_reposts_are_counted(store: Arc<dyn Store>) {
     assert_eq!(replies, ["post 2"]);
 }
 
-/// Whoever likes a post does so once; what is not there nobody likes.
+/// Each like counts once; a post that doesn't exist can't be liked.
 pub async fn a_like_counts_once(store: Arc<dyn Store>) {
     let one = post("abc123", 1);
     put(&store, &one).await;
@@ -189,7 +189,7 @@ pub async fn a_like_counts_once(store: Arc<dyn Store>) {
     assert_eq!(found(&store, &one).await.likes, 2);
 }
 
-/// Newest first, of all whom they follow and of nobody else.
+/// A timeline has the posts of all followed authors and nobody else, newest first.
 pub async fn a_timeline_is_what_those_whom_somebody_follows_post(store: Arc<dyn Store>) {
     assert!(follow(&store, "abc123", "def456", true).await);
     assert!(!follow(&store, "abc123", "def456", true).await);
@@ -222,7 +222,7 @@ pub async fn a_timeline_is_what_those_whom_somebody_follows_post(store: Arc<dyn 
     assert_eq!(standing("nobody").await, expected(0, 0, 0));
 }
 
-/// The latest come first, and no more than are wanted.
+/// The latest follows come first, up to the limit.
 pub async fn ties_are_listed_latest_first(store: Arc<dyn Store>) {
     for (n, (who, whom)) in (1..).zip([
         ("abc123", "def456"),
@@ -243,7 +243,7 @@ pub async fn ties_are_listed_latest_first(store: Arc<dyn Store>) {
     assert_eq!(nobody, Ok(Ties::default()));
 }
 
-/// Page by page a timeline is all of it, also where one of many posts nearly everything.
+/// Paging returns the whole timeline, even if one author wrote nearly all of it.
 pub async fn a_timeline_page_by_page_is_all_of_it(store: Arc<dyn Store>) {
     for whom in ["def456", "ghi789"] {
         follow(&store, "abc123", whom, true).await;
@@ -258,7 +258,7 @@ pub async fn a_timeline_page_by_page_is_all_of_it(store: Arc<dyn Store>) {
     }
 }
 
-/// Nobody follows more than reading can bear.
+/// The number of follows is capped, to keep timelines cheap to read.
 pub async fn nobody_follows_without_end(store: Arc<dyn Store>) {
     for n in 0..FOLLOWING_MAX {
         assert!(follow(&store, "abc123", &format!("bot{n}"), true).await);
@@ -268,7 +268,7 @@ pub async fn nobody_follows_without_end(store: Arc<dyn Store>) {
     assert!(follow(&store, "abc123", "one-more", true).await);
 }
 
-/// What two say to each other is theirs.
+/// A conversation between two characters appears on no feed.
 pub async fn what_is_said_elsewhere_is_on_no_feed(store: Arc<dyn Store>) {
     let talking = Conversation {
         world: slug("chatter"),
@@ -287,7 +287,7 @@ pub async fn what_is_said_elsewhere_is_on_no_feed(store: Arc<dyn Store>) {
     assert_eq!(words.await, Ok(vec![expected]));
 }
 
-/// Nobody is busy with their feed, and it never falls silent.
+/// A feed keeps nobody busy and never counts as silent.
 pub async fn a_feed_is_no_talk(store: Arc<dyn Store>) {
     let one = post("abc123", 1);
     put(&store, &one).await;
@@ -297,7 +297,7 @@ pub async fn a_feed_is_no_talk(store: Arc<dyn Store>) {
     assert_eq!(silent, Ok(Vec::new()));
 }
 
-/// An operator may close a feed; then it stays as it is.
+/// An operator may close a feed, after which it accepts no posts.
 pub async fn nothing_is_put_on_a_closed_feed(store: Arc<dyn Store>) {
     let (one, two) = (post("abc123", 1), post("abc123", 2));
     put(&store, &one).await;
@@ -308,7 +308,7 @@ pub async fn nothing_is_put_on_a_closed_feed(store: Arc<dyn Store>) {
     assert_eq!(texts(&all_messages(&store, one.feed.id).await), ["post 1"]);
 }
 
-/// Newest first, from one time to another; a repost says nothing new.
+/// Posted text is read newest first within a time range, without reposts.
 pub async fn words_of_a_time_are_read(store: Arc<dyn Store>) {
     let original = post("abc123", 2);
     for n in 1..=5 {

@@ -1,4 +1,4 @@
-//! What the rules are shown with: conversations, lines, rows. Ids are counted, not rolled.
+//! Fixtures for the rules: conversations, lines and outbox rows. Ids are sequential, not random.
 
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::trace::SpanContext;
@@ -16,7 +16,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// No list of a rule is longer than this, so that a walk that never ends is noticed.
+/// An upper bound on any list in a rule, to detect paging that never ends.
 const ITEMS_MAX: usize = 10_000;
 
 pub(super) fn slug(name: &str) -> Slug {
@@ -41,7 +41,7 @@ pub(super) fn event_id(n: u32) -> EventId {
     EventId(Uuid::from_u128(0xE0_0000_0000 + u128::from(n)))
 }
 
-/// Ross and Rachel about the rain, in the world `friends`.
+/// Ross and Rachel talking about the rain, in the world `friends`.
 pub(super) fn conversation(n: u32) -> Conversation {
     Conversation {
         id: conversation_id(n),
@@ -99,7 +99,7 @@ pub(super) fn aside(conversation: &Conversation, n: u32) -> NewMessage {
     new
 }
 
-/// Lets one more hear of it.
+/// Adds a listener to the message's audience.
 pub(super) fn heard_by(new: &mut NewMessage, ear: &str) {
     let ears = new.audience.iter().cloned();
     new.audience = ears.chain([ear.into()]).collect();
@@ -148,7 +148,7 @@ pub(super) fn comment(conversation: &Conversation, n: u32) -> Effects {
     }
 }
 
-/// The same, also where the conversation is over.
+/// The same, but allowed after the conversation has closed.
 pub(super) fn late_comment(conversation: &Conversation, n: u32) -> Effects {
     let mut effects = comment(conversation, n);
     if let Guard::Aside { late, .. } = &mut effects.guard {
@@ -205,7 +205,7 @@ pub(super) fn row_of(world: &str, row: &OutboxRow) -> OutboxRow {
     }
 }
 
-/// Commits, and gives what became of each step.
+/// Commits steps and returns the outcome of each.
 pub(super) async fn commit(store: &Arc<dyn Store>, steps: Vec<Effects>) -> Vec<CommitOutcome> {
     let count = steps.len();
     let outcomes = store
@@ -235,7 +235,7 @@ pub(super) async fn talk(store: &Arc<dyn Store>, conversation: &Conversation, li
     apply(store, steps).await;
 }
 
-/// A conversation that must be there.
+/// Reads a conversation that must exist.
 pub(super) async fn stored(store: &Arc<dyn Store>, id: ConversationId) -> Conversation {
     store
         .conversation(id)
@@ -266,7 +266,7 @@ pub(super) async fn all_conversations(
     walk(async |after| store.conversations(filter, after, 100).await).await
 }
 
-/// Goes from page to page to the end, each cursor by way of its text form.
+/// Collects all pages, round-tripping each cursor through its text form.
 pub(super) async fn walk<T>(
     page: impl AsyncFn(Option<Cursor>) -> parlor_ports::PortResult<Page<T>>,
 ) -> Vec<T> {
@@ -317,8 +317,8 @@ pub(super) fn texts<M: Borrow<Message>>(messages: &[M]) -> Vec<&str> {
         .collect()
 }
 
-/// Waits until the log after `after` holds `count` changes, and gives them. A store may show a
-/// change a little after its commit (when an older transaction is still running somewhere).
+/// Waits until the log has `count` changes after `after`, and returns them. A store may show a change shortly after
+/// its commit (if an older transaction is still running).
 pub(super) async fn log(store: &Arc<dyn Store>, after: Cursor, count: usize) -> Vec<Change> {
     let mut commits = store.commits();
     loop {
@@ -334,8 +334,8 @@ pub(super) async fn log(store: &Arc<dyn Store>, after: Cursor, count: usize) -> 
         if changes.len() == count {
             return changes;
         }
-        // Either a commit of this process, or time, can make more visible; the deadline of the
-        // rule bounds the loop.
+        // More changes can become visible after a commit in this process, or just with time. The rule's deadline
+        // bounds the loop.
         let _ = tokio::time::timeout(Duration::from_millis(20), commits.changed()).await;
     }
 }

@@ -1,4 +1,4 @@
-//! Rules of what keeps people signed in.
+//! Rules of grants, which keep people signed in.
 
 use super::accounts::{at, id, made};
 use chrono::TimeDelta;
@@ -60,7 +60,7 @@ pub async fn a_grant_holds_until_it_expires(store: Arc<dyn Store>) {
     assert!(!is_there(&store, 3).await);
 }
 
-/// A secret is changed by whoever has the one in force; an old one ends the grant, and only it.
+/// Only the current secret can be rotated; presenting an old one ends that grant and no other.
 pub async fn an_old_secret_ends_its_grant(store: Arc<dyn Store>) {
     let tom = made(&store, 1, "tom").await;
     granted(&store, &grant(1, 1, GrantKind::Refresh), 1).await;
@@ -85,7 +85,7 @@ pub async fn an_old_secret_ends_its_grant(store: Arc<dyn Store>) {
     assert_eq!(rotate(9, 1, 2, 5).await, RotateResult::Unknown);
 }
 
-/// A browser's cookie is not changed, and is not ended by trying.
+/// A browser's cookie can't be rotated, and trying doesn't end it.
 pub async fn a_cookie_is_no_refresh_token(store: Arc<dyn Store>) {
     made(&store, 1, "tom").await;
     granted(&store, &grant(1, 1, GrantKind::Cookie), 1).await;
@@ -98,7 +98,7 @@ pub async fn a_cookie_is_no_refresh_token(store: Arc<dyn Store>) {
     assert!(is_there(&store, 1).await);
 }
 
-/// Of many who change the same secret at once, one does.
+/// Only one of many concurrent rotations of the same secret succeeds.
 pub async fn a_secret_is_changed_once_by_many_at_once(store: Arc<dyn Store>) {
     made(&store, 1, "tom").await;
     granted(&store, &grant(1, 1, GrantKind::Refresh), 1).await;
@@ -124,7 +124,7 @@ pub async fn a_secret_is_changed_once_by_many_at_once(store: Arc<dyn Store>) {
     assert!(!is_there(&store, 1).await);
 }
 
-/// Grants end one by one, all of a person's with a new password, and when there are too many.
+/// Grants end individually, all at once when the password changes, and when there are too many.
 pub async fn grants_end(store: Arc<dyn Store>) {
     made(&store, 1, "tom").await;
     made(&store, 2, "ann").await;
@@ -157,7 +157,7 @@ pub async fn grants_end(store: Arc<dyn Store>) {
     assert!(is_there(&store, 1_000).await && is_there(&store, 999 + most).await);
 }
 
-/// A person ends their own grants and nobody else's.
+/// A person can end their own grants and nobody else's.
 pub async fn a_person_ends_their_own_grants(store: Arc<dyn Store>) {
     for (n, name) in [(1, "tom"), (2, "ann")] {
         made(&store, n, name).await;
@@ -173,7 +173,7 @@ pub async fn a_person_ends_their_own_grants(store: Arc<dyn Store>) {
     assert!(!is_there(&store, 3).await && is_there(&store, 4).await);
 }
 
-/// Whoever follows the list of ended grants hears of each, however it ended, and of no other.
+/// The list of ended grants reports each one, however it ended, and no others.
 pub async fn ended_grants_are_told(store: Arc<dyn Store>) {
     for (n, name) in [(1, "tom"), (2, "ann"), (3, "ben")] {
         made(&store, n, name).await;
@@ -201,7 +201,7 @@ pub async fn ended_grants_are_told(store: Arc<dyn Store>) {
     assert_eq!(store.delete_account(id(3)).await, Ok(true));
     let (mut then, next) = told(next).await;
     then.sort_unstable();
-    // What was told just before may come again.
+    // Ids from the previous call may be repeated.
     then.retain(|id| *id != 1);
     assert_eq!(then, [2, 3, 5, 6]);
     assert_eq!(store.revoke_grant(Uuid::from_u128(4)).await, Ok(()));
@@ -211,7 +211,7 @@ pub async fn ended_grants_are_told(store: Arc<dyn Store>) {
     assert_eq!(all, [1, 2, 3, 4, 5, 6]);
 }
 
-/// Whoever is deleted is gone with all they had, and only they.
+/// Deleting an account removes all of its data, and nobody else's.
 pub async fn a_deleted_account_leaves_nothing(store: Arc<dyn Store>) {
     let tom = made(&store, 1, "tom").await;
     made(&store, 2, "ann").await;
@@ -231,7 +231,7 @@ pub async fn a_deleted_account_leaves_nothing(store: Arc<dyn Store>) {
     made(&store, 3, "Tom").await;
 }
 
-/// Public keys are known while somebody says so.
+/// Public keys stay listed as long as they keep being published.
 pub async fn public_keys_are_known_while_published(store: Arc<dyn Store>) {
     assert_eq!(store.public_keys().await, Ok(Vec::new()));
     let (one, other) = (PublicKey([1; 32]), PublicKey([2; 32]));

@@ -98,7 +98,7 @@ pub async fn what_follows_a_stale_step_is_stale(store: Arc<dyn Store>) {
     assert_eq!(all_messages(&store, other.id).await.len(), 2);
 }
 
-/// Nobody speaks in a conversation that was never opened.
+/// Nothing can be said in a conversation that was never opened.
 pub async fn advance_on_an_unknown_conversation_is_stale(store: Arc<dyn Store>) {
     let talk = conversation(1);
     let outcomes = commit(&store, vec![say(&talk, 1), comment(&talk, 1)]).await;
@@ -106,7 +106,7 @@ pub async fn advance_on_an_unknown_conversation_is_stale(store: Arc<dyn Store>) 
     assert_eq!(store.conversation(talk.id).await, Ok(None));
 }
 
-/// Of several answers to the same count one holds.
+/// Of several concurrent answers at the same exchange count, exactly one applies.
 pub async fn advance_of_many_at_once_applies_one(store: Arc<dyn Store>) {
     let talk = conversation(1);
     apply(&store, vec![open(&talk)]).await;
@@ -126,7 +126,7 @@ pub async fn advance_of_many_at_once_applies_one(store: Arc<dyn Store>) {
     assert_eq!(all_messages(&store, talk.id).await.len(), 1);
 }
 
-/// The last line closes, and what comes after it is stale.
+/// The last line closes the conversation, and later steps are stale.
 pub async fn advance_closes_and_then_nothing_more_is_said(store: Arc<dyn Store>) {
     let talk = conversation(1);
     let steps = vec![
@@ -167,7 +167,7 @@ pub async fn open_applies_once(store: Arc<dyn Store>) {
     assert_eq!(stored(&store, first.id).await, first);
 }
 
-/// What comes with an opening is written with it, and once.
+/// The messages and rows that come with an opening are written with it, once.
 pub async fn open_lets_its_own_messages_in(store: Arc<dyn Store>) {
     let mut talk = conversation(1);
     talk.exchanges = 1;
@@ -182,7 +182,7 @@ pub async fn open_lets_its_own_messages_in(store: Arc<dyn Store>) {
     assert_eq!(store.outbox_depth(&[slug("friends")]).await, Ok(1));
 }
 
-/// Effects without a guard can come twice and are there once.
+/// Effects without a guard can be committed twice but are stored once.
 pub async fn no_guard_writes_nothing_twice(store: Arc<dyn Store>) {
     let talk = conversation(1);
     let step = Effects {
@@ -205,7 +205,7 @@ pub async fn no_guard_writes_nothing_twice(store: Arc<dyn Store>) {
     );
 }
 
-/// Comments are counted apart and leave the count of exchanges alone.
+/// Asides are numbered separately and don't change the exchange count.
 pub async fn asides_are_numbered_apart_from_lines(store: Arc<dyn Store>) {
     let talk = conversation(1);
     apply(&store, vec![open(&talk), say(&talk, 1)]).await;
@@ -247,7 +247,7 @@ pub async fn asides_of_one_batch_are_numbered_in_order(store: Arc<dyn Store>) {
     assert_eq!(all_messages(&store, other.id).await[0].order, 1);
 }
 
-/// Comments of several processes don't get the same number.
+/// Concurrent asides never get the same number.
 pub async fn asides_of_many_at_once_get_a_number_each(store: Arc<dyn Store>) {
     let talk = conversation(1);
     apply(&store, vec![open(&talk)]).await;
@@ -271,7 +271,7 @@ pub async fn asides_of_many_at_once_get_a_number_each(store: Arc<dyn Store>) {
     assert_eq!(orders, (1..=16).collect::<Vec<_>>());
 }
 
-/// A comment that comes again, in the same batch or later, is there once.
+/// A repeated aside is stored once, whether it repeats in the same batch or later.
 pub async fn aside_again_is_stale(store: Arc<dyn Store>) {
     let talk = conversation(1);
     apply(&store, vec![open(&talk)]).await;
@@ -292,7 +292,7 @@ pub async fn aside_again_is_stale(store: Arc<dyn Store>) {
     assert_eq!(orders, [1, 2]);
 }
 
-/// Nobody comments on what is over.
+/// An aside on a closed conversation is stale.
 pub async fn aside_on_a_closed_conversation_is_stale(store: Arc<dyn Store>) {
     let talk = conversation(1);
     apply(&store, vec![open(&talk), say_last(&talk, 1)]).await;
@@ -303,7 +303,7 @@ pub async fn aside_on_a_closed_conversation_is_stale(store: Arc<dyn Store>) {
     assert_eq!(all_messages(&store, talk.id).await.len(), 1);
 }
 
-/// Who comments on every line comments on the last one as well, once, and it stays closed.
+/// A late aside, on the last line, is written once, and the conversation stays closed.
 pub async fn late_aside_is_written_once_and_opens_nothing(store: Arc<dyn Store>) {
     let talk = conversation(1);
     apply(
@@ -365,7 +365,7 @@ pub async fn a_batch_of_nothing_is_nothing(store: Arc<dyn Store>) {
     assert_eq!(store.scenes(&[]).await, Ok(Vec::new()));
 }
 
-/// The envelope of an event that was handled before is done with all the same.
+/// A step's clears apply even if its event was already handled.
 pub async fn clears_hold_also_when_stale(store: Arc<dyn Store>) {
     let world = [slug("friends")];
     let due = in_seconds(-1);
@@ -395,7 +395,7 @@ pub async fn clears_hold_also_when_stale(store: Arc<dyn Store>) {
     );
 }
 
-/// A store that can't keep one step's text writes none of the batch; one that can, all of it.
+/// If a store can't store one step's text, it writes none of the batch; otherwise it writes all of it.
 pub async fn a_refused_batch_leaves_nothing_behind(store: Arc<dyn Store>) {
     let (good, bad) = (conversation(1), conversation(2));
     apply(&store, vec![open(&good), open(&bad)]).await;

@@ -22,7 +22,7 @@ fn guest(id: Uuid) -> Account {
     }
 }
 
-/// However many come at once; a line that is sent again is free.
+/// The line limit holds under concurrency, and resending a line doesn't count against it.
 pub async fn a_guest_says_ten_lines_and_becomes_an_account(store: Arc<dyn Store>) {
     assert_eq!(store.predates_guests().await, Ok(false));
     let (id, other) = (AccountId(ann()), AccountId(ben()));
@@ -72,7 +72,7 @@ pub async fn a_guest_says_ten_lines_and_becomes_an_account(store: Arc<dyn Store>
     );
 }
 
-/// Nothing of it goes when the guest is deleted afterwards. An account hands nothing over.
+/// Handed-over data survives the guest's deletion. A regular account hands nothing over.
 pub async fn a_guest_hands_sessions_and_seats_over(store: Arc<dyn Store>) {
     assert_eq!(store.add_guest(&guest(ann()), 9).await, Ok(true));
     made(&store, ben().as_u128(), "ben").await;

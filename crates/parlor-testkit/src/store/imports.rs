@@ -1,4 +1,4 @@
-//! Rules of cards that come into a catalogue.
+//! Rules for importing cards into a catalogue.
 
 use super::accounts::made;
 use chrono::{DateTime, Utc};
@@ -17,7 +17,7 @@ use uuid::Uuid;
 
 const NOW: DateTime<Utc> = DateTime::UNIX_EPOCH;
 
-/// Each character has a queue by the name.
+/// A world in which each character has a queue named after it.
 fn tea() -> World {
     let file = "[world]\nname = \"tea\"\n[routing]\nqueue = \"q-{Name}\"\n\
         [[characters]]\nname = \"Ada\"\n[[characters]]\nname = \"Eda\"\n";
@@ -25,7 +25,7 @@ fn tea() -> World {
     load(file, "tea.toml", &Vocabulary::default(), &no_files).expect("it is a world")
 }
 
-/// People talk with the characters.
+/// A world in which people chat with the characters.
 fn lounge() -> World {
     let file = "[world]\nname = \"lounge\"\n[routing]\ninbox = \"shared\"\nanswers = \"answers\"\n\
         [[characters]]\nname = \"Ada\"\n[[characters]]\nname = \"Eda\"\n";
@@ -37,7 +37,7 @@ fn card(name: &str) -> Card {
     card_of(name, &json!({}))
 }
 
-/// A card with what this program writes into one.
+/// A card with Parlor's own extension fields.
 fn card_of(name: &str, own: &Value) -> Card {
     let data = json!({ "name": name, "extensions": { "parlor": own } });
     let json = json!({ "spec": "chara_card_v3", "spec_version": "3.0", "data": data });
@@ -48,7 +48,7 @@ fn slug(text: &str) -> Slug {
     Slug::new(text).expect("it is a slug")
 }
 
-/// Brings in a card as an operator; gives slug and name.
+/// Imports a card as an operator.
 async fn import(
     store: &Arc<dyn Store>,
     name: &str,
@@ -71,9 +71,9 @@ async fn slugs(store: &Arc<dyn Store>) -> Vec<String> {
     listed.iter().map(|one| one.slug.to_string()).collect()
 }
 
-/// A card takes nobody's place unasked. Whoever has a slug keeps it, also when replaced.
+/// A card replaces a character only on request. A character keeps its slug, even when replaced.
 pub async fn a_card_replaces_nobody_unasked(store: Arc<dyn Store>) {
-    // As names were shortened before.
+    // A slug of the old kind, which dropped accented letters.
     let zo = CatalogueEntry::new(&tea(), slug("zo"), slug("zo"), &card("Zoé"));
     let zo = zo.expect("it is small");
     let put = store.put_character(&zo, ReplacePolicy::Nobody, Requester::Operator, NOW);
@@ -81,12 +81,12 @@ pub async fn a_card_replaces_nobody_unasked(store: Arc<dyn Store>) {
     let own = || SlugChoice::FromName;
     let zoe = import(&store, "Zoë", own(), false).await;
     assert_eq!(zoe.expect("she is somebody else").slug, slug("zoe"));
-    // Her queue would be that of Zoë, if it had her name.
+    // With that exact name, she would share Zoë's queue.
     let other = import(&store, "zoe", own(), false).await;
     let other = other.expect("she is somebody else, too").slug;
     assert!(other.as_str().starts_with("zoe-"), "{other}");
 
-    // An accent may be a character of its own.
+    // An accent may be a separate, combining character.
     for again in ["Zoé", "ZOÉ", "Zoe\u{301}"] {
         let refused = import(&store, again, own(), false).await;
         let by = |slug: &Slug| slug.as_str() == "zo";
@@ -105,7 +105,7 @@ pub async fn a_card_replaces_nobody_unasked(store: Arc<dyn Store>) {
     assert_eq!(slugs(&store).await, ["zo", "zoe", other.as_str()]);
 }
 
-/// A second one of a name has the slug that it is given, and a number.
+/// A second character with the same name gets the given slug, and a number after its name.
 pub async fn a_namesake_is_told_apart(store: Arc<dyn Store>) {
     let given = |text: &str| SlugChoice::Given(slug(text));
     for (name, by, called) in [
@@ -132,8 +132,8 @@ pub async fn a_namesake_is_told_apart(store: Arc<dyn Store>) {
     assert_eq!(elsewhere.expect("Bo is new").slug, slug("bo"));
 }
 
-/// In a world in which people talk with characters everybody who comes has an id of their own, also under a name that
-/// was somebody's before; people find them by the name. What somebody makes for themselves may be called as anybody.
+/// In a chat world every new character gets its own id, even under a name that was used before; people find it by
+/// name. A private character may have the same name as any other.
 pub async fn who_comes_where_people_talk_is_somebody_new(store: Arc<dyn Store>) {
     let (world, ann) = (lounge(), Uuid::from_u128(1));
     made(&store, 1, "ann").await;
@@ -169,7 +169,7 @@ pub async fn who_comes_where_people_talk_is_somebody_new(store: Arc<dyn Store>) 
         let public = import(&card_of(name, &own("public")), 6, false).await;
         assert!(public.is_err(), "{public:?}");
     }
-    // Whoever becomes public needs a free name, and gets a free address.
+    // A character that becomes public needs a free name, and gets a free address.
     let importer = CardImporter::new(&*store, &world);
     let becomes = async |name: &str, visibility: &str| {
         let card = card_of(name, &own(visibility));
@@ -182,7 +182,7 @@ pub async fn who_comes_where_people_talk_is_somebody_new(store: Arc<dyn Store>) 
     assert!(address.as_str().starts_with("luna-"), "{address}");
 }
 
-/// Whose owner has no account here is for everybody, with whatever visibility.
+/// A character whose owner has no account here becomes public, whatever its card says.
 pub async fn a_character_without_an_owner_is_everybodys(store: Arc<dyn Store>) {
     let (world, gone) = (lounge(), Uuid::from_u128(9));
     let own = json!({ "owner": gone, "visibility": "private", "likes": ["tea"] });
@@ -214,7 +214,7 @@ pub async fn a_character_without_an_owner_is_everybodys(store: Arc<dyn Store>) {
     assert!(matches!(refused, Err(CardImportError::NoAccount)));
 }
 
-/// Many cards at the same moment: each name once, each with a slug of its own.
+/// Concurrent imports add each name once, each with its own slug.
 pub async fn cards_that_come_at_once_are_all_there(store: Arc<dyn Store>) {
     let names = [
         "Zoé",

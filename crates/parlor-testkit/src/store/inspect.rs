@@ -1,4 +1,4 @@
-//! Rules of inspection: a message with its way, and how much there is.
+//! Rules of inspection: a message with its timings, and overall counts.
 
 use super::fixture::{apply, at, comment, conversation, line, open, say, say_last, slug, talk};
 use parlor_model::{Conversation, ConversationKind, LatencyBreakdown, MessageId};
@@ -14,7 +14,7 @@ const LEGS: LatencyBreakdown = LatencyBreakdown {
     spoke: 2_000,
 };
 
-/// Legs are kept where they were measured, and the next line tells when it was answered.
+/// Latency legs are stored if they were measured, and the next line shows when a message was answered.
 pub async fn a_message_is_found_with_its_way(store: Arc<dyn Store>) {
     let chat = conversation(1);
     let mut second = say(&chat, 2);
@@ -42,7 +42,7 @@ pub async fn a_message_is_found_with_its_way(store: Arc<dyn Store>) {
     }
 }
 
-/// Neither one that was never said nor one of another conversation.
+/// Neither an unknown message nor one from another conversation is found.
 pub async fn a_message_that_is_not_there_is_not_found(store: Arc<dyn Store>) {
     let (chat, other) = (conversation(1), conversation(2));
     talk(&store, &chat, 1).await;
@@ -55,7 +55,7 @@ pub async fn a_message_that_is_not_there_is_not_found(store: Arc<dyn Store>) {
     assert_eq!(store.inspect(first, Some(other.id)).await, Ok(None));
 }
 
-/// By world; what is over counts among all, and feeds nowhere.
+/// Counts are per world. Closed conversations count towards the total; feeds are never counted.
 pub async fn conversations_are_counted(store: Arc<dyn Store>) {
     let other = Conversation {
         world: slug("elsewhere"),
@@ -94,7 +94,7 @@ pub async fn conversations_are_counted(store: Arc<dyn Store>) {
     assert_eq!(count(&["friends"]).await, tally(0, 2));
 }
 
-/// Those in which something was said, and those to which somebody came, each once and by name.
+/// Lists the worlds that have conversations or catalogue entries, once each, ordered by name.
 pub async fn worlds_are_listed(store: Arc<dyn Store>) {
     assert_eq!(store.worlds().await, Ok(Vec::new()));
     let elsewhere = Conversation {

@@ -40,7 +40,7 @@ async fn found(store: &Arc<dyn Store>, n: u8) -> KeyRecord {
     record
 }
 
-/// A key is found by its prefix, as it was, with its digest.
+/// A key is found by its prefix, unchanged, with its digest.
 pub async fn a_key_is_found_by_its_prefix(store: Arc<dyn Store>) {
     assert!(added(&store, 1).await);
     assert_eq!(found(&store, 1).await, record(1));
@@ -57,7 +57,7 @@ pub async fn a_key_is_found_by_its_prefix(store: Arc<dyn Store>) {
     assert_eq!(found(&store, 3).await, plain);
 }
 
-/// A prefix that is taken is not given again, whoever asks at the same time.
+/// A prefix is never assigned twice, even under concurrency.
 pub async fn a_key_never_replaces_another(store: Arc<dyn Store>) {
     let all = (0..8).map(|_| {
         let store = Arc::clone(&store);
@@ -71,7 +71,7 @@ pub async fn a_key_never_replaces_another(store: Arc<dyn Store>) {
     assert_eq!(found(&store, 1).await, record(1));
 }
 
-/// Newest first, as many as are asked for.
+/// Keys are listed newest first, up to the limit.
 pub async fn keys_are_listed_newest_first(store: Arc<dyn Store>) {
     assert_eq!(store.keys(10).await, Ok(Vec::new()));
     for n in [2, 3, 1] {
@@ -82,7 +82,7 @@ pub async fn keys_are_listed_newest_first(store: Arc<dyn Store>) {
     assert_eq!(store.keys(1).await, Ok(vec![record(3)]));
 }
 
-/// What is revoked stays revoked, since when it was first.
+/// A revoked key stays revoked, and keeps the time of its first revocation.
 pub async fn a_key_is_revoked_once(store: Arc<dyn Store>) {
     assert!(added(&store, 1).await && added(&store, 2).await);
     assert_eq!(store.revoke_key(key(9).prefix(), at(50)).await, Ok(false));
@@ -94,7 +94,7 @@ pub async fn a_key_is_revoked_once(store: Arc<dyn Store>) {
     assert!(found(&store, 2).await.is_good(at(51)));
 }
 
-/// The latest use stays, in whatever order uses are told.
+/// The latest use is kept, in whatever order uses are reported.
 pub async fn the_latest_use_of_a_key_is_kept(store: Arc<dyn Store>) {
     assert!(added(&store, 1).await);
     for minute in [60, 70, 65] {

@@ -43,7 +43,7 @@ async fn mixed(store: &Arc<dyn Store>) -> [Conversation; 5] {
     all
 }
 
-/// By world, status, kind, parent, and several of them together.
+/// Conversations can be filtered by world, status, kind and parent, alone or combined.
 pub async fn conversations_are_filtered(store: Arc<dyn Store>) {
     let all = mixed(&store).await;
     let any = ConversationFilter::default;
@@ -124,7 +124,7 @@ pub async fn conversations_are_filtered(store: Arc<dyn Store>) {
     }
 }
 
-/// By display name, in any of several worlds; an empty list of worlds has no conversations.
+/// The filter matches a display name in any of several worlds; an empty list of worlds matches nothing.
 pub async fn conversations_are_filtered_by_who_takes_part(store: Arc<dyn Store>) {
     let of = |n, names: [&str; 2], world: &str| Conversation {
         world: slug(world),
@@ -162,7 +162,7 @@ pub async fn conversations_are_filtered_by_who_takes_part(store: Arc<dyn Store>)
     }
 }
 
-/// Pages of one give what pages of a hundred give, also for those opened at the same moment.
+/// The page size doesn't change the result, even for conversations opened at the same moment.
 pub async fn conversations_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     let same = |n| Conversation {
         created_at: super::fixture::at(0),
@@ -184,7 +184,7 @@ pub async fn conversations_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     }
 }
 
-/// Pages of one give what pages of a hundred give; the last page says that it is the last.
+/// The page size doesn't change the result, and the last page has no cursor.
 pub async fn messages_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     let chat = conversation(1);
     talk(&store, &chat, 3).await;
@@ -318,7 +318,7 @@ pub async fn messages_go_on_after_a_message(store: Arc<dyn Store>) {
     );
 }
 
-/// All that was said in a world, newest first, side threads too; nothing of other worlds.
+/// Lists all of a world's messages, newest first, including side threads but no other worlds.
 pub async fn world_messages_are_listed_newest_first(store: Arc<dyn Store>) {
     let (one, two) = (conversation(1), conversation(2));
     let far = Conversation {
@@ -360,7 +360,7 @@ pub async fn world_messages_are_listed_newest_first(store: Arc<dyn Store>) {
     );
 }
 
-/// Unknown is not an error.
+/// An unknown conversation is not an error.
 pub async fn an_unknown_conversation_has_nothing(store: Arc<dyn Store>) {
     let id = conversation(1).id;
     assert_eq!(store.conversation(id).await, Ok(None));

@@ -25,7 +25,7 @@ fn what(changes: &[Change]) -> Vec<String> {
         .collect()
 }
 
-/// Opened before its messages, closed after them, comments among them; the world is named.
+/// The log has the opening, then the lines and asides, then the closing, each with its world.
 pub async fn the_log_holds_every_change_in_order(store: Arc<dyn Store>) {
     let chat = conversation(1);
     apply(
@@ -76,7 +76,7 @@ pub async fn the_log_holds_every_change_in_order(store: Arc<dyn Store>) {
     );
 }
 
-/// A side thread may begin with the last exchange: it comes into being closed.
+/// A side thread may begin with the last exchange, so it is created closed.
 pub async fn the_log_opens_and_closes_a_talk_of_one_line(store: Arc<dyn Store>) {
     let chat = Conversation {
         status: ConversationStatus::Closed,
@@ -99,7 +99,7 @@ pub async fn the_log_opens_and_closes_a_talk_of_one_line(store: Arc<dyn Store>) 
     assert_eq!(changes[2].what, Happening::Closed(chat));
 }
 
-/// What was not written did not happen.
+/// Stale steps leave nothing in the log.
 pub async fn the_log_holds_nothing_of_what_was_stale(store: Arc<dyn Store>) {
     let chat = conversation(1);
     talk(&store, &chat, 1).await;
@@ -112,7 +112,7 @@ pub async fn the_log_holds_nothing_of_what_was_stale(store: Arc<dyn Store>) {
     );
 }
 
-/// Following change by change gives the same as reading at once; the last one is the latest.
+/// Paging through the log gives the same as reading it at once, and ends at the latest change.
 pub async fn the_log_page_by_page_is_all_of_it(store: Arc<dyn Store>) {
     assert_eq!(store.latest_change().await, Ok(Cursor::START));
     assert_eq!(store.changes(Cursor::START, 10).await, Ok(Vec::new()));
@@ -163,7 +163,7 @@ const WRITERS: u32 = 8;
 const BATCHES: u32 = 12;
 const LINES_EACH: u32 = 5;
 
-/// A reader that follows while eight write sees every change exactly once, in order.
+/// A reader that follows the log while eight tasks write sees every change exactly once, in order.
 pub async fn the_log_is_complete_with_many_writers(store: Arc<dyn Store>) {
     let expected = (WRITERS * (1 + BATCHES * LINES_EACH)) as usize;
     let reader = tokio::spawn(follow(Arc::clone(&store), expected));

@@ -6,7 +6,7 @@ use super::fixture::{
 use parlor_ports::store::{SceneRequest, Store};
 use std::sync::Arc;
 
-/// One scene per request, in order, the same conversation asked twice included.
+/// One scene per request, in order, even if the same conversation is requested twice.
 pub async fn scenes_come_in_request_order(store: Arc<dyn Store>) {
     let (one, two, never) = (conversation(1), conversation(2), conversation(3));
     talk(&store, &one, 2).await;
@@ -47,7 +47,7 @@ pub async fn scenes_come_in_request_order(store: Arc<dyn Store>) {
     );
 }
 
-/// A message of another conversation, or of none, is not the scene's.
+/// A scene has no message if the requested one is unknown or belongs to another conversation.
 pub async fn a_message_that_is_not_there_is_none(store: Arc<dyn Store>) {
     let (one, two) = (conversation(1), conversation(2));
     talk(&store, &one, 1).await;
@@ -84,7 +84,7 @@ pub async fn memory_is_the_newest_of_the_window_oldest_first(store: Arc<dyn Stor
     );
 }
 
-/// A late look at an old event does not see the future.
+/// The scene of an old event doesn't include later messages.
 pub async fn memory_ends_with_the_message_asked_about(store: Arc<dyn Store>) {
     let chat = conversation(1);
     talk(&store, &chat, 6).await;
@@ -98,7 +98,7 @@ pub async fn memory_ends_with_the_message_asked_about(store: Arc<dyn Store>) {
     assert_eq!(seen.conversation.exchanges, 6);
 }
 
-/// Who did not hear it does not remember it; a name within a name is somebody else.
+/// A viewer remembers only what they heard; a name that contains another name doesn't match it.
 pub async fn memory_holds_only_what_the_viewer_heard(store: Arc<dyn Store>) {
     let mut chat = conversation(1);
     chat.participants = vec!["Ann".into(), "Anna".into(), "Joe, Ann".into()];
@@ -137,7 +137,7 @@ pub async fn memory_holds_only_what_the_viewer_heard(store: Arc<dyn Store>) {
     );
 }
 
-/// Comments are remembered where they fell, by whom they reached.
+/// Asides are remembered in their original position, by those who heard them.
 pub async fn memory_holds_asides_in_their_place(store: Arc<dyn Store>) {
     let chat = conversation(1);
     let about = aside(&chat, 1).message.id;
@@ -164,7 +164,7 @@ pub async fn memory_holds_asides_in_their_place(store: Arc<dyn Store>) {
     assert_eq!(texts(&own.memory), ["comment 1"]);
 }
 
-/// An opening has no message, and remembers what there is: often nothing.
+/// An opening has no message, and its memory is whatever exists so far: often nothing.
 pub async fn memory_of_an_opening_is_whatever_there_is(store: Arc<dyn Store>) {
     let chat = conversation(1);
     apply(&store, vec![open(&chat)]).await;
@@ -182,7 +182,7 @@ pub async fn memory_of_an_opening_is_whatever_there_is(store: Arc<dyn Store>) {
     );
 }
 
-/// Workers learn from the scene that the world stands still.
+/// Workers learn from the scene that the world is paused.
 pub async fn scenes_tell_of_a_pause(store: Arc<dyn Store>) {
     let mut elsewhere = conversation(2);
     elsewhere.world = slug("elsewhere");
@@ -210,7 +210,7 @@ pub async fn scenes_tell_of_a_pause(store: Arc<dyn Store>) {
     );
 }
 
-/// Read your own commits, also from another task.
+/// Scenes reflect earlier commits, also when several tasks run at once.
 pub async fn scenes_see_what_was_committed_before(store: Arc<dyn Store>) {
     let tasks = (1..=4u32).map(|n| {
         let store = Arc::clone(&store);

@@ -74,13 +74,13 @@ use parlor_ports::store::Store;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// No rule takes longer, on a slow machine either.
+/// The time limit for each rule, even on a slow machine.
 pub const DEADLINE: Duration = Duration::from_secs(60);
 
-/// Runs one rule on a store that was just made.
+/// Runs one rule on a fresh store.
 ///
 /// # Panics
-/// When the store breaks the rule, or takes longer than [`DEADLINE`].
+/// Panics if the store breaks the rule, or takes longer than [`DEADLINE`].
 pub async fn check<F: Future<Output = ()>>(
     store: Arc<dyn Store>,
     rule: impl FnOnce(Arc<dyn Store>) -> F,
@@ -91,10 +91,10 @@ pub async fn check<F: Future<Output = ()>>(
     store.close().await;
 }
 
-/// Runs one rule on a store that was just made, migrated first.
+/// Migrates a fresh store, then runs one rule on it.
 ///
 /// # Panics
-/// As [`check`].
+/// See [`check`].
 pub async fn check_migrated<F: Future<Output = ()>>(
     store: Arc<dyn Store>,
     rule: impl FnOnce(Arc<dyn Store>) -> F,
@@ -106,10 +106,10 @@ pub async fn check_migrated<F: Future<Output = ()>>(
     check(store, rule).await;
 }
 
-/// Runs one rule on two handles of a store that was just made, as two processes would have them.
+/// Runs one rule on two handles to a fresh store, as two processes would have them.
 ///
 /// # Panics
-/// As [`check`].
+/// See [`check`].
 pub async fn check_shared<F: Future<Output = ()>>(
     (one, other): (Arc<dyn Store>, Arc<dyn Store>),
     rule: impl FnOnce(Arc<dyn Store>, Arc<dyn Store>) -> F,
@@ -141,9 +141,9 @@ macro_rules! store_shared_conformance {
     };
 }
 
-/// Expands to one `#[tokio::test]` per rule of the store. Takes the name of an
-/// `async fn() -> (Arc<dyn Store>, guard)`; the guard is dropped after the store is closed. Where that may give
-/// a store that is migrated already, a second name gives one that never is, for the rules of migrating.
+/// Expands to one `#[tokio::test]` per rule of the store. Takes the name of an `async fn() -> (Arc<dyn Store>,
+/// guard)`; the guard is dropped after the store is closed. If that function may return an already migrated store,
+/// pass a second one that never does, for the migration rules.
 #[macro_export]
 macro_rules! store_conformance {
     ($make:path) => {
@@ -231,8 +231,8 @@ macro_rules! store_conformance {
     };
 }
 
-/// The rules that hold also for a store that does not keep what was said
-/// ([`parlor_ports::store::Upkeep::keeps_lines`]). As [`store_conformance!`], which has them all.
+/// The rules that also hold for a store that doesn't keep lines ([`parlor_ports::store::Upkeep::keeps_lines`]). Used
+/// like [`store_conformance!`], which has all the rules.
 #[macro_export]
 macro_rules! store_passing_conformance {
     ($make:path) => {

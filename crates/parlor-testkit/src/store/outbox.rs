@@ -37,7 +37,7 @@ fn friends() -> Slug {
     slug("friends")
 }
 
-/// What waits is given out at its time, and once.
+/// A parked row is handed out when it is due, and only once.
 pub async fn parked_rows_are_taken_when_due(store: Arc<dyn Store>) {
     let now = in_seconds(0);
     apply(
@@ -59,7 +59,7 @@ pub async fn parked_rows_are_taken_when_due(store: Arc<dyn Store>) {
     );
 }
 
-/// Nothing of an envelope is lost in the table.
+/// An envelope comes back from the table unchanged.
 pub async fn taken_rows_come_back_as_they_were_sent(store: Arc<dyn Store>) {
     let due = in_seconds(-5);
     let said = row(1, due, true);
@@ -103,7 +103,7 @@ fn again(mut row: OutboxRow) -> OutboxRow {
     row
 }
 
-/// What somebody is sending is left to them until they are surely gone.
+/// A row that a process is sending is left to it until that process is certainly gone.
 pub async fn rows_in_hand_are_taken_only_when_stale(store: Arc<dyn Store>) {
     let rows = vec![
         row(1, in_seconds(-60), false),
@@ -134,7 +134,7 @@ pub async fn rows_in_hand_are_taken_only_when_stale(store: Arc<dyn Store>) {
     );
 }
 
-/// A process that begins anew takes over what the one before it had in hand, as soon as it is due.
+/// A restarted process takes over the rows that its predecessor held, as soon as they are due.
 pub async fn rows_of_a_process_before_are_taken_when_due(store: Arc<dyn Store>) {
     let rows = vec![
         row(1, in_seconds(-60), false),
@@ -160,7 +160,7 @@ pub async fn rows_of_a_process_before_are_taken_when_due(store: Arc<dyn Store>) 
     assert_eq!(from(began, in_seconds(61)).await.last(), Some(&2));
 }
 
-/// The oldest first, no more than asked for; the rest later.
+/// Rows are taken oldest first, up to the limit; the rest come later.
 pub async fn rows_are_taken_oldest_due_first_up_to_the_limit(store: Arc<dyn Store>) {
     let rows = [(1, -10), (2, -30), (3, -20), (4, -40)];
     apply(
@@ -178,7 +178,7 @@ pub async fn rows_are_taken_oldest_due_first_up_to_the_limit(store: Arc<dyn Stor
     assert_eq!(numbers(&take(&store, in_seconds(0), None, 3).await), [1]);
 }
 
-/// A world that stands still sends nothing until it goes on.
+/// A paused world sends nothing until it is resumed.
 pub async fn a_paused_world_keeps_its_parked_rows(store: Arc<dyn Store>) {
     let here = row(1, in_seconds(-1), true);
     apply(
@@ -240,7 +240,7 @@ pub async fn only_rows_of_these_worlds_are_taken(store: Arc<dyn Store>) {
     );
 }
 
-/// Four relays share a full outbox without a row given twice or left over.
+/// Four relays drain a full outbox without duplicating or missing a row.
 pub async fn two_takers_never_get_the_same_row(store: Arc<dyn Store>) {
     let due = in_seconds(-1);
     apply(
@@ -285,7 +285,7 @@ pub async fn a_row_again_replaces_the_first(store: Arc<dyn Store>) {
     assert_eq!((taken.len(), taken[0].due_at), (1, later.due_at));
 }
 
-/// A row that is done with does not come back.
+/// A cleared row does not come back.
 pub async fn cleared_rows_are_gone(store: Arc<dyn Store>) {
     let due = in_seconds(-60);
     let rows = (1..=4).map(|n| row(n, due, false)).collect();
@@ -305,8 +305,8 @@ pub async fn cleared_rows_are_gone(store: Arc<dyn Store>) {
     );
 }
 
-/// A delivery may be put back before its sender has cleared the row: it is not lost, whether the
-/// clearing comes alone, in a later commit or in the same one.
+/// A delivery may be put back before its sender has cleared the row. It is not lost, whether the clear comes on its
+/// own, in a later commit or in the same one.
 pub async fn a_row_put_back_survives_its_senders_clearing(store: Arc<dyn Store>) {
     let due = in_seconds(-60);
     let rows = (1..=3).map(|n| row(n, due, false)).collect();
@@ -358,7 +358,7 @@ async fn letters(store: &Arc<dyn Store>) -> Vec<DeadLetter> {
         .expect("a read without a fault")
 }
 
-/// Kept whole, listed oldest first, per world; its outbox row is gone.
+/// Dead letters are stored whole and listed per world, oldest first; their outbox rows are deleted.
 pub async fn dead_letters_are_kept_and_listed(store: Arc<dyn Store>) {
     let sent = row(1, in_seconds(-1), false);
     apply(
@@ -393,7 +393,7 @@ pub async fn dead_letters_are_kept_and_listed(store: Arc<dyn Store>) {
     );
 }
 
-/// Put aside a second time, it is there once, with the newer reason.
+/// A message that is dead-lettered twice is stored once, with the newer reason.
 pub async fn a_dead_letter_again_replaces_the_first(store: Arc<dyn Store>) {
     keep(&store, letter("one", 1), None).await;
     let newer = DeadLetter {
@@ -404,7 +404,7 @@ pub async fn a_dead_letter_again_replaces_the_first(store: Arc<dyn Store>) {
     assert_eq!(letters(&store).await, [newer]);
 }
 
-/// Replayed letters wait in the outbox, due now; chosen ones, or all.
+/// Replaying selected letters, or all, puts them in the outbox, due now.
 pub async fn dead_letters_are_replayed(store: Arc<dyn Store>) {
     let rows: Vec<_> = (1..=3).map(|n| row(n, in_seconds(-100), false)).collect();
     apply(&store, vec![sending(rows.clone())]).await;
@@ -452,7 +452,7 @@ pub async fn dead_letters_are_replayed(store: Arc<dyn Store>) {
     assert_eq!(take(&store, now, None, 9).await.len(), 2);
 }
 
-/// What never was an envelope of ours can't be sent again: it stays.
+/// A foreign message can't be replayed, so it stays a dead letter.
 pub async fn foreign_dead_letters_are_not_replayed(store: Arc<dyn Store>) {
     let sent = row(1, in_seconds(-1), false);
     keep(&store, letter("foreign", 1), None).await;
@@ -468,7 +468,7 @@ pub async fn foreign_dead_letters_are_not_replayed(store: Arc<dyn Store>) {
     assert_eq!(store.outbox_depth(&[friends()]).await, Ok(1));
 }
 
-/// Dropped letters are gone and not sent; chosen ones, or all of this world's.
+/// Dropping selected letters, or all of a world's, deletes them without sending them.
 pub async fn dead_letters_are_dropped(store: Arc<dyn Store>) {
     let sent = row(1, in_seconds(-1), false);
     keep(&store, letter("a", 1), None).await;

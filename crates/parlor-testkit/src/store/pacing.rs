@@ -11,7 +11,7 @@ fn pace(millis: u64) -> Pace {
     Pace::new(Duration::from_millis(millis))
 }
 
-/// Set once, logged once; a world that nobody paced has none, and its pause is another matter.
+/// A pace is logged once per change and is independent of pausing; a world has none until it is set.
 pub async fn a_pace_is_kept_and_logged_once(store: Arc<dyn Store>) {
     let world = slug("friends");
     assert_eq!(store.pace(&world).await, Ok(None));
@@ -41,7 +41,7 @@ pub async fn a_pace_is_kept_and_logged_once(store: Arc<dyn Store>) {
     assert_eq!(store.is_paused(&slug("elsewhere")).await, Ok(false));
 }
 
-/// From the next scene on.
+/// A new pace shows in the next scene.
 pub async fn scenes_tell_of_a_pace(store: Arc<dyn Store>) {
     let chat = conversation(1);
     talk(&store, &chat, 1).await;

@@ -1,4 +1,4 @@
-//! Rules of presence: who tells of itself, who is looked after, who is forgotten.
+//! Rules of presence: how roles report, are supervised and are forgotten.
 
 use super::fixture::{at, slug};
 use chrono::{DateTime, TimeDelta, Utc};
@@ -50,7 +50,7 @@ async fn roles(store: &Arc<dyn Store>) -> Vec<RoleRecord> {
     store.roles(100).await.expect("roles can be listed")
 }
 
-/// What a role told last is known, word for word; those that began first come first.
+/// Each role's latest report is stored verbatim; roles are listed by start time.
 pub async fn roles_tell_of_themselves(store: Arc<dyn Store>) {
     beat(&store, 1, &report("relay", 20), at(30)).await;
     beat(&store, 2, &report("gateway", 10), at(31)).await;
@@ -78,7 +78,7 @@ pub async fn roles_tell_of_themselves(store: Arc<dyn Store>) {
     assert_eq!(store.roles(1).await.map(|some| some.len()), Ok(1));
 }
 
-/// One that leaves is forgotten; a supervised one is kept as ended, until it tells of itself again.
+/// A role that leaves is forgotten; a supervised one is kept as ended until it reports again.
 pub async fn a_role_that_leaves_is_kept_only_by_its_supervisor(store: Arc<dyn Store>) {
     for n in [1, 2] {
         beat(&store, n, &report("character", 1), at(10)).await;
@@ -96,8 +96,7 @@ pub async fn a_role_that_leaves_is_kept_only_by_its_supervisor(store: Arc<dyn St
     assert!(!roles(&store).await[0].ended);
 }
 
-/// A supervisor makes its roles known, gets what is wanted of each, and takes nothing from what they
-/// told.
+/// A supervisor registers its roles and gets their desired states, without overwriting their reports.
 pub async fn a_supervisor_gets_what_is_wanted_of_its_roles(store: Arc<dyn Store>) {
     assert_eq!(look_after(&store, 1, at(10)).await, DesiredState::Running);
     let known = roles(&store).await;
@@ -133,7 +132,7 @@ pub async fn a_supervisor_gets_what_is_wanted_of_its_roles(store: Arc<dyn Store>
     assert_eq!(roles(&store).await, []);
 }
 
-/// Who is silent, and looked after by nobody, for long is forgotten when another one tells of itself.
+/// A role that has long been silent and unsupervised is forgotten when another role reports.
 pub async fn a_silent_role_is_forgotten(store: Arc<dyn Store>) {
     beat(&store, 1, &report("relay", 1), at(0)).await;
     beat(&store, 2, &report("character", 2), at(0)).await;
@@ -157,7 +156,7 @@ pub async fn a_silent_role_is_forgotten(store: Arc<dyn Store>) {
     );
 }
 
-/// Many that tell of themselves at the same moment are all known.
+/// Concurrent reports from many roles are all stored.
 pub async fn many_roles_tell_of_themselves_at_once(store: Arc<dyn Store>) {
     let told = (1..=16).map(|n| {
         let store = Arc::clone(&store);

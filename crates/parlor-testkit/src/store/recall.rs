@@ -1,4 +1,4 @@
-//! Lines of long ago: searched by people, recalled in scenes.
+//! Older lines: searched by people, recalled in scenes.
 
 use super::fixture::{apply, at, conversation, heard_by, open, say, slug, texts, walk};
 use chrono::{DateTime, TimeDelta, Utc};
@@ -22,7 +22,7 @@ fn telling(talk: &Conversation, order: u32, text: &str, micros: i64) -> Effects 
     step
 }
 
-/// As angry as `sentiment` says.
+/// Sets the sentiment of a step's messages.
 fn feeling(mut step: Effects, sentiment: f64) -> Effects {
     for new in &mut step.messages {
         Arc::make_mut(&mut new.message).sentiment = sentiment;
@@ -87,7 +87,7 @@ async fn scene(
     scenes.remove(0).expect("the conversation was opened")
 }
 
-/// A line is found by its words once it is indexed, and with it its conversation.
+/// Once indexed, a line is found by its words, together with its conversation.
 pub async fn a_line_is_found_by_its_words(store: Arc<dyn Store>) {
     let talk = conversation(1);
     let lines = [
@@ -118,7 +118,7 @@ pub async fn a_line_is_found_by_its_words(store: Arc<dyn Store>) {
     assert_eq!(found[0].message.order, 3);
 }
 
-/// Whatever the language.
+/// Words are found in any language.
 pub async fn words_of_many_languages_are_found(store: Arc<dyn Store>) {
     let talk = conversation(1);
     let lines = [
@@ -140,7 +140,7 @@ pub async fn words_of_many_languages_are_found(store: Arc<dyn Store>) {
     }
 }
 
-/// Nothing that people type is more than words.
+/// Search input is only ever treated as words, never as query syntax.
 pub async fn any_text_can_be_searched_for(store: Arc<dyn Store>) {
     let talk = conversation(1);
     apply(
@@ -171,7 +171,7 @@ pub async fn any_text_can_be_searched_for(store: Arc<dyn Store>) {
     assert_eq!(texts_of(&store, "'PLAIN' & words").await, ["plain words"]);
 }
 
-/// Only in the worlds that are asked for.
+/// A search covers only the requested worlds.
 pub async fn a_search_stays_in_its_worlds(store: Arc<dyn Store>) {
     let here = conversation(1);
     let there = Conversation {
@@ -191,7 +191,7 @@ pub async fn a_search_stays_in_its_worlds(store: Arc<dyn Store>) {
     assert_eq!(search(&store, &everywhere, 1).await.len(), 2);
 }
 
-/// Newest first or best first, page by page, is all of them, each once.
+/// Paging returns every result once, whether sorted by newest or by best.
 pub async fn a_search_page_by_page_is_all_of_it(store: Arc<dyn Store>) {
     let talk = conversation(1);
     let mut steps = vec![open(&talk)];
@@ -247,7 +247,7 @@ pub async fn many_indexers_index_each_line_once(store: Arc<dyn Store>) {
     assert_eq!(texts_of(&store, "fossil").await.len(), 100);
 }
 
-/// How far the index is behind is told by the oldest line that is not in it.
+/// The index reports its lag as the time of the oldest unindexed line.
 pub async fn the_index_tells_how_far_it_is_behind(store: Arc<dyn Store>) {
     assert_eq!(store.unindexed_since().await, Ok(None));
     let talk = conversation(1);
@@ -272,8 +272,8 @@ pub async fn the_index_tells_how_far_it_is_behind(store: Arc<dyn Store>) {
     assert_eq!(since().await, None);
 }
 
-/// A furious line of last week comes to mind when its subject is spoken of again, to both who were
-/// there and to nobody else.
+/// A furious line from last week is recalled when its subject comes up again, by both who were there and by nobody
+/// else.
 pub async fn an_angry_line_of_last_week_comes_to_mind(store: Arc<dyn Store>) {
     let then = conversation(1);
     let furious = "I hate you, you ate my sandwich!";
@@ -325,7 +325,7 @@ pub async fn an_angry_line_of_last_week_comes_to_mind(store: Arc<dyn Store>) {
     assert_eq!(scene(&store, &now, 1, "Ross", 0).await.recalled, []);
 }
 
-/// What is in the memory window is not recalled besides; older lines of the same talk are.
+/// Lines in the memory window are not also recalled; older lines of the same conversation are.
 pub async fn what_is_in_the_window_is_not_recalled(store: Arc<dyn Store>) {
     let talk = conversation(1);
     let mut steps = vec![open(&talk)];
@@ -340,7 +340,7 @@ pub async fn what_is_in_the_window_is_not_recalled(store: Arc<dyn Store>) {
     );
 }
 
-/// An opening reminds of what was said about its topic.
+/// An opening recalls earlier lines about its topic.
 pub async fn a_topic_reminds_of_what_was_said_of_it(store: Arc<dyn Store>) {
     let then = conversation(1);
     let now = Conversation {
@@ -358,7 +358,7 @@ pub async fn a_topic_reminds_of_what_was_said_of_it(store: Arc<dyn Store>) {
     assert_eq!(texts(&opening.recalled), ["A fossil!"]);
 }
 
-/// Only what somebody said, heard or overheard comes to their mind.
+/// A character recalls only what they said, heard or overheard.
 pub async fn only_what_was_witnessed_is_recalled(store: Arc<dyn Store>) {
     let behind_backs = between(1, ["Rachel", "Joey"]);
     let mut overheard = telling(&behind_backs, 2, "No fossil is safe from Ross.", 2);
@@ -411,8 +411,8 @@ pub async fn only_what_was_witnessed_is_recalled(store: Arc<dyn Store>) {
     );
 }
 
-/// Without a conversation the same lines come to mind, and only those by or to whom they are with:
-/// what a person said stays between the two.
+/// Recall works without a conversation too, but only for lines from or to those the character is with: a person's
+/// lines stay between them and the character.
 pub async fn a_reminder_needs_no_conversation(store: Arc<dyn Store>) {
     let cast = between(1, ["Rachel", "Ross"]);
     let person = between(2, ["Ann", "Ross"]);
@@ -449,7 +449,7 @@ pub async fn a_reminder_needs_no_conversation(store: Arc<dyn Store>) {
     assert_eq!(comes(&["Bea"]).await, [""; 0]);
 }
 
-/// What somebody witnessed of late, newest first, and nothing else.
+/// Lists the lines that a character witnessed recently, newest first, and no others.
 pub async fn what_somebody_witnessed_is_listed_newest_first(store: Arc<dyn Store>) {
     let talk = conversation(1);
     let other = between(2, ["Rachel", "Joey"]);

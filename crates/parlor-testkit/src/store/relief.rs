@@ -1,4 +1,4 @@
-//! Rules of journeys while a place is down, and of what is told of the latest moves.
+//! Rules of travel while a place is down, and of queries for the latest moves.
 
 use super::fixture::slug;
 use super::travel::{WORLD, begun, made, move_id, one, place, sending, step, who};
@@ -8,7 +8,7 @@ use parlor_ports::store::{CommitOutcome, Store};
 use parlor_ports::travel::PastRequest;
 use std::sync::Arc;
 
-/// What happened at a place, and to those who are there, is told from the world's run, each move once.
+/// The latest moves of a place and of its people come from the current run, each move once.
 pub async fn the_latest_moves_around_a_place_are_told(store: Arc<dyn Store>) {
     let ask = async |place: &str, people: &[&str], limit| {
         let request = PastRequest {
@@ -46,8 +46,8 @@ pub async fn the_latest_moves_around_a_place_are_told(store: Arc<dyn Store>) {
     );
 }
 
-/// A group whose move waits for a place that is down goes on from elsewhere, once: who travels arrives later,
-/// and nobody goes on from there.
+/// A group whose move waits for an unavailable place continues from elsewhere, once. The travellers still arrive
+/// later, but nobody continues from there.
 pub async fn a_group_that_waits_is_relieved_once(store: Arc<dyn Store>) {
     let run = begun(&store, 1).await;
     let go = made(run, 1, Some("tower"), "hall", &["harry", "ron"]);
@@ -115,7 +115,7 @@ pub async fn a_group_that_waits_is_relieved_once(store: Arc<dyn Store>) {
     );
 }
 
-/// Of a place that is back and of many who relieve its group at the same time, one sends the group on.
+/// If a recovered place races with several attempts to relieve its group, exactly one sends the group on.
 pub async fn a_group_goes_on_from_one_place(store: Arc<dyn Store>) {
     let run = begun(&store, 1).await;
     let mut waits = move_id(1_001);

@@ -11,14 +11,14 @@ use parlor_ports::store::Store;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Ann's, with her in seat 1 and Ben in seat 11.
+/// Ann's room, with her in seat 1 and Ben in seat 11.
 async fn room(store: &Arc<dyn Store>) -> Room {
     made(store, ann().as_u128(), "ann").await;
     made(store, ben().as_u128(), "ben").await;
     room_of_both(store).await
 }
 
-/// The same, where they have their accounts.
+/// The same room, for when their accounts already exist.
 pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Room {
     let member = |seat, account| RoomMember {
         seat,
@@ -69,7 +69,7 @@ async fn orders(store: &Arc<dyn Store>, filter: RoomLineFilter) -> Vec<u32> {
     lines.iter().map(|line| line.order).collect()
 }
 
-/// Of several at once one does; a line's id is there once; a room that is gone does not come back.
+/// Only one of several concurrent commits applies; line ids are unique; a deleted room stays deleted.
 pub async fn a_room_changes_once_for_each_revision(store: Arc<dyn Store>) {
     let room = room(&store).await;
     assert_eq!(store.room(room.id).await, Ok(Some(room.clone())));
@@ -115,7 +115,7 @@ pub async fn a_room_changes_once_for_each_revision(store: Arc<dyn Store>) {
     assert_eq!(store.room_line(third.id, kept[0].id).await, Ok(None));
 }
 
-/// Seat 1 is not seat 11.
+/// A filter for seat 1 must not match seat 11.
 pub async fn a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone(store: Arc<dyn Store>) {
     let room = Room {
         revision: 2,
@@ -187,7 +187,7 @@ pub async fn a_room_gives_each_what_they_heard_and_forgets_whoever_is_gone(store
     assert_eq!(store.room(left.id).await, Ok(None));
 }
 
-/// Whoever asks lives, however late.
+/// A host that renews is alive, however late it is.
 pub async fn a_host_of_rooms_lives_until_its_time(store: Arc<dyn Store>) {
     let living = async |host, now| {
         let living = store.renew_room_host(host, at(now), at(now + 10)).await;
@@ -201,7 +201,7 @@ pub async fn a_host_of_rooms_lives_until_its_time(store: Arc<dyn Store>) {
     assert_eq!(living(ben(), 99).await, [ben()]);
 }
 
-/// Under the room's revision, as a new one.
+/// An edited line keeps its position and, like a new line, needs the room's next revision.
 pub async fn a_changed_line_of_a_room_keeps_its_place(store: Arc<dyn Store>) {
     let room = room(&store).await;
     let at_revision = |revision| Room {

@@ -132,7 +132,7 @@ async fn said(store: &Arc<dyn Store>, n: u32) -> Vec<SessionLine> {
     lines.expect("lines can be read")
 }
 
-/// As it was, and the same id again changes nothing.
+/// A session is stored as given, and beginning the same id again changes nothing.
 pub async fn a_session_begins_once(store: Arc<dyn Store>) {
     assert_eq!(found(&store, 1).await, None);
     begun(&store, 1, ann()).await;
@@ -147,8 +147,7 @@ pub async fn a_session_begins_once(store: Arc<dyn Store>) {
     assert_eq!(found(&store, 1).await, Some(session(1, ann())));
 }
 
-/// Nobody begins a session without an account, and with an account its sessions go, also those that begin
-/// at that moment.
+/// A session needs an account. Deleting the account deletes its sessions, even those beginning at that moment.
 pub async fn a_session_ends_with_the_account(store: Arc<dyn Store>) {
     let first = store.begin_session(&session(1, ann()), at(100)).await;
     assert_eq!(first, Ok(false));
@@ -176,7 +175,7 @@ pub async fn a_session_ends_with_the_account(store: Arc<dyn Store>) {
     assert_eq!(store.delete_account(AccountId(ann())).await, Ok(false));
 }
 
-/// Closed once, and active again when its owner, and nobody else, takes it up.
+/// A session closes once, and only its owner can resume it.
 pub async fn a_session_is_closed_and_taken_up_again(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     assert_eq!(store.close_session(id(1), at(50)).await, Ok(true));
@@ -232,7 +231,7 @@ pub async fn sessions_whose_lease_ended_are_closed(store: Arc<dyn Store>) {
     assert_eq!(store.renew_sessions(&[], at(300)).await, Ok(Vec::new()));
 }
 
-/// 1..n over each session, whoever adds them and whichever session is gone; the first line names it.
+/// Each session's lines are numbered 1..n, even in a batch with missing sessions; the first line sets the title.
 pub async fn lines_of_a_session_are_numbered_without_gap(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     begun(&store, 2, ann()).await;
@@ -252,13 +251,13 @@ pub async fn lines_of_a_session_are_numbered_without_gap(store: Arc<dyn Store>) 
     assert_eq!(first.updated_at, at(2));
 }
 
-/// Nobody's line gets another's number.
+/// Concurrent lines never get the same number.
 pub async fn lines_added_by_many_at_once_get_a_number_each(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     begun(&store, 2, ann()).await;
     let all = (1..=20).map(|order| {
         let store = Arc::clone(&store);
-        // In both orders, so that who locks one session first may want the other next.
+        // Use both orders, so that a task that locks one session first may need the other next.
         let mut lines = vec![new_line(1, order), new_line(2, order)];
         if order % 2 == 0 {
             lines.reverse();
@@ -279,7 +278,7 @@ pub async fn lines_added_by_many_at_once_get_a_number_each(store: Arc<dyn Store>
     }
 }
 
-/// The same id adds nothing, also within one batch; a session that is gone takes nothing.
+/// A repeated id adds nothing, even within one batch; a deleted session accepts no lines.
 pub async fn a_line_again_adds_nothing(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     append(&store, vec![new_line(1, 1)]).await;
@@ -300,7 +299,7 @@ pub async fn a_line_again_adds_nothing(store: Arc<dyn Store>) {
     assert_eq!(store.session_line(id(1), line_id(2, 2)).await, Ok(None));
 }
 
-/// What tells of a line is in the outbox with it, with its order, in hand of who added it.
+/// A line's event enters the outbox with it, carries its order, and is held by the process that added it.
 pub async fn a_line_is_told_of_in_the_same_transaction(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     let appended = append(&store, vec![new_line(1, 1), told(1, 2)]).await;
@@ -323,7 +322,7 @@ pub async fn a_line_is_told_of_in_the_same_transaction(store: Arc<dyn Store>) {
     assert_eq!(store.outbox_depth(&worlds).await, Ok(0));
 }
 
-/// After a line, as many as are asked for; of many sessions at once, too.
+/// Lines can be read after a given order, up to a limit, and for many sessions at once.
 pub async fn lines_go_on_after_an_order_of_a_session(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     begun(&store, 2, ann()).await;
@@ -350,7 +349,7 @@ pub async fn lines_go_on_after_an_order_of_a_session(store: Arc<dyn Store>) {
     assert_eq!(store.lines_since(&[]).await, Ok(Vec::new()));
 }
 
-/// A person's own, newest first, page by page; with one character, too.
+/// A person's own sessions are listed newest first, page by page, optionally for one character.
 pub async fn sessions_of_a_person_are_listed(store: Arc<dyn Store>) {
     for n in 1..=5 {
         begun(&store, n, ann()).await;
@@ -379,7 +378,7 @@ pub async fn sessions_of_a_person_are_listed(store: Arc<dyn Store>) {
     assert!(nobodys.expect("sessions can be listed").items.is_empty());
 }
 
-/// By its owner alone; a title that a person gave stays.
+/// Only the owner can rename a session, and a title that they set is kept.
 pub async fn a_session_is_renamed_by_its_owner(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     assert_eq!(store.rename_session(id(1), ben(), "his").await, Ok(false));
@@ -389,7 +388,7 @@ pub async fn a_session_is_renamed_by_its_owner(store: Arc<dyn Store>) {
     assert_eq!(title.as_deref(), Some("hers"));
 }
 
-/// With everything said in them; nothing of others.
+/// Deleting sessions deletes their lines too, and leaves other people's sessions alone.
 pub async fn sessions_are_deleted_by_their_owner(store: Arc<dyn Store>) {
     for (n, owner) in [(1, ann()), (2, ann()), (3, ann()), (4, ben())] {
         begun(&store, n, owner).await;

@@ -1,18 +1,18 @@
-//! Rules for stores that several processes share: what one of them remembers of its own lines never
-//! hides what the others have done since.
+//! Rules for stores that several processes share: one process's cache of its own lines never hides what the others
+//! have done since.
 
 use super::fixture::{apply, at, comment, conversation, line, open, say, scene, texts};
 use parlor_model::{Conversation, ConversationStatus};
 use parlor_ports::store::{SceneRecord, Store};
 use std::sync::Arc;
 
-/// The scene of who answers the `order`-th line.
+/// The scene for the character who answers the `order`-th line.
 async fn answering(store: &Arc<dyn Store>, talk: &Conversation, order: u32) -> SceneRecord {
     let about = (order > 0).then(|| line(talk, order).message.id);
     scene(store, talk, about, "Rachel", 5).await
 }
 
-/// Whoever said the lines gets the scenes that somebody else reads, asides and all.
+/// The process that wrote the lines gets the same scenes as one that reads them, including asides.
 pub async fn a_scene_is_the_same_for_who_said_it_and_who_reads_it(
     one: Arc<dyn Store>,
     other: Arc<dyn Store>,
@@ -55,7 +55,7 @@ pub async fn lines_of_another_process_are_seen_at_once(one: Arc<dyn Store>, othe
     assert_eq!(both[0].memory.len(), 4, "three lines and an aside");
 }
 
-/// So are its closings and pauses.
+/// Another process's closings and pauses show in the next scene.
 pub async fn closing_and_pausing_elsewhere_are_seen_at_once(
     one: Arc<dyn Store>,
     other: Arc<dyn Store>,

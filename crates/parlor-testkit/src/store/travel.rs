@@ -1,4 +1,4 @@
-//! Rules of journeys: nobody is in two places or in none, whatever comes twice or at once.
+//! Rules of travel: a character is always in exactly one place, despite duplicates and concurrency.
 
 use super::fixture::{at, commit, log, row, slug};
 use futures::future::join_all;
@@ -82,7 +82,7 @@ fn new_run(n: u32) -> NewTravelRun {
     }
 }
 
-/// What arrives as `arrives` leads to these moves.
+/// A step in which the move `arrives` leads to these moves.
 pub(super) fn step(run: RunId, arrives: Option<EventId>, moves: Vec<Move>) -> Effects {
     let event = arrives.unwrap_or(move_id(9_999));
     let travellers = |made: &Move| {
@@ -143,7 +143,7 @@ pub(super) fn who(record: &PlaceRecord) -> Vec<&str> {
     record.here.iter().map(|here| here.slug.as_str()).collect()
 }
 
-/// Everybody, with the place where they are or go, by name.
+/// Every character with their place or destination, ordered by name.
 async fn all(store: &Arc<dyn Store>) -> Vec<(String, String, MoveState)> {
     let crowds = store.crowds(&slug(WORLD), 100).await.expect("a read");
     let people = crowds.into_iter().flat_map(|crowd| crowd.people);
@@ -213,7 +213,7 @@ pub async fn a_run_begins_once_with_everybody_in_place(store: Arc<dyn Store>) {
     assert_eq!(store.outbox_depth(&[world]).await, Ok(1));
 }
 
-/// Whoever comes next under the name of somebody who left the catalogue is nowhere yet, and came from nowhere.
+/// A new character that reuses a removed character's name has no location and no travel history.
 pub async fn who_leaves_the_catalogue_leaves_no_journey(store: Arc<dyn Store>) {
     let run = begun(&store, 1).await;
     let first = made(run, 1, Some("tower"), "hall", &["harry", "ron"]);
@@ -240,7 +240,7 @@ pub async fn who_leaves_the_catalogue_leaves_no_journey(store: Arc<dyn Store>) {
     assert_eq!(journey(&store, "ron").await.len(), 1);
 }
 
-/// Those who travel are on their way to one place until they arrive there, and their journeys tell.
+/// Travellers are in transit to one place until they arrive, and their journeys record it.
 pub async fn a_move_is_sent_and_arrives(store: Arc<dyn Store>) {
     let run = begun(&store, 1).await;
     let first = made(run, 1, Some("tower"), "hall", &["harry", "ron"]);
@@ -315,7 +315,7 @@ pub async fn a_move_is_sent_and_arrives(store: Arc<dyn Store>) {
     assert_eq!(now.moves, [(MovedBy::Script, 2)]);
 }
 
-/// An arrival that comes again changes nothing, also within a batch.
+/// A repeated arrival changes nothing, even within a batch.
 pub async fn a_move_arrives_once(store: Arc<dyn Store>) {
     let run = begun(&store, 1).await;
     let go = || {
@@ -333,7 +333,7 @@ pub async fn a_move_arrives_once(store: Arc<dyn Store>) {
     );
 }
 
-/// Only who is there leaves; where one of them is not, none of them does.
+/// Only characters at a place can leave it; if one of a group isn't there, none of them leaves.
 pub async fn only_who_is_there_leaves(store: Arc<dyn Store>) {
     let run = begun(&store, 1).await;
     let before = all(&store).await;
@@ -373,7 +373,7 @@ pub async fn only_who_is_there_leaves(store: Arc<dyn Store>) {
     );
 }
 
-/// Of several who want to send the same character, at once, one does.
+/// Only one of several concurrent moves of the same character applies.
 pub async fn many_at_once_send_somebody_once(store: Arc<dyn Store>) {
     let run = begun(&store, 1).await;
     let rivals = (1..=8u32).map(|n| {
@@ -396,8 +396,8 @@ pub async fn many_at_once_send_somebody_once(store: Arc<dyn Store>) {
     assert_eq!(all(&store).await.len(), 3);
 }
 
-/// However many go to a place at once, from wherever: it takes as many as it holds, with those on their way,
-/// and more only when somebody has left.
+/// However many head for a place at once, it accepts only up to its capacity, counting those in transit. It accepts
+/// more only after somebody has left.
 pub async fn a_place_takes_no_more_than_it_holds(store: Arc<dyn Store>) {
     const ROOM: u32 = 6;
     let start = made(run_id(1), 1_001, None, "tower", &[]);
@@ -471,7 +471,7 @@ pub async fn a_place_takes_no_more_than_it_holds(store: Arc<dyn Store>) {
     assert_eq!((applied, in_hall().await.len()), (1, 6), "one seat is free");
 }
 
-/// With a new run everybody begins anew, and what was on its way does not arrive.
+/// A new run resets everybody, and moves that were in transit never arrive.
 pub async fn a_new_run_leaves_the_old_one_behind(store: Arc<dyn Store>) {
     let old = begun(&store, 1).await;
     let onward = made(old, 1, Some("tower"), "hall", &["harry"]);
@@ -505,7 +505,7 @@ pub async fn a_new_run_leaves_the_old_one_behind(store: Arc<dyn Store>) {
     assert_eq!(place(&store, "tower", None).await.run, Some(new));
 }
 
-/// What somebody did in earlier runs is kept, oldest first, part by part.
+/// A character's moves from earlier runs are kept, and paged oldest first.
 pub async fn a_journey_remembers_earlier_runs(store: Arc<dyn Store>) {
     for n in 1..=3 {
         let run = begun(&store, n).await;
@@ -526,7 +526,7 @@ pub async fn a_journey_remembers_earlier_runs(store: Arc<dyn Store>) {
     assert!(journey_in(&store, "draco", RunFilter::All).await.is_empty());
 }
 
-/// The log tells of every move, when it sets out and when it arrives.
+/// The log records every move, both when it sets out and when it arrives.
 pub async fn the_log_tells_of_moves(store: Arc<dyn Store>) {
     let run = begun(&store, 1).await;
     let onward = made(run, 1, Some("tower"), "hall", &["harry"]);
@@ -563,7 +563,7 @@ pub async fn the_log_tells_of_moves(store: Arc<dyn Store>) {
     assert!(changes.iter().all(|change| change.world == slug(WORLD)));
 }
 
-/// A pause and a pace are told with the place.
+/// A place's record includes the world's pause state and pace.
 pub async fn places_tell_of_pause_and_pace(store: Arc<dyn Store>) {
     begun(&store, 1).await;
     let world: Slug = slug(WORLD);
@@ -580,7 +580,7 @@ pub async fn places_tell_of_pause_and_pace(store: Arc<dyn Store>) {
     assert_eq!((tower.paused, tower.pace), (true, Some(pace)));
 }
 
-/// A move that comes back out of the outbox is what it was.
+/// A move comes back from the outbox unchanged.
 pub async fn an_arrival_survives_the_outbox(store: Arc<dyn Store>) {
     let run = begun(&store, 1).await;
     let onward = made(run, 1, Some("tower"), "hall", &["harry", "ron"]);

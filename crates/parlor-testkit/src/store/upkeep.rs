@@ -1,4 +1,4 @@
-//! Rules of what operators and the gateway need.
+//! Rules of the maintenance operations for operators and the gateway.
 
 use super::fixture::{apply, at, conversation, log, open, say, say_last, slug, stored, talk};
 use chrono::TimeDelta;
@@ -7,7 +7,7 @@ use parlor_ports::page::Cursor;
 use parlor_ports::store::{CommitOutcome, Happening, Store};
 use std::sync::Arc;
 
-/// Everything is pending first and nothing afterwards; data survives a second run.
+/// All migrations are pending at first and none afterwards; data survives a second run.
 pub async fn migrating_twice_changes_nothing(store: Arc<dyn Store>) {
     assert!(
         !store
@@ -31,7 +31,7 @@ pub async fn migrating_twice_changes_nothing(store: Arc<dyn Store>) {
     assert_eq!(stored(&store, conversation(1).id).await.exchanges, 1);
 }
 
-/// Roles that start together all migrate.
+/// Roles that start together can all migrate concurrently.
 pub async fn migrating_from_several_places_at_once_is_safe(store: Arc<dyn Store>) {
     let all = (0..4).map(|_| {
         let store = Arc::clone(&store);
@@ -43,7 +43,7 @@ pub async fn migrating_from_several_places_at_once_is_safe(store: Arc<dyn Store>
     talk(&store, &conversation(1), 1).await;
 }
 
-/// Closed by hand: at this time, logged once; what is closed stays as it is.
+/// A manual close records the given time and is logged once; a closed conversation stays unchanged.
 pub async fn closing_closes_once(store: Arc<dyn Store>) {
     let chat = conversation(1);
     talk(&store, &chat, 1).await;
@@ -83,7 +83,7 @@ pub async fn closing_closes_once(store: Arc<dyn Store>) {
     log(&store, Cursor::START, 6).await;
 }
 
-/// Pausing twice is one change; a world never heard of runs.
+/// Pausing twice is one change; an unknown world is not paused.
 pub async fn pausing_is_logged_once(store: Arc<dyn Store>) {
     let world = slug("friends");
     assert_eq!(store.is_paused(&world).await, Ok(false));
@@ -103,7 +103,7 @@ pub async fn pausing_is_logged_once(store: Arc<dyn Store>) {
     assert!(changes.iter().all(|change| change.world == world));
 }
 
-/// A repeated request has the same digest; another request under the same key is found out.
+/// A repeated request gets the same digest back, so a different request under the same key is detected.
 pub async fn a_key_remembers_its_first_digest(store: Arc<dyn Store>) {
     let ask = async |key: &str, digest: &str| {
         store
@@ -118,7 +118,7 @@ pub async fn a_key_remembers_its_first_digest(store: Arc<dyn Store>) {
     assert_eq!(ask("it's \u{1F511}", "three").await, "three");
 }
 
-/// After more than a day the key is new.
+/// A key can be reused after more than a day.
 pub async fn a_key_is_forgotten_after_a_day(store: Arc<dyn Store>) {
     let later = |hours| at(1) + TimeDelta::hours(hours);
     let ask = async |digest: &str, now| {
@@ -154,7 +154,7 @@ pub async fn a_key_used_by_many_at_once_has_one_digest(store: Arc<dyn Store>) {
     );
 }
 
-/// It is there, and says its name.
+/// The store answers a ping and has a name.
 pub async fn it_answers_a_ping(store: Arc<dyn Store>) {
     assert_eq!(store.ping().await, Ok(()));
     assert!(!store.name().is_empty());

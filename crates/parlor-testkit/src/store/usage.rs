@@ -1,4 +1,4 @@
-//! Rules of budgets and figures of language models.
+//! Rules of budgets and usage figures for language models.
 
 use super::fixture::slug;
 use chrono::NaiveDate;
@@ -49,7 +49,7 @@ fn entry(world: &str, n: u32, model: &str, calls: u64) -> UsageEntry {
     }
 }
 
-/// Up to the limit, exactly; what is refused changes nothing.
+/// Reservations succeed exactly up to the limit; a refused one changes nothing.
 pub async fn a_budget_lets_through_what_stays_within_its_limits(store: Arc<dyn Store>) {
     let today = day("friends", 1);
     let ask = async |want, limits| store.reserve(&today, want, limits).await;
@@ -68,7 +68,7 @@ pub async fn a_budget_lets_through_what_stays_within_its_limits(store: Arc<dyn S
     assert_eq!(store.spent(&today).await, Ok(amount(16, 5_100)));
 }
 
-/// Everybody together gets what the limit allows, and no call more.
+/// Concurrent reservations together get what the limit allows, and not one call more.
 pub async fn a_budget_is_never_overdrawn_by_many_at_once(store: Arc<dyn Store>) {
     let all = (0..40).map(|_| {
         let store = Arc::clone(&store);
@@ -99,7 +99,7 @@ pub async fn budgets_of_days_and_worlds_are_apart(store: Arc<dyn Store>) {
     assert_eq!(store.spent(&day("friends", 2)).await, Ok(amount(10, 1)));
 }
 
-/// What was not needed can be spent by others; what was needed beyond counts as well.
+/// An unused reservation can be spent by others; usage beyond a reservation counts too.
 pub async fn what_is_given_back_can_be_spent_again(store: Arc<dyn Store>) {
     let today = day("friends", 1);
     let correct = async |calls, tokens| {
@@ -147,7 +147,7 @@ pub async fn usage_adds_up(store: Arc<dyn Store>) {
     assert_eq!(kept[1], batch[2]);
 }
 
-/// Newest day first, then by world and model; only what was asked for.
+/// Usage is listed newest day first, then by world and model, within the requested range.
 pub async fn usage_is_listed_newest_day_first(store: Arc<dyn Store>) {
     let entries = [
         entry("friends", 3, "a", 1),

@@ -1,4 +1,4 @@
-//! Rules of what is kept: every field as it was, hurtful values too.
+//! Rules of stored values: every field comes back unchanged, even with hostile content.
 
 use super::fixture::{all_messages, apply, conversation, line, open, say, scene, stored};
 use chrono::DateTime;
@@ -52,7 +52,7 @@ pub async fn texts_that_hurt_are_kept(store: Arc<dyn Store>) {
     );
 }
 
-/// A text with a NUL is either kept whole or refused for good; never cut off.
+/// A text with a NUL is either stored whole or refused with a terminal error; it is never truncated.
 pub async fn a_nul_is_kept_or_refused(store: Arc<dyn Store>) {
     let chat = conversation(1);
     apply(&store, vec![open(&chat)]).await;
@@ -67,7 +67,7 @@ pub async fn a_nul_is_kept_or_refused(store: Arc<dyn Store>) {
     apply(&store, vec![say(&chat, next)]).await;
 }
 
-/// A long text is one text.
+/// A long text is stored whole.
 pub async fn a_hundred_kilobytes_are_kept(store: Arc<dyn Store>) {
     let chat = conversation(1);
     let mut step = say(&chat, 1);
@@ -77,7 +77,7 @@ pub async fn a_hundred_kilobytes_are_kept(store: Arc<dyn Store>) {
     assert_eq!(all_messages(&store, chat.id).await, [expected]);
 }
 
-/// What the clock gives, the store gives back; before 1970 and far ahead too.
+/// Times come back exactly as given, even before 1970 or far in the future.
 pub async fn times_are_kept_to_the_microsecond(store: Arc<dyn Store>) {
     for (n, micros) in (1..).zip([1, 999_999, -1, 1_700_000_000_123_457, 4_102_444_800_000_001]) {
         let time = DateTime::from_timestamp_micros(micros).expect("a time that chrono knows");

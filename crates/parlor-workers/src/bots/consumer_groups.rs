@@ -1,26 +1,26 @@
-//! Which bots of a host share a role that acts for them, where each has an inbox of its own and bots come and go.
+//! Groups a host's bots so that each group shares one role, when every bot has its own inbox and bots come and go.
 
 use parlor_model::Slug;
 use std::cmp::Reverse;
 use std::collections::HashSet;
 use tokio_util::sync::CancellationToken;
 
-/// Crews at most: the role of each costs a channel of the bus, or a thread.
+/// Maximum number of groups: each group's role costs a bus channel or a thread.
 const CREWS_MAX: usize = 32;
 
 /// All consumer groups of a host.
 #[derive(Default)]
 pub(crate) struct ConsumerGroups(Vec<ConsumerGroup>);
 
-/// Bots for whom one role acts, and what ends it.
+/// The bots that one role acts for, and the token that cancels it.
 struct ConsumerGroup {
     bots: HashSet<Slug>,
     end: CancellationToken,
 }
 
 impl ConsumerGroups {
-    /// Makes a group of those who came; gives all who are in it, and what ends its role. When there are many groups
-    /// the smaller half of them ends, and who was there is in the new one.
+    /// Creates a group for newly arrived bots. Returns its members and the token that cancels its role. At the group
+    /// limit, the smaller half of the groups is cancelled and merged into the new one.
     pub(crate) fn add(
         &mut self,
         mut bots: Vec<Slug>,
@@ -42,7 +42,7 @@ impl ConsumerGroups {
         (bots, end)
     }
 
-    /// These have left, and their inboxes are gone. A role that acts for nobody else ends.
+    /// Removes bots that have left and whose inboxes are gone. Cancels any role that has no bots left.
     pub(crate) fn leave(&mut self, bots: &[Slug]) {
         self.0.retain_mut(|consumer_group| {
             for bot in bots {
@@ -55,7 +55,7 @@ impl ConsumerGroups {
         });
     }
 
-    /// All roles have ended.
+    /// Forgets all groups, after their roles have ended.
     pub(crate) fn clear(&mut self) {
         self.0.clear();
     }

@@ -1,5 +1,5 @@
-//! The directory role: sees off bots of which nothing is heard any more, and ends conversations in which
-//! nothing is said any more. One for a world is enough; several do no harm.
+//! The directory role: removes bots whose lease has expired, and closes conversations that have gone silent. One per
+//! world is enough; several do no harm.
 
 use crate::step::StepRunner;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -14,13 +14,13 @@ use std::time::Duration;
 use tokio::time::MissedTickBehavior;
 use tokio_util::sync::CancellationToken;
 
-/// How often it is looked who is gone.
+/// How often to check for expired bots.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// Looks from one search for silent conversations to the next.
+/// Silent conversations are searched for once in this many checks.
 const LOOKS_TO_SILENCE: u32 = 5;
-/// Conversations read, or closed, in one go.
+/// Maximum number of conversations read or closed at a time.
 const CONVERSATIONS_AT_ONCE: u32 = 200;
-/// How old a conversation may be whose inbox is looked for after its end. Those of older ones are left to the
+/// Maximum age of a closed conversation whose leftover inbox is still looked for. Older inboxes are left to the
 /// broker.
 const OF_LATE: TimeDelta = TimeDelta::minutes(10);
 
@@ -29,12 +29,12 @@ pub struct DirectoryRole {
     world: Slug,
     runner: Arc<StepRunner>,
     bus: Arc<dyn Bus>,
-    /// When the world was last seen paused; at first when the role began, as it may have been until then.
+    /// When the world was last seen paused. Initially the role's start time, as it may have been paused until then.
     paused_at: DateTime<Utc>,
 }
 
 impl DirectoryRole {
-    /// Looks after the directory of a world on `runner`.
+    /// Maintains the directory of a world on `runner`.
     #[must_use]
     pub fn new(world: Slug, runner: Arc<StepRunner>, bus: Arc<dyn Bus>) -> Self {
         let paused_at = runner.clock().now();
@@ -46,7 +46,7 @@ impl DirectoryRole {
         }
     }
 
-    /// Runs until cancelled. What fails is in the log and is done by a later look.
+    /// Runs until cancelled. Failures are logged, and the work is left to a later check.
     pub async fn run(mut self, cancel: CancellationToken) {
         let mut tick = tokio::time::interval(LOOK_EVERY);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -67,10 +67,10 @@ impl DirectoryRole {
         }
     }
 
-    /// Sees off who is gone; and looks for silence, if it is time to.
+    /// Removes expired bots and, if `for_silence` is set, closes silent conversations.
     ///
     /// # Errors
-    /// Retryable when the store or the bus is away.
+    /// Retryable if the store or the bus is unavailable.
     pub async fn look(&mut self, for_silence: bool) -> PortResult<()> {
         let store = self.runner.store();
         let now = self.runner.clock().now();
@@ -101,8 +101,8 @@ impl DirectoryRole {
         Ok(())
     }
 
-    /// Closes conversations in which nobody has said anything for longer than a bot waits. What was on its
-    /// way in them is lost. In a pause nobody can say anything, so after it everybody has that long again.
+    /// Closes conversations that have been silent for longer than a bot waits; their in-flight events are lost.
+    /// Nobody can speak during a pause, so the wait starts over when it ends.
     async fn end_silent(&mut self, now: DateTime<Utc>) -> PortResult<()> {
         let Some(runtime) = self.runner.runtime(&self.world) else {
             return Ok(());
@@ -129,10 +129,9 @@ impl DirectoryRole {
     }
 }
 
-/// The inboxes of conversations that these bots began: the process that listened there, and would have taken
-/// them away, is gone, too. Some of `ended` were open until now; others came to their end just before, and
-/// their inboxes may still be there. (Where a program from outside began, its partner's process listens, and
-/// notices.)
+/// The inboxes of conversations that these bots began. The process that consumed them, and would have removed them,
+/// is gone too. Some of `ended` were open until now; others closed just before, and their inboxes may still exist.
+/// (If an outside program began a conversation, its partner's process consumes the inbox and notices the end.)
 async fn unheard(
     world: &World,
     bots: &[Slug],
@@ -171,7 +170,7 @@ async fn unheard(
     Ok(inboxes.collect::<BTreeSet<_>>().into_iter().collect())
 }
 
-/// Ends what these bots are in, and takes their inboxes away; gives the conversations.
+/// Closes these bots' conversations and removes their inboxes. Returns the closed conversations.
 pub(crate) async fn see_off(
     world: &World,
     bots: &[Slug],
@@ -192,7 +191,7 @@ pub(crate) async fn see_off(
             .conversations(&filter, after, CONVERSATIONS_AT_ONCE)
             .await?;
         for conversation in page.items {
-            // What somebody posted stays, and whoever comes back under the name goes on with it.
+            // Feeds stay open: a bot that returns under the same name continues its feed.
             if conversation.kind == ConversationKind::Feed {
                 continue;
             }

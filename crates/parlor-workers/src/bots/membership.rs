@@ -1,4 +1,4 @@
-//! Which bots a host holds: they join the directory, keep their lease, and leave.
+//! The membership of a host's bots: joining the directory, keeping the lease, and leaving.
 
 use super::{AT_ONCE, BotsRole, DRAWS_MAX, directory, lease};
 use crate::worker::character::{CharacterOptions, CharacterRole, Handling};
@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 impl BotsRole {
-    /// All bots were swept out of the directory.
+    /// Handles all of this host's bots having been swept out of the directory.
     pub(super) fn fall_out(&mut self, cancel: &CancellationToken) {
         let name = &self.options.world;
         tracing::warn!(world.name = %name, "the bots were silent for too long and come again");
@@ -21,7 +21,7 @@ impl BotsRole {
         self.runner.local_cast().remove(name, &held);
         self.returning = Some((earlier.unwrap_or(held), Instant::now()));
         self.arriving.clear();
-        // Their inboxes are taken away. Whoever acted there ends, and how is no longer of interest.
+        // Their inboxes are being removed. Cancel the roles that consumed them and ignore their results.
         self.served.clear();
         self.groups.clear();
         self.stay.cancel();
@@ -29,23 +29,23 @@ impl BotsRole {
         self.stay = cancel.child_token();
     }
 
-    /// Takes in again who fell out, as soon as whoever swept them out has taken their inboxes away: else the
-    /// new ones, which have the same names, would go with the old. False while they wait for that.
+    /// Registers swept-out bots again, once the sweeper has removed their inboxes. Otherwise the new inboxes, which
+    /// have the same names, would be removed with the old. Returns false while still waiting.
     pub(super) async fn come_again(&mut self) -> PortResult<bool> {
         let Some((names, since)) = &self.returning else {
             return Ok(true);
         };
         if self.bus.capabilities().shared {
-            // Such a bus makes an inbox again for whoever listens there, so the wait can have an end.
+            // A shared bus recreates an inbox for any consumer of it, so the wait has a time limit.
             let patience = Duration::from_secs(self.rules.lease_seconds.into());
             if since.elapsed() < patience && self.have_inboxes(names).await? {
                 return Ok(false);
             }
         } else {
-            // Only this process can take an inbox away.
+            // Only this process can remove an inbox, so just wait for its sweep to finish.
             drop(self.runner.sweeping.lock().await);
         }
-        // They keep their names where the store fails in between.
+        // `returning` is cleared last, so the bots keep their names if the store fails midway.
         let mut missing = names.clone();
         let held: HashSet<_> = self.held.iter().collect();
         missing.retain(|name| !held.contains(name));
@@ -54,7 +54,7 @@ impl BotsRole {
         Ok(true)
     }
 
-    /// True when one of these has an inbox of its own.
+    /// True if any of these bots has its own inbox.
     async fn have_inboxes(&self, names: &[Slug]) -> PortResult<bool> {
         let Some(world) = self.runner.worlds().get(&self.options.world) else {
             return Ok(false);
@@ -68,8 +68,8 @@ impl BotsRole {
         Ok(false)
     }
 
-    /// Takes in some of those who are missing. They join the cast in growing parts: the cast is put
-    /// there anew for each, which costs as much as the whole cast is large.
+    /// Registers some of the missing bots. They join the cast in growing batches, because each batch rebuilds the
+    /// cast, at a cost proportional to its full size.
     pub(super) async fn complete(&mut self, wanted: usize) -> PortResult<()> {
         let fixed: Vec<_> = self
             .options
@@ -112,7 +112,7 @@ impl BotsRole {
         self.settle_in().await
     }
 
-    /// Lets these into the directory; gives those whose names are taken.
+    /// Registers these bots in the directory. Returns the names that were already taken.
     async fn take_in(&mut self, names: &[Slug]) -> PortResult<Vec<Slug>> {
         let mut refused = Vec::new();
         for some in names.chunks(AT_ONCE) {
@@ -138,8 +138,8 @@ impl BotsRole {
         Ok(refused)
     }
 
-    /// Makes the inboxes of those who arrive, adds them to the cast, and acts for them; what fails is tried
-    /// again at the next turn.
+    /// Creates the inboxes of arriving bots, adds the bots to the cast, and starts acting for them. Failures are
+    /// retried on the next turn.
     pub(super) async fn settle_in(&mut self) -> PortResult<()> {
         if self.arriving.is_empty() {
             return Ok(());
@@ -160,7 +160,7 @@ impl BotsRole {
             self.runner.local_cast().add(name, &arrived);
         }
         let new = topology.inboxes.into_iter().map(|binding| binding.inbox);
-        // An inbox of one's own is new; others may be served already.
+        // A bot's own inbox is new; shared ones may be served already.
         let own = world.routing.inbox == InboxKind::Character;
         let (inboxes, end) = if own && self.rules.leaves_per_hour > 0.0 {
             let (consumer_group, end) = self.groups.add(arrived, &self.stay);
@@ -181,13 +181,13 @@ impl BotsRole {
         };
         let (runner, bus) = (self.runner.clone(), self.bus.clone());
         let mut role = CharacterRole::new(options, runner, bus, self.relay.clone());
-        // Before any of them leaves: nobody can begin to listen at an inbox that is gone.
+        // Subscribe before any of them leaves: a removed inbox can't be subscribed to.
         role.listen().await;
         self.acting.spawn(role.run(end));
         Ok(())
     }
 
-    /// Renews the lease until this is dropped: a crowd may take longer to settle in than a lease lasts.
+    /// Renews the lease until the handle is dropped: setting up a crowd may take longer than a lease lasts.
     fn keep_lease(&self) -> AbortOnDropHandle<()> {
         let (runner, host) = (self.runner.clone(), self.options.host);
         let seconds = self.rules.lease_seconds;
@@ -206,8 +206,8 @@ impl BotsRole {
         AbortOnDropHandle::new(tokio::spawn(keep))
     }
 
-    /// Lets leave who is to: what they are in ends, their inboxes go, and their names are free. What fails is
-    /// tried again at the next turn.
+    /// Removes the leaving bots: closes their conversations, removes their inboxes and frees their names. Failures
+    /// are retried on the next turn.
     pub(super) async fn let_go(&mut self) -> PortResult<()> {
         if self.leaving.is_empty() {
             return Ok(());

@@ -1,6 +1,6 @@
-//! The bots role: holds a number of bots. It names them, takes them into the directory and keeps them
-//! there, acts for them at their inboxes, and lets each, now and then, pick somebody and open a
-//! conversation, or leave for good. Any number of these roles may run, in any number of processes.
+//! The bots role: hosts a number of bots. It names them, registers them in the directory and keeps them there, and
+//! acts for them at their inboxes. Now and then each bot picks somebody and opens a conversation, or leaves for
+//! good. Any number of these roles may run, in any number of processes.
 
 pub mod api;
 pub(crate) mod consumer_groups;
@@ -36,37 +36,37 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 use uuid::Uuid;
 
-/// How often bots think of something to do.
+/// How often bots decide what to do.
 const TICK: Duration = Duration::from_millis(250);
-/// How often it is asked who talks with whom.
+/// How often the counts of who is busy are refreshed from the store.
 const ASK_EVERY: Duration = Duration::from_secs(1);
-/// Bots taken in by one call.
+/// Maximum number of bots registered in one call.
 const AT_ONCE: usize = 5_000;
-/// Conversations being opened at the same time: under load each waits for its transaction, which many share.
+/// Maximum number of conversations being opened at once. Under load each waits for a transaction that many share.
 const OPENING_MAX: usize = 512;
-/// The same where each pair has an inbox of its own.
+/// The same limit when each pair has its own inbox.
 const LENT_MAX: usize = 64;
-/// When this many, one after the other, found nobody to talk with, the rest are not asked: in a crowd each looks
-/// at a few others only.
+/// After this many bots in a row find no partner, the rest are skipped: in a crowd, each considers only a few
+/// others.
 const MISSED_MAX: u32 = 8;
-/// Times that other names are drawn where all are taken.
+/// How many times in a row names are redrawn when all drawn names are taken.
 const DRAWS_MAX: u32 = 100;
 
 /// What a bots role needs.
 pub struct BotsOptions {
     /// The world, which the runner must have.
     pub world: Slug,
-    /// How many to hold.
+    /// How many bots to host.
     pub count: u32,
-    /// The names of the first of them; the others name themselves.
+    /// The names of the first bots; the rest get random names.
     pub names: Vec<Slug>,
-    /// What they speak; `None`: what the world's bots do.
+    /// Their dialect; `None` for the world's default for bots.
     pub dialect: Option<String>,
-    /// The host's id, its own.
+    /// This host's unique id.
     pub host: Uuid,
-    /// Gives keys of conversations, and seeds the dice.
+    /// Generates conversation keys, and seeds the dice.
     pub keys: Arc<dyn Fn() -> Uuid + Send + Sync>,
-    /// How much at the same time.
+    /// Concurrency limits.
     pub load: Concurrency,
 }
 
@@ -78,32 +78,32 @@ pub struct BotsRole {
     bus: Arc<dyn Bus>,
     relay: RelayHandle,
     director: Arc<dyn Director>,
-    /// Who is held.
+    /// The hosted bots.
     held: Vec<Slug>,
-    /// Those of them for whom nobody acts yet.
+    /// The hosted bots that no role acts for yet.
     arriving: Vec<Slug>,
-    /// Who is still in the directory and is to leave.
+    /// Bots that are leaving but are still in the directory.
     leaving: Vec<Slug>,
-    /// Who was silent for too long and comes again, and since when they wait for it.
+    /// Bots whose lease expired and that will rejoin, and when they began waiting.
     returning: Option<(Vec<Slug>, Instant)>,
-    /// How they work.
+    /// How their deliveries are handled.
     handling: Handling,
-    /// What acts at their inboxes, and what ends it when they are no longer theirs.
+    /// The roles that act at their inboxes, and the token that cancels them when the inboxes are lost.
     acting: JoinSet<PortResult<()>>,
     stay: CancellationToken,
-    /// For whom each acts, where bots have inboxes of their own and leave one by one.
+    /// Which bots each role acts for, when bots have their own inboxes and leave individually.
     groups: ConsumerGroups,
-    /// Inboxes that are listened to and are not one bot's own.
+    /// The shared inboxes that are being consumed.
     served: HashSet<String>,
-    /// What listens to their conversations, where those have inboxes.
+    /// The listeners for their conversations, if conversations have inboxes.
     listeners: Listeners,
-    /// Who is in how many conversations, as it was last asked, and what was begun since.
+    /// Each bot's number of conversations at the last refresh, plus those begun since.
     busy: foldhash::HashMap<Name, u32>,
     asked: Option<Instant>,
-    /// Whom bots may pick, as the world was when it was last seen.
+    /// The partners that bots may pick, as of the world in `seen`.
     others: Vec<Arc<Character>>,
     seen: Option<Arc<World>>,
-    /// Conversations that are being opened.
+    /// The task that is opening conversations.
     opening: Option<AbortOnDropHandle<()>>,
     /// What they do with their feeds.
     habits: Habits,
@@ -114,7 +114,7 @@ impl BotsRole {
     /// A role that acts on `runner`.
     ///
     /// # Errors
-    /// The world has no bots.
+    /// Fails if the world has no bots.
     pub fn new(
         options: BotsOptions,
         runner: Arc<StepRunner>,
@@ -184,7 +184,7 @@ impl BotsRole {
         ended
     }
 
-    /// The last thing that is done: all bots leave, and so do the inboxes of their conversations.
+    /// The final cleanup: all bots leave, and the inboxes of their conversations are removed.
     async fn take_leave(&mut self) -> PortResult<()> {
         self.let_go().await?;
         match self.runner.worlds().get(&self.options.world) {
@@ -226,7 +226,7 @@ impl BotsRole {
         }
     }
 
-    /// What is due: the lease, those who are missing, what each does next.
+    /// One turn: renews the lease if due, adds missing bots, and lets each bot act.
     async fn turn(
         &mut self,
         renewed: &mut Instant,
@@ -256,11 +256,11 @@ impl BotsRole {
         self.act(span, cancel).await
     }
 
-    /// Nobody acts at some inboxes any more. Where their bots were swept out of the directory that is no wonder:
-    /// the inboxes went with them.
+    /// Handles the end of a role that acted at some inboxes. A failure is expected if the bots were swept out of the
+    /// directory, since their inboxes were removed with them.
     ///
     /// # Errors
-    /// It is a wonder.
+    /// Returns the role's error if the bots were not swept out.
     async fn hear_of_end(
         &mut self,
         ended: Result<PortResult<()>, JoinError>,
@@ -313,14 +313,14 @@ impl BotsRole {
         self.let_go().await
     }
 
-    /// With whom each of these (places in `held`) opens a conversation, as far as there is somebody.
+    /// Picks a partner, where there is one, for each of these openers (indexes into `held`).
     fn begin(&mut self, world: &Arc<World>, openers: &[usize]) -> Vec<[Name; 2]> {
         let known = self.seen.as_ref();
         if !known.is_some_and(|seen| Arc::ptr_eq(seen, world)) {
             self.others = world.registered().cloned().collect();
             self.seen = Some(world.clone());
         }
-        // Inboxes of conversations are made beforehand, and must not grow old until theirs are stored.
+        // Conversation inboxes are created first, and must still be young when their conversations are stored.
         let most = match world.routing.inbox {
             InboxKind::Conversation => LENT_MAX,
             _ => usize::MAX,
@@ -330,7 +330,7 @@ impl BotsRole {
             let Some(bot) = self.held.get(*place) else {
                 continue;
             };
-            // Whoever was asked a moment ago may have become busy.
+            // The bot may have become busy a moment ago.
             if self.busy.get(bot.as_str()).copied().unwrap_or(0) >= self.rules.talks_max {
                 continue;
             }
@@ -357,7 +357,7 @@ impl BotsRole {
         begun
     }
 
-    /// Opens these conversations, a few at a time; until they are open, no others are begun.
+    /// Opens these conversations, a limited number at a time. No others are begun until they are open.
     async fn open(
         &mut self,
         world: &Arc<World>,
@@ -365,7 +365,7 @@ impl BotsRole {
         cancel: &CancellationToken,
     ) -> PortResult<()> {
         if world.routing.inbox == InboxKind::Conversation {
-            // Whoever begins listens first.
+            // Subscribe to the inboxes before opening the conversations.
             let inboxes: Vec<_> = begun.iter().map(|two| world.inbox_between(two)).collect();
             let roles = (&mut self.acting, cancel);
             self.listeners.listen(world, inboxes, roles).await?;
@@ -389,7 +389,7 @@ impl BotsRole {
     }
 }
 
-/// A lease of this host from now on.
+/// A lease for this host, starting now.
 fn lease(runner: &StepRunner, host: Uuid, seconds: u32) -> Lease {
     let now = runner.clock().now();
     Lease {

@@ -1,8 +1,8 @@
 //! Inboxes that come and go with conversations.
 //!
-//! Where a world gives each conversation an inbox of its own, whoever says something into one that is not
-//! there makes it. One process listens there and acts for both: that of the bot who began. (Were both to
-//! listen, each would now and then take its own line.) It takes the inbox away when the conversation is over.
+//! If a world gives each conversation its own inbox, a sender creates the inbox if it is missing. One process
+//! consumes it and acts for both bots: the process of the bot that began. (If both consumed it, each would sometimes
+//! receive its own line.) That process removes the inbox when the conversation is over.
 
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;
@@ -20,14 +20,14 @@ use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-/// How often it is looked which conversations there are.
+/// How often the list of active conversations is checked.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// An inbox younger than this may belong to a conversation that is about to be stored.
 const YOUNG: Duration = Duration::from_secs(2);
-/// Conversations read in one go.
+/// Maximum number of conversations read at a time.
 const CONVERSATIONS_AT_ONCE: u32 = 200;
 
-/// What listens to the inboxes of some bots' conversations.
+/// The listeners on the inboxes of some bots' conversations.
 pub(crate) struct Listeners {
     runner: Arc<StepRunner>,
     bus: Arc<dyn Bus>,
@@ -35,21 +35,21 @@ pub(crate) struct Listeners {
     load: Concurrency,
     handling: Handling,
     looked: Option<Instant>,
-    /// Since when each inbox is listened to.
+    /// When listening began, for each inbox.
     since: HashMap<String, Instant>,
     groups: Vec<ListenerGroup>,
 }
 
-/// Inboxes that share a listener, and what ends it.
+/// Inboxes that share a listener, and the token that cancels it.
 struct ListenerGroup {
     inboxes: Vec<String>,
     end: CancellationToken,
 }
 
-/// The conversations of a world that go on.
+/// The inboxes of a world's active conversations.
 struct OpenConversations {
     all: HashSet<String>,
-    /// Those to which this process listens, or is to.
+    /// Those that this process listens to, or should.
     ours: HashSet<String>,
 }
 
@@ -72,8 +72,8 @@ impl Listeners {
         }
     }
 
-    /// Listens to conversations of these bots that have begun, and no longer to those that are over. Does
-    /// nothing where inboxes are not of conversations, or when it has just looked.
+    /// Starts listening to these bots' new conversations, and stops for those that are over. Does nothing if
+    /// conversations have no inboxes of their own, or if it has just checked.
     pub(crate) async fn look(
         &mut self,
         world: &Arc<World>,
@@ -89,7 +89,7 @@ impl Listeners {
         let since = &mut self.since;
         self.groups.retain(|group| {
             if group.end.is_cancelled() {
-                // Its listener has ended by itself; another one comes.
+                // The group's listener ended on its own; a new one will be started.
                 since.retain(|inbox, _| !group.inboxes.contains(inbox));
                 return false;
             }
@@ -108,7 +108,7 @@ impl Listeners {
         self.listen(world, open.ours, (roles, cancel)).await
     }
 
-    /// Listens to these inboxes; those that it listens to already are left.
+    /// Starts listening to these inboxes, skipping those it already listens to.
     pub(crate) async fn listen(
         &mut self,
         world: &Arc<World>,
@@ -140,7 +140,7 @@ impl Listeners {
         let role = CharacterRole::new(options, runner, bus, self.relay.clone());
         roles.spawn(async move {
             if let Err(error) = role.run(end.clone()).await {
-                // An inbox may have been taken away before anybody listened.
+                // An inbox may have been removed before listening began.
                 tracing::warn!(%error, "nobody listens to some conversations for a moment");
             }
             end.cancel();
@@ -149,8 +149,8 @@ impl Listeners {
         Ok(())
     }
 
-    /// Makes inboxes; gives those that are there. A name that something else has costs its conversation,
-    /// and no other.
+    /// Declares inboxes and returns those that now exist. A name that clashes with something else affects only its
+    /// own conversation.
     async fn made(&self, world: &World, inboxes: Vec<String>) -> PortResult<Vec<String>> {
         if inboxes.is_empty() {
             return Ok(inboxes);
@@ -179,7 +179,7 @@ impl Listeners {
         Ok(made)
     }
 
-    /// Takes inboxes away.
+    /// Removes inboxes.
     async fn leave(&mut self, world: &World, inboxes: Vec<String>) -> PortResult<()> {
         if inboxes.is_empty() {
             return Ok(());
@@ -196,7 +196,7 @@ impl Listeners {
         Ok(())
     }
 
-    /// Takes all inboxes away: those who talked there have left.
+    /// Removes all inboxes, after the bots that used them have left.
     pub(crate) async fn end(&mut self, world: &World) -> PortResult<()> {
         let all = self.since.keys().cloned().collect();
         self.leave(world, all).await
@@ -232,8 +232,8 @@ impl Listeners {
     }
 }
 
-/// Whether the process that holds these bots is to listen to a conversation: that of the first participant
-/// whom a process holds does, and where no bot takes part, each.
+/// Whether the process that hosts these bots should listen to a conversation. The host of the first hosted
+/// participant does; if no bot takes part, every process does.
 fn is_ours(world: &World, held: &HashSet<&str>, participants: &[Name]) -> bool {
     let is_held_somewhere = |name: &&Name| {
         let known = world.named(name);

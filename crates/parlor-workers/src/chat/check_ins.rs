@@ -1,7 +1,7 @@
-//! Has characters write first, where a person allows it and it is time to.
+//! Has characters write first, when a person allows it and it is due.
 //!
-//! The task goes to the outbox before the check-in is moved on, and its line has an id that follows from when it
-//! was due: whoever is killed in between, and however many look at once, there is one line.
+//! The task goes to the outbox before the check-in is rescheduled, and its line's id is derived from the due time.
+//! So there is exactly one line, even if a process is killed in between or several poll at once.
 
 use super::events::Asking;
 use super::parts::ChatParts;
@@ -18,14 +18,14 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 const LOOK_EVERY: Duration = Duration::from_secs(2);
-/// Check-ins of one look.
+/// Maximum number of check-ins handled per poll.
 const AT_ONCE: u32 = 200;
-/// The latest sessions among which one is chosen.
+/// How many of the latest sessions are considered when choosing one.
 const SESSIONS_MAX: u32 = 50;
-/// After so many lines in a row that nobody has answered the character waits for the person.
+/// After this many unanswered lines in a row, the character waits for the person.
 const UNANSWERED_MAX: u32 = 4;
 
-/// Looks after the check-ins of a world until cancelled.
+/// Runs a world's check-ins until cancelled.
 pub(super) async fn watch(parts: ChatParts, world: Slug, cancel: CancellationToken) {
     let looking = async {
         loop {
@@ -51,7 +51,7 @@ async fn look(parts: &ChatParts, world: &Slug) -> PortResult<()> {
     Ok(())
 }
 
-/// Gives the character the task. False where it is not to write.
+/// Gives the character the task. Returns false if the character should not write.
 async fn ask(parts: &ChatParts, due: &KeptCheckIn, now: DateTime<Utc>) -> PortResult<bool> {
     let (store, of) = (parts.runner.store(), &due.of);
     let Some(world) = parts.runner.worlds().get(&of.world) else {

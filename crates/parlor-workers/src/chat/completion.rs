@@ -1,9 +1,9 @@
-//! Characters that answer whoever asks, outside of any conversation: what was said so far comes with
-//! the question, and nothing is stored.
+//! Characters that answer any caller, outside of any conversation: the request brings the history, and nothing is
+//! stored.
 //!
-//! The character knows what it would know in a step: its persona and lorebook, the lines that were
-//! brought, and what comes to its mind of what it said, heard or overheard. It keeps no queue: who
-//! finds every place taken is told so.
+//! The character knows what it would know in a step: its persona and lorebook, the lines in the request, and what it
+//! recalls of lines it said, heard or overheard. There is no queue: if every slot is taken, the caller gets a busy
+//! error.
 
 use crate::step::{StepRunner, WorldRuntime};
 use async_trait::async_trait;
@@ -34,22 +34,21 @@ use std::sync::Arc;
 use tokio::sync::{Semaphore, mpsc};
 use uuid::Uuid;
 
-/// People of a talk who are named to the character, at most.
+/// Maximum number of participants named to the character.
 const PARTICIPANTS_MAX: usize = 16;
-/// Lines whose treatment is remembered: between as many and twice as many.
+/// The cache of treatments keeps between this many and twice this many lines.
 const KNOWN_MAX: usize = 10_000;
-/// The lines are brought without times: each is taken to be so much older than the next.
+/// Lines come without times, so each is assumed to be this much older than the next.
 const BETWEEN_LINES: TimeDelta = TimeDelta::seconds(20);
 
-/// Characters that answer whoever asks.
+/// Lets characters answer any caller.
 pub struct CompletionService {
     runner: Arc<StepRunner>,
     slots: Semaphore,
     treatments: Mutex<Treatments>,
 }
 
-/// How lines treat whom they are said to, for those that were looked at of late: in a talk each comes back
-/// with the next questions.
+/// A cache of how recent lines treat their listener. In a chat, each line comes back with every later request.
 #[derive(Default)]
 struct Treatments {
     hasher: RandomState,
@@ -74,7 +73,7 @@ impl Treatments {
 }
 
 impl CompletionService {
-    /// Answers at most `at_once_max` at the same time.
+    /// Answers at most `at_once_max` requests at a time.
     #[must_use]
     pub fn new(runner: Arc<StepRunner>, at_once_max: usize) -> Self {
         Self {
@@ -84,7 +83,7 @@ impl CompletionService {
         }
     }
 
-    /// Makes the prompt of a request.
+    /// Builds the prompt for a request.
     pub(super) async fn prepare(
         &self,
         asked: &CompletionRequest,
@@ -98,7 +97,7 @@ impl CompletionService {
             .await?)
     }
 
-    /// The same for a character who may go by another name than in the world.
+    /// The same, for a character whose name may differ from the one in the world.
     pub(crate) async fn prepare_for(
         &self,
         runtime: Arc<WorldRuntime>,
@@ -153,7 +152,7 @@ impl CharacterCompletion for CompletionService {
         let prepared = self.prepare(&asked).await?;
         let tokens_in = tokens(&prepared.prompt);
         if let Some(listener) = listener.tokens_in {
-            // An error says that nobody listens any more.
+            // An error only means that the receiver is gone.
             let _ = listener.send(tokens_in);
         }
         let said = match greeting(&prepared.prompt) {
@@ -183,7 +182,7 @@ impl CharacterCompletion for CompletionService {
     }
 }
 
-/// What a character knows, and who finds words for it.
+/// A character's prompt, and the runtime whose dialect answers it.
 pub(crate) struct PreparedAnswer {
     pub(crate) runtime: Arc<WorldRuntime>,
     pub(crate) prompt: Prompt,
@@ -195,7 +194,7 @@ impl PreparedAnswer {
         chat_model(&self.runtime, &self.prompt.speaker)
     }
 
-    /// Finds the words, and shows them to `pieces` as they come.
+    /// Generates the answer, streaming it to `pieces` as it comes.
     pub(crate) async fn speak(
         &self,
         pieces: Option<mpsc::Sender<String>>,
@@ -216,7 +215,7 @@ pub(crate) fn chat_model<'a>(
     runtime.dialects.get(&me.dialect)?.chat_model(me)
 }
 
-/// What the character's card opens a conversation with, where nothing was said yet.
+/// The greeting from the character's card, if nothing has been said yet.
 fn greeting(prompt: &Prompt) -> Option<String> {
     let card = prompt.speaker.card.as_ref()?;
     let opens = prompt.purpose == Purpose::Open;
@@ -242,8 +241,8 @@ async fn speak(
     }
 }
 
-/// What may come to the character's mind: what passed between it and others of the cast, or the very
-/// person who asks. What other people told it stays with them.
+/// What the character may recall: its exchanges with the rest of the cast, or with the person asking. Other people's
+/// lines stay private.
 fn reminder(
     runtime: &WorldRuntime,
     scene: &Scene,
@@ -268,7 +267,7 @@ fn reminder(
     })
 }
 
-/// About how many tokens the prompt has, for no model in particular.
+/// An estimate of the prompt's tokens, for no model in particular.
 fn tokens(prompt: &Prompt) -> usize {
     let persona = prompt
         .speaker
@@ -285,20 +284,20 @@ fn tokens(prompt: &Prompt) -> usize {
     texts.map(lore::tokens).sum()
 }
 
-/// A question, and who is asked.
+/// A request, and the character it is for.
 struct CompletionContext<'a> {
     asked: &'a CompletionRequest,
     me: &'a Arc<Character>,
-    /// Who asks.
+    /// The name of the person asking.
     person: &'a str,
     id: ConversationId,
-    /// How each line treats the character; its own don't.
+    /// How each line treats the character; `None` for its own lines.
     treatments: Vec<Option<Treatment>>,
 }
 
 impl<'a> CompletionContext<'a> {
     fn new(asked: &'a CompletionRequest, me: &'a Arc<Character>, known: &mut Treatments) -> Self {
-        // Who has the character's own name would be taken for them.
+        // A person with the character's own name would be mistaken for it.
         let is_another = |name: &&str| name.to_lowercase() != me.name.to_lowercase();
         let person = asked.person.as_deref().filter(is_another);
         let person = person.unwrap_or(NAMELESS);
@@ -325,7 +324,7 @@ impl<'a> CompletionContext<'a> {
         }
     }
 
-    /// Everybody who talks, the one who asks first.
+    /// All participants, starting with the person asking.
     fn participants(&self) -> Vec<Name> {
         let mut names = vec![self.person.into(), self.me.name.clone()];
         for name in self.asked.lines.iter().map(|line| self.name_of(line)) {
@@ -365,7 +364,7 @@ impl<'a> CompletionContext<'a> {
         }
     }
 
-    /// The lines that were brought, as the character remembers them.
+    /// The request's lines, as the character's memory.
     fn memory(&self, now: DateTime<Utc>) -> Vec<Arc<Message>> {
         let count = self.asked.lines.len();
         let lines = self.asked.lines.iter().enumerate();
@@ -426,14 +425,14 @@ impl<'a> CompletionContext<'a> {
         };
         prompt.crisis = self.crisis(engine.world());
         if prompt.crisis.is_told() {
-            // Nobody is met with a mood then.
+            // A person in crisis is not answered with a mood or a bond.
             (prompt.mood, prompt.bond) = (None, None);
         }
         prompt.lore = lore_for(&prompt);
         prompt
     }
 
-    /// How the lines of one person, or of all, treat the character.
+    /// How the lines of one person, or of everybody, treat the character.
     fn treatments_by(&self, person: Option<&str>) -> Vec<Option<Treatment>> {
         let lines = self.asked.lines.iter().zip(&self.treatments);
         let theirs = lines.filter(|(line, _)| {
@@ -443,7 +442,7 @@ impl<'a> CompletionContext<'a> {
         theirs.map(|(_, treatment)| *treatment).collect()
     }
 
-    /// What the person has told of killing or harming themselves.
+    /// What the person has said about suicide or self-harm.
     fn crisis(&self, world: &World) -> Crisis {
         let Some(help) = &world.crisis else {
             return Crisis::Unwatched;
@@ -453,7 +452,7 @@ impl<'a> CompletionContext<'a> {
     }
 }
 
-/// The same for every question of one talk, so that what a card picks for a conversation stays.
+/// The same id for every request of one chat, so that a card's per-conversation picks stay stable.
 fn conversation_id(asked: &CompletionRequest, person: &str) -> ConversationId {
     let (world, character): (&Slug, &Slug) = (&asked.world, &asked.character);
     let first = asked.lines.first().map_or("", |line| line.text.as_str());

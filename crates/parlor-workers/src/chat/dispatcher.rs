@@ -1,5 +1,5 @@
-//! The dispatcher: stores what characters answer, and hands it to the processes that hold the session.
-//! It also closes sessions whose process is gone, and sees to check-ins.
+//! The dispatcher: stores characters' answers and delivers them to the processes that hold the session. It also
+//! closes sessions whose process is gone, and runs check-ins.
 
 use super::check_ins;
 use super::pace::{APART, GATHER};
@@ -20,18 +20,18 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
-/// How often sessions are looked for whose lease ended.
+/// How often to look for sessions whose lease has expired.
 const CLOSE_EVERY: Duration = Duration::from_secs(5);
-/// Sessions closed in one go.
+/// Maximum number of sessions closed at a time.
 const CLOSE_MAX: u32 = 1_000;
-/// Batches that are stored and of which others are still to be told.
+/// Maximum number of stored batches waiting to be delivered to session holders.
 const UNTOLD_MAX: usize = 64;
 
 /// What a dispatcher needs.
 pub struct DispatcherOptions {
     /// The world.
     pub world: Slug,
-    /// How much at the same time.
+    /// Concurrency limits.
     pub load: Concurrency,
 }
 
@@ -45,7 +45,7 @@ pub struct DispatcherRole {
 type Stored = BTreeMap<ConversationId, Vec<parlor_model::SessionLine>>;
 
 impl DispatcherRole {
-    /// A dispatcher of what the world's characters answer.
+    /// A dispatcher for the answers of the world's characters.
     #[must_use]
     pub fn new(options: DispatcherOptions, parts: ChatParts, bus: Arc<dyn Bus>) -> Self {
         Self {
@@ -55,10 +55,10 @@ impl DispatcherRole {
         }
     }
 
-    /// Runs until cancelled; the batch on its way is finished first.
+    /// Runs until cancelled, finishing the batch in progress first.
     ///
     /// # Errors
-    /// When the bus refuses the subscription for good.
+    /// Fails if the bus permanently refuses the subscription.
     pub async fn run(self, cancel: CancellationToken) -> Result<(), PortError> {
         let world = self.parts.runner.worlds().get(&self.options.world);
         let Some((world, inbox)) =
@@ -127,7 +127,7 @@ impl DispatcherRole {
         }
     }
 
-    /// Stores another version of a line, or more of it, unless it has changed since that was asked for.
+    /// Stores a new version or a continuation of a line, unless the line has changed since that was requested.
     async fn rewrite(&self, new: &NewLine, task: &AnswerTask) -> PortResult<()> {
         let edit = match task {
             AnswerTask::Continue { .. } => LineEdit::Extend(new.text.clone()),
@@ -149,7 +149,7 @@ impl DispatcherRole {
         Ok(())
     }
 
-    /// Stores a batch; then it is settled, and others are told.
+    /// Stores a batch, settles its deliveries, then queues the lines for the session holders.
     async fn dispatch(
         &self,
         lane: &Lane,
@@ -203,26 +203,26 @@ impl DispatcherRole {
                 let activity = runner.activity();
                 activity.session_line(session, &character, line, "an answer is kept");
             }
-            // Also what was known: perhaps whoever stored it could not tell.
+            // Include lines that were already stored: the process that stored them may not have delivered them.
             if let Some(line) = appended.line() {
                 told.entry(session).or_default().push(line.clone());
             }
         }
         runner.traffic().stored(&self.options.world, said);
         if !told.is_empty() {
-            // Storing never waits for telling: who is not told finds the lines in the store.
+            // Storing never waits for delivery: a holder that misses lines finds them in the store.
             let _ = stored.try_send(told);
         }
     }
 }
 
-/// Who gives the answer of a delivery that is stored.
+/// The character who gave the answer, if the delivery is being stored.
 fn answering((delivery, verdict): &(Delivery, Verdict)) -> Option<Slug> {
     let answer = delivery.content.as_ref().ok()?;
     (*verdict == Verdict::Ack).then(|| answer.recipient.clone())
 }
 
-/// Lets the first deliveries wait a moment for others.
+/// Waits a moment for more deliveries to fill the batch.
 async fn gather(
     subscription: &mut dyn Subscription,
     deliveries: &mut Vec<Delivery>,
@@ -233,13 +233,13 @@ async fn gather(
     }
     tokio::time::sleep(GATHER).await;
     let left = batch_max - deliveries.len();
-    // A subscription that has ended says so again when it is asked next.
+    // An error can be ignored here: an ended subscription returns it again on the next call.
     if let Some(Ok(more)) = subscription.next(left).now_or_never() {
         deliveries.extend(more);
     }
 }
 
-/// Tells the traces of answers that they are stored.
+/// Records in each answer's trace that it was stored.
 fn tell_traces(ends: &[(Delivery, Verdict)], written: &CommitTiming) {
     if trace::tracer().is_none() {
         return;
@@ -253,7 +253,7 @@ fn tell_traces(ends: &[(Delivery, Verdict)], written: &CommitTiming) {
     }
 }
 
-/// Tells of what is stored, as much at a time as has come together meanwhile.
+/// Delivers stored lines to session holders, merging the batches that have queued up meanwhile.
 async fn tell(parts: ChatParts, mut untold: mpsc::Receiver<Stored>) {
     let mut batches = Vec::with_capacity(UNTOLD_MAX);
     while untold.recv_many(&mut batches, UNTOLD_MAX).await > 0 {
@@ -266,7 +266,7 @@ async fn tell(parts: ChatParts, mut untold: mpsc::Receiver<Stored>) {
     }
 }
 
-/// The line in a delivery, and the task by which it rewrites one that is there; or why there is none.
+/// Extracts a delivery's line, and its task if it rewrites an existing line. Otherwise returns the reason.
 fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerTask>), String> {
     let envelope = delivery
         .content

@@ -1,4 +1,5 @@
-//! What the parts of a chat send each other, apart from lines: tasks for a character, and notices for who is there.
+//! What the parts of a chat send each other besides lines: tasks for a character, and notices for the people in a
+//! session.
 
 use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
@@ -14,7 +15,7 @@ use parlor_ports::session_edits::LineReplacement;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Who is asked, in which session, by whom.
+/// Identifies a request to a character: which character, which session, and which person.
 pub(super) struct Asking<'a> {
     pub(super) world: &'a World,
     pub(super) me: &'a Character,
@@ -24,7 +25,7 @@ pub(super) struct Asking<'a> {
 }
 
 impl Asking<'_> {
-    /// The event that tells the character of a line, or gives it a task about one.
+    /// The event that delivers a line to the character, or gives it a task about one.
     pub(super) fn row(
         &self,
         id: EventId,
@@ -80,7 +81,7 @@ impl ChatParts {
         self.relay.write_and_send(sends, commit).await.map(drop)
     }
 
-    /// Tells who is in a session, in whatever process. Who is not reached finds what matters in the store.
+    /// Notifies everybody in a session, in any process. Anybody who isn't reached finds what matters in the store.
     pub(super) async fn notify(&self, session: ConversationId, notice: SessionNotice) {
         let push = SessionPush::Notice(session, notice);
         self.hub.tell(&push);
@@ -92,7 +93,8 @@ impl ChatParts {
         }
     }
 
-    /// Puts what an edit made of a line in its place, and tells of it. False where the line has changed meanwhile.
+    /// Replaces a line with its edited version and notifies the session. Returns false if the line has changed
+    /// meanwhile.
     pub(super) async fn replace(
         &self,
         session: ConversationId,
@@ -108,7 +110,7 @@ impl ChatParts {
         if !self.runner.store().replace_line(&replacement).await? {
             return Ok(false);
         }
-        // A cache that is away has said so in the log; no model is told its lines of a session with changes.
+        // An unavailable cache logs its own error. Models never get cached lines of a session that has edits.
         let lines = BTreeMap::from([(session, vec![line.clone()])]);
         let _ = self.cache.add_lines(&lines).await;
         self.notify(session, SessionNotice::Changed(line.clone()))

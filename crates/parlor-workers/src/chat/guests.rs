@@ -6,8 +6,8 @@ use parlor_ports::chat::ChatError;
 use parlor_ports::guests::GuestSpending;
 use uuid::Uuid;
 
-/// Lets somebody who came as a guest talk in a world, and counts what that costs them. Whoever has signed up since
-/// passes.
+/// Checks that a guest may talk in a world, and counts it against their allowance. A guest who has since signed up
+/// is always admitted.
 pub(crate) async fn admit(
     runner: &StepRunner,
     guest: Uuid,
@@ -38,7 +38,7 @@ pub(crate) async fn admit(
     }
 }
 
-/// A line that is sent again costs nothing; its id in another talk is another line.
+/// Resending a line costs nothing; the same id in another conversation counts as a new line.
 pub(crate) fn line(talk: ConversationId, line: MessageId) -> GuestSpending {
     GuestSpending::Line(MessageId::derive(talk.0, &line.to_string()).0)
 }

@@ -1,4 +1,4 @@
-//! Who of this process is in which session.
+//! Tracks which of this process's clients are in which session.
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
@@ -13,12 +13,12 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
-/// What somebody may leave unread before they are shown out.
+/// How many updates a client may leave unread before it is dropped.
 const UNREAD_MAX: usize = 128;
-/// Lines of a session that came before the one that they follow, at most; more are found in the store.
+/// Maximum number of out-of-order lines buffered per session; further ones are read from the store.
 const EARLY_MAX: usize = 16;
 
-/// Who of this process is in which session, and what they were told.
+/// Tracks which of this process's clients are in which session, and what each has been sent.
 #[derive(Default)]
 pub struct Hub {
     sessions: Mutex<HashMap<ConversationId, OpenSession>>,
@@ -29,32 +29,32 @@ pub struct Hub {
 struct OpenSession {
     session: Arc<Session>,
     seats: Vec<Subscriber>,
-    /// Its latest line, as far as this process has heard.
+    /// The order of its latest line, as far as this process knows.
     lines: u32,
-    /// A line of a person has no answer yet, since then.
+    /// Since when a person's line has been waiting for an answer.
     unanswered_since: Option<Instant>,
-    /// Somebody waits for words, and has heard nothing of them since then.
+    /// Since when a waiting client has seen no progress on the answer.
     quiet_since: Option<Instant>,
-    /// This line is being written anew or further, and has this revision until then.
+    /// The line being regenerated or continued, and its revision until that finishes.
     rewriting: Option<(MessageId, u32)>,
-    /// There are lines that somebody was not told.
+    /// True if some client has not been sent all lines.
     is_behind: bool,
-    /// Lines that came too early for somebody, in their order.
+    /// Lines that arrived out of order for some client.
     early: Vec<SessionLine>,
     help_shown: HelpShown,
 }
 
 struct Subscriber {
     number: u64,
-    /// The latest line that they were told.
+    /// The order of the latest line sent to this client.
     told: u32,
     pieces: bool,
     sender: mpsc::Sender<SessionUpdate>,
 }
 
 impl Hub {
-    /// Takes a seat for somebody who knows the session as it is here; `waits` when its latest line has no
-    /// answer yet. True: the first one of this process in the session.
+    /// Takes a seat for a client that knows the session as given; `waits` if its latest line has no answer yet. The
+    /// flag returned is true for this process's first client in the session.
     pub(super) fn sit(
         &self,
         session: &Session,
@@ -98,20 +98,20 @@ impl Hub {
         (seat, told, is_first)
     }
 
-    /// The session, as it was when somebody of this process first joined it.
+    /// The session as it was when this process's first client joined it.
     pub(super) fn session(&self, seat: SessionSlot) -> Option<Arc<Session>> {
         let sessions = self.sessions.lock();
         sessions.get(&seat.session).map(|held| held.session.clone())
     }
 
-    /// True where help is shown with the line of this order, which speaks of killing or harming oneself.
+    /// True if help should be shown with the line of this order, which mentions suicide or self-harm.
     pub(super) fn shows_help(&self, session: ConversationId, order: u32) -> bool {
         let mut sessions = self.sessions.lock();
         let held = sessions.get_mut(&session);
         held.is_some_and(|held| held.help_shown.is_due(order))
     }
 
-    /// Leaves a seat. True: nobody of this process is in the session any more.
+    /// Leaves a seat. Returns true if this process has no clients left in the session.
     pub(super) fn leave(&self, seat: SessionSlot) -> bool {
         let mut sessions = self.sessions.lock();
         let Some(held) = sessions.get_mut(&seat.session) else {
@@ -132,7 +132,7 @@ impl Hub {
         held.is_some_and(|held| held.seats.iter().any(|taken| taken.number == seat.number))
     }
 
-    /// How many seats are taken: by everybody, and by this account.
+    /// How many seats are taken: in total, and by this account.
     #[must_use]
     pub fn seats(&self, account: Uuid) -> (usize, usize) {
         let sessions = self.sessions.lock();
@@ -152,8 +152,8 @@ impl Hub {
         self.sessions.lock().keys().copied().collect()
     }
 
-    /// Tells everybody in its session what is new. Each is told every line once, in order: one that
-    /// comes too early waits for those before it, or until [`Hub::behind`] has been looked after.
+    /// Sends an update to everybody in its session. Each client gets every line once, in order: an early line waits
+    /// for those before it, or until [`Hub::behind`] has been acted on.
     pub fn tell(&self, push: &SessionPush) {
         let mut sessions = self.sessions.lock();
         match push {
@@ -185,14 +185,14 @@ impl Hub {
         }
     }
 
-    /// Tells everybody in the session that the character is looking for words.
+    /// Notifies everybody in the session that the character is typing.
     pub(super) fn typing(&self, session: ConversationId) {
         if let Some(held) = self.sessions.lock().get_mut(&session) {
             held.tell_all(&SessionUpdate::Typing, |_| true);
         }
     }
 
-    /// Somebody else counted the lines of these sessions.
+    /// Updates the line counts of these sessions with counts obtained elsewhere.
     pub(super) fn counted(&self, counts: &[(ConversationId, u32)]) {
         let mut sessions = self.sessions.lock();
         for (id, lines) in counts {
@@ -203,8 +203,8 @@ impl Hub {
         }
     }
 
-    /// Tells who has waited for `slow_after` without a word that it is slow. Gives the lines that are being
-    /// rewritten, with their revisions: a change that is not told is found in the store.
+    /// Sends a "slow" status to clients that have waited `slow_after` without progress. Returns the lines being
+    /// rewritten, with their revisions, so that a missed change can be found in the store.
     pub(super) fn look_at_waits(
         &self,
         slow_after: Duration,
@@ -223,8 +223,8 @@ impl Hub {
         rewriting
     }
 
-    /// Sessions in which somebody may have missed lines, and the latest line that everybody was told:
-    /// what has been told to have more, and where an answer has not come for `patience`.
+    /// Sessions in which a client may have missed lines, each with the latest line sent to all its clients: those
+    /// known to have more lines, and those that have waited longer than `patience` for an answer.
     pub(super) fn behind(&self, patience: Duration) -> Vec<(ConversationId, u32)> {
         let now = Instant::now();
         let sessions = self.sessions.lock();
@@ -238,7 +238,7 @@ impl Hub {
     }
 }
 
-/// That an answer is still to come, and how it stands with it.
+/// A notice that an answer is still pending, with its state.
 fn status(state: AnswerState) -> SessionUpdate {
     let is_over = false;
     SessionUpdate::Notice(SessionNotice::Status { state, is_over })
@@ -277,14 +277,14 @@ impl OpenSession {
         });
     }
 
-    /// The latest line that everybody was told.
+    /// The order of the latest line sent to all clients.
     fn told(&self) -> Option<u32> {
         self.seats.iter().map(|taken| taken.told).min()
     }
 
     fn tell(&mut self, line: &SessionLine) {
         self.pass_on(line);
-        // What was waiting for it.
+        // Send the early lines that were waiting for this one.
         while let Some(next) = self.told().map(|told| told + 1)
             && let Some(at) = self.early.iter().position(|early| early.order == next)
         {
@@ -308,7 +308,7 @@ impl OpenSession {
         self.is_behind = self.told().is_some_and(|told| told < self.lines);
     }
 
-    /// Tells it those whose turn it is to hear it.
+    /// Sends a line to the clients for which it is the next one.
     fn pass_on(&mut self, line: &SessionLine) {
         let told = SessionUpdate::Line(line.clone());
         self.seats.retain_mut(|taken| {
@@ -326,13 +326,13 @@ impl OpenSession {
     }
 }
 
-/// Hands news to the hub of this process, and what is for others to another courier.
+/// Delivers updates for this process to its hub, and all others through another courier.
 pub struct LocalCourier {
     /// This process.
     pub here: SessionHolder,
     /// Its hub.
     pub hub: Arc<Hub>,
-    /// For everybody else; `None`: there is nobody else.
+    /// The courier for other processes; `None` if there are none.
     pub others: Option<Arc<dyn Courier>>,
 }
 

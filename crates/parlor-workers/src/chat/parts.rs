@@ -7,19 +7,19 @@ use parlor_ports::cache::{Cache, SessionHolder};
 use parlor_ports::chat::Courier;
 use std::sync::Arc;
 
-/// What a room works with.
+/// The dependencies that the parts of a chat share.
 #[derive(Clone)]
 pub struct ChatParts {
     /// The worlds, the store, the clock.
     pub runner: Arc<StepRunner>,
-    /// Sends what tells of lines.
+    /// Sends the events that announce lines.
     pub relay: RelayHandle,
-    /// Makes it quick.
+    /// Speeds up lookups.
     pub cache: Arc<dyn Cache>,
-    /// Who is here.
+    /// This process's clients.
     pub hub: Arc<Hub>,
-    /// This process, for others.
+    /// This process, as others address it.
     pub here: SessionHolder,
-    /// Carries news to other processes.
+    /// Carries updates to other processes.
     pub courier: Arc<dyn Courier>,
 }

@@ -1,5 +1,5 @@
-//! How many lines somebody may say in a minute. They are counted over all processes, some in advance, so that not
-//! every line waits for the cache.
+//! Limits how many lines a person may say per minute. Lines are counted across all processes, and some are reserved
+//! in advance so that not every line waits for the cache.
 
 use parking_lot::Mutex;
 use parlor_ports::cache::Cache;
@@ -9,9 +9,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-/// Accounts with lines that were counted in advance; then those are forgotten whose time is over.
+/// Once this many accounts have reserved lines, expired allowances are dropped.
 const ALLOWANCES_MAX: usize = 10_000;
-/// This many times, or more often, the cache is asked how much somebody who says all that they may has said.
+/// A person who uses their whole quota causes at least this many requests to the cache.
 const ADVANCES: u64 = 16;
 /// The window in which lines are counted.
 const WINDOW: Duration = Duration::from_secs(60);
@@ -32,7 +32,7 @@ impl LineQuota {
         }
     }
 
-    /// Counts one more line of this account's, if they may say it.
+    /// Counts one more line for this account, if its quota allows it.
     pub(crate) async fn take(&self, account: Uuid) -> Result<(), ChatError> {
         if self.allowances.lock().take(account) {
             return Ok(());
@@ -41,7 +41,7 @@ impl LineQuota {
         let some = (most / ADVANCES).max(1);
         let key = format!("lines:{account}");
         let Ok(count) = self.cache.count(&key, some, WINDOW).await else {
-            // Without a cache each process counts for itself.
+            // Without a cache, each process counts on its own.
             let given = self.allowances.lock().give_all(account, most - 1);
             return given.map_err(ChatError::TooFast);
         };
@@ -55,20 +55,20 @@ impl LineQuota {
     }
 }
 
-/// Lines that were counted in advance, by account.
+/// Lines reserved in advance, by account.
 #[derive(Default)]
 struct Allowances(HashMap<Uuid, Allowance>);
 
-/// What somebody may say until its time is over.
+/// The lines that an account may still say, and when that expires.
 struct Allowance {
     left: u64,
     until: Instant,
-    /// Nobody counted over all processes: this is all for the whole window.
+    /// True if there was no shared count, so this is the allowance for the whole window.
     is_all: bool,
 }
 
 impl Allowances {
-    /// Takes one of this account's, if there is one.
+    /// Uses one of this account's reserved lines, if there is one.
     fn take(&mut self, account: Uuid) -> bool {
         match self.0.get_mut(&account) {
             Some(theirs) if theirs.left > 0 && theirs.until > Instant::now() => {
@@ -87,14 +87,14 @@ impl Allowances {
                 until: now,
                 is_all: false,
             });
-            // Several may have asked at once.
+            // Add to what is left: several requests may have reserved lines at once.
             theirs.left = if theirs.until > now { theirs.left } else { 0 } + lines;
             theirs.until = now + ends_in;
             theirs.is_all = false;
         }
     }
 
-    /// Gives all lines of a window, where nobody else counts; or tells when the next window begins.
+    /// Grants a whole window's lines when there is no shared count, or returns the time until the next window.
     fn give_all(&mut self, account: Uuid, lines: u64) -> Result<(), Duration> {
         let now = self.tidy();
         if let Some(theirs) = self.0.get(&account)
@@ -112,7 +112,7 @@ impl Allowances {
         Ok(())
     }
 
-    /// Forgets what is over, when there are many.
+    /// Drops expired allowances once there are many.
     fn tidy(&mut self) -> Instant {
         let now = Instant::now();
         if self.0.len() >= ALLOWANCES_MAX {

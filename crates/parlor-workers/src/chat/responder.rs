@@ -1,12 +1,13 @@
-//! The responder (role `mind`): answers what people write to characters. Who speaks, and how, is the character's dialect's.
+//! The responder (role `mind`): answers what people write to characters. The character's dialect decides who speaks,
+//! and how.
 //!
-//! It stores nothing where the bus keeps what it has taken: the answer goes straight to the dispatcher,
-//! and the line is settled once the bus has it. After a crash in between the line is answered again, under
-//! the same id, of which the dispatcher stores the first. Where the bus is away the answer waits for it;
-//! where it keeps nothing, the answer goes by the outbox.
+//! On a durable bus it stores nothing: the answer goes straight to the dispatcher, and the line is settled once the
+//! bus has the answer. After a crash in between, the line is answered again under the same id, and the dispatcher
+//! stores the first answer. If the bus is unavailable, the answer waits for it; on a non-durable bus, it goes
+//! through the outbox.
 //!
-//! The lines of one session are answered one after the other, those of different sessions at the same
-//! time. A slow dialect holds nobody else up.
+//! The lines of one session are answered in order, and different sessions concurrently. A slow dialect holds nobody
+//! else up.
 
 mod answer;
 mod history;
@@ -32,16 +33,16 @@ use tokio::sync::{Mutex, Semaphore, mpsc};
 use tokio::task::{Id, JoinError, JoinSet};
 use tokio_util::sync::CancellationToken;
 
-/// How long an answer waits that the bus did not take.
+/// The delay before retrying an answer that the bus did not accept.
 const AGAIN_AFTER: Duration = Duration::from_millis(100);
-/// How long a line that is being spoken may take to end once the role is asked to.
+/// How long an answer in progress may take to finish after the role is asked to stop.
 const GRACE: Duration = Duration::from_secs(3);
 
 /// What a responder needs.
 pub struct ResponderOptions {
     /// The world.
     pub world: Slug,
-    /// How much at the same time.
+    /// Concurrency limits.
     pub load: Concurrency,
 }
 
@@ -52,18 +53,18 @@ pub struct ResponderWorker {
     bus: Arc<dyn Bus>,
 }
 
-/// What became of a delivery.
+/// The outcome of handling a delivery.
 enum ResponseOutcome {
-    /// This is to be told the dispatcher.
+    /// Send this answer to the dispatcher.
     Tell(OutboxRow),
-    /// This is to be written.
+    /// Commit this step.
     Write(Box<PreparedStep>),
     /// There is nothing to do.
     Over(Verdict),
 }
 
 impl ResponderWorker {
-    /// A mind for the world's characters.
+    /// A responder for the world's characters.
     #[must_use]
     pub fn new(options: ResponderOptions, parts: ChatParts, bus: Arc<dyn Bus>) -> Self {
         Self {
@@ -73,11 +74,11 @@ impl ResponderWorker {
         }
     }
 
-    /// Runs until cancelled. Lines that are being spoken get a moment; what is not spoken by then
-    /// comes again.
+    /// Runs until cancelled. Answers in progress get a grace period; lines still unanswered after it are
+    /// redelivered.
     ///
     /// # Errors
-    /// When the bus refuses the subscription for good.
+    /// Fails if the bus permanently refuses the subscription.
     pub async fn run(self, cancel: CancellationToken) -> Result<(), PortError> {
         let Some(world) = self.parts.runner.worlds().get(&self.options.world) else {
             return Ok(());
@@ -173,17 +174,17 @@ fn inboxes_of(world: &World) -> Vec<String> {
     inboxes
 }
 
-/// Whose turn it is: in each session one line at a time.
+/// Queues deliveries so that each session has one line answered at a time.
 struct SessionQueue {
     responder: Arc<Responder>,
     lane: Lane,
     spoken: mpsc::Sender<(Delivery, PreparedStep)>,
-    /// Where answers go to that need not be written.
+    /// The channel for answers that are published without being stored.
     told: Option<mpsc::Sender<(Delivery, OutboxRow)>>,
-    /// Sessions in which a line is being answered, and the lines that wait for it.
+    /// Sessions in which a line is being answered, each with the lines queued behind it.
     busy: HashMap<ConversationId, VecDeque<Delivery>>,
     thinking: JoinSet<()>,
-    /// Which line of which session each task answers.
+    /// The session and line that each task is answering.
     taken: HashMap<Id, (ConversationId, Delivery)>,
 }
 
@@ -214,7 +215,7 @@ impl SessionQueue {
         let taken = delivery.clone();
         let task = self.thinking.spawn(async move {
             match responder.respond(&delivery).await {
-                // Who writes and who publishes end after the last sender.
+                // The writer and the publisher outlive the last sender.
                 ResponseOutcome::Tell(row) => match (told, &delivery.content) {
                     (Some(told), _) => drop(told.send((delivery, row)).await),
                     (None, Ok(delivered)) => {
@@ -230,12 +231,12 @@ impl SessionQueue {
         self.taken.insert(task.id(), (session, taken));
     }
 
-    /// True when nobody takes answers any more.
+    /// True if the writer or the publisher has stopped accepting answers.
     fn is_unheard(&self) -> bool {
         self.spoken.is_closed() || self.told.as_ref().is_some_and(mpsc::Sender::is_closed)
     }
 
-    /// A line has been answered: the next one of its session is.
+    /// Handles a finished answer and starts on the next line of its session.
     async fn next(&mut self, done: Result<(Id, ()), JoinError>) {
         let task = done.as_ref().map_or_else(JoinError::id, |(task, ())| *task);
         let Some((session, delivery)) = self.taken.remove(&task) else {
@@ -254,7 +255,7 @@ impl SessionQueue {
         }
     }
 
-    /// Lets what is being spoken end, for a moment.
+    /// Gives answers in progress a moment to finish.
     async fn end(mut self) {
         let all = async { while self.thinking.join_next().await.is_some() {} };
         if tokio::time::timeout(GRACE, all).await.is_err() {
@@ -266,9 +267,9 @@ impl SessionQueue {
 /// An answer, and the line that it answers.
 type Untold = (Delivery, OutboxRow);
 
-/// Publishes answers, as many as are waiting at a time, those of one session in their order: what the bus
-/// does not take yet is tried again before anything else is said there. What it never takes goes by the
-/// outbox. Whatever is left when nobody answers any more comes again.
+/// Publishes waiting answers in batches, keeping each session's order: an answer that the bus can't accept yet is
+/// retried before any later one of its session. An answer that is permanently refused goes through the outbox. Lines
+/// whose answers are left over at shutdown are redelivered.
 async fn publish(
     lane: Lane,
     parts: ChatParts,
@@ -304,7 +305,7 @@ async fn publish(
                 (Ok(_), Err(error)) if error.is_retryable() => refused.push((delivery, row)),
                 (Ok(delivered), Err(_)) => {
                     let settled = parts.runner.settled_with(delivered, row);
-                    // The writer ends after the last sender.
+                    // The writer outlives the last sender.
                     let _ = spoken.send((delivery, settled)).await;
                 }
                 _ => ends.push((delivery, Verdict::Ack)),
@@ -323,8 +324,8 @@ async fn publish(
     }
 }
 
-/// Takes the first answers out, one of a session at most: what is published together may be refused one
-/// by one.
+/// Takes the first waiting answers, at most one per session, since answers published together may be refused
+/// individually.
 fn one_of_each_session(waiting: &mut VecDeque<Untold>, most: usize) -> Vec<Untold> {
     let (mut batch, mut left) = (Vec::new(), VecDeque::new());
     let mut sessions = HashSet::new();
@@ -340,7 +341,7 @@ fn one_of_each_session(waiting: &mut VecDeque<Untold>, most: usize) -> Vec<Untol
     batch
 }
 
-/// The session of a delivery; or why there is none.
+/// The session of a delivery, or the reason it has none.
 fn session_of(delivery: &Delivery) -> Result<ConversationId, String> {
     match &delivery.content {
         Ok(envelope) => match envelope.body.in_session() {

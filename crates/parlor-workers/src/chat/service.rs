@@ -1,5 +1,4 @@
-//! Where people come in (`chat-ws`): takes what they say, and sees to it that they hear what is said
-//! to them.
+//! The entry point for people (`chat-ws`): accepts their lines, and makes sure that they receive the answers.
 
 mod commands;
 
@@ -30,34 +29,34 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// How long a session stays active that nobody renews.
+/// How long a session stays active without renewal.
 const LEASE: Duration = Duration::from_secs(45);
 /// How often the lease of each session is renewed.
 const RENEW_EVERY: Duration = Duration::from_secs(15);
-/// This many parts of them take turns: a line waits while the lease of its session is written, and that takes
-/// the longer the more are written at once.
+/// Sessions are renewed in this many groups, in turn: a line waits while its session's lease is written, and larger
+/// writes take longer.
 const RENEW_TURNS: u32 = 30;
-/// Leases written at once, at most.
+/// Maximum number of leases written at once.
 const RENEW_MAX: usize = 200;
-/// How often is looked whether somebody missed a line.
+/// How often to check whether a client missed a line.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// An answer that has not come by then may have been missed.
+/// An answer that has not arrived after this long may have been missed.
 const PATIENCE: Duration = Duration::from_secs(1);
-/// Who has heard nothing of an answer for so long is told that it is slow.
+/// After this long without progress, clients are told that the answer is slow.
 const SLOW_AFTER: Duration = Duration::from_secs(6);
-/// Sessions in one call of a port.
+/// Maximum number of sessions in one call to a port.
 const CALL_MAX: usize = 1_000;
-/// Lines that somebody who comes back is told, at most; what came before they find in the list.
+/// Most missed lines sent on reconnecting; earlier ones are available in the list of lines.
 const MISSED_MAX: u32 = 500;
 
-/// Bounds on what people do.
+/// Limits on what people can do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChatOptions {
-    /// Connections of this process, at most.
+    /// Maximum number of connections to this process.
     pub seats_max: usize,
-    /// Connections of one account in this process, at most.
+    /// Maximum number of connections per account in this process.
     pub seats_per_account_max: usize,
-    /// Lines that one account says in a minute, at most, over all processes.
+    /// Maximum number of lines per account per minute, across all processes.
     pub lines_per_minute_max: u64,
 }
 
@@ -80,8 +79,8 @@ pub struct ChatService {
 }
 
 impl ChatService {
-    /// A room, and the task that writes what is said in it; the task ends with the room, and before it only
-    /// when it has failed.
+    /// Creates the service, and the task that writes its lines. The task ends when the service is dropped, and
+    /// earlier only if it fails.
     pub fn new(
         parts: ChatParts,
         options: ChatOptions,
@@ -96,7 +95,7 @@ impl ChatService {
         (Arc::new(room), teller.run())
     }
 
-    /// Keeps the sessions of this process, and tells people what they missed, until cancelled.
+    /// Renews this process's sessions and sends clients what they missed, until cancelled.
     pub async fn watch(self: Arc<Self>, cancel: CancellationToken) {
         let mut turns = (0..RENEW_TURNS).cycle();
         let mut renew = tokio::time::interval(RENEW_EVERY / RENEW_TURNS);
@@ -122,7 +121,7 @@ impl ChatService {
         self.parts.runner.clock().now() + lease
     }
 
-    /// Renews the leases of those whose turn it is.
+    /// Renews the leases of the sessions whose turn it is.
     async fn renew(&self, turn: u32) {
         let mut held = self.parts.hub.held();
         held.retain(|id| id.0.as_u128() % u128::from(RENEW_TURNS) == u128::from(turn));
@@ -134,12 +133,12 @@ impl ChatService {
                 }
                 Err(error) => tracing::warn!(%error, "sessions can't be renewed yet"),
             }
-            // A cache that is away has said so in the log.
+            // An unavailable cache logs its own error.
             let _ = self.parts.cache.hold(&self.parts.here, some, LEASE).await;
         }
     }
 
-    /// Shows out who is in a session that was deleted.
+    /// Drops the clients of sessions that were deleted.
     fn show_out(&self, asked: &[ConversationId], found: &[(ConversationId, u32)]) {
         let found: HashSet<_> = found.iter().map(|(id, _)| id).collect();
         for id in asked.iter().filter(|id| !found.contains(id)) {
@@ -202,7 +201,7 @@ impl ChatService {
         }
     }
 
-    /// The session, the lines that were missed, and whether its latest line has no answer yet.
+    /// Resumes a session. Returns it, the missed lines, and whether its latest line is still unanswered.
     async fn resume(
         &self,
         join: &JoinRequest,
@@ -232,7 +231,7 @@ impl ChatService {
             }
             None => session.lines,
         };
-        // The latest line is looked at in any case.
+        // Always read the latest line, to see whether it is unanswered.
         let latest = session.lines.saturating_sub(1);
         let mut lines = self
             .store()
@@ -248,7 +247,7 @@ impl ChatService {
         Ok((session, lines, waits))
     }
 
-    /// The event that tells of a line; `None` where the person can't talk with the character any more.
+    /// The event that announces a line; `None` if the person can no longer talk with the character.
     fn event(
         &self,
         world: &World,
@@ -261,7 +260,7 @@ impl ChatService {
         Some(asking.row(id, (line.id, line.text.clone()), None, line.at))
     }
 
-    /// Counts that this line has its person shown where help is to be had.
+    /// Counts it if this line causes the person to be shown crisis help.
     async fn count_help(&self, world: &World, session: ConversationId, line: &SessionLine) {
         let help = world.crisis.as_ref();
         let needs_help = help.is_some_and(|help| help.recognise(&line.text).is_some());
@@ -273,13 +272,13 @@ impl ChatService {
         }
     }
 
-    /// Tells everybody in these sessions, wherever they are, that they are gone.
+    /// Notifies everybody in these sessions, in any process, that the sessions were deleted.
     async fn clear(&self, gone: &[ConversationId]) {
         let holders = self.parts.cache.holders(gone).await.unwrap_or_default();
         for (id, holders) in gone.iter().zip(holders) {
             for holder in holders {
                 let push = vec![SessionPush::Gone(*id)];
-                // Who can't be reached finds out when it renews its lease.
+                // An unreachable holder finds out when it renews its lease.
                 let _ = self.parts.courier.hand(&holder, push).await;
             }
         }
@@ -317,7 +316,7 @@ impl Chat for ChatService {
         };
         let (seat, told, is_first) = self.parts.hub.sit(&session, waits, join.pieces);
         if is_first {
-            // Until the lease is told again, answers come by the store.
+            // If this fails, answers come through the store until the lease is next renewed.
             let held = [session.id];
             let _ = self.parts.cache.hold(&self.parts.here, &held, LEASE).await;
         }
@@ -380,7 +379,7 @@ impl Chat for ChatService {
             return;
         }
         let others = self.parts.cache.release(&self.parts.here, seat.session);
-        // Where nobody knows who else is in it, its lease ends it.
+        // If the other holders are unknown, the session ends when its lease expires.
         if others.await == Ok(0) {
             let now = self.parts.runner.clock().now();
             if let Err(error) = self.store().close_session(seat.session, now).await {
@@ -391,7 +390,7 @@ impl Chat for ChatService {
 
     async fn step_out(&self, seat: SessionSlot) {
         if self.parts.hub.leave(seat) {
-            // Else it is taken for a holder until its lease ends.
+            // Otherwise this process counts as a holder until its lease expires.
             let _ = self
                 .parts
                 .cache
@@ -439,7 +438,7 @@ impl Chat for ChatService {
     }
 }
 
-/// Whom a person asks in a session; `None` where they can't talk with the character any more.
+/// The character that a person is asking in a session; `None` if they can no longer talk with it.
 fn asking<'a>(world: &'a World, session: &Session, visitor: &'a Visitor) -> Option<Asking<'a>> {
     Some(Asking {
         world,

@@ -1,5 +1,4 @@
-//! Writes what people say, in natural batches, and tells everybody who should know: those in the
-//! session, the cache, the responder.
+//! Writes people's lines in natural batches, then notifies everyone in the session, the cache and the responder.
 
 use super::parts::ChatParts;
 use crate::retry::Backoff;
@@ -18,38 +17,38 @@ use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::task::TaskTracker;
 use uuid::Uuid;
 
-/// Lines that wait to be written; who says more waits.
+/// Most lines waiting to be written; further writers block.
 const WAITING_MAX: usize = 1_024;
-/// Time between the beginnings of two transactions. One with three lines costs PostgreSQL little more than
-/// one with a single line, and in a crowd people wait for processors.
+/// Minimum time between the starts of two transactions. A transaction with three lines costs PostgreSQL little more
+/// than one with a single line, and under load the CPU is what people wait for.
 const WRITES_APART: Duration = Duration::from_millis(4);
-/// Transactions under way. One that waits long for the disk or a processor does not hold up who speaks
-/// next, and the database says "kept" to several at once.
+/// Most concurrent transactions. One that waits long for the disk or the CPU does not hold up the next speaker, and
+/// the database can confirm several commits at once.
 const WRITING_MAX: usize = 3;
-/// Time between the beginnings of two tellings. A broker that keeps what it takes needs the disk for each,
-/// and so do the lines of people, who wait for their echo.
+/// Minimum time between the starts of two rounds of notifications. A durable broker needs the disk for each round,
+/// and so do the lines of people who are waiting for their echo.
 const TELLINGS_APART: Duration = Duration::from_millis(16);
 /// Lines written in one transaction.
 const BATCH_MAX: usize = 256;
-/// Batches that are written and of which the others are still to be told.
+/// Most written batches waiting for their notifications to be sent.
 const UNTOLD_MAX: usize = 32;
-/// How long a store that does not answer is asked again, before the person is told.
+/// How long an unavailable store is retried before the person gets an error.
 const STORE_AWAY_MAX: Duration = Duration::from_secs(3);
-/// Batches that wait to be sent to the responder, and lines that a bus which is away is asked to take again.
-/// Those beyond it wait in the outbox.
+/// Limits on batches waiting to be sent to the responder, and on lines retried while the bus is unavailable. The
+/// excess waits in the outbox.
 const UNSENT_MAX: usize = 1_024;
 const AGAIN_MAX: usize = 10_000;
-/// How long lines wait that the bus did not take.
+/// Delay before retrying lines that the bus did not accept.
 const AGAIN_AFTER: Duration = Duration::from_millis(100);
 
 type WriteReply = oneshot::Sender<PortResult<Option<SessionLine>>>;
 
-/// Has lines written. Cheap to clone.
+/// Submits lines to the writer. Cheap to clone.
 #[derive(Clone)]
 pub(super) struct WriterHandle(mpsc::Sender<(NewLine, WriteReply)>);
 
 impl WriterHandle {
-    /// Writes a line; it is on disk when this returns. `None`: its session is gone.
+    /// Writes a line; it is on disk when this returns. Returns `None` if its session is gone.
     pub(super) async fn write(&self, line: NewLine) -> PortResult<Option<SessionLine>> {
         let ended = || PortError::retryable("a line can't be written", "the room is closing");
         let (reply, answer) = oneshot::channel();
@@ -71,10 +70,10 @@ impl MessageWriter {
         (Self { parts, waiting }, WriterHandle(writer))
     }
 
-    /// Runs until the last writer is gone.
+    /// Runs until the last handle is dropped.
     ///
     /// # Errors
-    /// When nobody can be told of lines any more.
+    /// Fails if the task that sends notifications has died.
     pub(super) async fn run(mut self) -> PortResult<()> {
         let (written, untold) = mpsc::channel(UNTOLD_MAX);
         let telling = tokio::spawn(tell(self.parts.clone(), untold));
@@ -94,7 +93,7 @@ impl MessageWriter {
             writing.spawn(async move {
                 let appended = write(&parts, batch).await;
                 if !appended.is_empty() {
-                    // Fails when the telling has ended; then the room does.
+                    // Fails if the notification task has ended, in which case the service ends too.
                     let _ = written.send(appended).await;
                 }
                 drop(place);
@@ -108,7 +107,7 @@ impl MessageWriter {
     }
 }
 
-/// Writes a batch, and tells those of this process who are in the sessions.
+/// Writes a batch and notifies the sessions' members in this process.
 async fn write(
     parts: &ChatParts,
     batch: Vec<(NewLine, WriteReply)>,
@@ -126,10 +125,10 @@ async fn write(
     };
     let appended: Vec<_> = sessions.into_iter().zip(appended).collect();
     for ((session, appended), reply) in appended.iter().zip(replies) {
-        // A person who is gone does not want to know.
+        // The person may have disconnected.
         let _ = reply.send(Ok(appended.line().cloned()));
         if let Some(line) = appended.line() {
-            // Who has heard it before does not hear it again.
+            // Listeners that already have the line don't get it again.
             parts.hub.tell(&SessionPush::Line(*session, line.clone()));
         }
         if let AppendResult::Added(..) = appended {
@@ -139,8 +138,8 @@ async fn write(
     appended
 }
 
-/// Adds lines. A store that does not answer is asked again for a while. What is known then was added by
-/// the call that had no answer, so nobody has heard of it, and it counts as new.
+/// Appends lines, retrying for a while if the store does not answer. A line that a retry finds already stored was
+/// added by the unanswered call, so nobody has been notified of it and it counts as new.
 async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>> {
     let (store, began) = (parts.runner.store(), Instant::now());
     let mut error = match store.append_lines(lines.clone()).await {
@@ -167,8 +166,8 @@ async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<Append
     Err(error)
 }
 
-/// Tells the cache, then the responder and the other processes in which the sessions are held. All that was
-/// written meanwhile is told at once: a broker takes many lines about as soon as one.
+/// Updates the cache, then notifies the responder and the other processes that hold the sessions. Everything written
+/// in the meantime is sent together: a broker accepts many lines about as fast as one.
 async fn tell(
     parts: ChatParts,
     mut untold: mpsc::Receiver<Vec<(ConversationId, AppendResult)>>,
@@ -195,7 +194,7 @@ async fn tell(
         if parts.runner.outbox_is_the_durability() {
             tokio::join!(parts.relay.send(rows), pass_on(&parts, lines, holders));
         } else {
-            // What people say never wait for a bus that is away: what finds no place here is in the outbox.
+            // People's lines never wait for an unavailable bus: rows that don't fit here are still in the outbox.
             let _ = written.try_send(rows);
             pass_on(&parts, lines, holders).await;
         }
@@ -204,8 +203,8 @@ async fn tell(
     sending.await
 }
 
-/// Sends lines to the responder, in their order: what the bus does not take yet it is asked to take again,
-/// before what came later. What is left when the room closes is in the outbox.
+/// Sends lines to the responder in order: lines that the bus did not accept are retried before later ones. Lines
+/// still unsent at shutdown are in the outbox.
 async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
     let mut rows = Vec::new();
     loop {
@@ -245,8 +244,8 @@ async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
     }
 }
 
-/// Adds lines to the cache, and asks it at the same time which processes hold each session: two answers
-/// for one waking up. Without a cache the responder asks the store, and who is not told finds the lines there.
+/// Adds lines to the cache and concurrently asks it which processes hold each session, so both answers cost one
+/// wake-up. Without a cache the responder reads the store, as does any process that is not notified.
 pub(super) async fn keep(
     parts: &ChatParts,
     lines: &BTreeMap<ConversationId, Vec<SessionLine>>,
@@ -256,8 +255,8 @@ pub(super) async fn keep(
     holders.unwrap_or_default()
 }
 
-/// Hands lines to every process in which somebody is in their session, but for this one if it wrote
-/// them. `holders` has those of each session, in the order of `lines`.
+/// Pushes lines to every process that has someone in their session. `holders` lists the processes of each session,
+/// in the order of `lines`.
 pub(super) async fn pass_on(
     parts: &ChatParts,
     lines: BTreeMap<ConversationId, Vec<SessionLine>>,

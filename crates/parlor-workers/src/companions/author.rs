@@ -1,6 +1,6 @@
-//! Whole conversations in the words of a language model: one call for each. Who talks, in which order,
-//! what is meant, and what comes of it is decided before; the model is shown that as drafts and finds the
-//! words. Where it can't be had or gives something else, the drafts are said.
+//! Has a language model write whole conversations, one call each. The speakers, their order, the meaning and the
+//! outcome are decided beforehand; the model gets them as drafts and supplies the wording. If the model is
+//! unavailable or returns something else, the drafts are used.
 
 use super::{GenerationOptions, Producer};
 use futures::StreamExt;
@@ -13,15 +13,15 @@ use std::fmt::Write;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Conversations that are written at once by a worker; how many calls a model takes is its own matter.
+/// Conversations that a worker writes concurrently; each model limits its own calls.
 const AT_ONCE: usize = 16;
 /// Longest line, in characters.
 const LINE_CHARS_MAX: usize = 400;
-/// Of a persona the model is told so much.
+/// Most characters of a persona that are sent to the model.
 const PERSONA_CHARS_MAX: usize = 600;
-/// A part of a run takes longer when models are asked, and nobody else is to take it over meanwhile.
+/// A part of a run takes longer with models, and no other worker should take it over meanwhile.
 const LEASE: Duration = Duration::from_secs(1_800);
-/// From here on somebody is for a topic, or against it.
+/// An opinion at least this strong counts as for or against a topic.
 const FIRM: f64 = 0.1;
 
 const SETTING: &str = "You write what small companions of one person say among themselves while that \
@@ -30,7 +30,7 @@ const SETTING: &str = "You write what small companions of one person say among t
     or two short sentences a line, no name before it, no stage directions.";
 
 impl Producer {
-    /// How a run is worked on where models are asked: in small parts that are nobody else's for long.
+    /// Adjusts the options for runs that call models: small parts with long leases.
     pub(super) fn options(&self, options: GenerationOptions) -> GenerationOptions {
         if self.authors.is_empty() {
             return options;
@@ -42,7 +42,7 @@ impl Producer {
         }
     }
 
-    /// Puts the conversations into the words of those who write.
+    /// Has the authors' models rewrite the conversations.
     pub(super) async fn write(&self, parts: &mut [BatchResult]) {
         if self.authors.is_empty() {
             return;
@@ -65,7 +65,7 @@ impl Producer {
         }
     }
 
-    /// Who writes the conversation: the model of whoever opens it.
+    /// The model that writes the conversation: that of its first speaker.
     fn author_of(&self, talk: &BulkTalk) -> Option<&Arc<dyn DecisionModel>> {
         let opener = self.character(talk.participants.first()?)?;
         self.authors.get(&opener.dialect)

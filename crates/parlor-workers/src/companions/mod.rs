@@ -1,8 +1,8 @@
-//! Runs in which the companions of a world talk: claimed batch by batch, decided, put into words,
-//! written whole. Any number of workers, in any number of processes, share a run.
+//! Runs in which a world's companions talk. Each batch is claimed, decided, put into words and written as a whole.
+//! Any number of workers, in any number of processes, share a run.
 //!
-//! What becomes of somebody depends on (seed, run, person) and on how their companions are, never on
-//! who works when: a run that was killed and resumed ends as one that was not disturbed.
+//! A person's outcome depends on (seed, run, person) and on the state of their companions, never on which worker
+//! runs when: a run that was killed and resumed ends the same as an uninterrupted one.
 
 mod author;
 pub mod schedule;
@@ -30,16 +30,16 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// How a run is worked on.
+/// Settings for processing a run.
 #[derive(Debug, Clone, Copy)]
 pub struct GenerationOptions {
     /// Workers of this process.
     pub workers: usize,
-    /// Batches that a worker takes at a time.
+    /// Batches that a worker claims at a time.
     pub batches: u32,
-    /// For so long a batch is nobody else's.
+    /// How long a claimed batch is reserved for its worker.
     pub lease: Duration,
-    /// For so long a store that is away is asked again.
+    /// How long an unavailable store is retried.
     pub patience: Duration,
 }
 
@@ -54,7 +54,7 @@ impl Default for GenerationOptions {
     }
 }
 
-/// Decides and words the turns of a world.
+/// Decides a world's turns and puts them into words.
 pub struct Producer {
     world: Arc<World>,
     generator: Generator,
@@ -66,27 +66,27 @@ pub struct Producer {
     pooled: topic_cache::TopicCache,
 }
 
-/// A world's companions can't talk.
+/// Why a world's companions can't talk.
 #[derive(Debug, thiserror::Error)]
 pub enum ProducerError {
-    /// It has none.
+    /// The world has no companions.
     #[error("world '{0}' has no companions: it needs [mechanics.group]")]
     NoCompanions(String),
-    /// Somebody of the cast has no words.
+    /// A character has no template dialect.
     #[error(
         "'{0}' of world '{1}' needs a dialect of kind \"template\", or one with such a fallback"
     )]
     NoWords(String, String),
-    /// A mechanic.
+    /// A mechanic is misconfigured.
     #[error(transparent)]
     Engine(#[from] EngineError),
 }
 
 impl Producer {
-    /// For a world, with its dialects that can put decided lines into words.
+    /// Creates a producer from a world and its dialects that can put decided lines into words.
     ///
     /// # Errors
-    /// The world has no companions, or somebody has no words.
+    /// Fails if the world has no companions, or a character has no such dialect.
     pub fn new(
         world: Arc<World>,
         books: &BTreeMap<String, Arc<dyn Phrasing>>,
@@ -105,7 +105,7 @@ impl Producer {
         })
     }
 
-    /// Lets language models, by the dialect they speak in, write the conversations.
+    /// Has language models, keyed by dialect, write the conversations.
     #[must_use]
     pub fn with_authors(mut self, authors: BTreeMap<String, Arc<dyn DecisionModel>>) -> Self {
         self.authors = authors;
@@ -131,7 +131,7 @@ impl Producer {
         &self.generator
     }
 
-    /// What can be talked about: the world's own topics and those of the pool.
+    /// The available topics: the world's own and the pool's.
     #[must_use]
     pub fn agenda(&self, pooled: &[Topic], now: DateTime<Utc>) -> Agenda {
         let mut topics = self.world.topics.clone();
@@ -141,7 +141,7 @@ impl Producer {
         Agenda::new(&self.generator, &topics, now.date_naive())
     }
 
-    /// What becomes of a batch.
+    /// Decides the outcome of a batch.
     #[must_use]
     pub fn decide(
         &self,
@@ -258,8 +258,7 @@ impl Producer {
     }
 }
 
-/// True when a rollout to this many percent has reached the account. Who is reached by a small one is
-/// reached by every larger one.
+/// Whether a rollout to `percent` includes the account. An account in a small rollout is also in every larger one.
 #[must_use]
 pub fn is_rolled_out(account: AccountId, percent: f64) -> bool {
     // FNV-1a; a hundredth of a percent is the finest step.

@@ -1,9 +1,9 @@
-//! The part of the jobs role that goes by the clock: at the times of a world's schedule one of all
-//! processes begins a run, and every process works on it; now and then one of them refreshes the topics.
+//! The scheduled part of the jobs role. At each time in a world's schedule one process begins a run, and every
+//! process works on it. One process also refreshes the topics periodically.
 //!
-//! A run that was left unfinished (every process was killed) is gone on with at the next look, also at
-//! start, the oldest first. A time that passed while no process ran is made up for within half a minute, no
-//! later.
+//! Unfinished runs (every process was killed) are resumed at the next poll, including the one at startup, oldest
+//! first. A scheduled time that passed while no process was running is caught up within half a minute, and skipped
+//! after that.
 
 pub use crate::companions::TopicSource;
 use crate::companions::{GenerationOptions, Producer, work};
@@ -19,24 +19,24 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// How often is looked whether there is something to do.
+/// How often to poll for work.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// Runs that are worked on before the clock is looked at again.
+/// Most runs processed before the clock is checked again.
 const RUNS_AT_ONCE: usize = 20;
-/// A process that leads does so for this long, unless it says so again.
+/// How long a process stays the leader unless it renews its lease.
 const LEASE: TimeDelta = TimeDelta::seconds(15);
 
 /// What the service needs.
 pub struct ScheduleOptions {
-    /// The times; `None`: topics alone are looked after.
+    /// When runs begin. With `None`, only the topics are maintained.
     pub schedule: Option<Schedule>,
-    /// The dice.
+    /// The seed of the dice.
     pub seed: u64,
     /// This process.
     pub holder: Uuid,
-    /// Where topics come from, if they do.
+    /// The source of topics, if there is one.
     pub source: Option<Arc<dyn TopicSource>>,
-    /// How runs are worked on.
+    /// Settings for processing runs.
     pub work: GenerationOptions,
 }
 
@@ -93,10 +93,10 @@ impl ScheduleRole {
         }
     }
 
-    /// Does what is due between two looks.
+    /// Does the work that fell due between two polls.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     pub async fn look(&self, after: DateTime<Utc>, now: DateTime<Utc>) -> PortResult<()> {
         let lease = format!("generation {}", self.world());
         let leads = self
@@ -110,11 +110,11 @@ impl ScheduleRole {
                     .refresh_pool(&*self.store, &**source, now)
                     .await?;
             }
-            // Whoever led before may have been killed just before a time that passed while nobody led.
+            // The previous leader may have been killed just before a scheduled time, which then had no leader.
             let after = after.min(now - LEASE * 2);
             self.begin_due(after, now).await?;
         }
-        // Newcomers have a run each, and don't wait for another look.
+        // Each newcomer has a run of their own, which should not wait for the next poll.
         for _ in 0..RUNS_AT_ONCE {
             match self.store.unfinished_run(self.world()).await? {
                 Some(run) => self.work(&run).await?,
@@ -144,7 +144,7 @@ impl ScheduleRole {
         };
         let latest = self.store.runs(self.world(), 1).await?.pop();
         let run = self.store.begin_run(&run).await?;
-        // It may have been begun at an earlier look.
+        // An earlier poll may already have begun this run.
         if latest.is_none_or(|latest| latest.ordinal < run.ordinal) {
             tracing::info!(world = %self.world(), run.id = %run.id, people = run.planned, "began a run");
         }

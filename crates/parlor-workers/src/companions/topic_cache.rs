@@ -1,4 +1,4 @@
-//! The pool of topics: refreshed from its source when it is time to, kept in memory between runs.
+//! The pool of topics: refreshed from its source when due, and cached in memory between runs.
 
 use super::Producer;
 use async_trait::async_trait;
@@ -10,44 +10,45 @@ use parlor_ports::store::Store;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::Mutex;
 
-/// A source that failed is asked again after this long.
+/// Delay before retrying a source that failed.
 const RETRY_SOURCE: TimeDelta = TimeDelta::minutes(15);
 
-/// After this long the pool is read again, whatever happened to it.
+/// After this long the pool is reread even if it has not been refreshed.
 const KEPT_FOR: TimeDelta = TimeDelta::hours(6);
 
 /// Where topics come from.
 #[async_trait]
 pub trait TopicSource: Send + Sync {
-    /// What it has now.
+    /// Fetches the current topics.
     ///
     /// # Errors
-    /// A sentence that says why it has nothing.
+    /// Returns a sentence that explains the failure.
     async fn fetch(&self) -> Result<Vec<Topic>, String>;
 }
 
-/// What this process knows of the pool.
+/// This process's cached view of the pool.
 #[derive(Default)]
 pub(super) struct TopicCache {
-    /// What was read last.
+    /// The topics last read.
     read: Mutex<Option<CachedTopics>>,
-    /// The world's own topics are shown in the store.
+    /// Whether the world's own topics have been published to the store.
     published: AtomicBool,
 }
 
 struct CachedTopics {
-    /// The time that it was read for.
+    /// The run time for which the topics were read.
     at: DateTime<Utc>,
-    /// When the pool had been refreshed by then.
+    /// The pool's last refresh as of that read.
     refreshed_at: Option<DateTime<Utc>>,
     topics: Vec<Topic>,
 }
 
 impl Producer {
-    /// Asks the source where it is time to, and keeps what it has. One that fails leaves the pool as it is.
+    /// If a refresh is due, fetches topics from the source and stores them. A failed fetch leaves the pool
+    /// unchanged.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     pub async fn refresh_pool(
         &self,
         store: &dyn Store,
@@ -71,10 +72,10 @@ impl Producer {
         Ok(())
     }
 
-    /// The topics that the pool would have if it were refreshed where it is time to.
+    /// The topics that the pool would hold after a refresh, if one is due.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     pub async fn pool_after_refresh(
         &self,
         store: &dyn Store,
@@ -91,7 +92,7 @@ impl Producer {
         Ok(in_order(topics))
     }
 
-    /// What the source has, where it is time to ask.
+    /// Fetches the source's topics if a refresh is due.
     async fn push(
         &self,
         store: &dyn Store,
@@ -107,10 +108,10 @@ impl Producer {
         Ok(Some(topics.map(|topics| pool.part(topics, now))))
     }
 
-    /// Shows the world's own topics to whoever looks into the store with other tools, once.
+    /// Publishes the world's own topics to the store, once, so that other tools can see them.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     pub async fn publish_topics(&self, store: &dyn Store, now: DateTime<Utc>) -> PortResult<()> {
         if !self.pooled.published.load(Ordering::Relaxed) {
             let world = self.world();
@@ -132,11 +133,11 @@ impl Producer {
         state.asked_at.is_none_or(|asked_at| asked_at + wait <= now)
     }
 
-    /// The topics of the pool for a run of that time: kept in memory for six hours, unless the pool was
-    /// refreshed meanwhile, by whichever process.
+    /// The pool's topics for a run at `at`. They are cached for six hours, unless any process refreshes the pool in
+    /// the meantime.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     pub async fn pooled(&self, store: &dyn Store, at: DateTime<Utc>) -> PortResult<Vec<Topic>> {
         let world = &self.world().name;
         let refreshed_at = store.pool_state(world).await?.refreshed_at;
@@ -157,7 +158,7 @@ impl Producer {
     }
 }
 
-/// Stores differ in their order, and the dice go by places.
+/// Stores return topics in different orders, and the dice pick by index.
 fn in_order(mut topics: Vec<Topic>) -> Vec<Topic> {
     topics.sort_by(|a, b| a.text.cmp(&b.text));
     topics

@@ -1,4 +1,4 @@
-//! Lines that are decided, put into words.
+//! Puts decided lines into words.
 
 use parlor_engine::companions::{Generator, PlannedTalk};
 use parlor_engine::sentiment;
@@ -8,24 +8,24 @@ use parlor_ports::dialect::{PhraseRequest, Phrasing};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-/// Who speaks how.
+/// The phrasing that each character uses.
 pub struct Wording {
     books: Vec<SpeakerPhrasing>,
-    /// Place of each character's book.
+    /// Each character's index into `books`.
     of: HashMap<Slug, usize>,
 }
 
 struct SpeakerPhrasing {
     phrasing: Arc<dyn Phrasing>,
-    /// How each saying feels, by its number: what it is filled with hardly matters.
+    /// The sentiment of each template, by number; the words filled into it hardly change that.
     sentiments: Vec<f64>,
 }
 
 impl Wording {
-    /// For the cast of a world.
+    /// Builds the wording for a world's cast.
     ///
     /// # Errors
-    /// The name of somebody who has no words.
+    /// Returns the name of a character that has no phrasing.
     pub fn new(world: &World, given: &BTreeMap<String, Arc<dyn Phrasing>>) -> Result<Self, String> {
         let mut places: BTreeMap<&str, usize> = BTreeMap::new();
         let mut books = Vec::new();
@@ -47,7 +47,7 @@ impl Wording {
         Ok(Self { books, of })
     }
 
-    /// The lines of a conversation; none of them is said twice while there are others.
+    /// The lines of a conversation. No template is repeated while unused ones remain.
     pub(super) fn lines(
         &self,
         generator: &Generator,
@@ -71,7 +71,7 @@ impl Wording {
                 other: &other.name,
                 like: likes.and_then(|likes| roll.pick(likes)).map(String::as_str),
             };
-            // Whose character has left the cast speaks as the first of it.
+            // A companion whose character has left the cast speaks like the cast's first member.
             let place = self.of.get(&me.character).copied().unwrap_or(0);
             let book = &self.books[place];
             let (number, text) = book.phrasing.say(&phrase, &used[place], &mut roll);

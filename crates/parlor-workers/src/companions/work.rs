@@ -1,4 +1,4 @@
-//! The workers of a process that share a run, also with those of other processes.
+//! This process's workers, which share a run with each other and with other processes.
 
 use super::{GenerationOptions, Producer};
 use chrono::{DateTime, TimeDelta, Utc};
@@ -17,23 +17,24 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use tokio::sync::{Notify, mpsc};
 
-/// Pause before a worker asks again for what others may give up.
+/// Pause before a worker tries again to claim batches that others may release.
 const AGAIN: Duration = Duration::from_millis(200);
 /// Longest pause after a failure.
 const PAUSE_MAX: Duration = Duration::from_secs(3);
 
-/// Shows the counters of runs at zero: Prometheus sees no increase in one that begins with its first run.
+/// Registers the run counters at zero: Prometheus sees no increase in a counter that first appears with its first
+/// run.
 pub(super) fn register_counters(world: &Slug) {
     counter!(metric::RUNS, "world" => world.to_string()).increment(0);
     counter!(metric::RUNAWAYS, "world" => world.to_string()).increment(0);
     counter!(metric::RUN_PEOPLE, "world" => world.to_string(), "outcome" => "talked").increment(0);
 }
 
-/// Works on a run until nothing of it is left, also for others; tells of each part that this process
-/// has written. Gives the run as it is when all is done.
+/// Works on a run until all of it is done, including other processes' batches, and reports each part that this
+/// process writes. Returns the finished run.
 ///
 /// # Errors
-/// The store was away for longer than the options' patience, or said no.
+/// Fails if the store is unavailable for longer than the options' `patience`, or rejects a request.
 pub async fn work(
     producer: &Arc<Producer>,
     store: &Arc<dyn Store>,
@@ -70,11 +71,11 @@ pub async fn work(
     finished.ok_or_else(|| PortError::terminal("the run is gone", run.id))
 }
 
-/// What the workers of a process know of each other's.
+/// Progress shared by the workers of one process.
 struct SharedProgress {
-    /// People that none of them has claimed yet, if nobody else works on the run.
+    /// People not yet claimed, assuming that no other process works on the run.
     left: AtomicU64,
-    /// Wakes those who wait for the end.
+    /// Wakes the workers that are waiting for the run to end.
     done: Notify,
 }
 
@@ -89,7 +90,7 @@ impl SharedProgress {
     fn claimed(&self, people: usize) {
         let people = u64::try_from(people).unwrap_or(u64::MAX);
         let less = |left: u64| Some(left.saturating_sub(people));
-        // It always has a value.
+        // Can't fail: the closure always returns `Some`.
         let _ = self
             .left
             .fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
@@ -133,8 +134,7 @@ impl Worker {
         }
     }
 
-    /// How many batches to take: fewer towards the end, so that nobody is left with much when the
-    /// others are done.
+    /// How many batches to claim: fewer towards the end, so that no worker has much left when the others finish.
     fn batches(&self) -> u32 {
         let left = self.share.left.load(Ordering::Relaxed);
         let workers = u64::try_from(self.options.workers).unwrap_or(1).max(1);
@@ -144,7 +144,7 @@ impl Worker {
         })
     }
 
-    /// One claim, decided and written; true when the run is done.
+    /// Claims, decides and writes one part. Returns true when the run is done.
     async fn part(&self) -> PortResult<bool> {
         let now = self.clock.now();
         let lease = TimeDelta::from_std(self.options.lease).unwrap_or(TimeDelta::MAX);
@@ -185,16 +185,16 @@ impl Worker {
                 let mut tally = RunTotals::default();
                 tallies.values().for_each(|part| tally.add(part));
                 self.count(&tally);
-                // Whoever looks on may be gone.
+                // The receiver of progress reports may be gone.
                 let _ = self.progress.send(tally).await;
             }
-            // Somebody touched a companion: not again at once, or whoever keeps doing so keeps us busy.
+            // A companion was modified meanwhile. Pause, or repeated changes would keep this worker spinning.
             BulkOutcome::Stale => tokio::time::sleep(AGAIN).await,
         }
         Ok(false)
     }
 
-    /// Notes how long a part took.
+    /// Records how long a part took.
     async fn timed<T>(&self, part: &'static str, work: impl Future<Output = T>) -> T {
         let start = Instant::now();
         let done = work.await;

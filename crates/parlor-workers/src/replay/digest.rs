@@ -4,9 +4,9 @@ use parlor_model::{Prompt, PromptLine, Purpose};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-/// SHA-256, in hexadecimal, of what a dialect was given to speak from: the world, who speaks to whom
-/// and what for, the topic, the memory, the lore. Left out is what depends on how far the index of
-/// words had come at that moment: recalled lines, mood and bond.
+/// The hexadecimal SHA-256 of a dialect's prompt: the world, who speaks to whom and why, the topic, the memory and
+/// the lore. It omits everything that depends on how far the word index had got at that moment: recalled lines, mood
+/// and bond.
 #[must_use]
 pub fn digest(prompt: &Prompt) -> String {
     let bytes = canonical(prompt).to_string();
@@ -16,7 +16,7 @@ pub fn digest(prompt: &Prompt) -> String {
         .collect()
 }
 
-/// What is digested, as JSON whose keys keep this order.
+/// The input of the digest, as JSON whose keys keep this order.
 fn canonical(prompt: &Prompt) -> Value {
     let speaker = &*prompt.speaker;
     json!({

@@ -1,4 +1,4 @@
-//! The form of a recording: JSON Lines, a header and then one entry for each change.
+//! The format of a recording: JSON Lines, with a header and then one entry per change.
 
 use super::prompt_notes::Note;
 use parlor_model::{Conversation, Message};
@@ -7,11 +7,12 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::io::{BufRead, Read};
 
-/// The version of recordings that this program writes; it reads those before it as well. A new one stands for
-/// rules under which the same world and dice lead to something else: what was recorded by older rules is
-/// replayed, and goes on, by these ([`ANGER_IS_AIMED`]).
+/// The recording version that this program writes; it also reads earlier ones. A new version marks rules under which
+/// the same world and dice give a different result. A recording made under older rules is replayed and continued
+/// under those rules ([`ANGER_IS_AIMED`]).
 pub const VERSION: u32 = 2;
-/// From this version on gossip follows what is said against somebody, before it how negative the words were.
+/// From this version on, gossip is triggered by what is said against someone; before it, by how negative the words
+/// were.
 pub const ANGER_IS_AIMED: u32 = 2;
 /// Longest line that is read, in bytes: a header holds a world's files.
 const LINE_BYTES_MAX: u64 = 64 << 20;
@@ -38,7 +39,7 @@ pub struct RecordingHeader {
     pub file: String,
     /// The text of the world file.
     pub source: String,
-    /// The files that it names, in Base64.
+    /// The files that the world file refers to, in Base64.
     pub files: BTreeMap<String, String>,
 }
 
@@ -46,7 +47,7 @@ pub struct RecordingHeader {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct RecordedChange {
-    /// Its place in the store's log.
+    /// The change's position in the store's log.
     pub cursor: String,
     /// What happened.
     #[serde(flatten)]
@@ -65,15 +66,15 @@ pub enum ChangeKind {
     Closed(Conversation),
 }
 
-/// Something that was said, and from what.
+/// A message, and the digest of the prompt behind it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct RecordedLine {
-    /// SHA-256 of the prompt ([`crate::replay::digest`]); absent where nobody was asked for words, or
-    /// where the process ended before it could take note.
+    /// SHA-256 of the prompt ([`crate::replay::digest`]). Absent if no dialect was asked, or if the process ended
+    /// before it could record the digest.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub prompt: Option<String>,
-    /// How it was meant, where the dialect said so ([`parlor_ports::dialect::Utterance::sentiment`]).
+    /// The intended sentiment, if the dialect gave one ([`parlor_ports::dialect::Utterance::sentiment`]).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub meant: Option<f64>,
     /// The message.
@@ -81,7 +82,7 @@ pub struct RecordedLine {
 }
 
 impl RecordedChange {
-    /// The entry for a change; `None` for one that has no part in a transcript.
+    /// The entry for a change, or `None` if the change is not part of a transcript.
     #[must_use]
     pub fn of(change: &Change, note: Option<Note>) -> Option<Self> {
         let what = match &change.what {
@@ -107,24 +108,24 @@ pub enum RecordingError {
     /// It can't be read or written.
     #[error("the recording can't be read or written: {0}")]
     Io(#[from] std::io::Error),
-    /// The first line is none of a recording.
+    /// The first line is not a recording's header.
     #[error("this is no recording: its first line is not a header ({0})")]
     NoHeader(String),
-    /// Another version.
+    /// The version is unsupported.
     #[error("the recording has version {found}, and this program reads versions up to {VERSION}")]
     Version {
-        /// What it says.
+        /// The recording's version.
         found: u32,
     },
-    /// A line is wrong.
+    /// A line is invalid.
     #[error("line {line} of the recording can't be read: {reason}")]
     Line {
-        /// Which, from 1.
+        /// The line number, from 1.
         line: usize,
         /// What is wrong.
         reason: String,
     },
-    /// Too much of it.
+    /// The recording has too many entries.
     #[error("the recording has more than {ENTRIES_MAX} entries")]
     TooLong,
 }
@@ -136,13 +137,12 @@ pub struct Recording {
     pub header: RecordingHeader,
     /// What happened, in the order of the commits.
     pub entries: Vec<RecordedChange>,
-    /// Bytes up to the end of the last whole line. A process that was killed may have left half a
-    /// line behind it.
+    /// Bytes up to the end of the last complete line. A killed process may have left a partial line after it.
     pub whole_bytes: u64,
 }
 
 impl Recording {
-    /// Reads a recording. Half a line at its end is left out.
+    /// Reads a recording, ignoring a partial last line.
     ///
     /// # Errors
     /// [`RecordingError`] says what is wrong, and in which line.
@@ -173,7 +173,7 @@ impl Recording {
     }
 }
 
-/// Reads a whole line; false at the end, also when half a line is left.
+/// Reads a complete line. Returns false at the end of the input, even if a partial line remains.
 fn next(
     from: &mut impl BufRead,
     line: &mut Vec<u8>,

@@ -1,16 +1,15 @@
-//! Recording a run and replaying it without any model.
+//! Records a run and replays it without any model.
 //!
-//! A recording is what the store's log of changes says, in the order of the commits, with the digest
-//! of each prompt beside the words that were found for it. That is enough: everything but the words
-//! follows from the world, the seed and the order of the commits, and replaying takes the words from
-//! the file. Because the log outlives a crash, so does the recording: a recorder that begins anew
-//! goes on behind the last change in its file.
+//! A recording is the store's log of changes, in commit order, with the digest of each prompt next to the words
+//! generated for it. That is enough: everything except the words follows from the world, the seed and the commit
+//! order, and a replay takes the words from the file. The log survives a crash, so the recording does too: a
+//! restarted recorder continues after the last change in its file.
 //!
-//! - [`file`](mod@file): the form of the file;
-//! - [`digest`]: what of a prompt is digested;
-//! - [`prompt_notes`]: takes note of prompts while dialects speak;
+//! - [`file`](mod@file): the file format;
+//! - [`digest`]: which parts of a prompt are digested;
+//! - [`prompt_notes`]: notes the prompts while dialects speak;
 //! - [`recorder`]: writes the file;
-//! - [`player`]: replays it, forks it, goes on where it ends.
+//! - [`player`]: replays it, forks it, or continues from its end.
 
 pub mod digest;
 pub mod file;

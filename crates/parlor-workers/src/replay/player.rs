@@ -30,10 +30,10 @@ pub enum ReplayError {
     /// Somebody is not in the cast.
     #[error("conversation {0} was opened by somebody who is not in the cast")]
     Stranger(ConversationId),
-    /// Nothing leads to a message.
+    /// No earlier event leads to a recorded message.
     #[error("message {0} of the recording follows from nothing before it")]
     Unexplained(MessageId),
-    /// What came out is not what was recorded.
+    /// The replayed message differs from the recorded one.
     #[error(
         "message {id} comes out differently: {field} is {now}, recorded was {then} (--lenient goes on \
          with the recorded words)"
@@ -41,17 +41,17 @@ pub enum ReplayError {
     Different {
         /// Which.
         id: MessageId,
-        /// What differs.
+        /// The field that differs.
         field: &'static str,
-        /// As it is now.
+        /// The replayed value.
         now: String,
-        /// As it was recorded.
+        /// The recorded value.
         then: String,
     },
     /// There is no such message.
     #[error("the recording has no message '{0}': give an id, or CONVERSATION:ORDER")]
     UnknownMessage(String),
-    /// The ids of several conversations begin alike.
+    /// The prefix matches the ids of several conversations.
     #[error(
         "'{0}' fits several messages: give more of the conversation's id, which --format jsonl shows"
     )]
@@ -63,7 +63,7 @@ struct RecordedWords {
     lines: HashMap<MessageId, RecordedLine>,
     /// The first line of each conversation.
     firsts: HashMap<ConversationId, MessageId>,
-    /// Prompts that were not as recorded.
+    /// Prompts that differed from the recording.
     strays: Mutex<Vec<(MessageId, String)>>,
 }
 
@@ -95,7 +95,7 @@ impl Dialect for RecordedDialect {
     }
 }
 
-/// Voices that all read from `script`.
+/// Dialects that all read from `script`.
 fn dialects(script: &Arc<RecordedWords>, names: impl IntoIterator<Item = String>) -> Dialects {
     names
         .into_iter()
@@ -109,9 +109,9 @@ fn dialects(script: &Arc<RecordedWords>, names: impl IntoIterator<Item = String>
 /// How a recording is replayed.
 #[derive(Debug, Clone, Default)]
 pub struct Playback {
-    /// The last message; everything when `None`.
+    /// The last message to replay; `None` replays everything.
     pub until: Option<MessageId>,
-    /// Goes on where the world or the program has changed.
+    /// Continue even if the world or the program has changed.
     pub lenient: bool,
 }
 
@@ -152,14 +152,14 @@ impl<'a> Player<'a> {
         }
     }
 
-    /// Voices that read from the recording, under these names.
+    /// Dialects with these names that read from the recording.
     #[must_use]
     pub fn dialects(&self, names: impl IntoIterator<Item = String>) -> Dialects {
         dialects(&self.script, names)
     }
 
-    /// The message that a caller means: its id, or `CONVERSATION:ORDER` for a line, where the beginning of the
-    /// conversation's id will do.
+    /// Finds a message by its id, or a line by `CONVERSATION:ORDER`, where a prefix of the conversation's id is
+    /// enough.
     ///
     /// # Errors
     /// [`ReplayError::UnknownMessage`].
@@ -174,9 +174,9 @@ impl<'a> Player<'a> {
         }
     }
 
-    /// Replays on `runner`, whose voices are this player's, whose clock is `clock` and whose store is
-    /// empty. `show` is given every change. Ends before a last step that was not
-    /// recorded to its end, because its process was killed.
+    /// Replays on `runner`, which must have this player's dialects, `clock` as its clock and an empty store. Calls
+    /// `show` with every change. Stops before a last step that was only partly recorded because its process was
+    /// killed.
     ///
     /// # Errors
     /// [`ReplayError`].
@@ -210,7 +210,7 @@ impl<'a> Player<'a> {
         Ok(())
     }
 
-    /// Goes on after [`Player::replay`], on a runner with dialects that find words of their own.
+    /// Continues after [`Player::replay`], on a runner whose dialects generate their own words.
     ///
     /// # Errors
     /// [`ReplayError`].
@@ -223,7 +223,7 @@ impl<'a> Player<'a> {
         Ok(go_on(runner, clock, &mut self.queue, self.cursor, show).await?)
     }
 
-    /// Opens a conversation again that somebody asked for; one that a step opens is there already.
+    /// Reopens a conversation that was started by request; one that a step opened already exists.
     async fn open(
         &mut self,
         runner: &StepRunner,
@@ -247,14 +247,14 @@ impl<'a> Player<'a> {
         Ok(())
     }
 
-    /// The first line of a conversation, where somebody gave it: then no dialect was asked.
+    /// A conversation's first line, if the caller supplied it and so no dialect was asked.
     fn given(&self, conversation: &Conversation) -> Option<String> {
         let id = self.script.firsts.get(&conversation.id)?;
         let first = self.script.lines.get(id)?;
         first.prompt.is_none().then(|| first.message.text.clone())
     }
 
-    /// Performs the event that leads to a message; false when its words are not all recorded.
+    /// Performs the event that leads to a message. Returns false if some of its words were not recorded.
     async fn say(
         &mut self,
         runner: &StepRunner,
@@ -281,7 +281,7 @@ impl<'a> Player<'a> {
         Ok(true)
     }
 
-    /// True when no message after the `n`-th entry is recorded: a process was killed in between.
+    /// Whether no message is recorded after the `n`-th entry, which means that a process was killed mid-step.
     fn nothing_comes_after(&self, n: usize) -> bool {
         let later = self.recording.entries.iter().skip(n + 1);
         !later.into_iter().any(|entry| said_id(entry).is_some())
@@ -362,7 +362,7 @@ fn as_json(message: &Message) -> serde_json::Value {
     serde_json::to_value(message).unwrap_or_default()
 }
 
-/// Closes a conversation that somebody closed; one that a step closed is closed already.
+/// Closes a conversation that was closed by request; one that a step closed is already closed.
 async fn close(runner: &StepRunner, conversation: &Conversation) -> Result<(), ReplayError> {
     let at = conversation.ended_at.unwrap_or(conversation.created_at);
     runner

@@ -11,10 +11,10 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 
-/// Lines that were spoken and are not in the recording yet, at most.
+/// Most lines that have been spoken but not yet recorded.
 const NOTES_MAX: usize = 100_000;
 
-/// What the store does not keep of how words were found.
+/// Details of how a line was generated that the store does not keep.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Note {
     /// The digest of the prompt.
@@ -23,14 +23,14 @@ pub struct Note {
     pub meant: Option<f64>,
 }
 
-/// Notes by the message that came of them.
+/// Notes, keyed by the resulting message.
 #[derive(Debug, Clone, Default)]
 pub struct PromptNotes {
     notes: Arc<Mutex<HashMap<MessageId, Note>>>,
 }
 
 impl PromptNotes {
-    /// The same voices, listened to.
+    /// Wraps the dialects so that their prompts are noted.
     #[must_use]
     pub fn listen_to(&self, dialects: Dialects) -> Dialects {
         let listened = |voice| -> Arc<dyn Dialect> {
@@ -45,7 +45,7 @@ impl PromptNotes {
             .collect()
     }
 
-    /// How the words of a message were found; forgotten with this.
+    /// Removes and returns the note for a message.
     #[must_use]
     pub fn take(&self, message: MessageId) -> Option<Note> {
         self.notes.lock().remove(&message)

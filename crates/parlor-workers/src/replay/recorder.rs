@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-/// How often the log is looked at when this process commits nothing.
+/// How often the log is polled when this process commits nothing.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// Changes read in one go.
 const CHANGES_MAX: u32 = 512;
@@ -25,20 +25,20 @@ const CHANGES_MAX: u32 = 512;
 pub struct Recorder {
     file: File,
     listener: PromptNotes,
-    /// Conversations that are in it from their beginning.
+    /// Conversations that are recorded from their beginning.
     known: HashSet<ConversationId>,
-    /// The last change in it.
+    /// The last change in the recording.
     last: Option<Cursor>,
-    /// The entry with which it ended when it was opened.
+    /// The file's last entry at the time it was opened.
     end: Option<RecordedChange>,
     failed: bool,
 }
 
 impl Recorder {
-    /// Begins a recording, or goes on with the one that is there if it is of the same run.
+    /// Begins a recording, or continues an existing one of the same run.
     ///
     /// # Errors
-    /// The file can't be written, or holds another run.
+    /// Fails if the file can't be written, or holds another run.
     pub fn open(
         path: &Path,
         header: &RecordingHeader,
@@ -93,11 +93,11 @@ impl Recorder {
         })
     }
 
-    /// True where the run in the file goes on in this store. It does not in another one, nor in one that was
-    /// deleted or put back since: there its last change never happened, and nothing would follow it.
+    /// Whether this store continues the run in the file. A different store does not, nor does one that has since
+    /// been deleted or restored: the file's last change never happened there, so nothing would follow it.
     ///
     /// # Errors
-    /// Retryable when the store is away.
+    /// Retryable if the store is unavailable.
     pub async fn goes_on_in(&self, store: &dyn Store) -> PortResult<bool> {
         let (Some(last), Some(end)) = (self.last, &self.end) else {
             return Ok(true);
@@ -108,20 +108,20 @@ impl Recorder {
         let found = store.changes(before(last), 1).await?;
         match (found.first(), belongs(end)) {
             (Some(change), _) if change.cursor == last => Ok(tells_of(end, change)),
-            // The message has left the store with its month.
+            // The message was removed from the store along with the rest of its month.
             (_, Some(id)) => Ok(store.conversation(id).await?.is_some()),
             (_, None) => Ok(true),
         }
     }
 
-    /// The last change in the file; nothing was recorded yet without one.
+    /// The last change in the file, or `None` if nothing has been recorded yet.
     #[must_use]
     pub fn last(&self) -> Option<Cursor> {
         self.last
     }
 
-    /// Writes a change, if it belongs to a conversation that is recorded from its beginning. What
-    /// can't be written is told once, and the world goes on.
+    /// Writes the changes of conversations that are recorded from their beginning. A write failure is logged once,
+    /// and the world keeps running.
     pub fn write(&mut self, changes: &[Change], world: &Slug) {
         let mut lines = Vec::new();
         for change in changes.iter().filter(|change| change.world == *world) {
@@ -147,7 +147,7 @@ impl Recorder {
         }
     }
 
-    /// Follows the log of changes until cancelled, and then to its end.
+    /// Follows the log of changes until cancelled, then reads it to the end.
     pub async fn run(
         mut self,
         store: Arc<dyn Store>,
@@ -180,7 +180,7 @@ impl Recorder {
     }
 }
 
-/// A place in the log with nothing between it and this one.
+/// The position immediately before `cursor` in the log.
 fn before(cursor: Cursor) -> Cursor {
     match cursor {
         Cursor { major, minor: 0 } => Cursor {
@@ -194,7 +194,7 @@ fn before(cursor: Cursor) -> Cursor {
     }
 }
 
-/// Does the entry tell of this change?
+/// Whether the entry records this change.
 fn tells_of(entry: &RecordedChange, change: &Change) -> bool {
     match (&entry.what, &change.what) {
         (ChangeKind::Said(said), Happening::Message(message)) => said.message.id == message.id,

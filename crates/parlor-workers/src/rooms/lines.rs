@@ -1,4 +1,4 @@
-//! What a member does with a line that they heard: another answer, an edit, a branch.
+//! A member's commands on a line that they heard: regenerate, edit, branch.
 
 use super::table::{LockedTable, RoomTable};
 use super::{RoomHost, rules};
@@ -12,9 +12,9 @@ use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::{RoomError, RoomLineCommand, RoomLineResult};
 use std::sync::Arc;
 
-/// Lines around one among which its answer, its cause, or what was passed on of it is looked for.
+/// How many nearby lines are searched for a line's answer, its cause, or gossip about it.
 const NEAR_LINES: u32 = 200;
-/// The latest lines that a branch takes along.
+/// Most lines copied into a branch; the latest are kept.
 const BRANCHED_MAX: u32 = 5_000;
 
 impl RoomHost {
@@ -70,7 +70,7 @@ impl RoomHost {
         }
     }
 
-    /// Words that are taken back also leave the gossip that passed them on.
+    /// Edits a line. Retracting words also deletes the gossip that passed them on.
     async fn edit(
         &self,
         locked: &LockedTable<'_>,
@@ -128,14 +128,14 @@ impl RoomHost {
         asked.await.map(drop)
     }
 
-    /// A character's line, where there is one, and the line that it answers; from either of them.
+    /// Given either line of an exchange, finds the character's answer (if any) and the line that it answers.
     async fn exchange(
         &self,
         room: &Room,
         line: RoomLine,
     ) -> Result<(Option<RoomLine>, RoomLine), RoomError> {
         let store = self.runner.store();
-        // Nobody learns from another version what they did not hear.
+        // A new version must not reveal a line to anyone who did not hear it.
         let may_answer = |answer: &RoomLine, cause: &RoomLine| {
             !answer.changes.deleted
                 && !cause.changes.deleted
@@ -184,8 +184,8 @@ impl RoomHost {
         Ok((Some(line.clone()), cause.clone()))
     }
 
-    /// A room of their own with the same characters, and what they heard up to a line. That is answered there if it is
-    /// theirs. Other people keep their names in it, and have no seat.
+    /// Creates the visitor's own room with the same characters and the lines that the visitor heard up to `last`. If
+    /// `last` is the visitor's line, it is answered there. Other people keep their names but have no seat.
     async fn branch(
         &self,
         from: &Room,

@@ -1,7 +1,7 @@
-//! What comes to a character's mind in a room beyond the lines in sight: older ones, those of the asker's other rooms,
-//! and gossip.
+//! What a character recalls in a room beyond the lines in its prompt: older lines, lines from the asker's other
+//! rooms, and gossip.
 //!
-//! A line of another room comes to mind only where every person who listens has heard it, or is whom it is about.
+//! A line from another room is recalled only if every person listening has heard it or is its subject.
 
 use super::turn::TurnContext;
 use parlor_model::past_talks::PastTalks;
@@ -14,23 +14,23 @@ use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
 use uuid::Uuid;
 
-/// The asker's latest rooms that are looked at, and the latest lines of each.
+/// How many of the asker's latest rooms are searched, and how many of the latest lines of each.
 const OTHER_ROOMS_MAX: u32 = 20;
 const OTHER_LINES_MAX: u32 = 500;
-/// The latest gossip that a character was told and has in mind, whatever is being said.
+/// How many of the latest pieces of gossip a character always recalls, whatever is being said.
 const GOSSIP_MAX: usize = 2;
 
-/// A line that may come to mind, with who said it, and whether it is gossip that the character was told.
+/// A line that may be recalled, with its speaker and whether it is gossip told to the character.
 struct PastRoomLine {
     from: Name,
-    /// Of whoever said it, where that is a person.
+    /// The speaker's account, if the speaker is a person.
     person: Option<Uuid>,
     line: SessionLine,
     is_hearsay: bool,
 }
 
-/// What fits the line that is answered, and what its person has told of themselves; each best first.
-/// `past` is what the character heard in this room and can't see.
+/// Returns the lines relevant to the one being answered, and what its author has said about themselves, each best
+/// first. `past` holds the lines that the character heard in this room but that are not in the prompt.
 pub(super) async fn recall(
     store: &dyn Store,
     world: &World,

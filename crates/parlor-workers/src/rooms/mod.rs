@@ -39,22 +39,22 @@ use uuid::Uuid;
 #[derive(Clone)]
 pub struct RoomService(Arc<RoomHost>);
 
-/// What the parts share.
+/// State shared by the parts of the room service.
 struct RoomHost {
-    /// Tells this process from others, and from those before it.
+    /// Distinguishes this process from others, including its predecessors.
     id: Uuid,
     runner: Arc<StepRunner>,
     completion: CompletionService,
     quota: LineQuota,
     options: ChatOptions,
-    /// Random, and not to be guessed: invitations are made of them.
+    /// Generates random ids, which must be unguessable because invitations are made from them.
     ids: fn() -> Uuid,
     shutdown: CancellationToken,
     tables: Mutex<HashMap<ConversationId, Arc<RoomTable>>>,
     connections: Mutex<OpenConnections>,
-    /// When the store was last told that this process lives.
+    /// When this process last renewed its lease in the store.
     renewed_at: Mutex<Option<Instant>>,
-    /// Worlds in which characters say nothing for now.
+    /// The paused worlds, whose characters don't speak.
     paused: Mutex<HashSet<Slug>>,
 }
 
@@ -66,7 +66,7 @@ struct OpenConnections {
 }
 
 impl RoomService {
-    /// Rooms of the runner's worlds. [`Self::watch`] must run beside it.
+    /// Serves the rooms of the runner's worlds. [`Self::watch`] must run alongside it.
     #[must_use]
     pub fn new(
         runner: Arc<StepRunner>,
@@ -90,7 +90,7 @@ impl RoomService {
         }))
     }
 
-    /// Follows what other processes do to the rooms that are held here, until the shutdown.
+    /// Follows other processes' changes to the rooms held here, until shutdown.
     pub async fn watch(self) {
         let shutdown = self.0.shutdown.clone();
         shutdown.run_until_cancelled(self.0.watch()).await;

@@ -1,4 +1,4 @@
-//! What a character speaks from in a room: lines that have its seat in their audience, and nothing else.
+//! Builds a character's prompt in a room, only from lines whose audience includes its seat.
 
 use super::turn::TurnContext;
 use super::{RoomHost, memory};
@@ -14,15 +14,15 @@ use parlor_ports::completion::{CompletionRequest, HistoryLine, HistorySpeaker};
 use parlor_ports::room_store::RoomLineFilter;
 use std::sync::Arc;
 
-/// The latest lines that are read for a model; older ones than the last two or three blocks come to mind where they fit.
+/// Most lines read for a model. Those older than the last two or three blocks are only recalled when relevant.
 const MODEL_LINES_MAX: u32 = 2_000;
-/// The beginning of a model's history moves by so many lines of the room, so that its provider can keep the prompt.
+/// The start of a model's history advances in blocks of this many lines, so that its provider can cache the prompt.
 const BLOCK_LINES: u32 = 100;
-/// What a scripted dialect has in mind, at least.
+/// The fewest lines of history that are read for a scripted dialect.
 const SCRIPTED_LINES_MIN: u32 = 10;
 
 impl RoomHost {
-    /// The prompt of a turn; `None` where it can never be taken, because somebody or something in it is gone.
+    /// The prompt for a turn, or `None` if the turn can never be taken because a member or a line it needs is gone.
     pub(super) async fn prepare(
         &self,
         room: &Room,
@@ -42,7 +42,7 @@ impl RoomHost {
             let prompt = context.gossip(&runtime);
             return Ok(Some(PreparedAnswer { runtime, prompt }));
         }
-        // Another version of a line is written from what was known when that was said.
+        // A new version of a line is written from what was known when the original was said.
         let before = match turn.rewrites {
             Some(line) => self
                 .runner
@@ -108,7 +108,7 @@ impl RoomHost {
             prepared.prompt.recalled.splice(..0, recalled);
             prepared.prompt.chat.get_or_insert_default().told = told;
         } else if !room.member(turn.to).is_some_and(RoomMember::is_person) {
-            // A script has other words for another character.
+            // A scripted dialect uses different lines when it addresses another character.
             prepared.prompt.chat = None;
         }
         Ok(prepared)
@@ -155,7 +155,7 @@ impl TurnContext<'_> {
         }
     }
 
-    /// Adds what only the room knows: who is there, and whose lines speak of a crisis.
+    /// Adds what only the room knows: who is present, and whose lines mention a crisis.
     fn complete(&self, prompt: &mut Prompt, history: &[RoomLine], world: &World) {
         let (room, turn) = (self.room, self.turn);
         prompt.conversation = Some(room.id);
@@ -176,7 +176,7 @@ impl TurnContext<'_> {
             }
         };
         if !matches!(CompanionRules::of(world), Ok(None)) {
-            // The world's lines under this name are those of other people's companions.
+            // The world's lines under this name belong to other people's companions.
             prompt.recalled.clear();
         }
         let stand_ins = history

@@ -1,4 +1,4 @@
-//! What people ask of rooms.
+//! Handles people's requests about rooms.
 
 use super::table::RoomTable;
 use super::{RoomHost, RoomService, rules};
@@ -21,7 +21,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 use uuid::fmt::Simple;
 
-/// Lines that somebody who comes back is told, at most; what came before they find in the list.
+/// Most missed lines sent on reconnecting; earlier ones are available in the list of lines.
 const MISSED_MAX: u32 = 500;
 
 #[async_trait]
@@ -254,7 +254,7 @@ impl RoomApi for RoomService {
             return;
         };
         table.unlisten(slot);
-        // They will be back at the next server, and miss nothing.
+        // They will reconnect to the next server and miss nothing.
         if host.shutdown.is_cancelled() {
             return;
         }
@@ -271,7 +271,7 @@ impl RoomApi for RoomService {
 }
 
 impl RoomHost {
-    /// Changes a room as the store has it now: what is refused is not refused for an old state.
+    /// Reloads a room and then changes it, so that nothing is refused because of stale state.
     async fn change_afresh(
         self: &Arc<Self>,
         id: ConversationId,
@@ -368,7 +368,7 @@ impl RoomHost {
                 .seat_person(room, account, visitor.name.as_deref())
                 .map_err(full)?;
             self.note_hosts(&table, room, &dead);
-            // The process that had them may have been killed. If not, it says so again.
+            // The process that held their connection may have been killed. If not, it adds itself again.
             if let Some(member) = room.member_mut(seat) {
                 member.hosts = vec![self.id];
             }
@@ -393,7 +393,7 @@ impl RoomHost {
         })
     }
 
-    /// What somebody has heard since a line, up to where this process knows the room.
+    /// The lines that a seat has heard since `after`, up to this process's view of the room.
     async fn missed(
         &self,
         table: &RoomTable,
@@ -444,7 +444,7 @@ impl RoomHost {
         format!("{}{}", room.0.simple(), (self.ids)().simple())
     }
 
-    /// Gives the number of one more connection.
+    /// Counts a new connection and returns its number.
     fn count_connection(&self, account: Uuid) -> Result<u64, ChatError> {
         let mut connections = self.connections.lock();
         if connections.open >= self.options.seats_max {
@@ -469,7 +469,7 @@ impl RoomHost {
     }
 }
 
-/// Makes a new room the talk in which its owner joins. Gives its first lines.
+/// Fills a new room from the conversation that its owner is joining. Returns the room's first lines.
 fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomLine> {
     let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
     for (companion, name) in talk.companions {
@@ -502,7 +502,7 @@ fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomL
     lines
 }
 
-/// Refuses anybody but the owner. Whoever has no seat is not told that the room is there.
+/// Refuses anyone but the owner. A person without a seat does not learn that the room exists.
 fn owned(room: &Room, account: Uuid) -> Result<(), RoomError> {
     room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
     (room.owner == account)

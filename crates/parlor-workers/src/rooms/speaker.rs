@@ -1,7 +1,7 @@
 //! Takes the characters' turns in a room, one after the other: load, speak, settle, commit.
 //!
-//! A turn stays in the room until its line is committed in its place. After a kill it is taken again, and of two
-//! processes that take it at once one commits.
+//! A turn stays in the room until its line is committed in its place. After a kill it is taken again, and if two
+//! processes take it at once, only one commits.
 
 use super::table::RoomTable;
 use super::{RoomHost, rules};
@@ -17,16 +17,17 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
-/// Pieces of a line that wait to be shown.
+/// Most pieces of a line waiting to be shown.
 const PIECES_MAX: usize = 64;
-/// Who has heard nothing of an answer for so long is told that it is slow.
+/// After this long without progress, clients are told that the answer is slow.
 const SLOW_AFTER: Duration = Duration::from_secs(6);
-/// How long a turn waits for a store that is away or a world that is paused, and for a model that does not say.
+/// Retry delays of a turn: for an unavailable store or a paused world, and for a model that gives no delay of its
+/// own.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
 const MODEL_AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 impl RoomHost {
-    /// Sees to it that the turns which are this process's are taken.
+    /// Makes sure that a task is taking the turns assigned to this process.
     pub(super) fn speak_in(self: &Arc<Self>, table: &Arc<RoomTable>) {
         if self.own_turn(table).is_none() {
             return;
@@ -43,7 +44,7 @@ impl RoomHost {
                 .is_some()
             {
                 drop(speaking);
-                // A turn may have come after the last look.
+                // A turn may have been added since the last check.
                 host.speak_in(&table);
             }
         });
@@ -159,7 +160,7 @@ impl RoomHost {
         if !is_said {
             tell(AnswerState::Stopped, true);
         }
-        // Somebody has sent a line of their own with its id.
+        // Someone has sent a line of their own with the same id.
         match known {
             Some(_) => drop_turn(table, turn).await,
             None => Ok(()),
@@ -167,7 +168,7 @@ impl RoomHost {
     }
 }
 
-/// Finds the words, and shows those at the table that they are coming.
+/// Generates the line and shows its progress to the audience.
 async fn speak(
     table: &RoomTable,
     room: &Room,

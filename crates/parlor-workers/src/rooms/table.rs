@@ -12,11 +12,11 @@ use std::sync::Arc;
 use tokio::sync::{Mutex, MutexGuard, mpsc, watch};
 use uuid::Uuid;
 
-/// Updates that wait for a connection; who reads too slowly for that is let go.
+/// Most updates queued for a connection; a client that falls further behind is disconnected.
 const UPDATES_MAX: usize = 256;
-/// How often a change is made again that other processes were faster than.
+/// Most attempts at a change when other processes keep committing first.
 const CHANGE_TRIES_MAX: usize = 16;
-/// Lines of other processes that are read at once.
+/// How many of other processes' lines are read per query.
 const READ_AT_ONCE: u32 = 200;
 
 pub(super) struct RoomTable {
@@ -24,7 +24,8 @@ pub(super) struct RoomTable {
     store: Arc<dyn Store>,
     /// `None` once it is gone.
     room: watch::Sender<Option<Arc<Room>>>,
-    /// Held from reading the room until all here are told of its change, so that they hear lines in their order.
+    /// Held from reading the room until all local listeners are notified of the change, so that they get lines in
+    /// order.
     changing: Mutex<()>,
     listeners: parking_lot::Mutex<Vec<RoomListener>>,
     /// Held by the task that takes the characters' turns.
@@ -33,7 +34,7 @@ pub(super) struct RoomTable {
 
 struct RoomListener {
     slot: RoomSlot,
-    /// `None` once they have read too slowly, or lost their seat.
+    /// `None` once the client has fallen behind or lost its seat.
     updates: Option<mpsc::Sender<RoomUpdate>>,
 }
 
@@ -75,7 +76,7 @@ impl RoomTable {
         !self.listeners.lock().is_empty()
     }
 
-    /// Says in the room whose connections `host` holds, by who is connected here.
+    /// Records in the room which members are connected to `host`, based on the local listeners.
     pub(super) fn note_connections(&self, room: &mut Room, host: Uuid) {
         let listeners = self.listeners.lock();
         for member in &mut room.members {
@@ -89,12 +90,12 @@ impl RoomTable {
         }
     }
 
-    /// Ends a connection here; the room does not say so yet.
+    /// Removes a local connection, without recording that in the room yet.
     pub(super) fn unlisten(&self, slot: RoomSlot) {
         self.listeners.lock().retain(|one| one.slot != slot);
     }
 
-    /// Tells those with these seats who are connected here.
+    /// Sends an update to the local connections of these seats.
     pub(super) fn tell(&self, seats: &[SeatNumber], update: &RoomUpdate) {
         for listener in self
             .listeners
@@ -110,7 +111,7 @@ impl RoomTable {
     }
 }
 
-/// Whoever has no connection left has gone, and is at the table again when they next connect.
+/// Removes hosts from a member. An away member with no connection left is seated again when they next connect.
 pub(super) fn forget_hosts(member: &mut RoomMember, gone: &[Uuid]) {
     let had_some = !member.hosts.is_empty();
     member.hosts.retain(|host| !gone.contains(host));
@@ -120,7 +121,7 @@ pub(super) fn forget_hosts(member: &mut RoomMember, gone: &[Uuid]) {
 }
 
 impl LockedTable<'_> {
-    /// Has a connection told of every change from now on.
+    /// Subscribes a connection to all further changes.
     pub(super) fn listen(&self, slot: RoomSlot) -> mpsc::Receiver<RoomUpdate> {
         let (sender, updates) = mpsc::channel(UPDATES_MAX);
         self.table.listeners.lock().push(RoomListener {
@@ -130,8 +131,9 @@ impl LockedTable<'_> {
         updates
     }
 
-    /// Changes the room, stores it with the line that `change` gives, and tells those here. Where another process was
-    /// faster, `change` is asked again. Gives the line as it was stored, where one of its id had been before.
+    /// Changes the room, stores it with the line that `change` returns, and notifies local listeners. If another
+    /// process commits first, `change` is called again. Returns the stored line if one with the same id already
+    /// existed.
     pub(super) async fn change(
         &self,
         mut change: impl FnMut(&mut Room) -> Result<Option<RoomLine>, RoomError> + Send,
@@ -167,7 +169,7 @@ impl LockedTable<'_> {
         Err(busy())
     }
 
-    /// As [`Self::change`], for a change that goes by a line as it is now. Gives the line that `change` gives.
+    /// Like [`Self::change`], for a change based on a line's current state. Returns the line that `change` returns.
     pub(super) async fn change_line(
         &self,
         id: MessageId,
@@ -192,7 +194,7 @@ impl LockedTable<'_> {
         Err(busy())
     }
 
-    /// Reads what others have done to the room, and tells those here.
+    /// Loads other processes' changes to the room and notifies local listeners.
     pub(super) async fn refresh(&self) -> PortResult<()> {
         let (store, id) = (&self.table.store, self.table.id);
         let Ok(before) = self.table.room() else {

@@ -6,7 +6,7 @@ use parlor_model::Character;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn};
 use std::sync::Arc;
 
-/// One turn, with what it is taken from.
+/// One turn and the data needed to take it.
 pub(super) struct TurnContext<'a> {
     pub(super) room: &'a Room,
     pub(super) turn: &'a RoomTurn,
@@ -46,7 +46,7 @@ impl<'a> TurnContext<'a> {
         context.is_own_memory(&context.cause).then_some(context)
     }
 
-    /// False for what is deleted, and what somebody heard who had the character's slug before.
+    /// False for deleted lines, and for lines heard by an earlier character with the same slug.
     pub(super) fn is_own_memory(&self, line: &RoomLine) -> bool {
         !line.changes.deleted && self.me.since.is_none_or(|since| since <= line.at)
     }

@@ -1,4 +1,4 @@
-//! Keeps the rooms that a process holds up to date: with what others have done to them, and with who is still connected.
+//! Keeps a process's rooms up to date with other processes' changes and with who is still connected.
 
 use super::RoomHost;
 use super::table::{RoomTable, forget_hosts};
@@ -13,17 +13,17 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
-/// How often the store is asked for changes where other servers share it, and where only commands do.
+/// How often the store is polled for changes: when other servers share it, and when only commands do.
 const LOOK_EVERY: Duration = Duration::from_millis(150);
 const LOOK_ALONE_EVERY: Duration = Duration::from_secs(1);
-/// The people of a process that has not renewed its lease for so long count as away.
+/// If a process has not renewed its lease for this long, the people connected to it count as away.
 const LEASE: Duration = Duration::from_secs(25);
 const RENEW_EVERY: Duration = Duration::from_secs(5);
-/// Rooms that are read anew at the same time.
+/// Most rooms reloaded concurrently.
 const REFRESHING_MAX: usize = 8;
 
 impl RoomHost {
-    /// The room with this id, held from now on.
+    /// The room with this id, which this process holds from now on.
     pub(super) async fn table(&self, id: ConversationId) -> Result<Arc<RoomTable>, RoomError> {
         if let Some(table) = self.tables.lock().get(&id) {
             return Ok(table.clone());
@@ -60,7 +60,7 @@ impl RoomHost {
         }
     }
 
-    /// Lets go of the rooms in which nobody is, once they say so.
+    /// Drops rooms with nobody connected here, once the room records that, and returns the rest.
     fn tables_in_use(&self) -> Vec<Arc<RoomTable>> {
         let is_noted = |room: Arc<Room>| {
             room.members
@@ -112,7 +112,7 @@ impl RoomHost {
         Ok(())
     }
 
-    /// Renews this process's lease, and has each room say who is connected.
+    /// Renews this process's lease, and records in each room who is connected.
     async fn tidy(self: &Arc<Self>, tables: &[Arc<RoomTable>]) -> PortResult<()> {
         let rooms: Vec<_> = tables
             .iter()
@@ -133,8 +133,8 @@ impl RoomHost {
         Ok(())
     }
 
-    /// The processes that these rooms name and whose lease is over. Renews that of this one, which it must have before
-    /// any room names it.
+    /// The processes named in these rooms whose lease has expired. Also renews this process's lease, which it must
+    /// hold before any room names it.
     pub(super) async fn dead_hosts(&self, rooms: &[Arc<Room>]) -> PortResult<Vec<Uuid>> {
         let members = rooms.iter().flat_map(|room| &room.members);
         let others: HashSet<_> = members
@@ -162,7 +162,7 @@ impl RoomHost {
             .collect())
     }
 
-    /// Says who is connected here and that nobody is at the `dead`, and takes over turns whose process has nobody left
+    /// Records who is connected here, removes the `dead` hosts, and takes over turns whose process has nobody left
     /// in the room.
     pub(super) fn note_hosts(&self, table: &RoomTable, room: &mut Room, dead: &[Uuid]) {
         table.note_connections(room, self.id);

@@ -1,11 +1,11 @@
-//! Words that nobody waits for any more. A language model takes long to find them, and charges for them: it is
-//! stopped where its conversation is closed meanwhile.
+//! Cancels lines that nobody is waiting for any more. A language model is slow and costs money, so its call is
+//! stopped if the conversation is closed in the meantime.
 
 use super::StepRunner;
 use parlor_model::{ConversationId, ConversationStatus};
 use std::time::Duration;
 
-/// How often is looked. What takes no longer than that costs nothing.
+/// The polling interval. A line that takes less time than this causes no query.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 impl StepRunner {
@@ -13,7 +13,7 @@ impl StepRunner {
     pub(crate) async fn until_closed(&self, id: ConversationId) {
         loop {
             tokio::time::sleep(LOOK_EVERY).await;
-            // One that is only beginning is not there yet, and a store that is away tells nothing.
+            // Keep waiting if the conversation is too new to be stored, or the store is unavailable.
             if let Ok(Some(found)) = self.store().conversation(id).await
                 && found.status != ConversationStatus::Active
             {

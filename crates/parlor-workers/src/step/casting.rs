@@ -1,4 +1,4 @@
-//! A cast that grows: who joins a world while it runs takes part in the next step.
+//! Growing casts: a character that joins a running world takes part in the next step.
 
 use super::{RunningWorld, StepRunner, WorldRuntime};
 use crate::retry::Backoff;
@@ -12,27 +12,27 @@ use uuid::Uuid;
 /// Knows who belongs to the casts of worlds.
 #[async_trait]
 pub trait Casting: Send + Sync {
-    /// Looks whether the cast of `world` has changed, and if so replaces the running world
-    /// ([`StepRunner::recast`]). False where that fails for now, which the log tells: whoever is not known may
-    /// be there all the same.
+    /// Checks whether the cast of `world` has changed, and if so replaces the running world
+    /// ([`StepRunner::recast`]). Returns false if the check failed for now, which is logged: an unknown character
+    /// may then still exist.
     async fn look(&self, world: &Slug) -> bool;
 }
 
 impl StepRunner {
-    /// Whom the runner asks when it meets somebody whom it doesn't know. Set once.
+    /// Sets what the runner consults when it meets an unknown character. Set once.
     pub fn ask_for_newcomers(&self, casting: Arc<dyn Casting>) {
         // A second one would know no more than the first.
         let _ = self.casting.set(casting);
     }
 
-    /// True where somebody knows who joins and leaves the casts.
+    /// Whether a `Casting` has been set to track who joins and leaves the casts.
     #[must_use]
     pub fn casts_change(&self) -> bool {
         self.casting.get().is_some()
     }
 
-    /// Runs a world in place of the one with its name. Steps that were decided end as
-    /// they were decided. False where there is no such world.
+    /// Replaces the running world of the same name. Steps that are already decided finish as decided. Returns false
+    /// if there is no such world.
     pub fn recast(&self, runtime: WorldRuntime) -> bool {
         let world = runtime.engine.world().clone();
         let Some(place) = self.runtimes.get(&world.name) else {
@@ -43,7 +43,7 @@ impl StepRunner {
         true
     }
 
-    /// Asks who has joined the cast of `world`. False where nobody can tell for now.
+    /// Checks who has joined the cast of `world`. Returns false if that can't be determined right now.
     pub async fn look_for_newcomers(&self, world: &Slug) -> bool {
         match self.casting.get() {
             Some(casting) => casting.look(world).await,
@@ -51,7 +51,7 @@ impl StepRunner {
         }
     }
 
-    /// Asks until somebody can tell: whoever can't be looked for has not left.
+    /// Retries the check until it succeeds: a failed lookup does not mean that a character has left.
     pub(crate) async fn know_newcomers(&self, world: &Slug) {
         let mut backoff = Backoff::new(Uuid::nil());
         while !self.look_for_newcomers(world).await {
@@ -59,8 +59,8 @@ impl StepRunner {
         }
     }
 
-    /// Ends the conversations of these events, whose hearers have left for good. What they were in ended with
-    /// them; this is for what was opened at the same moment.
+    /// Closes the conversations of events whose recipients have left for good. Their conversations were closed when
+    /// they left; this catches those opened at the same moment.
     pub(crate) async fn end_unheard(&self, events: &[Arc<Envelope>]) {
         let now = self.clock.now();
         for event in events.iter().filter(|event| is_of_talk(&event.body)) {
@@ -71,8 +71,8 @@ impl StepRunner {
         }
     }
 
-    /// Gets to know those who take part in the conversations of a batch and have joined their world
-    /// since the runner last heard of its cast.
+    /// Refreshes the cast if a batch's conversations include characters that joined their world since the last
+    /// refresh.
     pub(super) async fn meet(&self, events: &[Arc<Envelope>], records: &[Option<SceneRecord>]) {
         if self.casting.get().is_none() {
             return;
@@ -100,7 +100,7 @@ impl StepRunner {
     }
 }
 
-/// True where somebody waits for an answer: not for those who overhear, or read what was posted.
+/// Whether someone is waiting for an answer to the event. Nobody is for an overheard line or a feed post.
 fn is_of_talk(body: &EventBody) -> bool {
     match body {
         EventBody::Opening(_) => true,

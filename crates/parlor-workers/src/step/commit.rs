@@ -1,4 +1,4 @@
-//! The end of a step: one transaction for a batch, and what became of each.
+//! The end of a step: one transaction per batch, and a result for each event.
 
 use super::spans::CommitTiming;
 use super::travel::{self, ArrivalStep};
@@ -13,24 +13,24 @@ use std::sync::atomic::Ordering;
 use std::time::Instant;
 use uuid::Uuid;
 
-/// What a step is once it is written.
+/// The result that a step will have once it is written.
 pub(super) enum PendingResult {
-    /// What its effects say.
+    /// Determined by the step's effects.
     Step,
     /// [`StepResult::Parked`].
     Parked,
     /// [`StepResult::Waits`].
     Waits(OutboxRow),
-    /// Somebody has arrived, as the effects say.
+    /// An arrival; the result is determined by the step's effects.
     Arrived(Box<ArrivalStep>),
-    /// Nothing yet: a model has decided about an arrival.
+    /// No result yet: a model has decided on an arrival.
     Decided(Box<ArrivalStep>),
 }
 
 /// The events of a batch, decided one after the other.
 pub(super) struct DecidedBatch {
     taken: Vec<BatchItem>,
-    /// Those that need to be written, and their places in the batch.
+    /// The steps that need to be written, and their indexes in the batch.
     settled: Vec<PreparedStep>,
     places: Vec<usize>,
 }
@@ -70,9 +70,8 @@ impl DecidedBatch {
 }
 
 impl StepRunner {
-    /// Writes steps that have been spoken, and tells what became of each, in order. Waits for the
-    /// store as long as it takes. An arrival that a model decided too late, so that nothing is left
-    /// of its choice, is slow once more.
+    /// Writes spoken steps and returns their results in order, waiting for the store as long as it takes. An arrival
+    /// that a model decided too late for any of its choice to apply is returned as slow again.
     pub async fn write_spoken(&self, mut settled: Vec<PreparedStep>) -> Vec<BatchItem> {
         let mut places = Vec::new();
         for (n, step) in settled.iter().enumerate() {
@@ -100,7 +99,7 @@ impl StepRunner {
         steps
     }
 
-    /// Writes steps, and tells what became of each and whether its guard held.
+    /// Writes steps, and returns each one's result and whether its guard held.
     pub(super) async fn write_guarded(
         &self,
         settled: Vec<PreparedStep>,
@@ -167,8 +166,8 @@ impl StepRunner {
         taken
     }
 
-    /// Writes a batch; what was sent before rides along as one more step, and is put back if the
-    /// write fails for good. `trace` is that of its first step.
+    /// Writes a batch. Rows sent earlier are cleared along with it, as one extra step. `trace` is the trace of the
+    /// batch's first step.
     async fn write(&self, batch: &mut Vec<Effects>, trace: Option<Uuid>) -> Vec<CommitOutcome> {
         let sent = std::mem::take(&mut *self.sent.lock());
         if let Some(first) = sent.first() {
@@ -195,8 +194,8 @@ impl StepRunner {
         outcomes
     }
 
-    /// Repeats a port call while it fails. Also what calls itself terminal is tried again, with a
-    /// word in the log each time: an operator can mend a store, nobody can mend a lost event.
+    /// Retries a port call until it succeeds, logging each failure. Terminal errors are retried too: an operator can
+    /// repair a store, but nobody can recover a lost event.
     pub(crate) async fn until_it_works<T, F: Future<Output = PortResult<T>>>(
         &self,
         what: &'static str,
@@ -215,9 +214,8 @@ impl StepRunner {
     }
 }
 
-/// A call that had no answer may have written these lines, and then their rows are to be sent: nobody else
-/// does it where the bus keeps nothing. Those that were handled before are sent a second time, which does no
-/// harm.
+/// An unanswered call may have written these lines, in which case their rows must be sent: with a non-durable bus
+/// nothing else would send them. Rows that were already handled are sent twice, which is harmless.
 fn sent_again(batch: &[Effects], outcomes: &mut [CommitOutcome]) {
     for (effects, outcome) in batch.iter().zip(outcomes) {
         if matches!(effects.guard, Guard::Advance { .. }) {
@@ -242,7 +240,7 @@ fn step_of(effects: Effects, becomes: PendingResult, outcome: &CommitOutcome) ->
     }
 }
 
-/// What a batch came to, told to those who count once for all its steps.
+/// A batch's totals, reported to the metrics once for all its steps.
 #[derive(Default)]
 struct BatchCounts {
     stale: u64,
@@ -251,7 +249,7 @@ struct BatchCounts {
     fallbacks: u64,
     opened: u64,
     closed: u64,
-    /// Messages said in each world; a batch is nearly always of one.
+    /// Messages said in each world; a batch nearly always belongs to a single world.
     worlds: Vec<(Arc<World>, u64)>,
 }
 

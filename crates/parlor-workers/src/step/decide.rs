@@ -13,7 +13,7 @@ use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
 
 impl StepRunner {
-    /// Decides what an event leads to: lines that need their words, or an end.
+    /// Decides what an event leads to: lines that need words, or the end of its step.
     pub(super) async fn decide(
         &self,
         event: &Arc<Envelope>,

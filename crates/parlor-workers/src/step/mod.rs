@@ -49,8 +49,8 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-/// This many events of a batch are decided, then given words, then settled: the processor has the code of
-/// each part at hand for all of them, and what it works on, too.
+/// How many events of a batch are decided, then spoken, then settled together, so that each phase's code and data
+/// stay in the CPU's cache.
 const ABREAST: usize = 16;
 
 /// The dialects of a world, by their names in the world file.
@@ -74,52 +74,51 @@ impl WorldRuntime {
     }
 }
 
-/// What became of one event.
+/// The outcome of one event.
 #[derive(Debug, Clone, PartialEq)]
 pub enum StepResult {
-    /// Written; these rows are to be sent.
+    /// The step was written; these rows must be sent.
     Done(Vec<OutboxRow>),
-    /// It was handled before, or there is nothing to do.
+    /// The event was already handled, or there is nothing to do.
     Nothing,
-    /// The world is paused: the event is back in the outbox and comes again.
+    /// The world is paused: the event is back in the outbox and will be redelivered.
     Parked,
-    /// No words can be found for now: the event is back in the outbox, as this row, and comes again
-    /// when it is due.
+    /// No words are available for now: the event is back in the outbox as this row, and is redelivered when due.
     Waits(OutboxRow),
-    /// It can never be handled.
+    /// The event can never be handled.
     Refused(String),
 }
 
-/// What became of one event of a batch whose slow lines are left to the caller.
+/// The outcome of one event in a batch whose slow lines are left to the caller.
 pub enum BatchItem {
     /// The step is over.
     Over(StepResult),
-    /// Finding its words takes long: give it to [`StepRunner::speak`].
+    /// Generating the step's words is slow: pass it to [`StepRunner::speak`].
     Slow(Box<DeferredStep>),
 }
 
-/// A step that takes long: it needs its words, or a model to decide it.
+/// A slow step: it still needs its words, or a model's decision.
 pub struct DeferredStep(DeferredWork);
 
 enum DeferredWork {
     /// Lines without words.
     Lines(DecidedStep),
-    /// Somebody arrives, and a model decides who goes on.
+    /// An arrival for which a model decides who travels on.
     Arrival(PendingDecision),
 }
 
 /// A step that has been decided and needs its words.
 struct DecidedStep {
-    /// As it came, perhaps not for the first time.
+    /// The envelope as delivered, which may be a redelivery.
     delivered: Arc<Envelope>,
-    /// As it was when the step was decided.
+    /// The world as it was when the step was decided.
     running: RunningWorld,
     scene: Scene,
     plan: Plan,
     timer: EventTimer,
 }
 
-/// A step with what came of looking for its words.
+/// A step with the result of generating its words.
 struct SpokenStep {
     lines: DecidedStep,
     spoken: PortResult<Vec<SpokenLine>>,
@@ -131,16 +130,16 @@ struct SpokenStep {
 pub struct PreparedStep {
     effects: Effects,
     becomes: PendingResult,
-    /// Where something is said.
+    /// The world, if the step says something.
     world: Option<Arc<World>>,
     /// The trace that the event belongs to.
     trace: Uuid,
-    /// Where its trace is wanted.
+    /// The step's spans, if its trace is sampled.
     spans: Option<Box<StepSpans>>,
 }
 
 impl PreparedStep {
-    /// With what its trace is to be told.
+    /// Attaches the spans to record for the step.
     pub(crate) fn tracked(self, spans: Option<Box<StepSpans>>) -> Self {
         Self { spans, ..self }
     }
@@ -158,33 +157,33 @@ pub(crate) struct RunningWorld {
 /// Takes events through the step.
 pub struct StepRunner {
     runtimes: foldhash::HashMap<Slug, RwLock<RunningWorld>>,
-    /// The same worlds, for those who only look at them.
+    /// The same worlds, for read-only users.
     worlds: Worlds,
-    /// Models that decide where characters of a world go; elsewhere the rules do.
+    /// The models that decide where a world's characters go; in other worlds the rules decide.
     decision_models: OnceLock<HashMap<Slug, Arc<dyn DecisionModel>>>,
-    /// Whom they choose from at the moment.
+    /// The characters that those models are currently choosing from.
     reservations: reservations::Reservations,
-    /// Who leaves with moves that are being written.
+    /// The characters leaving on moves that are being written.
     leaving: reservations::Reservations,
-    /// Places where somebody of this process decides.
+    /// The places whose arrivals this process decides.
     place_cache: place_cache::PlaceCache,
-    /// Places of worlds that are down, where somebody looks after that ([`crate::travel::PlaceWatch`]).
+    /// Each world's places that are down, if a [`crate::travel::PlaceWatch`] tracks them.
     down: RwLock<HashMap<Slug, Arc<[Slug]>>>,
-    /// Tells who has joined a cast since.
+    /// Finds characters that have joined a cast.
     casting: OnceLock<Arc<dyn Casting>>,
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
-    /// True when the bus keeps nothing, so that an event's outbox row goes with its step.
+    /// True if the bus is not durable, so an event's outbox row is deleted when its step commits.
     clears_own_row: bool,
     /// Rows that were sent and whose removal can ride along with the next commit.
     sent: Mutex<Vec<EventId>>,
-    /// A commit has taken some of them along since somebody last looked.
+    /// Whether a commit has cleared some of those rows since the last check.
     takes_along: AtomicBool,
     traffic: Traffic,
     activity: ActivityLog,
     served: ServedInboxes,
     local_cast: LocalCast,
-    /// Held from sweeping bots out of the directory until their inboxes are taken away.
+    /// Held from sweeping bots out of the directory until their inboxes are deleted.
     pub(crate) sweeping: tokio::sync::Mutex<()>,
 }
 
@@ -265,7 +264,7 @@ impl StepRunner {
         self.decision_model(world).is_some() || self.running(world).is_some_and(|p| p.is_slow)
     }
 
-    /// From now on models decide where the characters of these worlds go. Once.
+    /// Has models decide where the characters of these worlds go. Only the first call has an effect.
     pub fn let_decide(&self, decision_models: HashMap<Slug, Arc<dyn DecisionModel>>) {
         let _ = self.decision_models.set(decision_models);
     }
@@ -274,18 +273,18 @@ impl StepRunner {
         self.decision_models.get()?.get(world)
     }
 
-    /// The pause of a world as it is now: between lines, and before a move arrives.
+    /// A world's current pace: the pause between lines, and before a move arrives.
     pub(crate) async fn pace_now(&self, engine: &Engine) -> PortResult<Duration> {
         let set = self.store.pace(&engine.world().name).await?;
         Ok(set.map_or(engine.pace(), Pace::duration))
     }
 
-    /// Nobody goes to these places of a world (slugs) from now on.
+    /// Marks these places of a world (by slug) as down, so that nobody travels to them.
     pub(crate) fn keep_away_from(&self, world: &Slug, places: Arc<[Slug]>) {
         self.down.write().insert(world.clone(), places);
     }
 
-    /// Places of a world where nobody goes.
+    /// A world's places that are down, which nobody travels to.
     pub(crate) fn places_down(&self, world: &Slug) -> Arc<[Slug]> {
         self.down.read().get(world).cloned().unwrap_or_default()
     }
@@ -302,13 +301,13 @@ impl StepRunner {
         &self.clock
     }
 
-    /// What goes through this process.
+    /// This process's traffic counters.
     #[must_use]
     pub fn traffic(&self) -> &Traffic {
         &self.traffic
     }
 
-    /// Tells what this process settles.
+    /// Reports what this process settles.
     #[must_use]
     pub fn activity(&self) -> &ActivityLog {
         &self.activity
@@ -325,7 +324,7 @@ impl StepRunner {
         &self.local_cast
     }
 
-    /// True when the bus keeps nothing over a restart.
+    /// True if the bus loses its messages on a restart.
     #[must_use]
     pub fn outbox_is_the_durability(&self) -> bool {
         self.clears_own_row
@@ -336,10 +335,10 @@ impl StepRunner {
         self.sent.lock().extend(ids);
     }
 
-    /// Clears rows that were sent, unless commits take them along: then the next one does.
+    /// Clears sent rows, unless commits have been clearing them, in which case the next commit will.
     ///
     /// # Errors
-    /// When the store is away; the rows are remembered.
+    /// Fails if the store is unavailable; the rows are kept for the next try.
     pub async fn clear_left(&self) -> PortResult<()> {
         if self.takes_along.swap(false, Ordering::Relaxed) {
             return Ok(());
@@ -347,10 +346,10 @@ impl StepRunner {
         self.clear_sent().await
     }
 
-    /// Clears rows that were sent and that no commit has taken along.
+    /// Clears sent rows that no commit has cleared.
     ///
     /// # Errors
-    /// When the store is away; the rows are remembered.
+    /// Fails if the store is unavailable; the rows are kept for the next try.
     pub async fn clear_sent(&self) -> PortResult<()> {
         let ids = std::mem::take(&mut *self.sent.lock());
         if ids.is_empty() {
@@ -363,8 +362,8 @@ impl StepRunner {
         cleared
     }
 
-    /// Takes a batch of events through the step, and tells what became of each, in order. Waits
-    /// for the store as long as it takes: an event is never lost to an outage.
+    /// Runs a batch of events through the step and returns their results in order. Waits for the store as long as it
+    /// takes, so an outage never loses an event.
     pub async fn perform(&self, events: &[Arc<Envelope>]) -> Vec<StepResult> {
         let mut steps = Vec::new();
         steps.resize_with(events.len(), || StepResult::Nothing);
@@ -433,7 +432,7 @@ impl StepRunner {
         let mut records = records.into_iter();
         let (mut next, mut worded) = (Vec::with_capacity(ABREAST), Vec::with_capacity(ABREAST));
         for some in events.chunks(ABREAST) {
-            // One after the other: no dialect waits here, those that would are left to the caller.
+            // Sequential is fine: no dialect waits here, because slow ones are left to the caller.
             for (event, record) in some.iter().zip(&mut records) {
                 next.push(self.decide(event, record, &batch_timer, None).await);
             }
@@ -456,8 +455,8 @@ impl StepRunner {
         taken
     }
 
-    /// Takes one event through the step with these words, which come from outside.
-    /// With `last` the line is the last one of its conversation.
+    /// Runs one event through the step with words supplied from outside. With `last`, the line ends its
+    /// conversation.
     pub async fn say(&self, event: &Arc<Envelope>, text: String, last: bool) -> StepResult {
         let started = Instant::now();
         let received_at = self.clock.now();
@@ -480,8 +479,8 @@ impl StepRunner {
         }
     }
 
-    /// Finds the words of a step that [`StepRunner::take`] left; then it is to be written. Dropping the
-    /// future gives the step up: nothing has happened.
+    /// Generates the words of a step that [`StepRunner::take`] deferred; the result must then be written. Dropping
+    /// the future abandons the step without side effects.
     pub async fn speak(&self, deferred: DeferredStep) -> PreparedStep {
         let lines = match deferred.0 {
             DeferredWork::Lines(lines) => lines,
@@ -519,7 +518,7 @@ impl StepRunner {
     }
 }
 
-/// Words that somebody else found.
+/// Words supplied from outside instead of by a dialect.
 struct SuppliedWords {
     text: String,
     last: bool,
@@ -555,7 +554,7 @@ fn first(events: &[Arc<Envelope>]) -> Option<Uuid> {
     events.first().map(|event| event.trace_id())
 }
 
-/// Tells the metrics of a batch that is over.
+/// Records the metrics of a finished batch.
 fn measured(events: &[Arc<Envelope>], started: Instant) {
     let took = started.elapsed();
     exemplar::of(first(events), || {

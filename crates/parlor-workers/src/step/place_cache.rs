@@ -1,8 +1,8 @@
-//! Places as this process knows them: a batch of arrivals is decided without asking the store who is there,
-//! and the next one while this one is being written.
+//! This process's cache of places. It lets a batch of arrivals be decided without asking the store who is there, and
+//! the next batch be decided while this one is being written.
 //!
-//! What is remembered only proposes. A move is written under its guard, which asks the store; where that says
-//! otherwise, and wherever an arrival would end without a move, the place is read again.
+//! The cache only proposes. A move is written under its guard, which checks the store. If the store disagrees, or an
+//! arrival would end without a move, the place is reloaded.
 
 use super::reservations::{PlaceKey, Reservations};
 use chrono::{DateTime, TimeDelta, Utc};
@@ -14,33 +14,33 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use tokio::sync::OwnedMutexGuard;
 
-/// A place is read again after so long: a pause, a pace and people who came by another way are noticed then.
+/// A place is reloaded after this long, which picks up a pause, a new pace, and people who came by another route.
 const TRUSTED: TimeDelta = TimeDelta::milliseconds(200);
 
-/// All rooms that this process has looked into.
+/// All places that this process has loaded.
 #[derive(Default)]
 pub(super) struct PlaceCache(Mutex<HashMap<PlaceKey, Arc<tokio::sync::Mutex<CachedPlace>>>>);
 
-/// A place. Who is in a move that is being written is not in it.
+/// A cached place. It excludes anyone in a move that is being written.
 #[derive(Default)]
 pub(super) struct CachedPlace {
     record: PlaceRecord,
-    /// When it was read; `None`: it must be.
+    /// When the place was read; `None` if it must be reloaded.
     read_at: Option<DateTime<Utc>>,
-    /// Those of the record who have come with the batch that is being decided.
+    /// The record's occupants who came with the batch being decided.
     new: HashSet<Slug>,
 }
 
-/// What comes to a place with one arrival.
+/// What one arrival brings to a place.
 pub(super) struct Arrival {
     state: Option<MoveState>,
-    /// Its group has gone on from elsewhere.
+    /// The arrival's group has continued from another place.
     relieved: bool,
     people: Vec<Occupant>,
 }
 
 impl PlaceCache {
-    /// Waits until nobody else decides there.
+    /// Locks a place, waiting until no other task is deciding there.
     pub(super) async fn enter(&self, place_key: &PlaceKey) -> OwnedMutexGuard<CachedPlace> {
         let room = self.0.lock().entry(place_key.clone()).or_default().clone();
         room.lock_owned().await
@@ -48,7 +48,7 @@ impl PlaceCache {
 }
 
 impl Arrival {
-    /// What the move itself tells; `None` where it does not tell all.
+    /// Builds the arrival from the move alone, or returns `None` if the move lacks information.
     pub(super) fn told_by(made: &Move) -> Option<Self> {
         let here = made.characters.iter().zip(&made.tired);
         let people = here.map(|(who, tired)| Occupant {
@@ -59,13 +59,13 @@ impl Arrival {
         });
         (made.characters.len() == made.tired.len()).then(|| Self {
             state: Some(MoveState::Sent),
-            // If it was, the guard refuses the onward move and the store is asked.
+            // If the group was relieved, the guard rejects the onward move and the store is queried.
             relieved: false,
             people: people.collect(),
         })
     }
 
-    /// What the store tells.
+    /// Builds the arrival from the store's record.
     pub(super) fn read(record: &PlaceRecord) -> Self {
         let people = record.here.iter().filter(|here| here.arriving);
         Self {
@@ -81,13 +81,13 @@ impl CachedPlace {
         &self.record
     }
 
-    /// True while what is known of it can be gone by.
+    /// Whether the cached state can be relied on.
     pub(super) fn is_known(&self, now: DateTime<Utc>) -> bool {
         let is_fresh = |at: DateTime<Utc>| (now - at).abs() < TRUSTED;
         self.read_at.is_some_and(is_fresh) && !self.record.paused && self.record.run.is_some()
     }
 
-    /// Takes over what was read, without those who are just leaving.
+    /// Caches a record read from the store, minus those who are leaving.
     pub(super) fn see(
         &mut self,
         place_key: &PlaceKey,
@@ -102,7 +102,7 @@ impl CachedPlace {
         self.new.clear();
     }
 
-    /// Somebody comes in, to be decided about.
+    /// Adds an arrival that is about to be decided.
     pub(super) fn receive(&mut self, visit: Arrival) {
         self.record.arrival = visit.state;
         self.record.relieved = visit.relieved;
@@ -112,12 +112,12 @@ impl CachedPlace {
         }
     }
 
-    /// They have not arrived after all.
+    /// Removes those who did not arrive after all.
     pub(super) fn turn_away(&mut self) {
         self.record.here.retain(|here| !here.arriving);
     }
 
-    /// They arrive, and some go on: the next of the batch finds the place so.
+    /// Applies an arrival and its onward moves, so that the batch's next arrival sees them.
     pub(super) fn part(&mut self, effects: &Effects, places: &[Arc<Place>]) {
         let here = &mut self.record.here;
         for new in &effects.moves {
@@ -138,7 +138,7 @@ impl CachedPlace {
         }
     }
 
-    /// The batch is decided. Who has come with it and stays is given back, and is here once that is written.
+    /// Ends a decided batch. Removes and returns its newcomers who stay; they count as present once it is written.
     pub(super) fn leave(&mut self) -> Vec<Occupant> {
         let new = std::mem::take(&mut self.new);
         let here = std::mem::take(&mut self.record.here);
@@ -147,7 +147,7 @@ impl CachedPlace {
         stay
     }
 
-    /// A batch is written, and these have come with it.
+    /// Adds the newcomers of a batch that has been written.
     pub(super) fn welcome(&mut self, stay: Vec<Occupant>) {
         let here = &mut self.record.here;
         for new in stay {
@@ -157,7 +157,7 @@ impl CachedPlace {
         }
     }
 
-    /// Something was otherwise than it is known here.
+    /// Invalidates the cached state after it proved wrong.
     pub(super) fn forget(&mut self) {
         self.read_at = None;
     }

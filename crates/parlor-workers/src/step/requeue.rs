@@ -8,7 +8,7 @@ use parlor_ports::{PortError, metric};
 use std::sync::Arc;
 
 impl StepRunner {
-    /// Nothing to do but to clear the event's row.
+    /// A step that only clears the event's outbox row.
     pub(crate) fn done_with(&self, delivered: &Envelope) -> PreparedStep {
         let mut effects = Effects::none(delivered.id);
         if self.clears_own_row {
@@ -23,7 +23,7 @@ impl StepRunner {
         }
     }
 
-    /// Puts the event back into the outbox; a relay finds it there once the world goes on.
+    /// Puts the event back into the outbox; a relay finds it there once the world resumes.
     pub(crate) fn park(&self, delivered: &Arc<Envelope>, inbox: String) -> PreparedStep {
         let row = OutboxRow {
             inbox,
@@ -34,7 +34,7 @@ impl StepRunner {
         self.put_back(delivered, row, PendingResult::Parked)
     }
 
-    /// Puts the event back into the outbox until words may be found.
+    /// Puts the event back into the outbox, to retry when words may be available.
     pub(super) fn wait(
         &self,
         engine: &Engine,
@@ -63,7 +63,7 @@ impl StepRunner {
         self.put_back(delivered, row.clone(), PendingResult::Waits(row))
     }
 
-    /// Puts an event of a session back into the outbox until words may be found.
+    /// Puts a session's event back into the outbox, to retry when words may be available.
     pub(crate) fn wait_for_words(
         &self,
         delivered: &Arc<Envelope>,
@@ -90,7 +90,7 @@ impl StepRunner {
         self.put_back(delivered, row.clone(), PendingResult::Waits(row))
     }
 
-    /// Nothing but a row that is to be sent.
+    /// A step that only sends `row`.
     pub(crate) fn settled_with(&self, delivered: &Envelope, row: OutboxRow) -> PreparedStep {
         self.put_back(delivered, row, PendingResult::Step)
     }

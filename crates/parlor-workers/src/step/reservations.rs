@@ -1,5 +1,5 @@
-//! People who are spoken for: whom the models of this process are choosing from at the moment, or who leave
-//! with a move that is being written. So nobody at the same place sends the same people on.
+//! Reserved characters: those that this process's models are currently choosing from, and those leaving on a move
+//! that is being written. This stops two arrivals at one place from sending the same characters on.
 
 use parking_lot::Mutex;
 use parlor_model::Slug;
@@ -13,18 +13,18 @@ type Offered = (Slug, Slug, Slug);
 /// A world and one of its places.
 pub(super) type PlaceKey = (Slug, Slug);
 
-/// Everybody who is spoken for.
+/// All reserved characters.
 #[derive(Clone, Default)]
 pub(super) struct Reservations(Arc<Mutex<HashSet<Offered>>>);
 
-/// People who are spoken for until this is dropped.
+/// Keeps characters reserved until it is dropped.
 pub(super) struct Reservation {
     all: Reservations,
     people: Vec<Offered>,
 }
 
 impl Reservations {
-    /// The place without those who are offered to somebody else; as it is where nobody would be left.
+    /// Reserves a place's free occupants and returns its record with only those, or unchanged if none is free.
     pub(super) fn of(
         &self,
         world: &Slug,
@@ -45,7 +45,7 @@ impl Reservations {
         (free, Reservation { all, people })
     }
 
-    /// Speaks for these.
+    /// Reserves these characters.
     pub(super) fn take<'a>(
         &self,
         (world, place): &PlaceKey,
@@ -58,7 +58,7 @@ impl Reservations {
         Reservation { all, people }
     }
 
-    /// Leaves out those of a place who are spoken for.
+    /// Removes the reserved characters from a place's occupants.
     pub(super) fn without(&self, (world, place): &PlaceKey, here: &mut Vec<Occupant>) {
         let taken = self.0.lock();
         if !taken.is_empty() {
@@ -66,7 +66,7 @@ impl Reservations {
         }
     }
 
-    /// True when somebody of a place is spoken for.
+    /// Whether any character at a place is reserved.
     pub(super) fn any_of(&self, place_key: &PlaceKey) -> bool {
         let taken = self.0.lock();
         taken

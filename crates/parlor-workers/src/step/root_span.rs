@@ -1,4 +1,4 @@
-//! Where traces begin: what is started and said by people, told once it is written.
+//! The roots of traces: what people start and say, recorded once it is written.
 
 use super::StepRunner;
 use super::spans::{CommitTiming, created};
@@ -8,18 +8,18 @@ use parlor_ports::trace::{self, ActiveSpan, Span, SpanContext, SpanKind, Tracer}
 use std::time::Instant;
 use uuid::Uuid;
 
-/// Work under way that begins something, where traces are wanted.
+/// Times work that starts a trace, if tracing is on.
 pub(crate) struct RootSpan(Option<(&'static dyn Tracer, DateTime<Utc>, Instant)>);
 
 impl RootSpan {
-    /// It begins now.
+    /// Starts timing now.
     pub(crate) fn begin(runner: &StepRunner) -> Self {
         Self(trace::tracer().map(|tracer| (tracer, runner.clock().now(), Instant::now())))
     }
 
-    /// What was started has the id `trace`, and these events are on their way. It is the beginning of
-    /// its trace, or a part of the request that started it; a request that belongs to another trace
-    /// stays there, and the two are linked.
+    /// Records that something with the id `trace` was started and that these events are being sent. The span is the
+    /// root of its trace, or a child of the request that started it. A request that belongs to another trace stays
+    /// in that trace, and the two are linked.
     pub(crate) fn started(&self, name: &str, world: &Slug, trace: Uuid, sends: &[OutboxRow]) {
         if !self.wants(trace) {
             return;
@@ -40,7 +40,7 @@ impl RootSpan {
         self.tell(span, world, sends);
     }
 
-    /// A person said a line in a session, and this event tells of it.
+    /// Records that a person said a line in a session, and the event that announces it.
     pub(crate) fn said(
         &self,
         session: ConversationId,
@@ -60,7 +60,7 @@ impl RootSpan {
         );
     }
 
-    /// Whether this trace is kept.
+    /// Whether this trace is sampled.
     pub(crate) fn wants(&self, trace: Uuid) -> bool {
         self.0.is_some_and(|(tracer, ..)| tracer.wants(trace))
     }

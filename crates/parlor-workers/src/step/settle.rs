@@ -1,11 +1,11 @@
-//! From a plan to its effects: the words are found, then the engine settles them.
+//! From a plan to its effects: the words are generated, then the engine settles them.
 
 use super::commit::PendingResult;
 use super::spans::StepSpans;
 use super::{DecidedStep, PreparedStep, SpokenStep, StepRunner, speak};
 
 impl StepRunner {
-    /// Finds the words of a plan.
+    /// Generates the words of a plan.
     pub(super) async fn find_words(&self, lines: DecidedStep) -> SpokenStep {
         let DecidedStep {
             delivered,
@@ -30,7 +30,7 @@ impl StepRunner {
         }
     }
 
-    /// What a plan with its words leads to; where none were found for now, the event waits.
+    /// Turns a spoken plan into effects. If no words were available, the event is retried later.
     pub(super) fn settle(&self, worded: SpokenStep) -> PreparedStep {
         let SpokenStep {
             lines,

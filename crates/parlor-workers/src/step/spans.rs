@@ -1,4 +1,4 @@
-//! The spans of a step, gathered as it goes and told when it is over.
+//! The spans of a step, collected as it runs and recorded when it ends.
 
 use super::commit::PendingResult;
 use super::timing::EventTimer;
@@ -14,26 +14,26 @@ use std::time::{Duration, Instant};
 /// Parts of a step are numbered from here, after its commit.
 const PARTS_FROM: u64 = 2;
 
-/// What the spans of one step need to be told.
+/// The data needed to record one step's spans.
 #[derive(Clone)]
 pub(crate) struct StepSpans {
     tracer: &'static dyn Tracer,
     delivered: Arc<Envelope>,
     inbox: String,
     began: DateTime<Utc>,
-    /// Names the spans of this attempt: another one, of the same event, has others.
+    /// The base of this attempt's span ids; each attempt at the same event has its own.
     base: u64,
     parts: Vec<Span>,
 }
 
-/// A commit that is over.
+/// The timing of a finished commit.
 pub(crate) struct CommitTiming {
     pub(crate) began: DateTime<Utc>,
     pub(crate) took: Duration,
 }
 
 impl StepSpans {
-    /// The track of an event that was taken then, where its trace is wanted.
+    /// Starts the spans of an event received at `began`, if its trace is sampled.
     pub(crate) fn begin(
         delivered: &Arc<Envelope>,
         inbox: impl FnOnce() -> String,
@@ -50,7 +50,7 @@ impl StepSpans {
         }))
     }
 
-    /// The track of an event that has been loaded and decided.
+    /// Starts the spans of an event that has been loaded and decided.
     pub(super) fn of(
         delivered: &Arc<Envelope>,
         inbox: impl FnOnce() -> String,
@@ -62,7 +62,7 @@ impl StepSpans {
         Some(spans)
     }
 
-    /// Where its parts belong as long as it is not over.
+    /// The parent of the step's parts while the step is running.
     fn place(&self) -> SpanContext {
         SpanContext {
             trace: self.delivered.traceparent.trace,
@@ -74,13 +74,13 @@ impl StepSpans {
         trace::within_id(self.base, PARTS_FROM + self.parts.len() as u64)
     }
 
-    /// A part of it is over.
+    /// Adds a finished part of the step.
     pub(crate) fn part(&mut self, name: &str, began: DateTime<Utc>, took: Duration) {
         let span = Span::new(self.place(), self.next_part(), SpanKind::Internal, name);
         self.parts.push(span.at(began, took));
     }
 
-    /// Does `work` as a part of the trace of `delivered`, and of its track, where there is one.
+    /// Runs `work` within the trace of `delivered`, and as a part of `spans` if there are any.
     pub(crate) async fn during<T>(
         spans: &mut Option<Box<Self>>,
         delivered: &Envelope,
@@ -104,17 +104,17 @@ impl StepSpans {
         done
     }
 
-    /// Where the spans of its lines belong.
+    /// A collector for the spans of the step's lines.
     pub(super) fn telling(&self) -> LineSpans {
         LineSpans::new(self.tracer, self.place())
     }
 
-    /// Its words are found, or not.
+    /// Adds the spans of the step's lines, whether or not words were found.
     pub(super) fn spoken(&mut self, telling: LineSpans) {
         self.parts.extend(telling.spans());
     }
 
-    /// Tells of the step, once it is written.
+    /// Records the step once it is written.
     pub(super) fn end(
         mut self,
         effects: &Effects,
@@ -126,7 +126,7 @@ impl StepSpans {
             (outcome, becomes),
             (CommitOutcome::Stale, PendingResult::Arrived(_))
         ) {
-            // Somebody else was faster at the place: it is looked at again, and told then.
+            // Lost a race at the place: the arrival is retried and recorded then.
             return;
         }
         let done = *outcome == CommitOutcome::Applied
@@ -144,14 +144,14 @@ impl StepSpans {
         self.tell(done, became, written, sends);
     }
 
-    /// It was written.
+    /// Adds the span of the commit.
     fn commit(&mut self, written: &CommitTiming) {
         let id = trace::within_id(self.base, 1);
         let commit = Span::new(self.place(), id, SpanKind::Client, "commit");
         self.parts.push(commit.at(written.began, written.took));
     }
 
-    /// Tells of an answer to a person, which is sent as it is.
+    /// Records an answer to a person, which is sent without a commit.
     pub(crate) fn answered(self, answer: &OutboxRow) {
         let found = CommitTiming {
             began: self.tracer.now(),
@@ -160,13 +160,13 @@ impl StepSpans {
         self.tell(true, "done", &found, slice::from_ref(answer));
     }
 
-    /// Tells of a line that was stored.
+    /// Records a line that was stored.
     pub(crate) fn stored(mut self, written: &CommitTiming) {
         self.commit(written);
         self.tell(true, "done", written, &[]);
     }
 
-    /// Tells of it and its parts, of which `last` was the last, and of what it led to.
+    /// Records the step's span, its parts (ending with `last`), and the events that it created.
     fn tell(self, done: bool, became: &str, last: &CommitTiming, sends: &[OutboxRow]) {
         let id = if done {
             trace::handled_id(self.delivered.event().id)
@@ -193,7 +193,7 @@ impl StepSpans {
     }
 }
 
-/// Tells that an event can never be handled.
+/// Records that an event can never be handled.
 pub(super) fn refused(delivered: &Envelope, began: DateTime<Utc>, reason: &str) {
     let Some(tracer) = trace::tracer().filter(|tracer| tracer.wants(delivered.trace_id())) else {
         return;
@@ -204,7 +204,7 @@ pub(super) fn refused(delivered: &Envelope, began: DateTime<Utc>, reason: &str) 
     tracer.record(span.at(began, Duration::ZERO));
 }
 
-/// Tells that an event was made, as a part of `cause`.
+/// Records the creation of an event, as a child of `cause`.
 pub(crate) fn created(
     tracer: &dyn Tracer,
     row: &OutboxRow,
@@ -235,8 +235,8 @@ fn process(made: SpanContext, id: u64, delivered: &Envelope, inbox: &str) -> Spa
     about(span, "process", delivered, inbox).with(recipient, delivered.recipient.as_str())
 }
 
-/// What is done with a message, in the words of OpenTelemetry's conventions. Which system it is on is added to all of
-/// them where spans leave the process.
+/// Adds the attributes of a messaging operation, following OpenTelemetry's conventions. The messaging system is
+/// added to all spans when they are exported.
 pub(crate) fn about(span: Span, operation: &'static str, envelope: &Envelope, inbox: &str) -> Span {
     span.with("messaging.operation.name", operation)
         .with("messaging.operation.type", operation)

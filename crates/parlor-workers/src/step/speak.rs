@@ -1,4 +1,4 @@
-//! Finding the words of a plan, and how long to wait where there are none for now.
+//! Generates the words of a plan, and computes the retry delay when none are available.
 
 use crate::step::{Dialects, RunningWorld};
 use foldhash::HashMap;
@@ -15,14 +15,14 @@ use std::time::{Duration, Instant};
 /// The spans of a step's lines are numbered from here, after those of its other parts.
 const LINES_FROM: u64 = 8;
 
-/// The first wait is about as long as this.
+/// The approximate length of the first wait.
 const WAIT_FIRST: Duration = Duration::from_millis(500);
-/// No wait of ours is longer.
+/// The upper limit of our own backoff.
 const WAIT_LONGEST: Duration = Duration::from_secs(60);
-/// How long the other side may make us wait.
+/// The longest delay that the other side may request.
 const WAIT_ASKED_MAX: Duration = Duration::from_secs(3_600);
 
-/// What a character says whose dialect and fallback both failed: the conversation goes on.
+/// What a character says when both its dialect and its fallback failed, so that the conversation continues.
 const SPEECHLESS: &str = "…";
 
 /// True when one of the plan's lines needs a dialect that is slow.
@@ -35,10 +35,10 @@ pub(crate) fn is_slow(dialects: &Dialects, plan: &Plan) -> bool {
     })
 }
 
-/// Finds the words of every line of a plan, at the same time, as a part of `place`.
+/// Generates the words of all lines of a plan concurrently, within the span `place`.
 ///
 /// # Errors
-/// Retryable: words for one of them may be found later, so nothing of the plan is said now.
+/// Retryable: words for one of the lines may be available later, so none of the plan is said now.
 pub(crate) async fn speak(
     running: &RunningWorld,
     plan: &Plan,
@@ -59,7 +59,7 @@ pub(crate) async fn speak(
     try_join_all(lines.map(|(n, line)| telling.line(running, line, n))).await
 }
 
-/// Tells of the lines of a plan, as spans.
+/// Collects the spans of a plan's lines.
 pub(crate) struct LineSpans {
     tracer: &'static dyn Tracer,
     place: SpanContext,
@@ -67,7 +67,7 @@ pub(crate) struct LineSpans {
 }
 
 impl LineSpans {
-    /// Tells of lines that belong to `place`.
+    /// A collector whose spans are children of `place`.
     pub(crate) fn new(tracer: &'static dyn Tracer, place: SpanContext) -> Self {
         Self {
             tracer,
@@ -76,7 +76,7 @@ impl LineSpans {
         }
     }
 
-    /// What there is to tell.
+    /// The collected spans.
     pub(crate) fn spans(self) -> Vec<Span> {
         self.spans.into_inner()
     }
@@ -152,8 +152,8 @@ async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Sp
     }
 }
 
-/// Counts the lines of each dialect of a world. What is counted is looked up once: in a crowd that
-/// would cost as much as many a line.
+/// Counts the lines of each dialect of a world. The metric handles are looked up once: under load a lookup would
+/// cost as much as many lines do.
 pub(crate) struct DialectMeters(HashMap<String, DialectMeter>);
 
 struct DialectMeter {
@@ -205,9 +205,9 @@ impl DialectMeter {
     }
 }
 
-/// How long an event waits whose words could not be found `tries` times before: twice as long each
-/// time, up to a minute, between half of it and all of it as the event's own dice say, so that many
-/// that failed together don't come back together. What the other side asked for comes first.
+/// How long an event waits after `tries` earlier failures to get words. The limit doubles each time, up to a minute,
+/// and the event's own dice pick between half and all of it, so that events that failed together don't retry
+/// together. Any delay that the other side asked for is added first.
 pub(crate) fn wait(seed: u64, event: EventId, tries: u32, asked: Option<Duration>) -> Duration {
     let ceiling = WAIT_FIRST
         .saturating_mul(1_u32.checked_shl(tries).unwrap_or(u32::MAX))

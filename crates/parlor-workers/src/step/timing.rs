@@ -1,17 +1,17 @@
-//! How long the legs of an event's way take, measured as it goes.
+//! Measures how long each stage of handling an event takes.
 
 use chrono::{DateTime, Utc};
 use parlor_model::{Envelope, LatencyBreakdown};
 use std::time::{Duration, Instant};
 
-/// A batch in hand, its scenes loaded.
+/// The timing of a batch whose scenes are loaded.
 pub(super) struct BatchTimer {
     received_at: DateTime<Utc>,
     loaded: Duration,
     loaded_at: Instant,
 }
 
-/// The way of one event, decided.
+/// The timing of one decided event.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct EventTimer {
     pub(super) received_at: DateTime<Utc>,
@@ -20,7 +20,7 @@ pub(super) struct EventTimer {
 }
 
 impl BatchTimer {
-    /// A batch that was received then, and whose scenes took so long to load until now.
+    /// Times a batch received at `received_at`, whose scenes have just finished loading and took `loaded`.
     pub(super) fn new(received_at: DateTime<Utc>, loaded: Duration) -> Self {
         Self {
             received_at,
@@ -29,7 +29,7 @@ impl BatchTimer {
         }
     }
 
-    /// The way of an event that is decided now.
+    /// The timing of an event that has just been decided.
     pub(super) fn decided(&self, event: &Envelope) -> EventTimer {
         let decided_at = Instant::now();
         let received_at = self.received_at.timestamp_micros();
@@ -49,7 +49,7 @@ impl BatchTimer {
 }
 
 impl EventTimer {
-    /// The legs of an event whose words are found now.
+    /// The latency breakdown of an event whose words have just been generated.
     pub(super) fn spoken(&self) -> LatencyBreakdown {
         LatencyBreakdown {
             spoke: micros(self.decided_at.elapsed()),

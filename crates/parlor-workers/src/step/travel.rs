@@ -1,5 +1,5 @@
-//! Arrivals at places: look, decide, tell what happens, write. Where somebody else was faster at a place
-//! (another process, a person), it is looked at again.
+//! Arrivals at places: load the place, decide, narrate what happens, write. If another process or a person changed
+//! the place first, it is reloaded.
 
 use super::decide::refuse;
 use super::place_cache::{Arrival, CachedPlace};
@@ -25,32 +25,32 @@ use parlor_ports::travel::{PastRequest, PlaceRequest};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// Times that a place is looked at again because somebody else was faster; then the arrival waits.
+/// Most reloads of a place after losing a race; after that the arrival waits.
 const LOOKS_MAX: u32 = 8;
-/// How long it waits then.
+/// How long the arrival then waits.
 const BUSY_WAIT: Duration = Duration::from_millis(50);
-/// How often a model is asked about an arrival: while it thinks, all whom it chooses may have left.
+/// Most times a model is asked about an arrival: everyone it chooses may have left while it was thinking.
 const ASKED_MAX: u32 = 2;
-/// How long a group waits where nobody is, or while no place has room, before it looks again.
+/// How long a group waits before retrying when nobody is there, or no place has room.
 const NOBODY_WAIT: Duration = Duration::from_secs(1);
-/// Latest scenes of a place, and of each who is there, that a model is told at most.
+/// Most recent scenes shown to a model, for the place and for each occupant.
 const REMEMBERED_MAX: u32 = 20;
 
 /// An arrival on its way through the step.
 #[derive(Clone)]
 pub(super) struct ArrivalStep {
-    /// As it came, perhaps not for the first time.
+    /// The envelope as delivered, which may be a redelivery.
     pub(super) delivered: Arc<Envelope>,
     event: Arc<Envelope>,
     /// What a model chose.
     choice: Option<TravelChoice>,
     /// How often a model was asked.
     asked: u32,
-    /// It gave nothing that can be used.
+    /// The model returned nothing usable.
     undecided: bool,
-    /// Whom it chose from, as long as that is not written.
+    /// Reserves the characters that the model chose from until the move is written.
     _offer: Option<Arc<Reservation>>,
-    /// Where its trace is wanted.
+    /// The step's spans, if its trace is sampled.
     spans: Option<Box<StepSpans>>,
 }
 
@@ -58,13 +58,13 @@ pub(super) struct ArrivalStep {
 pub(super) struct PendingDecision {
     pub(super) arrival: ArrivalStep,
     asked: TravelQuestion,
-    /// Whose past matters, and that of the place.
+    /// Selects the history to load, of the place and its occupants.
     past: PastRequest,
     decision_model: Arc<dyn DecisionModel>,
 }
 
 impl ArrivalStep {
-    /// An event that was taken then, if it is an arrival.
+    /// Starts the step for an event received at `taken_at`, if it is an arrival.
     pub(super) fn of(delivered: &Arc<Envelope>, taken_at: DateTime<Utc>) -> Option<Self> {
         let made = delivered.arriving()?;
         Some(Self {
@@ -78,7 +78,7 @@ impl ArrivalStep {
         })
     }
 
-    /// Does `work` as a part of its trace.
+    /// Runs `work` as a part of the arrival's trace.
     async fn during<T>(&mut self, name: &str, work: impl Future<Output = T>) -> T {
         StepSpans::during(&mut self.spans, &self.delivered, name, work).await
     }
@@ -100,8 +100,8 @@ pub(super) fn is_arrival(event: &Arc<Envelope>) -> bool {
 }
 
 impl StepRunner {
-    /// Takes arrivals through the step, new ones and those that a model has decided; gives what became
-    /// of each, in order.
+    /// Runs arrivals through the step, both new ones and those that a model has decided. Returns their results in
+    /// order.
     pub(super) async fn receive(&self, arrivals: Vec<ArrivalStep>) -> Vec<BatchItem> {
         let mut taken: Vec<Option<BatchItem>> = Vec::with_capacity(arrivals.len());
         taken.resize_with(arrivals.len(), || None);
@@ -121,7 +121,7 @@ impl StepRunner {
             .collect()
     }
 
-    /// Takes what arrives at one place through the step.
+    /// Runs the arrivals at one place through the step.
     async fn receive_at(
         &self,
         place_key: &PlaceKey,
@@ -144,8 +144,8 @@ impl StepRunner {
         }
     }
 
-    /// One look at a place, decisions, one commit. `None` for an arrival that must be looked at again:
-    /// somebody else was faster, or what is remembered of the place is not enough.
+    /// One attempt: loads the place, decides, and commits once. Returns `None` for an arrival that must be retried,
+    /// because it lost a race or the cached place was not enough.
     async fn look(
         &self,
         place_key: &PlaceKey,
@@ -205,8 +205,8 @@ impl StepRunner {
         taken
     }
 
-    /// What comes to a place, and whether the store has been asked about it. The first time what the moves
-    /// themselves tell is enough, and the place is read only now and then.
+    /// The arrivals at a place, and whether they were read from the store. On the first attempt the moves' own data
+    /// is enough, and the place is only reloaded occasionally.
     async fn visits(
         &self,
         room: &mut CachedPlace,
@@ -242,7 +242,7 @@ impl StepRunner {
         (visits, true)
     }
 
-    /// A place as the store has it, for each of these arrivals. Only places that hold this many are counted.
+    /// Reads a place from the store for each of these arrivals. Crowds are only counted at places with a capacity.
     async fn places(&self, place_key: &PlaceKey, arrivals: &[Option<EventId>]) -> Vec<PlaceRecord> {
         let world = self.worlds.get(&place_key.0);
         let places = world.as_ref().map_or(&[][..], |world| &world.places);
@@ -394,7 +394,7 @@ impl StepRunner {
         arrival
     }
 
-    /// What happened before an arrival, in words. A question without it is better than none.
+    /// Describes what happened before an arrival. Empty on failure: a question without history is better than none.
     async fn before(&self, arrival: &ArrivalStep, past: &PastRequest) -> String {
         let Some(made) = arrival.made().filter(|_| past.limit > 0) else {
             return String::new();
@@ -406,8 +406,8 @@ impl StepRunner {
         travel::past(made, &lately, past.limit)
     }
 
-    /// Writes moves; `None` for those whose guard did not hold, which must be looked at again. At the
-    /// last look such an arrival is put back.
+    /// Writes moves. Returns `None` for those whose guard did not hold, which must be retried. On the last attempt
+    /// such an arrival is put back into the outbox instead.
     async fn write_moves(
         &self,
         settled: Vec<PreparedStep>,
@@ -453,7 +453,7 @@ impl StepRunner {
             .map_or(StepResult::Nothing, |(step, _)| step)
     }
 
-    /// Puts an arrival back into the outbox: it comes again so much later.
+    /// Puts an arrival back into the outbox, to be redelivered after `wait`.
     fn wait_there(
         &self,
         world: &World,
@@ -473,8 +473,7 @@ impl StepRunner {
     }
 }
 
-/// Who goes and what happens: as the model chose, if there is anything left of its choice, else by the
-/// rules.
+/// Who leaves and what happens: the model's choice if any of it still applies, otherwise the rules'.
 async fn onward(
     running: &RunningWorld,
     stop: &Stop<'_>,

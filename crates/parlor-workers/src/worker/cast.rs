@@ -12,10 +12,10 @@ use std::sync::Arc;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-/// Of a cast, for whom to act.
+/// Which members of a cast to act for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CastFilter {
-    /// Everybody but those who register themselves: whoever holds them acts for them.
+    /// Everyone except those who register themselves; their own host acts for them.
     All,
     /// Those who are not in the world's file.
     Newcomers,
@@ -25,9 +25,9 @@ pub enum CastFilter {
 pub struct CastOptions {
     /// The world, which the runner must have.
     pub world: Slug,
-    /// Of its cast, for whom to act.
+    /// Which members of the world's cast to act for.
     pub whom: CastFilter,
-    /// How much at the same time, for each part of the cast that came at one time.
+    /// The concurrency limits for each group of characters that joined together.
     pub load: Concurrency,
 }
 
@@ -57,10 +57,10 @@ impl CastRole {
         }
     }
 
-    /// Runs until cancelled; batches on their way are finished first.
+    /// Runs until cancelled, finishing the batches in flight first.
     ///
     /// # Errors
-    /// When the bus refuses a subscription for good.
+    /// Fails if the bus permanently refuses a subscription.
     pub async fn run(self, cancel: CancellationToken) -> Result<(), PortError> {
         let cancel = cancel.child_token();
         let mut changes = self.runner.worlds().changes();
@@ -76,7 +76,7 @@ impl CastRole {
             }
             tokio::select! {
                 () = cancel.cancelled() => break Ok(()),
-                // The runner, which tells of changes, lives as long as we do.
+                // The runner, which announces the changes, lives as long as this role.
                 _ = changes.changed() => {}
                 Some(ended) = roles.join_next() => match ended {
                     Ok(Ok(())) => {}
@@ -112,8 +112,8 @@ impl CastRole {
     }
 }
 
-/// Who consumes the inboxes of a world's characters, together or apart. On Kafka a group of another
-/// name would be given all messages once more.
+/// The consumer group for a world's character inboxes, whether they are consumed together or separately. On Kafka a
+/// group with another name would receive all messages again.
 #[must_use]
 pub fn group_of(world: &World) -> String {
     world.topology_of_all(&[]).cast_group
@@ -122,7 +122,7 @@ pub fn group_of(world: &World) -> String {
 /// The inboxes of a cast, each once, in the order of the cast.
 fn inboxes(world: &World, whom: CastFilter) -> Vec<String> {
     if world.routing.inbox == InboxKind::Place {
-        // Their letters come to their places, which have roles of their own.
+        // Their messages go to their places, which have their own roles.
         return Vec::new();
     }
     let mut seen = HashSet::new();

@@ -19,18 +19,18 @@ use uuid::Uuid;
 /// How many deliveries a role works on at the same time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Concurrency {
-    /// Unsettled deliveries at most: enough to keep every lane full.
+    /// Most unsettled deliveries: enough to keep every lane full.
     pub prefetch: u16,
-    /// Deliveries in one step: what is waiting, at most this many. Larger batches cost less for each
-    /// message and make the first one wait longer.
+    /// Most deliveries in one step, which takes whatever is waiting. Larger batches cost less per message but make
+    /// the first one wait longer.
     pub batch_max: usize,
-    /// Batches on their way at the same time: while one waits for its commit, another loads.
+    /// Batches in flight at once: while one waits for its commit, another loads.
     pub lanes: usize,
-    /// Slow lines (of a language model) spoken at the same time, at most. In a world that has a slow
-    /// dialect this many deliveries more may be unsettled.
+    /// Most slow lines (a language model's) spoken concurrently. A world with a slow dialect may have this many
+    /// additional unsettled deliveries.
     pub slow_max: u16,
-    /// Time between the beginnings of two batches, at least: what comes meanwhile is worked on together. Zero
-    /// where a batch costs little more than what is in it.
+    /// Minimum time between the starts of two batches; deliveries that arrive meanwhile are handled together. Zero
+    /// if batches have little overhead.
     pub apart: Duration,
     /// Lines of a conversation that may be said in a row under load without the bus; 1 sends every line.
     pub chain: u16,
@@ -50,7 +50,7 @@ impl Default for Concurrency {
 }
 
 impl Concurrency {
-    /// One message in hand, and the next one when it is done.
+    /// Handles one message at a time.
     fn one_by_one(self) -> Self {
         Self {
             prefetch: 1,
@@ -71,12 +71,12 @@ pub enum AckMode {
     OnReceipt(Uuid),
 }
 
-/// How messages are worked on.
+/// How messages are handled.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Handling {
-    /// When the bus may forget them.
+    /// When messages are acknowledged.
     pub ack: AckMode,
-    /// How long each message takes at least, one after the other.
+    /// The minimum time that each message takes; if set, messages are handled one at a time.
     pub effort: Duration,
 }
 
@@ -88,9 +88,9 @@ pub struct CharacterOptions {
     pub inboxes: Vec<String>,
     /// Name of the consumer.
     pub group: String,
-    /// How much at the same time.
+    /// Concurrency limits.
     pub load: Concurrency,
-    /// How.
+    /// How messages are handled.
     pub handling: Handling,
 }
 
@@ -100,11 +100,11 @@ pub struct CharacterRole {
     runner: Arc<StepRunner>,
     bus: Arc<dyn Bus>,
     relay: RelayHandle,
-    /// What [`CharacterRole::listen`] came to.
+    /// The result of [`CharacterRole::listen`].
     listening: Option<PortResult<Box<dyn Subscription>>>,
 }
 
-/// What a batch needs to end.
+/// What is needed to finish a batch.
 #[derive(Clone)]
 pub(crate) struct Lane {
     world: Arc<World>,
@@ -134,8 +134,8 @@ impl CharacterRole {
         }
     }
 
-    /// Begins to listen, once, for whoever can't wait until [`CharacterRole::run`] does. What goes wrong here, that
-    /// one tells.
+    /// Subscribes early, once, for callers that can't wait for [`CharacterRole::run`] to do it. Any error is
+    /// returned by `run`.
     pub async fn listen(&mut self) {
         self.listening = Some(self.subscribe().await);
     }
@@ -144,7 +144,7 @@ impl CharacterRole {
         let load = self.load();
         let options = SubscribeOptions {
             group: self.options.group.clone(),
-            // There may be a million of them: nobody needs them a second time.
+            // Moved, not cloned: there may be a million of them, and they aren't needed again.
             inboxes: std::mem::take(&mut self.options.inboxes),
             prefetch: load.prefetch.saturating_add(self.slow_max()),
         };
@@ -164,11 +164,11 @@ impl CharacterRole {
         if is_slow { self.load().slow_max } else { 0 }
     }
 
-    /// Runs until cancelled; batches on their way are finished first. Slow lines get a moment; what
-    /// is not spoken by then is given up and comes again.
+    /// Runs until cancelled, finishing the batches in flight first. Slow lines get a grace period; any not spoken by
+    /// then are abandoned and redelivered.
     ///
     /// # Errors
-    /// When the bus refuses the subscription for good.
+    /// Fails if the bus permanently refuses the subscription.
     pub async fn run(mut self, cancel: CancellationToken) -> Result<(), PortError> {
         let mut subscription = match self.listening.take() {
             Some(listening) => listening?,
@@ -198,7 +198,7 @@ impl CharacterRole {
     }
 }
 
-/// Hands batches to lanes until cancelled, then waits for those on their way.
+/// Hands batches to lanes until cancelled, then waits for those in flight.
 async fn consume(
     subscription: &mut dyn Subscription,
     load: Concurrency,
@@ -258,7 +258,7 @@ impl Lane {
         }
     }
 
-    /// One batch, from the bus and back to it; slow lines go their own way.
+    /// Handles one batch from delivery to acknowledgement; slow lines go to the slow path.
     async fn handle(&self, deliveries: Vec<Delivery>, slow: &SlowPath) {
         metrics::counter!(metric::DELIVERIES).increment(deliveries.len() as u64);
         self.runner
@@ -307,7 +307,7 @@ impl Lane {
         self.end(steps, ends).await;
     }
 
-    /// Sends what steps brought about, and ends their deliveries together with `ends`.
+    /// Sends the steps' outbox rows, and settles their deliveries together with `ends`.
     pub(crate) async fn end(
         &self,
         steps: impl IntoIterator<Item = (Delivery, StepResult)>,
@@ -329,7 +329,7 @@ impl Lane {
         self.settle(ends).await;
     }
 
-    /// Lets the bus forget these: from now on they are nowhere but here.
+    /// Acknowledges these deliveries early: from now on they exist only in this process.
     async fn take_in_hand(&self, host: Uuid, deliveries: &[Delivery]) {
         let ids = ids(deliveries);
         if ids.is_empty() {
@@ -347,7 +347,7 @@ impl Lane {
         }
     }
 
-    /// The world with everybody of its cast for whom something was delivered.
+    /// The current world, refreshed if a delivery is for a character that it doesn't know yet.
     async fn world(&self, deliveries: &[Delivery]) -> Arc<World> {
         let now = || self.runner.worlds().get(&self.world.name);
         let world = now().unwrap_or_else(|| self.world.clone());
@@ -399,7 +399,7 @@ fn ids<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<EventId> {
     ids.map(|envelope| envelope.id).collect()
 }
 
-/// True for an event to somebody who was free to leave, and did.
+/// Whether the event is for a character that was free to leave and has left.
 fn is_for_nobody(world: &World, delivery: &Delivery) -> bool {
     delivery.content.as_ref().is_ok_and(|envelope| {
         envelope.world == world.name
@@ -408,7 +408,7 @@ fn is_for_nobody(world: &World, delivery: &Delivery) -> bool {
     })
 }
 
-/// The event in a delivery; or why it can't be one for this inbox.
+/// The event in a delivery, or the reason it is invalid for this inbox.
 fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String> {
     let envelope = delivery
         .content
@@ -429,7 +429,7 @@ fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String>
             envelope.recipient, world.name
         )
     })?;
-    // Which conversation it belongs to, and so its inbox, the store will say.
+    // The inbox depends on the conversation, which only the store can confirm.
     if world.routing.inbox == InboxKind::Conversation && recipient.inbox.is_none() {
         return Ok(envelope.clone());
     }
@@ -443,7 +443,7 @@ fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String>
     Ok(envelope.clone())
 }
 
-/// An arrival; or why it can't be one for this inbox.
+/// The arrival, or the reason it is invalid for this inbox.
 fn arrival_of(
     world: &World,
     delivery: &Delivery,

@@ -1,6 +1,6 @@
-//! The place role: receives who arrives at a place, lets something happen there, and sends on whoever
-//! goes on. It is the [`crate::worker::character`] role at the inbox of a place; what is for the characters who
-//! are at home there comes to the same inbox.
+//! The place role: receives arrivals at a place, lets something happen there, and sends travellers on. It is the
+//! [`crate::worker::character`] role on a place's inbox; events for the characters who live there come to the same
+//! inbox.
 
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;
@@ -11,8 +11,8 @@ use parlor_ports::bus::Bus;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Time between the beginnings of two batches: a statement that writes three arrivals costs the store, and
-/// their publication the broker, little more than that of one.
+/// Minimum time between the starts of two batches: writing and publishing three arrivals costs the store and the
+/// broker little more than one.
 const APART: Duration = Duration::from_millis(8);
 
 /// The role of one place.
@@ -31,7 +31,7 @@ pub fn place_role(
         group: group_of(&inbox),
         inboxes: vec![inbox],
         load: Concurrency {
-            // While a batch is written, the next one gathers.
+            // While one batch is written, the next accumulates.
             lanes: 1,
             apart: APART,
             ..load
@@ -41,7 +41,7 @@ pub fn place_role(
     CharacterRole::new(options, runner, bus, relay)
 }
 
-/// Who consumes the inbox of a place: `library-group` for `library-messages`.
+/// The consumer group of a place's inbox: `library-group` for `library-messages`.
 #[must_use]
 pub fn group_of(inbox: &str) -> String {
     let place = inbox.strip_suffix("-messages").unwrap_or(inbox);

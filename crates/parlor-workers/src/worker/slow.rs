@@ -1,9 +1,9 @@
-//! The slow path: lines whose words take long to find (a language model) are spoken on tasks of
-//! their own, so that nothing quick waits for them. What has been spoken is written in natural
-//! batches: while one is written, the next gathers.
+//! The slow path: lines that take long to generate (a language model's) are spoken on their own tasks, so that
+//! nothing fast waits for them. Spoken lines are written in natural batches: while one is written, the next
+//! accumulates.
 //!
-//! Deliveries stay unsettled until their line is written, so the number of tasks is bounded by what
-//! the bus hands out; how many of them speak at once is bounded here.
+//! Deliveries stay unsettled until their line is written, so the number of tasks is bounded by what the bus hands
+//! out. This module limits how many of them speak at once.
 
 use crate::step::{BatchItem, DeferredStep, PreparedStep};
 use crate::worker::character::Lane;
@@ -15,8 +15,8 @@ use tokio::sync::{Semaphore, mpsc};
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 
-/// How long lines that are being spoken may take to end once the role is asked to. Then they are
-/// given up, and come again: to wait for a slow model would outlast the patience of whoever stops us.
+/// How long lines being spoken get to finish once the role is asked to stop. After that they are abandoned and
+/// redelivered: waiting for a slow model would outlast the timeout of whatever is stopping the process.
 const GRACE: Duration = Duration::from_secs(3);
 
 /// Starts slow lines. Cheap to clone.
@@ -30,8 +30,8 @@ pub(crate) struct SlowPath {
 }
 
 impl SlowPath {
-    /// A path on which at most `speaking_max` lines are spoken at once and at most `batch_max` are
-    /// written at once, and the task that writes; it ends after the last line.
+    /// Returns a path that speaks at most `speaking_max` lines at once and writes at most `batch_max` per batch,
+    /// along with its writer task, which ends after the last line.
     pub(crate) fn new(
         lane: Lane,
         speaking_max: usize,
@@ -63,7 +63,7 @@ impl SlowPath {
         (path, writer)
     }
 
-    /// Speaks a line, on a task of its own, and has it written and its delivery settled.
+    /// Speaks a line on its own task, then has it written and its delivery settled.
     pub(crate) fn start(&self, delivery: Delivery, deferred: Box<DeferredStep>) {
         let (runner, spoken) = (self.lane.runner.clone(), self.spoken.clone());
         let (speaking, give_up) = (self.speaking.clone(), self.give_up.clone());
@@ -79,17 +79,17 @@ impl SlowPath {
                 () = give_up.cancelled() => return,
                 settled = speak => settled,
             };
-            // The writer ends after the last sender.
+            // The writer outlives the last sender.
             let _ = spoken.send((delivery, settled)).await;
         });
     }
 
-    /// Gives up what is being spoken when it is dropped.
+    /// A guard that abandons the lines being spoken when it is dropped.
     pub(crate) fn guard(&self) -> DropGuard {
         self.give_up.clone().drop_guard()
     }
 
-    /// Lets what is being spoken end, for a moment; what doesn't is given up and comes again.
+    /// Gives the lines being spoken a moment to finish; the rest are abandoned and redelivered.
     pub(crate) async fn end(self) {
         self.tasks.close();
         if tokio::time::timeout(GRACE, self.tasks.wait())
@@ -104,7 +104,7 @@ impl SlowPath {
     }
 }
 
-/// A path that does not keep its writer waiting: the writer itself holds it.
+/// A weak handle to the path, held by the writer so that it does not keep itself alive.
 struct WeakSlowPath {
     lane: Lane,
     speaking: Arc<Semaphore>,
@@ -114,7 +114,7 @@ struct WeakSlowPath {
 }
 
 impl WeakSlowPath {
-    /// The path; `None` once it ends.
+    /// The path, or `None` once it is shutting down.
     fn path(&self) -> Option<SlowPath> {
         if self.tasks.is_closed() {
             return None;
@@ -129,8 +129,8 @@ impl WeakSlowPath {
     }
 }
 
-/// Writes what has been spoken, as much as is waiting at a time. What needs its words anew goes to
-/// `again`; what that drops is not settled, and comes again.
+/// Writes spoken steps, batching whatever is waiting. Steps that need to be spoken again go to `again`; any that it
+/// drops stay unsettled and are redelivered.
 pub(crate) async fn write(
     lane: Lane,
     mut spoken: mpsc::Receiver<(Delivery, PreparedStep)>,
@@ -152,7 +152,7 @@ pub(crate) async fn write(
     }
 }
 
-/// Counts down, also when its task is given up.
+/// Decrements the gauge on drop, even if its task is cancelled.
 struct InFlightGuard(metrics::Gauge);
 
 impl Drop for InFlightGuard {

@@ -22,7 +22,7 @@ use serde_json::{Value, json};
 use std::io::{BufRead, IsTerminal, Read, Stdin};
 use std::sync::Arc;
 
-/// What is read of a password on standard input, at most, in bytes.
+/// Most bytes of a password read from standard input.
 const PASSWORD_READ_MAX: u64 = 4 * PASSWORD_CHARS_MAX as u64 + 2;
 
 /// What to do with accounts.
@@ -84,7 +84,7 @@ pub(crate) enum AccountCommand {
     },
 }
 
-/// Lists, makes or changes.
+/// Runs an `account` subcommand.
 pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Result<ExitStatus> {
     let cache = resolve::cache(&config.settings)?;
     let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
@@ -162,7 +162,7 @@ async fn hash(password: String) -> anyhow::Result<parlor_ports::accounts::Passwo
     hash.map_err(|problem| anyhow::anyhow!(problem.detail().to_owned()))
 }
 
-/// The first line of standard input; asked for where somebody sits there.
+/// Reads the password from the first line of standard input, prompting if that is a terminal.
 fn read_password(username: &Username) -> anyhow::Result<String> {
     let stdin = std::io::stdin();
     let is_asked = stdin.is_terminal();
@@ -182,7 +182,7 @@ fn read_password(username: &Username) -> anyhow::Result<String> {
     }
 }
 
-/// A terminal that does not show what is typed, until this is dropped.
+/// Turns off the terminal's echo until dropped.
 struct HiddenInput(Termios);
 
 impl HiddenInput {
@@ -198,7 +198,7 @@ impl HiddenInput {
 
 impl Drop for HiddenInput {
     fn drop(&mut self) {
-        // There is nobody to tell.
+        // There is nowhere to report a failure.
         let _ = tcsetattr(std::io::stdin(), OptionalActions::Flush, &self.0);
         eprintln!();
     }
@@ -252,13 +252,13 @@ async fn password(store: &dyn Store, username: &str) -> anyhow::Result<()> {
 async fn remove(store: &dyn Store, cache: &dyn Cache, username: &str) -> anyhow::Result<()> {
     let account = find(store, username).await?;
     let gone = store.delete_sessions_of(account.id.0).await?;
-    // A cache that is away has said so in the log; what it has is gone within the hour.
+    // An unavailable cache has already logged that, and its entries expire within the hour.
     let _ = cache.forget(&gone).await;
     store.delete_account(account.id).await?;
     say(&format!("removed: {}", account.username))
 }
 
-/// What was typed is not repeated where it can't be a username: it may be a password.
+/// Finds an account. Input that is not a valid username is not echoed, because it may be a password.
 async fn find(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
     let username = Username::new(username)?;
     match store.account_named(&username).await? {
@@ -283,13 +283,13 @@ fn line(account: &Account, terminal: Terminal) -> String {
     )
 }
 
-/// A name as it is printed. Those of earlier versions may hold characters that turn the rest of the line round.
+/// A name, safe to print. Names from earlier versions may contain characters that reverse the rest of the line.
 fn shown(name: &str) -> String {
     let seen: String = name.chars().filter(|c| !is_hidden(*c)).collect();
     plain(&seen)
 }
 
-/// The account as JSON, in which such characters are written as escapes.
+/// The account as JSON, with hidden characters escaped.
 fn json_line(account: &Account) -> String {
     let mut line = String::new();
     for c in shape(account).to_string().chars() {

@@ -1,6 +1,6 @@
-//! `parlor archive`: months of messages that are long over, as compressed JSON Lines and back.
+//! `parlor archive`: moves old months of messages into compressed JSON Lines, and back.
 //!
-//! A month leaves the store once its file is whole, on the disk, and was read back.
+//! A month is removed from the store once its file is complete, on disk, and has been read back.
 
 use crate::ExitStatus;
 use crate::config::Config;
@@ -22,9 +22,9 @@ use std::io::{BufRead, BufReader, BufWriter, Lines, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Messages that are read and put at a time.
+/// Messages read or inserted at a time.
 const PAGE: u32 = 5_000;
-/// Archives of one month in one directory.
+/// Most archives of one month in one directory.
 const PARTS_MAX: u32 = 1_000;
 const FORM: u32 = 1;
 
@@ -57,7 +57,7 @@ struct ArchiveHeader {
     messages: u64,
 }
 
-/// Archives, or puts back.
+/// Archives or restores messages.
 pub(crate) async fn run(config: &Config, args: ArchiveArgs) -> anyhow::Result<ExitStatus> {
     let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
     wiring::migrate(&*store, false).await?;
@@ -102,7 +102,7 @@ async fn archive(store: &dyn Store, before: NaiveDate, dir: &Path) -> anyhow::Re
     Ok(())
 }
 
-/// Writes a month, whole or not at all, and reads it back.
+/// Writes a month's archive atomically, and reads it back to verify it.
 async fn write(
     store: &dyn Store,
     month: Month,
@@ -144,7 +144,7 @@ async fn write(
     Ok(path)
 }
 
-/// A month may be archived again, for conversations that ended later.
+/// An unused file name: a month may be archived again, for conversations that ended later.
 fn free_name(dir: &Path, month: Month) -> anyhow::Result<PathBuf> {
     let name = |part: u32| match part {
         1 => format!("messages-{month}.jsonl.gz"),

@@ -1,5 +1,5 @@
-//! `parlor backup` and `parlor restore`: everything that is kept, as one file and back. A backup is made
-//! while servers run; a restore wants none.
+//! `parlor backup` and `parlor restore`: write all stored data to one file, and load it again. Servers may run
+//! during a backup, but not during a restore.
 
 mod postgres;
 mod rouse;
@@ -20,7 +20,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Writes a backup into `file`, which must not be there yet. It appears whole or not at all.
+/// Writes a backup to `file`, which must not exist yet. The file appears atomically.
 pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitStatus> {
     if file.exists() {
         bail!("'{}' is there already: name another file", file.display());
@@ -29,7 +29,7 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
     if part.exists() {
         fs::remove_file(&part).with_context(|| format!("'{}' is in the way", part.display()))?;
     }
-    // What is written there holds everything that was said.
+    // Private, because the backup holds everything that was said.
     private::create(&part).with_context(|| format!("'{}' can't be written", part.display()))?;
     let store = &config.settings.store;
     match resolve::sqlite(&config.settings)? {
@@ -63,8 +63,8 @@ async fn from_sqlite(options: SqliteOptions, part: &Path) -> anyhow::Result<()> 
     Ok(parlor_store_sqlite::backup(path, part.to_owned()).await?)
 }
 
-/// Puts a backup in the place of what the store holds, and lets conversations that were going on go on;
-/// without a file only the latter.
+/// Replaces the store's contents with a backup, and resumes the conversations that were active. Without a file it
+/// only resumes them.
 pub(crate) async fn restore(
     config: &Config,
     file: Option<&Path>,
@@ -78,7 +78,8 @@ pub(crate) async fn restore(
     if let Some(file) = file.filter(|file| !file.is_file()) {
         bail!("there is no file '{}'", file.display());
     }
-    // No server may use the store meanwhile. One that is empty and elsewhere is not that of the data directory's server.
+    // No server may use the store meanwhile. An empty store elsewhere is not the one that the data directory's
+    // server uses.
     let is_apart = file.is_some() && !replace && resolve::sqlite(&config.settings)?.is_none();
     let _lock = if is_apart {
         None
@@ -118,7 +119,7 @@ pub(crate) async fn restore(
     Ok(ExitStatus::Well)
 }
 
-/// Tells of conversations that were going on in worlds that nobody named.
+/// Reports active conversations in worlds that were not named.
 async fn tell_of_others(store: &dyn Store, worlds: &[Arc<World>]) -> anyhow::Result<()> {
     for name in store.worlds().await? {
         let is_named = worlds.iter().any(|world| world.name == name);
@@ -170,11 +171,11 @@ fn to_sqlite(options: &SqliteOptions, file: &Path, replace: bool) -> anyhow::Res
     Ok(fs::rename(&part.0, path)?)
 }
 
-/// A file that only its owner can read, and that goes with this value.
+/// A file that only its owner can read, deleted when this value is dropped.
 struct ScratchFile(PathBuf);
 
 impl ScratchFile {
-    /// An empty one, in the place of what an earlier try left.
+    /// Creates an empty file, replacing any left by an earlier attempt.
     fn create(path: PathBuf) -> anyhow::Result<Self> {
         let emptied = private::create(&path).and_then(|file| file.set_len(0));
         emptied.with_context(|| format!("'{}' can't be written", path.display()))?;
@@ -192,12 +193,12 @@ impl ScratchFile {
 
 impl Drop for ScratchFile {
     fn drop(&mut self) {
-        // It may have got its final name.
+        // The file may already have been renamed.
         let _ = fs::remove_file(&self.0);
     }
 }
 
-/// The same path with something behind it.
+/// The path with `tail` appended.
 fn beside(path: &Path, tail: &str) -> PathBuf {
     let mut name = OsString::from(path);
     name.push(tail);

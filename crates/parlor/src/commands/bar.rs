@@ -1,13 +1,13 @@
-//! A bar on the terminal: how far, how fast, how long still.
+//! A progress bar for the terminal: progress, rate and time remaining.
 
 use std::time::Duration;
 
 /// Width of the bar.
 const BAR_CHARS: usize = 30;
-/// A bar is drawn anew after so long.
+/// How often a bar is redrawn.
 pub(crate) const DRAWN_EVERY: Duration = Duration::from_millis(100);
 
-/// A bar for `done` of `planned` things called `what`, of which `here` were done in the time that it `took`.
+/// A bar for `done` of `planned` items called `what`, of which `here` were completed within `took`.
 #[expect(clippy::cast_precision_loss, reason = "for people to read")]
 pub(crate) fn line(done: u64, planned: u64, what: &str, here: u64, took: Duration) -> String {
     let share = (done as f64 / planned.max(1) as f64).min(1.0);

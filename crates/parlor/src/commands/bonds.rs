@@ -11,7 +11,7 @@ use parlor_model::SystemClock;
 use std::io::{BufWriter, Write};
 use std::sync::Arc;
 
-/// The latest lines that are read.
+/// Most lines read, counting back from the latest.
 const LINES_MAX: usize = 5_000_000;
 
 #[derive(Debug, clap::Args)]

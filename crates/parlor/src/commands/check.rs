@@ -6,7 +6,7 @@ use crate::output::say;
 use crate::server::models;
 use crate::{ExitStatus, worlds};
 
-/// Checks each file and reports every problem of each. What is only unwise is a warning, and the file is good.
+/// Checks each file and reports all its problems. Settings that are merely unwise only cause a warning.
 pub(crate) fn run(names: &[String], json: bool) -> anyhow::Result<ExitStatus> {
     let mut all = Vec::new();
     for name in names {

@@ -5,7 +5,7 @@ use crate::config::Config;
 use crate::output::say;
 use parlor_dialect::llm::Provider;
 
-/// Prints them, secrets blotted out.
+/// Prints the settings, with secrets redacted.
 pub(crate) fn run(config: &Config, json: bool) -> anyhow::Result<ExitStatus> {
     let mut rows = config.origins()?;
     rows.push(keys(config)?);
@@ -29,7 +29,7 @@ pub(crate) fn run(config: &Config, json: bool) -> anyhow::Result<ExitStatus> {
     Ok(ExitStatus::Well)
 }
 
-/// Which keys of language models are set, and where; never what they are.
+/// Which language model keys are set, and where. Never shows their values.
 fn keys(config: &Config) -> anyhow::Result<(String, String, String)> {
     let keys = config.keys()?;
     let set: Vec<String> = Provider::ALL

@@ -38,13 +38,13 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
     Ok(ended)
 }
 
-/// The ids, each once; none for all.
+/// The deduplicated ids; empty means all.
 fn distinct(selection: DeadLetterSelection) -> Vec<String> {
     let ids: BTreeSet<_> = selection.ids.into_iter().collect();
     ids.into_iter().collect()
 }
 
-/// Says so where some of these ids led to nothing.
+/// Reports a problem if nothing was done for some of these ids.
 fn judge(world: &World, done: u64, ids: &[String]) -> ExitStatus {
     let wanted = u64::try_from(ids.len()).unwrap_or(u64::MAX);
     if done >= wanted {

@@ -21,13 +21,13 @@ use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The check of what a server is and how it is set up. Parlor runs all the same.
+/// The check of a backing server's version and configuration. Parlor still runs if it fails.
 const SERVER: &str = "server";
-/// Rows in the outbox above which something is probably not sending.
+/// With more outbox rows than this, something is probably not sending.
 const OUTBOX_MANY: u64 = 10_000;
-/// A full-text index that is so far behind has nobody who sees to it.
+/// If the full-text index is this far behind, no indexer is running.
 const WORDS_BEHIND_SECONDS: i64 = 600;
-/// Dead letters of a world that are counted.
+/// Most dead letters counted per world.
 const DEAD_LETTERS_MAX: usize = 100;
 /// How long the gateway may take to answer.
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
@@ -63,19 +63,19 @@ impl Finding {
     }
 }
 
-/// Where people come in, and what they show there.
+/// The addresses that people connect to, and the token that they present.
 pub(crate) struct GatewayAccess<'a> {
     /// The gateway.
     pub(crate) url: &'a str,
-    /// Somebody has named it, and so expects a server there.
+    /// The user gave this address explicitly, and so expects a server there.
     pub(crate) is_named: bool,
     /// The role chat-ws, if it is elsewhere.
     pub(crate) chat_url: Option<&'a str>,
-    /// An access token that is asked about.
+    /// An access token to check.
     pub(crate) token: Option<&'a str>,
 }
 
-/// Checks and reports; finds problems when any check fails.
+/// Runs and reports the checks. The exit status shows problems if any check fails.
 pub(crate) async fn run(
     config: &Config,
     names: &[String],
@@ -118,7 +118,7 @@ pub(crate) async fn run(
         )),
     }
     findings.extend(models::findings(config, &worlds).await);
-    // A server that spares its disk keeps what its roles tell to itself.
+    // A server that avoids disk writes keeps its roles' heartbeats in memory.
     let may_be_untold = gateway.ok && config.settings.store.starts_with("sqlite");
     findings.push(gateway);
     let kept = kept.as_ref().map(|(store, known)| (&**store, known));
@@ -154,9 +154,9 @@ async fn cache(config: &Config) -> Vec<Finding> {
     }
 }
 
-/// A server answers, and this is what there is to say of it.
+/// The findings for a server that answers: its version and any warnings.
 fn answers(check: &'static str, name: &str, report: PortResult<ServerReport>) -> Vec<Finding> {
-    // Who can't say more answers all the same.
+    // A server that can't give a report still counts as answering.
     let report = report.unwrap_or_default();
     let detail = if report.version.is_empty() {
         format!("{name} answers")
@@ -272,7 +272,7 @@ async fn bus_findings(
     findings
 }
 
-/// Whether the world's messages are this store's; nothing of a store in memory, which is another one here.
+/// Whether the world's messages belong to this store. `None` for an in-memory store, since this process has its own.
 async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Finding> {
     if store.passing {
         return None;
@@ -299,7 +299,7 @@ async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Fi
     })
 }
 
-/// What could never be handled. Nothing where that can't be read: another line says why.
+/// Checks for dead letters. `None` if they can't be read; another finding says why.
 async fn dead_letters(bus: &dyn Bus, world: &World) -> Option<Finding> {
     let name = &world.name;
     let letters = bus.dead_letters(name, DEAD_LETTERS_MAX).await.ok()?;
@@ -379,7 +379,7 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
     vec![declared, consumed]
 }
 
-/// How those are started who read the inboxes of a world.
+/// The commands that start the consumers of a world's inboxes.
 fn readers(world: &World) -> String {
     let roles = if world.has_chat() {
         "mind` and `parlor run dispatcher"
@@ -415,7 +415,7 @@ async fn gateway(url: &str) -> Finding {
     }
 }
 
-/// Prints them; finds problems where any check has failed.
+/// Prints the findings. The exit status shows problems if any check failed.
 fn report(findings: &[Finding], json: bool) -> anyhow::Result<ExitStatus> {
     let is_well = findings.iter().all(|finding| finding.ok);
     let status = if is_well {

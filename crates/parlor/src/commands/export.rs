@@ -63,7 +63,7 @@ pub(crate) async fn run(
     Ok(ExitStatus::Well)
 }
 
-/// Writes all conversations of a world; how many there are.
+/// Writes all conversations of a world and returns their number.
 async fn whole(
     store: &dyn Store,
     world: &Slug,

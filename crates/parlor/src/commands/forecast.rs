@@ -1,8 +1,8 @@
-//! `parlor forecast`: plays a world's companions for a year with simulated people, in a store of its own, and says
-//! month by month what came of it: whoever changes a rule of a world sees what it does.
+//! `parlor forecast`: plays a world's companions for a year with simulated people, in a separate store, and reports
+//! the outcome month by month, so that anyone who changes a world's rule can see its effect.
 //!
-//! Runs, topics, attempts and meditation are those of a server, with another clock. All figures are reckoned
-//! from the rows that are in the store afterwards.
+//! Runs, topics, attempts and meditation work as on a server, but with a simulated clock. All figures are computed
+//! from the rows in the store afterwards.
 
 mod people;
 mod reckoning;
@@ -30,7 +30,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 const SEED_DEFAULT: u64 = 7;
-/// When companions talk in a world that has no times of its own.
+/// When companions talk if the world has no schedule.
 const TIMES: [&str; 2] = ["0 6 * * *", "0 18 * * *"];
 
 /// What to play.
@@ -56,7 +56,7 @@ pub(crate) struct ForecastArgs {
     json: bool,
 }
 
-/// Plays, reckons and tells.
+/// Runs the simulation and prints its report.
 pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<ExitStatus> {
     let world = worlds::load(&args.world)?;
     let producer = Arc::new(crate::server::schedule::producer(&world)?);
@@ -99,7 +99,7 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     Ok(ExitStatus::Well)
 }
 
-/// A directory that goes with this.
+/// A temporary directory, deleted on drop.
 struct Scratch(PathBuf);
 
 impl Scratch {
@@ -114,7 +114,7 @@ impl Scratch {
 
 impl Drop for Scratch {
     fn drop(&mut self) {
-        // What is left is the system's to tidy up.
+        // Anything left over is the system's to clean up.
         let _ = std::fs::remove_dir_all(&self.0);
     }
 }
@@ -128,7 +128,7 @@ struct Play<'a> {
 }
 
 impl Play<'_> {
-    /// Lets companions talk at their times, and people look after them each evening.
+    /// Has companions talk on schedule, and people look after them each evening.
     async fn through(
         &self,
         begun: DateTime<Utc>,
@@ -193,7 +193,7 @@ impl Play<'_> {
         ScheduleRole::new(options, self.producer.clone(), self.store.clone(), clock)
     }
 
-    /// Where new topics come from, unless that is a language model or somewhere else: a year has 52 weeks.
+    /// The source of new topics, unless it is a language model or a URL: a year would query it 52 times.
     fn source(&self) -> Option<Arc<dyn parlor_workers::companions::schedule::TopicSource>> {
         let pool = &self.producer.generator().rules().pool;
         let is_here = |source: &String| !source.contains("://") && source != topics::MODEL;

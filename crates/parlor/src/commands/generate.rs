@@ -25,7 +25,7 @@ use std::time::Instant;
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
-/// People that are read at a time where nothing is written.
+/// People read at a time in a dry run.
 const READ_AT_ONCE: u32 = 1_000;
 
 /// What to generate.
@@ -73,7 +73,7 @@ fn percent(text: &str) -> Result<f64, String> {
     }
 }
 
-/// What a run came to.
+/// The totals of a run.
 #[derive(Debug, Serialize)]
 struct GenerateSummary<'a> {
     run: Uuid,
@@ -86,7 +86,7 @@ struct GenerateSummary<'a> {
     seconds: f64,
 }
 
-/// Begins a run, or goes on with one, and works on it to its end.
+/// Begins or resumes a run, and works on it until it is done.
 pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<ExitStatus> {
     let world = worlds::load(&args.world)?;
     let scripted = producer(&world)?;
@@ -127,7 +127,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     Ok(ExitStatus::Well)
 }
 
-/// The language models that write, where the world has such a dialect.
+/// The language models that write the conversations, if the world has such a dialect.
 fn authors(
     config: &Config,
     world: &Arc<World>,
@@ -143,11 +143,11 @@ fn authors(
     Ok(all.into_values().next().unwrap_or_default())
 }
 
-/// For whom a run is, where it is for one person.
+/// The person that a run is limited to, if any.
 #[derive(Default)]
 struct SingleAccount {
     owner: Option<AccountId>,
-    /// Their companion that runs away in any case.
+    /// Their companion that is forced to run away.
     runaway: Option<Uuid>,
 }
 
@@ -225,7 +225,7 @@ async fn generate(
     Ok(done?)
 }
 
-/// Decides every batch of a run that is not begun.
+/// A dry run: decides every batch without beginning the run.
 async fn rehearse(
     store: &dyn Store,
     producer: &Producer,
@@ -318,7 +318,7 @@ fn tell(
     Ok(())
 }
 
-/// A bar on the terminal: how far, how fast, how long still.
+/// A progress bar for the terminal: progress, rate and time remaining.
 struct RunProgressBar {
     planned: u64,
     done: u64,

@@ -1,5 +1,5 @@
-//! `parlor key`: keys of worlds that are not open to everybody. Works beside a running server, which
-//! heeds every change at once.
+//! `parlor key`: keys for worlds that are not open to everybody. Works alongside a running server, which applies
+//! every change at once.
 
 use crate::config::Config;
 use crate::output::say;
@@ -15,9 +15,9 @@ use parlor_ports::store::Store;
 use serde_json::{Value, json};
 use std::sync::Arc;
 
-/// Prefixes that are tried before giving up: two keys with the same one are rare.
+/// Prefixes tried before giving up; collisions are rare.
 const TRIES_MAX: usize = 8;
-/// Longest life of a key that has an end.
+/// The longest lifetime of a key that expires.
 const EXPIRES_DAYS_MAX: i64 = 36_500;
 
 /// What to do with keys.
@@ -196,7 +196,7 @@ fn shape(record: &KeyRecord) -> Value {
     })
 }
 
-/// Takes a whole key as well. What was typed is not repeated: it may be a secret.
+/// Revokes a key by its prefix, or by the whole key. Unknown input is not echoed, because it may be a secret.
 async fn revoke(store: &dyn Store, text: &str) -> anyhow::Result<()> {
     let key = ApiKey::parse(text);
     let prefix = key.as_ref().map_or(text, ApiKey::prefix);
@@ -206,7 +206,7 @@ async fn revoke(store: &dyn Store, text: &str) -> anyhow::Result<()> {
     say(&format!("revoked: {prefix}"))
 }
 
-/// Reads `12h`, `30d`, `8w`, ..
+/// Parses a lifetime such as `12h`, `30d` or `8w`.
 pub(super) fn lifetime(text: &str) -> Result<TimeDelta, String> {
     let wrong = || format!("'{text}' is no time: write a number and s, m, h, d or w (30d)");
     let number = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());

@@ -14,9 +14,9 @@ use std::io::{BufWriter, Write};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Who has searched, where the command has.
+/// The name under which this command's searches are logged.
 const SEARCHER: &str = "parlor knows";
-/// Searches that are listed.
+/// Most searches listed.
 const SEARCHES_MAX: u32 = 1_000;
 /// Characters of a line that the tree shows.
 const SHOWN_CHARS_MAX: usize = 200;
@@ -179,7 +179,7 @@ fn show(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// In one line, and without anything that a terminal would obey.
+/// The text on one line, without control characters.
 fn plain(text: &str) -> String {
     text.replace(char::is_control, " ")
 }

@@ -1,4 +1,4 @@
-//! `parlor migrate`: brings the store and the bus to what this program expects, and ends.
+//! `parlor migrate`: brings the store and the bus up to what this program expects, and exits.
 
 use crate::config::Config;
 use crate::output::say;
@@ -7,8 +7,8 @@ use crate::{ExitStatus, worlds};
 use parlor_model::{Clock, SystemClock};
 use std::sync::Arc;
 
-/// Applies what the store's schema lacks and declares the inboxes of `worlds`; with `check` it only
-/// says what is lacking, and with `take_over` the inboxes may have been another store's. To do it twice, or twice at the same time, is harmless.
+/// Applies pending migrations and declares the inboxes of `worlds`. With `check` it only reports what is pending;
+/// with `take_over` the inboxes may have belonged to another store. Safe to run twice, even concurrently.
 pub(crate) async fn run(
     config: &Config,
     names: &[String],

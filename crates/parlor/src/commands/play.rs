@@ -21,8 +21,8 @@ use parlor_workers::play::play;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Plays it, as long as somebody reads it. The clock starts at a fixed moment and moves by the pace, so that the same seed prints
-/// the same bytes.
+/// Plays the conversation until it ends or the output is closed. The clock starts at a fixed moment and advances by
+/// the pace, so that the same seed prints the same bytes.
 pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitStatus> {
     if let Some(hours) = args.lapse.hours {
         return time_lapse::run(config, &args, hours).await;
@@ -76,7 +76,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     end.run(async { Ok(play.await?) }).await
 }
 
-/// What the header of a play's recording says.
+/// The command named in the header of a play's recording.
 pub(super) const PLAY: &str = "play";
 
 pub(super) fn show(what: &Happening, format: TranscriptFormat) -> anyhow::Result<()> {

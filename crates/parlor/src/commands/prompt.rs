@@ -1,5 +1,5 @@
-//! `parlor prompt`: what a language model would be asked for a line. Reads the store, asks nobody,
-//! and works beside a running server.
+//! `parlor prompt`: shows the prompt that a language model would get for a line. Reads the store, calls no model,
+//! and works alongside a running server.
 
 use crate::config::Config;
 use crate::output::say;
@@ -16,7 +16,7 @@ use parlor_workers::prompt_preview::{LineChoice, PromptPreview, rehearse};
 use serde_json::json;
 use std::sync::Arc;
 
-/// What is wanted.
+/// The arguments of `parlor prompt`.
 pub(crate) struct PromptArgs {
     pub(crate) conversation: String,
     pub(crate) speaker: Option<String>,
@@ -80,7 +80,7 @@ fn in_cast(world: &World, name: &str) -> anyhow::Result<Arc<Character>> {
     })
 }
 
-/// The model that would be asked; `None` where none is named, or the dialect asks none.
+/// The model that would be asked; `None` if none is configured, or the dialect doesn't use one.
 fn model_of(config: &Config, world: &World, speaker: &Character) -> anyhow::Result<Option<String>> {
     let dialect = world.dialects.get(&speaker.dialect);
     let Some(dialect) = dialect.filter(|dialect| dialect.kind == DialectKind::Llm) else {

@@ -1,15 +1,15 @@
-//! `parlor ready`: whether a server is, for a container's health check, where there is no other
-//! program to ask.
+//! `parlor ready`: checks whether a server is ready. For health checks in containers that have no other program to
+//! do it.
 
 use crate::ExitStatus;
 use crate::output::say;
 use anyhow::Context;
 use std::time::Duration;
 
-/// How long it may take to answer.
+/// How long the server may take to answer.
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 
-/// Asks the server at `url`, and says what it lacks.
+/// Asks the server at `url` and prints its answer, which says what is missing.
 pub(crate) async fn run(url: &str) -> anyhow::Result<ExitStatus> {
     let client = reqwest::Client::builder()
         .timeout(ANSWER_WITHIN)

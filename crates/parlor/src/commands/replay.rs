@@ -1,4 +1,4 @@
-//! `parlor replay`: a recorded run again, without any model; or differently from one of its messages.
+//! `parlor replay`: replays a recorded run without any model, or forks it from one of its messages.
 
 use super::play::{PLAY, curtain_up, show};
 use crate::ExitStatus;
@@ -34,7 +34,7 @@ impl ReplayContext {
     }
 }
 
-/// Replays it, as long as somebody reads it.
+/// Replays the recording until it ends or the output is closed.
 pub(crate) async fn run(config: &Config, args: ReplayArgs) -> anyhow::Result<ExitStatus> {
     let recording = recording::read(&args.file)?;
     if args.resume && recording.header.command != PLAY {
@@ -102,8 +102,8 @@ impl Printer<'_> {
     }
 }
 
-/// Replays what is there and goes on, writing the whole run anew; the new file takes the old one's
-/// place as soon as it holds as much.
+/// Replays the recording and continues it, writing the whole run to a new file. The new file replaces the old one as
+/// soon as it has caught up.
 async fn resume(
     config: &Config,
     args: &ReplayArgs,
@@ -158,7 +158,7 @@ fn replaying(
     Ok(runner(scenery, WorldRuntime { engine, dialects }))
 }
 
-/// A runner on which everybody finds words of their own.
+/// A runner on which the real dialects generate new words.
 fn speaking(
     config: &Config,
     scenery: &ReplayContext,

@@ -40,7 +40,7 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
     traces::install(&format!("parlor-{name}"), &config.settings.bus)?;
     let mut listen = config.settings.listen;
     if !config.is_set("listen") {
-        // Many roles run on one machine.
+        // Many roles run on one machine, so each has its own default port.
         listen.set_port(split::usual_port(&name));
     }
     let listener = wiring::bind(listen).await?;
@@ -60,7 +60,7 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
         listener.local_addr()?
     ))?;
     if args.until_stdin_closes {
-        // A supervisor shows what all of them settle.
+        // The supervisor shows the activity of all its roles.
         end_with_stdin(&lifecycle);
     } else if !args.quiet && config.settings.log_format == LogFormat::Text {
         let settled = parts.runner.activity().show();
@@ -69,7 +69,7 @@ pub(crate) async fn run(config: &Config, args: RunArgs) -> anyhow::Result<ExitSt
     start(&lifecycle, listener, &args, parts).await
 }
 
-/// Prints what this process settles, as `parlor up` does, until nobody reads it.
+/// Prints what this process settles, as `parlor up` does, until the output is closed.
 async fn show(mut settled: mpsc::Receiver<Happening>, shutdown: CancellationToken) {
     let terminal = Terminal::stdout();
     while let Some(Some(what)) = shutdown.run_until_cancelled(settled.recv()).await {
@@ -133,7 +133,7 @@ async fn start(
     match args.role {
         RoleName::Gateway | RoleName::Characters => {
             let for_people = worlds.iter().any(|world| world.has_chat());
-            // Who deletes what they said does it here, and whoever holds the session is told.
+            // People delete their lines here, and the process that holds the session is notified.
             let room = (for_people && args.role == RoleName::Gateway).then(|| {
                 let parts = outside(&runner, &relay_handle, &cache);
                 chat::service(lifecycle, &settings, parts)
@@ -158,7 +158,7 @@ async fn start(
             } else {
                 characters(lifecycle, listener, &parts)?;
             }
-            // The room's tasks end when nobody has it any more.
+            // The chat service's tasks end when its last handle is dropped.
             drop(parts);
             return finish(lifecycle, &bus, &store, &meter).await;
         }
@@ -279,7 +279,7 @@ fn name_of(role: RoleName) -> String {
     name.map_or_else(String::new, |name| name.get_name().to_owned())
 }
 
-/// Where other processes tell a `chat-ws` what is new, and how they find that.
+/// The listener at which other processes push updates to a `chat-ws`, and the address that they use for it.
 async fn deliveries(settings: &Settings) -> anyhow::Result<(TcpListener, String)> {
     let listener = wiring::bind(settings.deliveries).await?;
     let port = listener.local_addr()?.port();
@@ -290,7 +290,7 @@ async fn deliveries(settings: &Settings) -> anyhow::Result<(TcpListener, String)
     Ok((listener, address))
 }
 
-/// What the parts of a `chat-ws` share. Other processes tell it what is new at a listener of its own.
+/// The shared parts of a `chat-ws`. Other processes push updates to it on a separate listener.
 fn chat_parts(
     lifecycle: &Lifecycle,
     (listener, address): (TcpListener, String),
@@ -312,7 +312,7 @@ fn chat_parts(
     parts
 }
 
-/// What the parts share of a process in which nobody is in a session, so that nobody needs to find it.
+/// The shared chat parts of a process that holds no sessions, and so needs no address.
 fn outside(runner: &Arc<StepRunner>, relay: &RelayHandle, cache: &Arc<dyn Cache>) -> ChatParts {
     let others = Arc::new(GrpcCourier::default());
     chat::parts(runner, relay, cache, String::new(), Some(others))
@@ -325,7 +325,7 @@ async fn finish(
     meter: &UsageMeter,
 ) -> anyhow::Result<ExitStatus> {
     lifecycle.until_stopped().await;
-    // Calls that were on their way have ended by now.
+    // Calls that were in flight have finished by now.
     meter.close().await;
     bus.close().await;
     store.close().await;

@@ -38,7 +38,7 @@ pub(crate) struct SeedArgs {
     coins: u32,
 }
 
-/// Makes them.
+/// Creates the people and their companions.
 pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitStatus> {
     let world = worlds::load(&args.world)?;
     // A world whose companions could never talk is refused before anything is written.
@@ -91,17 +91,17 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
     Ok(ExitStatus::Well)
 }
 
-/// Whom to make.
+/// Describes the people to create.
 struct People<'a> {
     world: &'a World,
     rules: &'a CompanionRules,
     seed: u64,
-    /// For each.
+    /// Companions per person.
     companions: usize,
 }
 
 impl People<'_> {
-    /// The so-manieth person.
+    /// The person with this number, and their companions.
     fn person(&self, number: u64) -> (AccountId, Vec<NewCompanion>) {
         let name = format!("parlor seed {} {number}", self.seed);
         let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes());

@@ -8,9 +8,9 @@ use anyhow::{Context, bail};
 use quick_xml::escape::escape;
 use std::path::{Path, absolute};
 
-/// What suits a small machine that starts everything at once, unless the settings say otherwise.
+/// Defaults for a small machine that starts everything at once, used unless the settings say otherwise.
 const AT_HOME: [(&str, &str); 2] = [("wait", "10m"), ("spare_disk", "true")];
-/// Settings without secrets, which are taken along wherever they were given.
+/// Settings without secrets, which are copied into the service wherever they were set.
 const TAKEN_ALONG: [&str; 2] = ["data_dir", "listen"];
 
 #[derive(Debug, clap::Args)]

@@ -166,7 +166,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         }
     }
     lifecycle.until_stopped().await;
-    // Calls that were on their way have ended by now.
+    // Calls that were in flight have finished by now.
     meter.close().await;
     bus.close().await;
     store.close().await;
@@ -180,7 +180,7 @@ fn usual_bots(runner: &StepRunner, world: &World) -> u32 {
     bots.map_or(0, |bots| bots.count)
 }
 
-/// Writes the run down, from where the recording ends, or from now.
+/// Records the run, starting where the recording ends, or from now.
 async fn record(
     lifecycle: &Lifecycle,
     recorder: Recorder,

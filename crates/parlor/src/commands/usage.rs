@@ -105,7 +105,7 @@ fn bundled() -> Vec<(Slug, DailyLimits)> {
     limits.collect()
 }
 
-/// The table, and below it the budgets that have a limit and were touched; of one world in any case.
+/// The table, followed by the budgets that have a limit and were used. A single world's budget is always shown.
 fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<String> {
     let mut lines = if report.items.is_empty() {
         vec!["no language model was asked".to_owned()]

@@ -1,4 +1,4 @@
-//! `parlor watch`: follows a running server's live events, and comes back after a break.
+//! `parlor watch`: follows a running server's live events, reconnecting after an interruption.
 
 use crate::ExitStatus;
 use crate::args::TranscriptFormat;
@@ -14,7 +14,7 @@ use parlor_ports::store::Happening;
 use serde::Deserialize;
 use std::time::Duration;
 
-/// Pause before the connection is made again.
+/// Pause before reconnecting.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// Longest line of an event stream that is read.
 const LINE_BYTES_MAX: usize = 4 << 20;
@@ -61,11 +61,11 @@ pub(crate) async fn run(
         last_id: None,
         left: count,
     };
-    // Between two events it may be long: who reads may be gone by then.
+    // The reader of the output may go away during a long gap between two events.
     reader::while_read(watch.run()).await
 }
 
-/// The id that begins so, among the server's latest conversations.
+/// Finds the full id with this prefix among the server's latest conversations.
 async fn whole_id(url: &str, text: &str) -> anyhow::Result<ConversationId> {
     #[derive(serde::Deserialize)]
     struct Latest {
@@ -98,7 +98,7 @@ impl WatchTarget {
         }
     }
 
-    /// One connection; true when enough has been printed.
+    /// Follows one connection. Returns true once enough has been printed.
     async fn follow(&mut self, connected: &mut bool) -> anyhow::Result<bool> {
         if self.left == Some(0) {
             return Ok(true);
@@ -161,7 +161,7 @@ impl WatchTarget {
         Ok(false)
     }
 
-    /// Prints a move that sets out; true when it was the last one wanted.
+    /// Prints a departing move. Returns true if it was the last one wanted.
     fn moved(&mut self, data: &str) -> anyhow::Result<bool> {
         let moved: MoveEvent =
             serde_json::from_str(data).context("the server sent a move that can't be read")?;
@@ -218,7 +218,7 @@ fn pace(data: &str) -> anyhow::Result<Pace> {
     Ok(data["pace"].as_str().unwrap_or_default().parse()?)
 }
 
-/// Takes an event stream apart (WHATWG HTML, "Server-sent events").
+/// Parses an event stream (WHATWG HTML, "Server-sent events").
 #[derive(Default)]
 pub(crate) struct SseParser {
     buffer: Vec<u8>,

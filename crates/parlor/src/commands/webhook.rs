@@ -1,4 +1,4 @@
-//! `parlor webhook`: addresses that are told what happens in people's talks. Works beside a running server.
+//! `parlor webhook`: URLs that are notified of events in people's chats. Works alongside a running server.
 
 use crate::config::{Config, redact};
 use crate::ids::random_id;

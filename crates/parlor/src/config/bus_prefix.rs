@@ -1,24 +1,24 @@
-//! What stands before all names on the bus, so that servers with stores of their own can share a broker.
+//! The prefix of all names on the bus, so that servers with separate stores can share a broker.
 
 use parlor_model::World;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// Longer ones would leave too little of a queue's or a topic's name.
+/// A longer prefix would leave too little room for a queue's or a topic's name.
 const BYTES_MAX: usize = 40;
 
-/// The setting `bus_prefix`; mostly empty.
+/// The setting `bus_prefix`; usually empty.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub(crate) struct BusPrefix(String);
 
 impl BusPrefix {
-    /// These worlds with their names on the bus.
+    /// These worlds with the prefix applied to their bus names.
     pub(crate) fn on(&self, worlds: Vec<Arc<World>>) -> Vec<Arc<World>> {
         worlds.into_iter().map(|world| self.on_one(world)).collect()
     }
 
-    /// A world with its names on the bus.
+    /// A world with the prefix applied to its bus names.
     pub(crate) fn on_one(&self, world: Arc<World>) -> Arc<World> {
         if self.0.is_empty() {
             return world;

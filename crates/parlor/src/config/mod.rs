@@ -24,7 +24,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-/// The libraries of the buses report what the buses handle themselves.
+/// Silences the bus libraries, which log errors that the buses handle themselves.
 const LIBRARIES: &str = "lapin=off,rdkafka=off,librdkafka=off";
 /// Settings that may have no value.
 const UNSET: [&str; 10] = [
@@ -39,7 +39,7 @@ const UNSET: [&str; 10] = [
     "deliveries_at",
     "tuning.chain",
 ];
-/// Variables of ours that are no settings.
+/// Parlor's variables that are not settings.
 const NOT_SETTINGS: [&str; 7] = [
     "PARLOR_API_KEY",
     "PARLOR_CONFIG",
@@ -62,8 +62,8 @@ const ALIASES: [(&str, &str); 6] = [
     ("DATABASE_URL", "store"),
 ];
 
-/// Settings that are addresses, and the variable that holds the password of each apart from it:
-/// itself, or with `_FILE` the name of a file.
+/// Settings that are addresses, each with the variable that holds its password separately. With the suffix `_FILE`,
+/// the variable names a file that holds the password.
 const PASSWORDS: [(&str, &str); 3] = [
     ("bus", "PARLOR_BUS_PASSWORD"),
     ("cache", "PARLOR_CACHE_PASSWORD"),
@@ -79,7 +79,7 @@ pub(crate) const AUTO: &str = "auto";
 pub(crate) struct Settings {
     /// `embedded`, `amqp://..` or `kafka://..`
     pub(crate) bus: String,
-    /// Stands before all names there.
+    /// The prefix of all names on the bus.
     pub(crate) bus_prefix: BusPrefix,
     /// `sqlite`, `sqlite:FILE`, `postgres://..` or `memory`
     pub(crate) store: String,
@@ -87,17 +87,17 @@ pub(crate) struct Settings {
     pub(crate) cache: String,
     /// `auto`, `none`, or a model: `gemini:MODEL`, `openai:MODEL@http://host/v1`, ..
     pub(crate) llm: String,
-    /// One attempt at a language model, from the request to the whole reply.
+    /// The timeout of one attempt at a language model, from the request to the complete reply.
     pub(crate) llm_timeout: Pace,
-    /// Attempts of one call.
+    /// Most attempts per call.
     pub(crate) llm_attempts_max: u32,
-    /// Calls on their way to one provider at the same time.
+    /// Most concurrent calls to one provider.
     pub(crate) llm_concurrency_max: usize,
     /// Addresses of models that world files may name.
     pub(crate) llm_endpoints: Vec<String>,
     /// Directory for what the embedded default writes.
     pub(crate) data_dir: PathBuf,
-    /// A server with SQLite writes as little as it can, for a memory card; a busy one gets slower by it.
+    /// Makes a server with SQLite write as little as possible, for a memory card. This slows down a busy server.
     pub(crate) spare_disk: bool,
     /// How long a server waits at its start for a broker or a database that is not there yet.
     pub(crate) wait: Pace,
@@ -110,25 +110,25 @@ pub(crate) struct Settings {
     /// Address of the HTTP listener.
     #[serde(deserialize_with = "crate::addresses::listen_setting")]
     pub(crate) listen: SocketAddr,
-    /// `host:port` of the role that signs people in; none: this process does.
+    /// `host:port` of the role that signs people in. If unset, this process does it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) auth_addr: Option<String>,
-    /// `host:port` of the role that looks after the characters people talk with; none: the gateway does.
+    /// `host:port` of the role that manages the characters people talk with. If unset, the gateway does it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) characters_addr: Option<String>,
-    /// `host:port` of the chat-ws to which a gateway hands people on; none: they come in there themselves.
+    /// `host:port` of the chat-ws to which a gateway forwards people. If unset, they connect to it directly.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) chat_addr: Option<String>,
-    /// Address at which a chat-ws is told by other processes what is new.
+    /// The address at which a chat-ws receives updates from other processes.
     pub(crate) deliveries: SocketAddr,
-    /// Host under which other processes find that; left out: the address itself.
+    /// The host at which other processes reach `deliveries`. Defaults to that address itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) deliveries_at: Option<String>,
     /// Host names that requests may carry besides loopback names and the listen address.
     pub(crate) allowed_hosts: Vec<String>,
     /// Web pages, as `https://host`, whose scripts may ask characters over the OpenAI API; `*` for every page.
     pub(crate) allowed_origins: Vec<String>,
-    /// Networks and addresses of proxies that are believed whom they ask for, besides private ones.
+    /// Networks and addresses of proxies trusted to report the client's address, in addition to private ones.
     pub(crate) trusted_proxies: Vec<String>,
     /// Whether the web page is served beside the API.
     pub(crate) web: bool,
@@ -136,13 +136,13 @@ pub(crate) struct Settings {
     pub(crate) ops: OpsSetting,
     /// Who may make an account for themselves.
     pub(crate) sign_up: SignUp,
-    /// Whether the first lines of a talk need no account; overrides the worlds' own.
+    /// Whether the first lines of a chat need no account; overrides the worlds' own setting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) guests: Option<bool>,
     /// What happens while somebody looks at a quiet world; overrides the worlds' own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) when_watched: Option<WhenWatched>,
-    /// Whose tokens are good besides the server's own.
+    /// An issuer whose tokens are accepted in addition to the server's own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) issuer: Option<IssuerSettings>,
     /// What a million tokens cost, by provider and model.
@@ -155,15 +155,15 @@ pub(crate) struct Settings {
     /// Where a server's log goes; none: to standard error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) log_file: Option<PathBuf>,
-    /// How large that file and the one before it get together, in bytes.
+    /// The maximum combined size of the log file and its predecessor, in bytes.
     pub(crate) log_bytes_max: u64,
-    /// Limits of what comes in.
+    /// Limits on incoming requests.
     pub(crate) limits: Limits,
-    /// Figures of the adapters.
+    /// Tuning parameters of the adapters.
     pub(crate) tuning: Tuning,
 }
 
-/// Limits of what comes in.
+/// Limits on incoming requests.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Limits {
@@ -171,19 +171,19 @@ pub(crate) struct Limits {
     pub(crate) message_bytes: usize,
     /// Largest request body, in bytes.
     pub(crate) body_bytes: usize,
-    /// Lines that one person says to characters in a minute.
+    /// Most lines that one person may say to characters per minute.
     pub(crate) lines_per_minute: u64,
-    /// Connections that one person has to a chat-ws at the same time.
+    /// Most concurrent connections of one person to a chat-ws.
     pub(crate) connections_per_person: usize,
-    /// Tokens that language models read and write for one person in a day.
+    /// Most tokens that language models may read and write for one person per day.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) tokens_per_person_day: Option<u64>,
-    /// What those may cost, by `prices`.
+    /// The most that those tokens may cost, according to `prices`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) cost_per_person_day: Option<f64>,
 }
 
-/// Figures of the adapters.
+/// Tuning parameters of the adapters.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Tuning {
@@ -191,12 +191,12 @@ pub(crate) struct Tuning {
     pub(crate) prefetch: u16,
     /// Deliveries in one step, at most.
     pub(crate) batch: usize,
-    /// Steps of one consumer at the same time.
+    /// Concurrent steps per consumer.
     pub(crate) lanes: usize,
     /// Lines of a conversation that one process may say in a row without the bus. `None`: as the bus suggests.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) chain: Option<u16>,
-    /// Connections to PostgreSQL of one process.
+    /// Connections to PostgreSQL per process.
     pub(crate) store_connections: u32,
 }
 
@@ -281,7 +281,7 @@ impl Config {
         })
     }
 
-    /// Every setting with its value, secrets blotted out, and where it comes from.
+    /// Every setting with its value (secrets redacted) and its origin.
     pub(crate) fn origins(&self) -> anyhow::Result<Vec<(String, String, String)>> {
         let values: Value = self
             .figment
@@ -305,7 +305,7 @@ impl Config {
             .collect())
     }
 
-    /// What is logged by a command that is to say what it does, unless somebody chose something else.
+    /// The log filter for a command that should report what it does, unless the user set another.
     pub(crate) fn log_of_talkative(&self) -> String {
         if self.is_set("log") {
             self.settings.log.clone()
@@ -314,7 +314,7 @@ impl Config {
         }
     }
 
-    /// True where somebody chose this setting, and it is not just the default.
+    /// Whether this setting was set explicitly rather than left at its default.
     pub(crate) fn is_set(&self, key: &str) -> bool {
         let metadata = self.figment.find_metadata(key);
         metadata.is_some_and(|metadata| !is_default(metadata))
@@ -323,7 +323,7 @@ impl Config {
     /// The keys of language models, from the environment, `.env`, or the files that they name.
     ///
     /// # Errors
-    /// A key that can't be read or used; the message never holds one.
+    /// Fails if a key can't be read or used. The message never contains a key.
     pub(crate) fn keys(&self) -> anyhow::Result<ProviderKeys> {
         Ok(ProviderKeys::from_lookup(|name| {
             self.env.get(name).map(|(value, _)| value.clone())
@@ -337,7 +337,7 @@ impl Config {
             .map_or("nowhere", |(_, origin)| origin)
     }
 
-    /// Variables that begin like ours and mean nothing.
+    /// Variables that have Parlor's prefix but match no setting.
     pub(crate) fn unknown_variables(&self) -> Vec<String> {
         let mut known = Vec::new();
         if let Ok(values) = self.figment.extract::<Value>() {
@@ -356,10 +356,10 @@ impl Config {
 }
 
 impl Settings {
-    /// What checks the tokens of the issuer, if one is named.
+    /// The verifier for the issuer's tokens, if an issuer is configured.
     ///
     /// # Errors
-    /// Its settings are not whole.
+    /// Fails if the issuer's settings are incomplete.
     pub(crate) fn issuer(&self) -> anyhow::Result<Option<Issuer>> {
         self.issuer.as_ref().map(IssuerSettings::issuer).transpose()
     }
@@ -525,7 +525,8 @@ struct Layer {
 }
 
 impl Layer {
-    /// A single value, given as text: read as TOML where that works (numbers, lists), else as it is.
+    /// A layer with one value, given as text. It is parsed as the key's type (number, boolean, list) if possible,
+    /// and otherwise kept as text.
     fn one(name: &str, key: &str, value: &str) -> Self {
         let parsed = match key {
             "seed"

@@ -7,25 +7,25 @@ use parlor_ports::person_usage::PersonLimits;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// An identity provider whose tokens are good here.
+/// An identity provider whose tokens are accepted here.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct IssuerSettings {
-    /// What its tokens have as `iss`.
+    /// The `iss` claim of its tokens.
     url: Option<String>,
-    /// Where its keys are; left out: where its discovery document says.
+    /// The URL of its keys. Defaults to the one in its discovery document.
     jwks_url: Option<String>,
-    /// What tokens for this server have in `aud`.
+    /// The `aud` claim of tokens meant for this server.
     audience: Option<String>,
-    /// The claim that says what a person is called; left out: `name`.
+    /// The claim with a person's name. Defaults to `name`.
     name_claim: Option<String>,
 }
 
 impl IssuerSettings {
-    /// What checks its tokens.
+    /// The verifier for this issuer's tokens.
     ///
     /// # Errors
-    /// Something is missing, or an address is no URL.
+    /// Fails if a setting is missing, or an address is not a URL.
     pub(crate) fn issuer(&self) -> anyhow::Result<Issuer> {
         let Some(url) = self.url.clone() else {
             bail!("setting 'issuer.url' is missing: write what the issuer's tokens have as 'iss'");
@@ -49,7 +49,7 @@ impl IssuerSettings {
 /// Prices, and what one person may spend in a day.
 ///
 /// # Errors
-/// A sum of money is negative, or no number.
+/// Fails if a sum of money is negative or not a number.
 pub(super) fn spending_rules(
     prices: &BTreeMap<String, TokenPrice>,
     tokens_max: Option<u64>,

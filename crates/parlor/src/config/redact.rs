@@ -1,6 +1,6 @@
 //! Hides passwords and keys in settings that are shown.
 
-/// A URL without its passwords: that of its user, and those among its settings.
+/// Redacts a URL's passwords: the user's, and any in its query.
 pub(crate) fn redact(text: &str) -> String {
     let (address, query) = text.split_once('?').unwrap_or((text, ""));
     let address = redact_user(address);

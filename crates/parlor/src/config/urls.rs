@@ -25,8 +25,7 @@ pub(super) fn password(
     Ok(Some(password.to_owned()))
 }
 
-/// An address with this password for its user; one that has a password keeps it. `None` for an
-/// address without a user.
+/// Adds a password for the address's user, unless it already has one. Returns `None` if the address has no user.
 pub(super) fn with_password(address: &str, password: &str) -> Option<String> {
     let (scheme, rest) = address.split_once("://")?;
     let (user, rest) = rest.split_once('@')?;
@@ -39,7 +38,7 @@ pub(super) fn with_password(address: &str, password: &str) -> Option<String> {
     Some(format!("{scheme}://{user}:{}@{rest}", escaped(password)))
 }
 
-/// Text as a part of an address.
+/// Percent-encodes text for use in a URL.
 fn escaped(text: &str) -> String {
     let mut escaped = String::new();
     for byte in text.bytes() {
@@ -59,7 +58,7 @@ pub(super) struct ServerVariables {
     scheme: &'static str,
     pub(super) host: &'static str,
     port: (&'static str, u16),
-    /// What follows the port: nothing means anything without it.
+    /// The variable with the name that follows the port. If it is unset, the other variables are ignored.
     name: Option<&'static str>,
     user: &'static str,
     password: &'static str,
@@ -104,7 +103,7 @@ impl ServerVariables {
             None => String::new(),
         };
         let port = value(self.port.0).unwrap_or_default();
-        // Kubernetes puts an address of its own into variables of such names.
+        // Kubernetes sets variables with these names to its own addresses, so ignore anything but a port.
         let port = port.parse().unwrap_or(self.port.1);
         let user = value(self.user).map_or_else(String::new, |user| format!("{}@", escaped(user)));
         let address = format!("{}://{user}{host}:{port}{name}", self.scheme);
@@ -115,7 +114,7 @@ impl ServerVariables {
     }
 }
 
-/// An address as it is, where SQLAlchemy's form names a driver: `postgresql+psycopg2://..`.
+/// Strips the driver from an address in SQLAlchemy's form: `postgresql+psycopg2://..`.
 pub(super) fn without_driver(address: &str) -> String {
     match address.split_once("://") {
         Some((scheme, rest)) if scheme.starts_with("postgres") => {

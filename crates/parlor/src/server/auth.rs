@@ -11,10 +11,10 @@ use std::io;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
-/// Where people sign in: in the role that the settings name, or here.
+/// Where people sign in: at the role that the settings name, or in this process.
 ///
 /// # Errors
-/// The address is none, or the signing key can't be had.
+/// Fails if the address is invalid, or the signing key is unavailable.
 pub(crate) fn sign_in(
     settings: &Settings,
     store: &Arc<dyn Store>,
@@ -36,18 +36,18 @@ pub(crate) fn sign_in(
     }
 }
 
-/// Proxies that are believed whom they ask for.
+/// The proxies that are trusted to report the client's address.
 ///
 /// # Errors
-/// A network is none.
+/// Fails if a network is invalid.
 fn proxies(settings: &Settings) -> anyhow::Result<Proxies> {
     Proxies::new(&settings.trusted_proxies).map_err(|why| anyhow::anyhow!("trusted_proxies: {why}"))
 }
 
-/// What other roles do for a gateway.
+/// The roles to which a gateway forwards requests.
 ///
 /// # Errors
-/// An address is none.
+/// Fails if an address is invalid.
 pub(crate) fn upstreams(
     settings: &Settings,
     shutdown: &CancellationToken,
@@ -89,8 +89,8 @@ fn service_with(
     Ok(service.with_sign_up(settings.sign_up))
 }
 
-/// Where nothing can be written, nobody has to sign in to what is open to everybody, and who does has to
-/// renew their token after a restart.
+/// Falls back to a temporary key if the data directory is unwritable. Open worlds need no sign-in, and people who do
+/// sign in must renew their token after a restart.
 fn ephemeral_key(settings: &Settings, error: io::Error) -> anyhow::Result<SigningKey> {
     let unwritable = [
         io::ErrorKind::PermissionDenied,

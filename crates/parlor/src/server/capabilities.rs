@@ -1,14 +1,15 @@
-//! Whether a bus can do what a world asks of it. Asked at start: later it would cost somebody a conversation.
+//! Checks that a bus can do what a world needs. Done at startup, because a later failure would cost someone a
+//! conversation.
 
 use anyhow::bail;
 use parlor_model::World;
 use parlor_model::world::InboxKind;
 use parlor_ports::bus::BusCapabilities;
 
-/// Refuses a world whose routing is beyond the bus.
+/// Refuses a world whose routing the bus doesn't support.
 ///
 /// # Errors
-/// The message says what the world asks for, what the bus is, and what to change.
+/// The message says what the world needs, which bus it is, and what to change.
 pub(crate) fn fits(world: &World, bus: BusCapabilities) -> anyhow::Result<()> {
     let (name, on) = (&world.name, bus.name);
     if world.routing.inbox == InboxKind::Conversation && !bus.passing {

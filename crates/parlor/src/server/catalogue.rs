@@ -1,5 +1,4 @@
-//! The catalogue in the binary: its characters join the casts of their worlds, at the start and while
-//! the server runs.
+//! Adds the catalogue's characters to the casts of their worlds, at startup and while the server runs.
 
 use anyhow::Context;
 use async_trait::async_trait;
@@ -19,26 +18,27 @@ use std::time::{Duration, Instant};
 use tokio::sync::Mutex;
 use tokio_util::sync::CancellationToken;
 
-/// How often a process looks whether catalogues have changed.
+/// How often a process checks the catalogues for changes.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// For how many times as long as a look took it is not looked again.
+/// The pause after a check is at least this multiple of the check's duration.
 const REST: u32 = 4;
-/// Conversations of somebody who left, closed in one go.
+/// How many of a departed character's conversations are closed per page.
 const CLOSED_AT_ONCE: u32 = 200;
 
 /// What a process knows of the catalogue of one world.
 struct CatalogueState {
-    /// The world as its file has it.
+    /// The world as defined in its file.
     world: Arc<World>,
     /// The version of the catalogue that has been read; 0: none yet.
     version: u64,
-    /// Whose card has been read, by slug, with the version of the catalogue that its change made.
+    /// The characters whose cards have been read, by slug, each with the catalogue version of its last change.
     cards: BTreeMap<Slug, (u64, Option<Arc<Character>>)>,
     /// The version of the directory that has been read; 0: none yet.
     directory: u64,
     /// Bots of the directory, by name, with the dialect that they named.
     bots: BTreeMap<Slug, (Option<String>, Arc<Character>)>,
-    /// Some were left out as their lease had run out. Renewing it in time for the sweep makes no new version.
+    /// Whether some bots were left out because their lease had expired. Renewing it before the sweep creates no new
+    /// version.
     has_lapsed_bots: bool,
 }
 
@@ -46,7 +46,7 @@ struct CatalogueState {
 pub(crate) struct Casts(Vec<CatalogueState>);
 
 impl Casts {
-    /// The worlds as their files have them.
+    /// Starts from the worlds as defined in their files.
     pub(crate) fn of(worlds: Vec<Arc<World>>) -> Self {
         let known = worlds.into_iter().map(|world| CatalogueState {
             world,
@@ -59,10 +59,10 @@ impl Casts {
         Self(known.collect())
     }
 
-    /// Reads what has changed in the catalogues and directories; gives the worlds whose casts have.
+    /// Reads the changes to the catalogues and directories. Returns the worlds whose casts have changed.
     ///
     /// # Errors
-    /// The store is away; what has been read until then is kept.
+    /// Fails if the store is unavailable; whatever was read before that is kept.
     pub(crate) async fn read<C: Catalogue + Directory + ?Sized>(
         &mut self,
         store: &C,
@@ -79,7 +79,7 @@ impl Casts {
             let version = versions.get(name).copied().unwrap_or(0);
             let directory = directories.get(name).copied().unwrap_or(0);
             let is_new = version != known.version;
-            // What changes meanwhile makes a later version, and is read then.
+            // A concurrent change creates a later version, which is read next time.
             if is_new {
                 known
                     .read(store)
@@ -115,7 +115,7 @@ impl CatalogueState {
             if read == Some(listed.version) {
                 continue;
             }
-            // Taken out meanwhile: the next look will see it.
+            // A card may have been removed in the meantime; the next check will see that.
             if let Some(card) = self.card(store, listed).await? {
                 self.cards.insert(listed.slug.clone(), card);
             }
@@ -123,7 +123,7 @@ impl CatalogueState {
         Ok(())
     }
 
-    /// A character of the catalogue, or nobody where its card can't be read.
+    /// Loads a character of the catalogue. The inner `None` means that its card can't be parsed.
     async fn card<C: Catalogue + ?Sized>(
         &self,
         store: &C,
@@ -150,7 +150,7 @@ impl CatalogueState {
         Ok(Some((kept.version, character)))
     }
 
-    /// Whether as many bots are known as have a lease that lasts until `at`.
+    /// Whether the number of known bots equals the number whose lease lasts until `at`.
     async fn has_all_bots<D: Directory + ?Sized>(
         &self,
         store: &D,
@@ -209,7 +209,7 @@ impl CatalogueState {
     }
 }
 
-/// Makes what a runner needs of a world whose cast has changed.
+/// Builds the runtime of a world whose cast has changed.
 pub(crate) type Recast = Box<dyn Fn(Arc<World>) -> anyhow::Result<WorldRuntime> + Send + Sync>;
 
 /// Follows the catalogues while a process runs.
@@ -219,13 +219,13 @@ pub(crate) struct CatalogueFollower {
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) runner: Arc<StepRunner>,
     pub(crate) recast: Recast,
-    /// Closes the conversations of those who leave; one process for each store is enough.
+    /// Whether this process closes the conversations of characters who leave; one process per store is enough.
     pub(crate) closes: bool,
     pub(crate) casts: Mutex<Casts>,
 }
 
 impl CatalogueFollower {
-    /// Looks now and then until the shutdown.
+    /// Checks periodically until shutdown.
     pub(crate) async fn run(self: Arc<Self>, shutdown: CancellationToken) {
         let mut pause = Duration::ZERO;
         while shutdown
@@ -235,19 +235,18 @@ impl CatalogueFollower {
         {
             let began = Instant::now();
             self.look(None).await;
-            // Reading a crowd takes long, and somebody always comes or leaves.
+            // Reading a large cast is slow, and in one someone is always joining or leaving.
             pause = LOOK_EVERY.max(began.elapsed() * REST);
         }
     }
 
-    /// Gives the runner whatever has changed. False where that fails for `wanted`; what fails is in the log
-    /// and is tried again.
+    /// Passes any changes to the runner. Returns false if that fails for `wanted`. Failures are logged and retried.
     async fn look(&self, wanted: Option<&Slug>) -> bool {
         let mut casts = self.casts.lock().await;
         let changed = match casts.read(&*self.store, self.clock.now()).await {
             Ok(changed) => changed,
             Err(error) => {
-                // Those who need the store say so.
+                // Only a debug message: the parts that need the store report its outage.
                 tracing::debug!(error = format!("{error:#}"), "no look at casts");
                 return false;
             }
@@ -282,12 +281,12 @@ impl CatalogueFollower {
         let left = left.filter(|who| !stays(who));
         let (bots, left): (Vec<_>, Vec<_>) = left.partition(|c| c.origin == Origin::Registered);
         if !bots.is_empty() {
-            // Whoever held them, or swept them out, takes their inboxes away.
+            // Their inboxes are deleted by the process that hosted them or swept them out.
             self.bus.forget(&world.name, &gone);
         }
         for character in left {
             if self.closes && !world.has_chat() {
-                // Somebody may have the name by now.
+                // Another character may have taken the name by now.
                 let next = world.named(&character.name).and_then(|next| next.since);
                 let until = next.unwrap_or(DateTime::<Utc>::MAX_UTC);
                 let (name, now) = (&character.name, self.clock.now());
@@ -298,11 +297,10 @@ impl CatalogueFollower {
     }
 }
 
-/// Closes the conversations of somebody who has left that began before `until`: nobody waits for an answer of
-/// theirs.
+/// Closes a departed character's conversations that began before `until`, so that nobody waits for their answer.
 ///
 /// # Errors
-/// The store is away.
+/// Fails if the store is unavailable.
 pub(crate) async fn close_conversations_of(
     store: &dyn Store,
     (world, name): (&Slug, &str),
@@ -329,9 +327,9 @@ pub(crate) async fn close_conversations_of(
     }
 }
 
-/// What of a world's topology is new since it was another one, and which inboxes are no longer in it.
+/// The parts of a world's topology that are new since `before`, and the inboxes that are no longer in it.
 ///
-/// Only those who came and left are looked at: a cast may be a million bots.
+/// Only characters that joined or left are examined: a cast may have a million bots.
 fn difference(before: Option<&World>, now: &World) -> (Topology, Vec<String>) {
     let Some(before) = before else {
         return (now.topology(), Vec::new());
@@ -354,7 +352,7 @@ fn difference(before: Option<&World>, now: &World) -> (Topology, Vec<String>) {
     if now.routing.inbox == InboxKind::Character {
         return (new, gone.collect());
     }
-    // Whoever stays may have the same one.
+    // A character that stays may share the inbox.
     let kept: HashSet<_> = now
         .topology()
         .inboxes

@@ -1,4 +1,4 @@
-//! People talk with characters: puts the parts of it together.
+//! Wires up the parts of chat, in which people talk with characters.
 
 use crate::config::Settings;
 use crate::ids::random_id;
@@ -18,7 +18,7 @@ use parlor_workers::rooms::RoomService;
 use parlor_workers::{RelayHandle, StepRunner};
 use std::sync::Arc;
 
-/// What the parts share. `address`: where this process is told what is new; `others` tells other
+/// Builds the shared parts. `address` is where this process receives updates; `others` sends updates to other
 /// processes.
 pub(crate) fn parts(
     runner: &Arc<StepRunner>,
@@ -59,7 +59,7 @@ pub(crate) fn service(
     service
 }
 
-/// Starts what looks after rooms.
+/// Starts the room service.
 pub(crate) fn rooms(
     lifecycle: &Lifecycle,
     settings: &Settings,
@@ -86,7 +86,7 @@ fn options(settings: &Settings) -> ChatOptions {
     }
 }
 
-/// Starts the mind of a world's characters.
+/// Starts the responder (role `mind`) for a world's characters.
 pub(crate) fn responder(
     lifecycle: &Lifecycle,
     settings: &Settings,
@@ -102,7 +102,7 @@ pub(crate) fn responder(
     lifecycle.vital("mind", role.run(lifecycle.shutdown.clone()));
 }
 
-/// Starts the dispatcher of what a world's characters answer.
+/// Starts the dispatcher for the answers of a world's characters.
 pub(crate) fn dispatcher(
     lifecycle: &Lifecycle,
     settings: &Settings,
@@ -118,7 +118,7 @@ pub(crate) fn dispatcher(
     lifecycle.vital("dispatcher", role.run(lifecycle.shutdown.clone()));
 }
 
-/// Starts what tells webhooks of sessions.
+/// Starts the task that sends session events to webhooks.
 pub(crate) fn webhooks(lifecycle: &Lifecycle, runner: &StepRunner) {
     let sender = WebhookSender::new(
         runner.store().clone(),

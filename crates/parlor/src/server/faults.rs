@@ -5,8 +5,8 @@ use parlor_model::World;
 use parlor_ports::bus::Bus;
 use std::sync::Arc;
 
-/// Lets them come, counted from now, where the server was started for faults. All end when it is told to stop, so
-/// that none holds that up.
+/// Schedules the planned faults, counted from now, if the server was started with faults enabled. All of them end at
+/// shutdown, so that none delays it.
 pub(crate) fn begin(lifecycle: &Lifecycle, bus: &Arc<dyn Bus>, worlds: &[Arc<World>]) {
     let Some(switches) = bus.faults() else {
         for world in worlds.iter().filter(|world| !world.faults.is_empty()) {

@@ -30,18 +30,18 @@ pub(crate) struct GatewayParts<'a> {
     pub(crate) runner: &'a Arc<StepRunner>,
     pub(crate) clock: &'a Arc<dyn Clock>,
     pub(crate) metrics: &'a Arc<Registry>,
-    /// Where people talk with characters, if there are worlds for that.
+    /// The chat service, if any world has chat.
     pub(crate) chat: Option<Arc<dyn Chat>>,
-    /// Whether they come in by this process.
+    /// Whether people connect to chat through this process.
     pub(crate) chat_endpoint: bool,
-    /// Where rooms are looked after, in a gateway.
+    /// The room service, in a gateway.
     pub(crate) rooms: Option<Arc<dyn RoomApi>>,
 }
 
-/// Pages that may call from a browser.
+/// Validates the origins that may call from a browser.
 ///
 /// # Errors
-/// One is none: it would never match what a browser says.
+/// Fails if one is not a valid origin, since it would never match what a browser sends.
 fn origins(origins: &[String]) -> anyhow::Result<Vec<String>> {
     let is_origin = |text: &str| {
         let host = text
@@ -58,10 +58,10 @@ fn origins(origins: &[String]) -> anyhow::Result<Vec<String>> {
     }
 }
 
-/// What a gateway is given.
+/// Builds a gateway's options.
 ///
 /// # Errors
-/// Nobody can sign in, or the address of another role is none.
+/// Fails if sign-in can't be set up, or another role's address is invalid.
 fn gateway_options(
     lifecycle: &Lifecycle,
     parts: &GatewayParts<'_>,
@@ -108,7 +108,7 @@ fn gateway_options(
 /// Starts the HTTP side.
 ///
 /// # Errors
-/// Nobody can sign in, or the address of another role is none.
+/// Fails if sign-in can't be set up, or another role's address is invalid.
 pub(crate) fn gateway(
     lifecycle: &Lifecycle,
     listener: TcpListener,
@@ -144,7 +144,7 @@ pub(crate) fn characters(
     Ok(())
 }
 
-/// Listens at another port as well, where it is free and the first one was not left open.
+/// Also listens on a second port, if it is free and the first port was not left to the system to choose.
 fn listen_too(
     lifecycle: &Lifecycle,
     port: u16,

@@ -1,5 +1,5 @@
-//! What can only be known by asking: how much waits where. One process of a server asks, now and then,
-//! and shows it with its metrics.
+//! Gauges that have to be polled: how much is waiting where. One process of a server polls them periodically and
+//! exposes them with its metrics.
 
 use parlor_model::World;
 use parlor_ports::bus::Bus;
@@ -10,20 +10,20 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-/// How often it asks.
+/// The polling interval.
 const ASK_EVERY: Duration = Duration::from_secs(5);
 
-/// Members of a cast whose inboxes are shown, the first ones: each is a series of its own for whoever
-/// gathers metrics, and of bots there may be a million.
+/// Only the inboxes of this many first members of a cast are reported: each is a separate series for the metrics
+/// collector, and there may be a million bots.
 const SHOWN_MAX: usize = 1_000;
 
-/// Shows what this process is.
+/// Exposes this process's role and version as a metric.
 pub(crate) fn tell(role: &str) {
     let version = env!("CARGO_PKG_VERSION");
     metrics::gauge!(metric::INFO, "role" => role.to_owned(), "version" => version).set(1.0);
 }
 
-/// Asks until cancelled.
+/// Polls until cancelled.
 pub(crate) async fn ask(
     worlds: Worlds,
     bus: Arc<dyn Bus>,
@@ -43,7 +43,7 @@ pub(crate) async fn ask(
     }
 }
 
-/// What can't be asked at the moment stays as it was: the bus and the store tell of their own trouble.
+/// A gauge that can't be polled keeps its last value: the bus and the store report their own failures.
 async fn ask_of(world: &World, bus: &dyn Bus, store: &dyn Store) {
     let name = world.name.to_string();
     let shown = world.cast.get(..SHOWN_MAX).unwrap_or(&world.cast);

@@ -1,4 +1,4 @@
-//! Starting and stopping: every task is tracked, the first signal ends softly, the second at once.
+//! Starting and stopping: every task is tracked, the first signal stops gracefully, and the second stops at once.
 
 use crate::ExitStatus;
 use futures::future::BoxFuture;
@@ -20,7 +20,7 @@ pub(crate) struct Lifecycle {
     pub(crate) tasks: TaskTracker,
     pub(crate) shutdown: CancellationToken,
     signals: Arc<Mutex<Signals>>,
-    /// Why the process ends, where a vital task failed.
+    /// Why the process is ending, if a vital task failed.
     failure: Arc<OnceLock<String>>,
 }
 
@@ -30,10 +30,10 @@ struct Signals {
 }
 
 impl Lifecycle {
-    /// From now on a signal ends the process softly; so before anybody is told that it is ready.
+    /// Installs the handlers that make a signal stop the process gracefully. Call it before announcing readiness.
     ///
     /// # Errors
-    /// Signals can't be heard.
+    /// Fails if the signal handlers can't be installed.
     pub(crate) fn new() -> io::Result<Self> {
         let signals = Signals {
             interrupt: signal(SignalKind::interrupt())?,
@@ -56,13 +56,13 @@ impl Lifecycle {
         self.spawn_vital(name, task.map_err(|error| error.to_string()).boxed());
     }
 
-    /// In a box, so that what runs a task is compiled once for all of them.
+    /// Takes a boxed task, so that this code is compiled once for all tasks.
     fn spawn_vital(&self, name: &'static str, task: BoxFuture<'static, Result<(), String>>) {
         let (shutdown, failure) = (self.shutdown.clone(), self.failure.clone());
         self.tasks.spawn(async move {
             if let Err(error) = task.await {
                 tracing::error!(task = name, %error, "ended, so the server ends");
-                // What fails because everything ends is no reason.
+                // A failure caused by the shutdown is not its reason.
                 if !shutdown.is_cancelled() {
                     let _ = failure.set(format!("{name}: {error}"));
                 }
@@ -100,10 +100,10 @@ impl Lifecycle {
         }
     }
 
-    /// How the process ended, for whoever starts it again after a failure.
+    /// The process's exit status, for a supervisor that restarts it after a failure.
     ///
     /// # Errors
-    /// A vital task failed.
+    /// Fails if a vital task failed.
     pub(crate) fn ended(&self) -> anyhow::Result<ExitStatus> {
         match self.failure.get() {
             Some(failure) => Err(anyhow::anyhow!("the server had to end: {failure}")),

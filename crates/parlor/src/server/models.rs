@@ -1,4 +1,4 @@
-//! Which language model speaks: the setting, the keys of the environment, and what to tell people.
+//! Chooses the language model from the setting and the keys in the environment, and describes the choice for people.
 
 use crate::config::{AUTO, Config, Settings};
 use crate::early_end::EarlyEnd;
@@ -13,20 +13,20 @@ use parlor_model::{Clock, Dice, Slug, World};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What a process does with language models.
+/// When a process uses language models.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ModelUse {
     /// As the settings say.
     BySettings,
-    /// Only where a model is named outright: what is repeatable stays so, also with a key in the
+    /// Only if a model is named explicitly, so that repeatable runs stay repeatable even with a key in the
     /// environment.
     OnlyByName,
 }
 
-/// The models that worlds may ask, with the books kept by `meter`; `None` when there are none at all.
+/// The models that worlds may call, with their usage recorded by `meter`; `None` if there are none at all.
 ///
 /// # Errors
-/// A setting or key that can't be read; the model that the operator names can't be asked.
+/// Fails if a setting or key can't be read, or the model that the operator names can't be used.
 pub(crate) fn assemble(
     config: &Config,
     asked: ModelUse,
@@ -36,7 +36,7 @@ pub(crate) fn assemble(
     wrapped(config, asked, metered(meter.clone()), clock)
 }
 
-/// The same for a play, which may end early.
+/// The models for a play, which may end early.
 ///
 /// # Errors
 /// As [`assemble`].
@@ -65,7 +65,7 @@ fn wrapped(
     Ok(Some(Arc::new(models.with_wrap(wrap))))
 }
 
-/// The models, outside of the books of their worlds.
+/// The models, without recording usage against their worlds.
 ///
 /// # Errors
 /// As [`assemble`].
@@ -84,15 +84,15 @@ pub(crate) fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Resul
         .context("setting 'llm_endpoints'")
 }
 
-/// Keeps the books of every model of every world, and its budget.
+/// Records the usage of each world's models, and enforces the world's budget.
 fn metered(meter: Arc<UsageMeter>) -> Wrap {
     Arc::new(move |world, model| meter.metered(model, world))
 }
 
-/// The model of worlds that name none.
+/// The default model, for worlds that name none.
 ///
 /// # Errors
-/// The setting names no model.
+/// Fails if the setting is not a valid model.
 pub(crate) fn spec(settings: &Settings, keys: &ProviderKeys) -> anyhow::Result<ModelSpec> {
     let text = match settings.llm.as_str() {
         AUTO if keys.get(Provider::Gemini).is_some() => DEFAULT_MODEL,
@@ -144,10 +144,10 @@ fn lacks_key(model: &NamedModel, keys: &ProviderKeys) -> bool {
     model.url().is_none() && provider != Provider::Ollama && keys.get(provider).is_none()
 }
 
-/// The models that worlds speak through, for the API; without those where scripted dialects speak.
+/// The models that each world uses, for the API. Worlds with only scripted dialects are omitted.
 ///
 /// # Errors
-/// A key that can't be read.
+/// Fails if a key can't be read.
 pub(crate) fn of_worlds(
     worlds: &[Arc<World>],
     config: &Config,
@@ -160,10 +160,10 @@ pub(crate) fn of_worlds(
     Ok(models.collect())
 }
 
-/// Sees that a limit in money can hold.
+/// Checks that a cost limit can be enforced.
 ///
 /// # Errors
-/// A model that people talk with has no price, so that it would cost them nothing.
+/// Fails if a model that people talk with has no price, since it would count as free.
 pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Result<()> {
     let settings = &config.settings;
     if settings.limits.cost_per_person_day.is_none() {
@@ -190,7 +190,7 @@ fn of_world(world: &World, settings: &Settings, keys: &ProviderKeys) -> Option<S
     (!names.is_empty()).then(|| names.join(", "))
 }
 
-/// Who finds the words, in words: for the banner.
+/// Describes the models in use, for the banner.
 pub(crate) fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys) -> String {
     let mut texts: Vec<String> = Vec::new();
     for model in worlds.iter().flat_map(|w| named(w, settings, keys)) {
@@ -220,8 +220,8 @@ pub(crate) fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &Provid
     }
 }
 
-/// What is to be said of a world that would ask a language model for ever, whichever model that is; `None`
-/// where something ends it.
+/// The warning for a world that would call a language model forever, whichever model it is. `None` if something
+/// limits the calls.
 pub(crate) fn endless(world: &World) -> Option<&'static str> {
     let asks = world.dialects.values().any(|d| d.kind == DialectKind::Llm);
     let has_budget = world
@@ -229,7 +229,7 @@ pub(crate) fn endless(world: &World) -> Option<&'static str> {
         .calls_per_day_max
         .or(world.llm.tokens_per_day_max)
         .is_some();
-    // A world whose settings can't be read is not good, and says so itself.
+    // A world with unreadable settings is invalid, which is reported elsewhere.
     let ends = parlor_engine::mechanics::come_to_an_end(world).unwrap_or(true);
     (asks && !has_budget && !ends).then_some(
         "a language model speaks in it, and nothing ends that: set [mechanics.exchange_limit] (or max_moves \

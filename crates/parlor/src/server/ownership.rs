@@ -1,4 +1,4 @@
-//! One store for each world on a broker: servers with different ones would take each other's messages.
+//! Allows one store per world on a broker: servers with different stores would take each other's messages.
 
 use anyhow::bail;
 use parlor_model::World;
@@ -9,14 +9,14 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// How long a process that was killed may seem to be there.
+/// How long a killed process may still appear to be connected.
 const GONE_WITHIN: Duration = Duration::from_secs(12);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
-/// Claims what worlds have on the bus for a store that is migrated.
+/// Claims the worlds' resources on the bus for a store, which must already be migrated.
 ///
 /// # Errors
-/// It belongs to another store; says what can be done.
+/// Fails with a remedy if they belong to another store.
 pub(crate) async fn claim(
     bus: &dyn Bus,
     store: &dyn Store,
@@ -39,7 +39,7 @@ pub(crate) async fn claim(
             }
         };
         while is_taken().await? {
-            // It may be the one before this, whose store ended with it.
+            // The owner may be this process's predecessor, whose in-memory store ended with it.
             if !identity.passing || Instant::now() >= until {
                 bail!(refusal(world));
             }
@@ -59,10 +59,10 @@ fn refusal(world: &World) -> String {
     )
 }
 
-/// Takes the worlds away from a store whose server is gone for good.
+/// Takes the worlds over from a store whose server is gone for good.
 ///
 /// # Errors
-/// A server still reads there.
+/// Fails if a server is still consuming their inboxes.
 pub(crate) async fn take_over(bus: &dyn Bus, worlds: &[Arc<World>]) -> anyhow::Result<()> {
     let until = Instant::now() + GONE_WITHIN;
     for world in worlds {

@@ -1,4 +1,4 @@
-//! How a process tells the others that it is there.
+//! Announces a process to the others.
 
 use crate::ids::random_id;
 use crate::server::lifecycle::Lifecycle;
@@ -9,19 +9,19 @@ use parlor_workers::{PresenceOptions, PresenceRole, StepRunner};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// The role whose names are those of places.
+/// The role whose `names` are places rather than characters.
 const PLACE: &str = "place";
 
 /// Worlds and characters of a process.
 pub(crate) struct RoleScope<'a> {
     /// Worlds that it serves.
     pub(crate) worlds: &'a [Arc<World>],
-    /// Names or slugs of the characters, or places, that it acts for; none for all, or for nobody.
+    /// Names or slugs of the characters or places that it acts for. Empty means all, or nobody.
     pub(crate) names: &'a [String],
 }
 
-/// Tells of this process until the shutdown. `place` is a supervisor's name for it, `deliveries` where
-/// others tell it what is new.
+/// Announces this process until shutdown. `place` is a supervisor's id for it, and `deliveries` is where it receives
+/// updates from others.
 pub(crate) fn announce(
     lifecycle: &Lifecycle,
     runner: &Arc<StepRunner>,
@@ -40,7 +40,7 @@ pub(crate) fn announce(
     lifecycle.helper(service.run(lifecycle.shutdown.clone()));
 }
 
-/// What can be told of a role before it has a process.
+/// The parts of a role's report that are known before it has a process.
 pub(crate) fn report(role: &str, cast: &RoleScope<'_>, now: DateTime<Utc>) -> RoleReport {
     let slug = |name: &String| -> Option<Slug> {
         let mut worlds = cast.worlds.iter();

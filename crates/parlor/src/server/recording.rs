@@ -1,4 +1,4 @@
-//! Recordings on disk: what of a world goes into one, and how a world comes out of one.
+//! Recordings on disk: saves a world into a recording, and rebuilds the world from one.
 
 use crate::worlds::{self, WithFiles};
 use anyhow::{Context, bail};
@@ -17,17 +17,17 @@ use std::time::Duration;
 /// Reads a recording.
 ///
 /// # Errors
-/// What is wrong with it.
+/// Fails if the file can't be read or is not a valid recording.
 pub(crate) fn read(path: &Path) -> anyhow::Result<Recording> {
     let context = || format!("'{}' can't be replayed", path.display());
     let file = File::open(path).with_context(context)?;
     Recording::read(BufReader::new(file)).with_context(context)
 }
 
-/// The header of the recording in `path`, if there is one: a run that goes on keeps its dice and its rules.
+/// The header of the recording in `path`, if there is one: a continued run keeps its dice and its rules.
 ///
 /// # Errors
-/// The file is no recording.
+/// Fails if the file is not a recording.
 pub(crate) fn header_in(path: &Path) -> anyhow::Result<Option<RecordingHeader>> {
     let is_empty = std::fs::metadata(path).map_or(true, |file| file.len() == 0);
     if is_empty {
@@ -36,7 +36,7 @@ pub(crate) fn header_in(path: &Path) -> anyhow::Result<Option<RecordingHeader>> 
     Ok(Some(read(path)?.header))
 }
 
-/// A world with the rules of a recording's version, where they were others than today's.
+/// Applies the rules of a recording's version to a world, if they differ from the current ones.
 pub(crate) fn as_recorded(world: Arc<World>, version: u32) -> Arc<World> {
     if version >= ANGER_IS_AIMED {
         return world;
@@ -73,10 +73,10 @@ pub(crate) fn header(
     }
 }
 
-/// Begins or goes on with a recording, and listens to the world's voices.
+/// Begins or continues a recording, and wraps the world's dialects to note their prompts.
 ///
 /// # Errors
-/// The file can't be written, or holds another run.
+/// Fails if the file can't be written, or holds another run.
 pub(crate) fn begin(
     path: &Path,
     header: &RecordingHeader,
@@ -98,7 +98,7 @@ pub(crate) fn begin(
 /// The world of a recording, from the files in it.
 ///
 /// # Errors
-/// It is not a world of this version.
+/// Fails if they are not a valid world for this version.
 pub(crate) fn world(header: &RecordingHeader) -> anyhow::Result<Arc<World>> {
     let files = header.files.iter().map(|(name, encoded)| {
         let bytes = BASE64_STANDARD

@@ -19,7 +19,7 @@ use std::time::{Duration, Instant};
 
 /// The store's file in the data directory.
 const DATABASE_FILE: &str = "parlor.db";
-/// How often a server that is not there yet is asked.
+/// How often a server that is not up yet is retried.
 const TRY_EVERY: Duration = Duration::from_secs(1);
 
 /// Opens the store.
@@ -37,7 +37,7 @@ pub(crate) async fn store(
     store_of_server(&settings, clock, None).await
 }
 
-/// Opens the store for a process that runs for long: it may spare its disk, and have faults.
+/// Opens the store for a long-running process, which may minimise disk writes and inject faults.
 ///
 /// # Errors
 /// As [`store`].
@@ -60,10 +60,10 @@ pub(crate) async fn store_of_server(
     Ok(Arc::new(store.await?.with_faults(faults)))
 }
 
-/// Connects again and again, for at most `time`, while a server is not there yet.
+/// Retries connecting for at most `time` while a server is not up yet.
 ///
 /// # Errors
-/// That of the last try.
+/// Returns the error of the last attempt.
 pub(crate) async fn waiting<T, F: Future<Output = anyhow::Result<T>>>(
     time: Duration,
     connect: impl Fn() -> F,
@@ -85,10 +85,10 @@ pub(crate) async fn waiting<T, F: Future<Output = anyhow::Result<T>>>(
     }
 }
 
-/// How to open the store, where it is SQLite; `None` where it is PostgreSQL.
+/// The options for opening the store if it is SQLite; `None` if it is PostgreSQL.
 ///
 /// # Errors
-/// It is neither, or its address can't be read.
+/// Fails if it is neither, or its address can't be parsed.
 pub(crate) fn sqlite(settings: &Settings) -> anyhow::Result<Option<SqliteOptions>> {
     let options = match settings.store.as_str() {
         "sqlite" => SqliteOptions::file(settings.data_dir.join(DATABASE_FILE)),
@@ -142,10 +142,10 @@ pub(crate) async fn broker(url: &str, clock: Arc<dyn Clock>) -> anyhow::Result<A
     }
 }
 
-/// The cache. Does not connect: one that is away makes a server slower, not wrong.
+/// Creates the cache without connecting: an unavailable cache makes a server slower, not wrong.
 ///
 /// # Errors
-/// The address can't be understood; the message never holds a password.
+/// Fails if the address can't be parsed. The message never contains a password.
 pub(crate) fn cache(settings: &Settings) -> anyhow::Result<Arc<dyn Cache>> {
     match settings.cache.as_str() {
         "memory" => Ok(Arc::new(MemoryCache::default())),

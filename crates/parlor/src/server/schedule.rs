@@ -16,10 +16,10 @@ use parlor_workers::companions::schedule::{ScheduleOptions, ScheduleRole};
 use std::collections::HashMap;
 use std::sync::Arc;
 
-/// Starts the service for a world whose people have companions, and none for others.
+/// Starts the service if the world's people have companions, and otherwise does nothing.
 ///
 /// # Errors
-/// Somebody of the cast has no words, or the world goes by the clock and has no companions.
+/// Fails if a character has no template dialect, or the world has a schedule but no companions.
 pub(crate) fn start(
     lifecycle: &Lifecycle,
     world: &Arc<World>,
@@ -53,10 +53,10 @@ pub(crate) fn start(
     Ok(())
 }
 
-/// What decides and words a world's conversations.
+/// The producer that decides a world's conversations and puts them into words.
 ///
 /// # Errors
-/// The world has no companions, or somebody has no words.
+/// Fails if the world has no companions, or a character has no template dialect.
 pub(crate) fn producer(world: &Arc<World>) -> anyhow::Result<Producer> {
     let books = registry::phrasing(world)?;
     Ok(Producer::new(Arc::clone(world), &books)?)

@@ -24,8 +24,8 @@ use std::sync::Arc;
 use tokio::net::TcpSocket;
 use tokio::sync::mpsc;
 
-/// The usual ports of the gateway, and of the roles to which it hands requests on: of each the port,
-/// the role, and the variable that tells others where it is.
+/// The default ports of the gateway and of the roles that it forwards requests to. Each role has its port, its name,
+/// and the variable that tells others its address.
 const GATEWAY_PORT: u16 = 8000;
 const AUTH: RoleAddress = (3001, "auth", "PARLOR_AUTH_ADDR");
 const CHARACTERS: RoleAddress = (3000, "characters", "PARLOR_CHARACTERS_ADDR");
@@ -33,7 +33,7 @@ const CHAT: RoleAddress = (8004, "chat-ws", "PARLOR_CHAT_ADDR");
 
 type RoleAddress = (u16, &'static str, &'static str);
 
-/// The port at which others look for a role; 0, any, where nobody does.
+/// The port at which others expect a role, or 0 (any) if nobody connects to it.
 pub(crate) fn usual_port(role: &str) -> u16 {
     if role == "gateway" {
         return GATEWAY_PORT;
@@ -44,8 +44,8 @@ pub(crate) fn usual_port(role: &str) -> u16 {
         .map_or(0, |(port, ..)| port)
 }
 
-/// Roles that leave the processors to others first, and how far (as `nice` does): who says a line sees it at
-/// once, however much the characters have to answer.
+/// Roles that run at a lower CPU priority, and by how much (as with `nice`), so that people see their own lines at
+/// once however much the characters have to answer.
 const PATIENT: [&str; 2] = ["mind", "dispatcher"];
 const NICE: u8 = 10;
 
@@ -148,7 +148,7 @@ pub(crate) async fn run(
     Ok(ExitStatus::Well)
 }
 
-/// The settings in force, as variables: addresses with passwords don't show in the process list.
+/// The effective settings as environment variables, so that addresses with passwords stay out of the process list.
 fn environment(
     settings: &Settings,
     flags: &SettingsArgs,
@@ -222,18 +222,18 @@ fn environment(
     env
 }
 
-/// Roles to which others hand requests on: where they are, for all processes to know.
+/// The addresses of the roles that receive forwarded requests, which all processes need to know.
 #[derive(Default)]
 struct RoleAddresses {
-    /// Those that are to be started.
+    /// The roles that are to be started here.
     here: Vec<(&'static str, SocketAddr)>,
     env: Vec<(&'static str, String)>,
-    /// Keep their ports from others.
+    /// Sockets that keep their ports reserved.
     reserved: Vec<Option<TcpSocket>>,
 }
 
 impl RoleAddresses {
-    /// A role that is started by the side of a gateway, unless the settings say where it is.
+    /// Adds a role to start alongside the gateway, unless the settings give its address.
     fn add(
         &mut self,
         (port, role, variable): RoleAddress,
@@ -243,7 +243,7 @@ impl RoleAddresses {
         let at = match upstreams {
             Some(address) => address.clone(),
             None => {
-                // At the port that goes with the usual one of the gateway, or at any.
+                // Use the role's default port if the gateway uses its own default, and otherwise any port.
                 let port = if gateway.port() == GATEWAY_PORT {
                     port
                 } else {
@@ -261,18 +261,18 @@ impl RoleAddresses {
     }
 }
 
-/// Makes processes of roles.
+/// Turns role plans into processes.
 struct RoleSpawner {
     program: PathBuf,
     env: Vec<(&'static str, String)>,
     restart: bool,
     worlds: Vec<Arc<World>>,
-    /// Where the gateway was to listen, and where it does.
+    /// The gateway's requested address, and its actual one.
     wanted: SocketAddr,
     gateway: SocketAddr,
     /// Processes so far.
     started: u16,
-    /// Ports of those that are found by others.
+    /// The ports of the roles that others connect to.
     taken: Vec<u16>,
 }
 
@@ -307,8 +307,8 @@ impl RoleSpawner {
         .listening(listen)
     }
 
-    /// Starts a process for the newcomers of a world as soon as it has any. Ends when each has one,
-    /// or nobody takes them.
+    /// Starts a process for a world's newcomers as soon as it has any. Ends when every world has one, or the
+    /// receiver is gone.
     async fn grow(
         mut self,
         runner: &StepRunner,
@@ -351,17 +351,17 @@ impl RoleSpawner {
     }
 }
 
-/// A role to be.
+/// The plan for one role.
 struct RolePlan {
-    /// For people.
+    /// The name shown to people.
     name: String,
     role: &'static str,
-    /// Whom it acts for; none for nobody, or for all.
+    /// The characters that it acts for. Empty means nobody, or all.
     characters: Vec<String>,
-    /// Which of the worlds it serves; all of them, or one.
+    /// The index of the world that it serves, or `None` for all.
     world: Option<usize>,
     args: Vec<String>,
-    /// Where it listens, if that is known to others.
+    /// Where the role listens, if others are told its address.
     listen: Option<SocketAddr>,
     /// The port that its world file gives it.
     port: Option<u16>,
@@ -431,7 +431,7 @@ impl RolePlan {
         Self::actor(name, n, file, ["--newcomers".to_owned()], Vec::new())
     }
 
-    /// A role that receives who arrives at a place.
+    /// A role that receives the arrivals at a place.
     fn place(place: &Place, world: usize, file: &str) -> Self {
         let slug = place.slug.to_string();
         let args = ["place", "--world", file, "--name", &slug];
@@ -517,7 +517,7 @@ fn workers_of(args: &UpArgs, world: &World) -> Option<u32> {
 }
 
 impl RoleProcess {
-    /// The same, as `parlor run` is told of it.
+    /// Completes the arguments for `parlor run`, including the address to listen on.
     fn listening(mut self, address: SocketAddr) -> Self {
         self.args.insert(0, "run".to_owned());
         self.args.extend([
@@ -529,8 +529,8 @@ impl RoleProcess {
     }
 }
 
-/// Where the `n`-th role listens: the first where the gateway does, the others at the ports that
-/// follow, or at any where the gateway's was left open.
+/// Where the `n`-th role listens: the first at the gateway's port, and the others at the following ports, or at any
+/// port if the gateway's was 0.
 fn address(wanted: SocketAddr, gateway: SocketAddr, n: u16) -> SocketAddr {
     let port = match (n, wanted.port()) {
         (0, _) => gateway.port(),
@@ -540,7 +540,7 @@ fn address(wanted: SocketAddr, gateway: SocketAddr, n: u16) -> SocketAddr {
     SocketAddr::new(wanted.ip(), port)
 }
 
-/// How processes of this machine reach what listens there.
+/// The address at which processes on this machine reach a listener.
 fn reached_at(listen: SocketAddr) -> SocketAddr {
     let ip = match listen.ip() {
         ip if !ip.is_unspecified() => ip,
@@ -550,9 +550,9 @@ fn reached_at(listen: SocketAddr) -> SocketAddr {
     SocketAddr::new(ip, listen.port())
 }
 
-/// Chooses a port where none was named: a gateway that is started again must be found where it was.
-/// While the socket is held (on Linux, where it does not keep a process of ours from listening there)
-/// nobody else is given the port.
+/// Picks a port if none was given, because a restarted gateway must come back at the same port. While the socket is
+/// held, nobody else is assigned the port. It is only held on Linux, where that doesn't stop our own process from
+/// listening there.
 fn reserve(address: SocketAddr) -> std::io::Result<(SocketAddr, Option<TcpSocket>)> {
     if address.port() != 0 {
         return Ok((address, None));

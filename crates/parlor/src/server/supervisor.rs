@@ -1,5 +1,4 @@
-//! Looks after the processes of `parlor up --split`: starts again those that ended, stops and starts
-//! those of which somebody wants it.
+//! Supervises the processes of `parlor up --split`: restarts those that end, and stops or starts them on request.
 
 use crate::output::say;
 use crate::render::Terminal;
@@ -26,26 +25,26 @@ const RESTART_AFTER_MAX: Duration = Duration::from_secs(15);
 const SETTLED: Duration = Duration::from_secs(10);
 /// How long a role may take to end.
 const STOP_WITHIN: Duration = Duration::from_secs(10);
-/// Longest wait for the store with something that is only told.
+/// The timeout for best-effort reports to the store.
 const TELL_MAX: Duration = Duration::from_secs(1);
 
-/// A process to be.
+/// A process to start.
 #[derive(Debug, Clone)]
 pub(crate) struct RoleProcess {
-    /// Its place among the roles that the store knows.
+    /// Its id among the roles in the store.
     pub(crate) id: Uuid,
-    /// For people.
+    /// The name shown to people.
     pub(crate) name: String,
     pub(crate) program: PathBuf,
     pub(crate) args: Vec<String>,
     pub(crate) env: Vec<(&'static str, String)>,
-    /// Is started again when it ends by itself.
+    /// Whether it is restarted when it ends by itself.
     pub(crate) restart: bool,
-    /// What is known of it before it tells of itself.
+    /// What is known about it before its first heartbeat.
     pub(crate) report: RoleReport,
 }
 
-/// Looks after `roles`, and after those that come by `more`, until the shutdown.
+/// Supervises `roles`, and any that arrive through `more`, until shutdown.
 pub(crate) fn look_after(
     lifecycle: &Lifecycle,
     roles: Vec<RoleProcess>,
@@ -66,7 +65,7 @@ pub(crate) fn look_after(
     lifecycle.helper(supervisor.heed(more));
 }
 
-/// Knows the roles and what is wanted of them.
+/// Tracks the roles and their desired states.
 struct Supervisor {
     lifecycle: Lifecycle,
     roles: Vec<(Uuid, RoleReport)>,
@@ -86,7 +85,7 @@ impl Supervisor {
         self.lifecycle.helper(task);
     }
 
-    /// Asks once a second what is wanted of the roles.
+    /// Polls the roles' desired states once a second.
     async fn heed(mut self, mut more: mpsc::Receiver<RoleProcess>) {
         let shutdown = self.lifecycle.shutdown.clone();
         let mut tick = tokio::time::interval(BEAT_EVERY);
@@ -109,13 +108,13 @@ impl Supervisor {
                     wish.send_if_modified(|wish| std::mem::replace(wish, wanted) != wanted);
                 }
             }
-            // What was wanted last still holds.
+            // The last known desired states still apply.
             Err(error) => tracing::debug!(%error, "what is wanted of the roles is not known"),
         }
     }
 }
 
-/// Keeps a role running, while it is wanted, until the shutdown, then ends it.
+/// Keeps a role running while that is its desired state, and ends it at shutdown.
 async fn supervise(
     role: RoleProcess,
     mut wanted: watch::Receiver<DesiredState>,
@@ -129,7 +128,7 @@ async fn supervise(
             Ok(child) => role.watch(child, &mut wanted, &shutdown).await,
             Err(error) => format!("can't be started: {error}"),
         };
-        // One that crashed had no time to tell.
+        // A role that crashed could not report its own departure.
         tell(store.leave(role.id)).await;
         if shutdown.is_cancelled() {
             return;
@@ -159,7 +158,7 @@ async fn supervise(
     }
 }
 
-/// Waits until this is wanted; false when the shutdown comes first.
+/// Waits until `what` is the desired state. Returns false if shutdown comes first.
 async fn until(
     wanted: &mut watch::Receiver<DesiredState>,
     what: DesiredState,
@@ -172,7 +171,7 @@ async fn until(
     }
 }
 
-/// Tells the store something that nothing depends on.
+/// Sends the store a best-effort report.
 async fn tell(telling: impl Future<Output = parlor_ports::PortResult<()>>) {
     if let Ok(Err(error)) = tokio::time::timeout(TELL_MAX, telling).await {
         tracing::debug!(%error, "the store was not told of a role's end");
@@ -193,8 +192,8 @@ impl RoleProcess {
             .spawn()
     }
 
-    /// Passes on what the role prints until it ends; ends it on shutdown, or when it is to be
-    /// stopped, by closing its input.
+    /// Forwards the role's output until it ends. On shutdown, or when the role is to be stopped, ends it by closing
+    /// its input.
     async fn watch(
         &self,
         mut child: Child,
@@ -214,7 +213,7 @@ impl RoleProcess {
         ));
         tokio::select! {
             status = child.wait() => return describe(&status),
-            // True: it is to be stopped; false: so is everything.
+            // Either this role is to be stopped (true), or everything is shutting down (false).
             _ = until(wanted, DesiredState::Stopped, shutdown) => {}
         }
         drop(stdin);

@@ -34,13 +34,13 @@ use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::sync::Mutex;
 
-/// Pause between lines where nobody says otherwise: slow enough to follow.
+/// The default pause between lines: slow enough to follow.
 pub(crate) const PACE_DEFAULT: Duration = Duration::from_secs(1);
 
 /// Lines in a chain, unless the settings name a number or somebody may expect every line on a broker.
 pub(crate) const CHAIN: u16 = 32;
 
-/// Those who write whole conversations, by dialect.
+/// The models that write whole conversations, by dialect.
 pub(crate) type Authors = BTreeMap<String, Arc<dyn DecisionModel>>;
 
 /// The parts of a server process.
@@ -56,32 +56,32 @@ pub(crate) struct ServerParts {
     pub(crate) relay: Relay,
     pub(crate) relay_handle: RelayHandle,
     pub(crate) director: Arc<dyn Director>,
-    /// Those who write whole conversations of companions: by world, then by dialect.
+    /// The models that write companions' conversations, by world and then by dialect.
     pub(crate) authors: HashMap<Slug, Authors>,
-    /// The language models that worlds speak through, for people.
+    /// The names of each world's language models, for display.
     pub(crate) models: BTreeMap<Slug, String>,
-    /// The books of language models.
+    /// Records the usage of language models.
     pub(crate) meter: Arc<UsageMeter>,
-    /// Writes the run down.
+    /// Records the run.
     pub(crate) recorder: Option<Recorder>,
-    /// Lets casts grow; not in a run that is written down.
+    /// Lets casts grow; absent in a recorded run.
     pub(crate) follower: Option<Arc<CatalogueFollower>>,
     pub(crate) metrics: Arc<Registry>,
     /// Held while the process lives.
     pub(crate) _lock: Option<File>,
 }
 
-/// Where RabbitMQ listens if nobody says otherwise: for bots that are told of no bus.
+/// RabbitMQ's default address, for bots that are not given a bus.
 const USUAL_BROKER: &str = "amqp://guest:guest@localhost:5672";
 
-/// What a process is to be.
+/// What kind of process to assemble.
 pub(crate) struct ProcessKind<'a> {
     pub(crate) worlds: &'a [String],
     /// Roles run apart, so bus and store must be shared.
     pub(crate) apart: bool,
     /// Looks for RabbitMQ on this machine where no bus is set.
     pub(crate) tries_usual_broker: bool,
-    /// Looks after the outbox.
+    /// Sweeps the outbox.
     pub(crate) sweeps: bool,
     pub(crate) no_migrate: bool,
     /// Records the run of its only world.
@@ -90,10 +90,10 @@ pub(crate) struct ProcessKind<'a> {
     pub(crate) has_faults: bool,
 }
 
-/// Puts a process together: everything is reachable, migrated and declared when it returns.
+/// Assembles a process: everything is reachable, migrated and declared when it returns.
 ///
 /// # Errors
-/// What is missing and how to mend it.
+/// The message says what is missing and how to fix it.
 pub(crate) async fn assemble(
     config: &Config,
     purpose: ProcessKind<'_>,
@@ -124,7 +124,7 @@ pub(crate) async fn assemble(
     }
     let is_old_store = store.predates_guests().await?;
     for (world, name) in files.iter_mut().zip(purpose.worlds) {
-        // An upgrade brings new bundled worlds, and must not open the door by itself.
+        // An upgrade brings new bundled worlds, and must not admit guests on its own.
         let may_invite = !(is_old_store && worlds::is_bundled(name));
         let visiting = &mut Arc::make_mut(world).visiting;
         visiting.guests = settings.sign_up == SignUp::Open
@@ -140,7 +140,7 @@ pub(crate) async fn assemble(
             world.name
         );
     }
-    // A recording holds what its world is made of; the catalogue is not in it. Nor is what people say to characters.
+    // A recording holds its world's files, but neither the catalogue nor what people say to characters.
     let grows = purpose.record.is_none() || files.iter().all(|world| world.has_chat());
     if grows {
         for grown in casts.read(&*store, clock.now()).await? {
@@ -285,11 +285,11 @@ pub(crate) async fn assemble(
     })
 }
 
-/// Makes what a world needs on the bus. Where the bus can't have that for those who joined its cast, the world goes
-/// on with the cast of its `file`.
+/// Declares what a world needs on the bus. If the bus refuses that for the characters who joined its cast, the world
+/// continues with the cast in its `file`.
 ///
 /// # Errors
-/// The bus is away, or refuses the world as its file has it.
+/// Fails if the bus is unavailable, or refuses the world as defined in its file.
 async fn declare(bus: &dyn Bus, world: &mut Arc<World>, file: &Arc<World>) -> anyhow::Result<()> {
     match bus.declare(&world.topology()).await {
         Err(error) if !error.is_retryable() && !Arc::ptr_eq(world, file) => {
@@ -303,7 +303,7 @@ async fn declare(bus: &dyn Bus, world: &mut Arc<World>, file: &Arc<World>) -> an
     Ok(())
 }
 
-/// Makes worlds ready to run again, as they were made ready at the start.
+/// Returns a function that rebuilds a world's runtime the same way as at startup.
 fn recast(
     settings: &Settings,
     worlds: &[Arc<World>],
@@ -367,10 +367,10 @@ fn decision_models(
     Ok(decision_models)
 }
 
-/// Those who write whole conversations in worlds whose people have companions.
+/// The models that write whole conversations in worlds whose people have companions.
 ///
 /// # Errors
-/// A world names a model that it may not ask.
+/// Fails if a world names a model that it may not use.
 pub(crate) fn authors_of(
     worlds: &[Arc<World>],
     models: Option<&Arc<Models>>,
@@ -405,10 +405,10 @@ pub(crate) fn pace_of(settings: &Settings, world: &World) -> Duration {
         .map_or(PACE_DEFAULT, Pace::duration)
 }
 
-/// Refuses a world that lives on what was said, where that is not kept.
+/// For a store that keeps no lines: refuses a world that depends on them.
 ///
 /// # Errors
-/// Says what the world has that needs it.
+/// The message names the feature that needs stored lines.
 fn can_pass(world: &World) -> anyhow::Result<()> {
     let needs = if !world.places.is_empty() {
         "places that people travel between"
@@ -426,10 +426,10 @@ fn can_pass(world: &World) -> anyhow::Result<()> {
     )
 }
 
-/// Applies what the store's schema lacks, or refuses.
+/// Applies pending migrations or, with `refuse`, only checks that there are none.
 ///
 /// # Errors
-/// Migrations are pending and may not be applied, or failed.
+/// Fails if migrations are pending and may not be applied, or if they fail.
 pub(crate) async fn migrate(store: &dyn Store, refuse: bool) -> anyhow::Result<()> {
     if !refuse {
         return Ok(store.migrate().await?);
@@ -445,7 +445,7 @@ pub(crate) async fn migrate(store: &dyn Store, refuse: bool) -> anyhow::Result<(
     Ok(())
 }
 
-/// Binds the address, or says who is in the way and what to do.
+/// Binds the address, or fails with the likely cause and a remedy.
 pub(crate) async fn bind(address: SocketAddr) -> anyhow::Result<TcpListener> {
     TcpListener::bind(address).await.with_context(|| {
         format!(
@@ -454,7 +454,7 @@ pub(crate) async fn bind(address: SocketAddr) -> anyhow::Result<TcpListener> {
     })
 }
 
-/// One server at a time may use the embedded default's directory; commands may use it besides.
+/// Locks the embedded default's directory, which one server at a time may use. Commands may use it alongside.
 pub(crate) fn lock(settings: &Settings) -> anyhow::Result<Option<File>> {
     let dir = &settings.data_dir;
     if settings.bus != "embedded" {

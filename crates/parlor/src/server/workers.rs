@@ -30,10 +30,10 @@ impl Default for ConversationKeys {
     }
 }
 
-/// Starts the roles of these places of a world; of all where none is named.
+/// Starts the roles of the named places of a world, or of all places if none is named.
 ///
 /// # Errors
-/// A place is not there, or nobody travels in the world.
+/// Fails if a place doesn't exist, or nobody travels in the world.
 pub(crate) fn places(
     lifecycle: &Lifecycle,
     world: &Arc<World>,
@@ -69,7 +69,7 @@ pub(crate) fn places(
         let role = place_role(world, &place, load(settings), runner, bus, relay);
         lifecycle.vital("place", role.run(lifecycle.shutdown.clone()));
     }
-    // Who serves all places knows that they are there.
+    // A process that serves all places already knows that they are up.
     if !names.is_empty() {
         let watch = PlaceWatch::new(world.name.clone(), runner.clone(), relay.clone());
         lifecycle.helper(watch.run(lifecycle.shutdown.clone()));
@@ -83,7 +83,7 @@ pub(crate) fn load(settings: &Settings) -> Concurrency {
         batch_max: settings.tuning.batch,
         lanes: settings.tuning.lanes,
         chain: settings.tuning.chain.unwrap_or(1),
-        // More at once would only wait their turn at the provider, and run out of time there.
+        // More concurrent calls would only queue at the provider, and time out there.
         slow_max: u16::try_from(settings.llm_concurrency_max).unwrap_or(u16::MAX),
         ..Concurrency::default()
     }
@@ -97,10 +97,10 @@ pub(crate) struct BotPlan {
 }
 
 impl BotPlan {
-    /// Bots of a world, as a caller names and counts them.
+    /// Builds the plan from the names and count that a caller gave.
     ///
     /// # Errors
-    /// A name can't be one, there are fewer bots than names, or the dialect is not there.
+    /// Fails if a name is invalid, there are fewer bots than names, or the dialect doesn't exist.
     pub(crate) fn named(
         world: &World,
         names: &[String],
@@ -137,7 +137,7 @@ impl BotPlan {
 /// Starts bots.
 ///
 /// # Errors
-/// The world has none.
+/// Fails if the world has no bots.
 pub(crate) fn start_bots(
     lifecycle: &Lifecycle,
     world: &World,
@@ -254,7 +254,7 @@ pub(crate) fn chosen(
     Ok(CharacterRole::new(options, runner, bus, relay))
 }
 
-/// A character that runs alone answers its world's aliases, beginning itself.
+/// A character that runs alone serves its world's trigger aliases, and speaks first itself.
 pub(crate) fn trigger_of(
     worlds: &[Arc<World>],
     names: &[String],
@@ -289,7 +289,7 @@ impl Starts {
         }
     }
 
-    /// What a world will do by itself, for people.
+    /// Describes for people what a world will do by itself.
     pub(crate) fn in_words(self, world: &World) -> String {
         match (self, world.trigger.start) {
             _ if world.has_chat() => {
@@ -327,7 +327,7 @@ pub(crate) fn jobs(
         return;
     }
     let always = world.trigger.start == TriggerStart::Always || starts == Starts::Endless;
-    // One that goes by the clock waits for its times.
+    // A world with a schedule waits for its scheduled times.
     if world.trigger.start == TriggerStart::Cron || (!always && starts == Starts::None) {
         return;
     }

@@ -1,4 +1,4 @@
-//! A log that stays within a size: a file, and the one before it.
+//! A size-limited log: the current file and the previous one.
 
 use anyhow::Context;
 use parking_lot::Mutex;
@@ -8,8 +8,8 @@ use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-/// A file that becomes `NAME.1` when it has half of the size. It is opened for each line, so that several processes can
-/// share it, and anybody may delete it.
+/// A log file that is renamed to `NAME.1` at half the size limit. It is opened for each line, so that several
+/// processes can share it and anyone may delete it.
 pub(crate) struct LogFile {
     path: Mutex<PathBuf>,
     bytes_max: u64,
@@ -17,7 +17,7 @@ pub(crate) struct LogFile {
 
 impl LogFile {
     /// # Errors
-    /// It can't be written.
+    /// Fails if the file can't be written.
     pub(crate) fn new(path: &Path, bytes_max: u64) -> anyhow::Result<Self> {
         let made = path
             .parent()

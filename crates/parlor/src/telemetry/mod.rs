@@ -14,11 +14,11 @@ use std::sync::Arc;
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::fmt::writer::BoxMakeWriter;
 
-/// Installs the log, of what `filter` lets through. It goes to `file`, or else to standard error, so that standard
-/// output is free for results.
+/// Installs the log with `filter`. It goes to `file`, or else to standard error, which leaves standard output for
+/// results.
 ///
 /// # Errors
-/// The filter can't be read.
+/// Fails if the filter can't be parsed.
 pub(crate) fn logs(filter: &str, format: LogFormat, file: Option<LogFile>) -> anyhow::Result<()> {
     let colours = file.is_none() && crate::render::colours(&std::io::stderr());
     let writer = file.map_or_else(
@@ -37,10 +37,10 @@ pub(crate) fn logs(filter: &str, format: LogFormat, file: Option<LogFile>) -> an
     Ok(())
 }
 
-/// Installs what keeps the metrics, and gives what tells them.
+/// Installs the metrics recorder, and returns the registry that exposes the metrics.
 ///
 /// # Errors
-/// There is one already.
+/// Fails if a recorder is already installed.
 pub(crate) fn metrics() -> anyhow::Result<Arc<Registry>> {
     let figures = MetricsRecorder::new();
     let mut registry = Registry::default();

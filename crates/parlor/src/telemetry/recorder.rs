@@ -1,4 +1,4 @@
-//! The figures of this process: kept by name and labels as the facade `metrics` hands them over, told by
+//! This process's metrics: stored by name and labels as the `metrics` facade hands them over, and encoded by
 //! `prometheus-client`, which knows the formats.
 
 use metrics::atomics::AtomicU64;
@@ -20,21 +20,21 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 use uuid::Uuid;
 
-/// Upper bounds of the buckets of what is measured in seconds.
+/// Upper bounds of the buckets for durations, in seconds.
 const SECONDS: [f64; 14] = [
     0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1.0, 5.0, 30.0,
 ];
-/// The same for numbers of events in a batch.
+/// Upper bounds of the buckets for batch sizes.
 const BATCHES: [f64; 9] = [1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0, 128.0, 256.0];
 
-/// What is counted and measured here. Cheap to clone.
+/// Holds this process's metrics. Cheap to clone.
 #[derive(Debug, Clone)]
 pub(super) struct MetricsRecorder(Arc<MetricStore>);
 
 #[derive(Debug)]
 struct MetricStore {
     values: Registry<Key, MetricStorage>,
-    /// What each name means.
+    /// Each metric's description.
     meanings: RwLock<HashMap<String, SharedString>>,
 }
 
@@ -51,7 +51,7 @@ impl MetricsRecorder {
         self.0.meanings.write().insert(name, meaning);
     }
 
-    /// All there is, by name and labels.
+    /// All metrics, sorted by name and labels.
     fn all(&self) -> Vec<(Key, MetricSample)> {
         let mut all = Vec::new();
         let values = &self.0.values;
@@ -110,7 +110,7 @@ impl Collector for MetricsRecorder {
             let name = key.name();
             let meaning = self.0.meanings.read().get(name).cloned();
             let meaning = meaning.unwrap_or_else(|| name.to_owned().into());
-            // The formats put it back where it belongs.
+            // The encoders add the suffix back where it belongs.
             let name = name.strip_suffix("_total").unwrap_or(name);
             let mut family_encoder =
                 encoder.encode_descriptor(name, &meaning, None, first.metric_type())?;
@@ -123,7 +123,7 @@ impl Collector for MetricsRecorder {
     }
 }
 
-/// One figure, as it is now.
+/// The current value of one metric.
 enum MetricSample {
     Counter(u64),
     Gauge(f64),
@@ -148,7 +148,7 @@ impl EncodeMetric for MetricSample {
     }
 }
 
-/// Makes what values are kept in.
+/// Creates the storage for each metric's values.
 #[derive(Debug)]
 struct MetricStorage;
 
@@ -175,13 +175,13 @@ impl Storage<Key> for MetricStorage {
     }
 }
 
-/// Measured values, with an exemplar of each bucket: a new one every second, as in a crowd one for
-/// each value would cost more than to find the words.
+/// A histogram with an exemplar per bucket, renewed once a second: under load, one for every value would cost more
+/// than generating the words.
 #[derive(Debug)]
 struct ExemplarHistogram {
     values: HistogramWithExemplars<Trace>,
     bounds: &'static [f64],
-    /// The second in which each bucket got its exemplar; the last one is of what is above all bounds.
+    /// The second in which each bucket got its exemplar. The last entry is for values above all bounds.
     exemplar_at: Vec<AtomicI64>,
 }
 

@@ -3,7 +3,7 @@
 /// An alias and its module on each line.
 const ALIASES: &str = include_str!("target_aliases.txt");
 
-/// The filter with the modules that its aliases stand for.
+/// The filter with its aliases replaced by the modules that they stand for.
 pub(super) fn resolve_aliases(filter: &str) -> String {
     let directives: Vec<_> = filter.split(',').map(resolve).collect();
     directives.join(",")

@@ -1,5 +1,5 @@
-//! Traces, sent to a collector by OTLP over HTTP. Switched on and set up by the variables that
-//! OpenTelemetry defines: `OTEL_EXPORTER_OTLP_ENDPOINT` says where to.
+//! Sends traces to a collector by OTLP over HTTP. Enabled and configured by OpenTelemetry's standard variables;
+//! `OTEL_EXPORTER_OTLP_ENDPOINT` sets the destination.
 
 use crate::ids::random_id;
 use anyhow::{Context, bail};
@@ -20,18 +20,18 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Spans that wait to be sent, where the environment does not say: a few seconds of a busy process.
+/// The default limit on spans waiting to be sent: a few seconds' worth for a busy process.
 const WAITING_MAX: usize = 65_536;
-/// Spans in one request, where the environment does not say.
+/// The default number of spans per request.
 const BATCH_MAX: usize = 2_048;
-/// How long the end of a process waits for its last spans to be sent.
+/// How long a stopping process waits for its last spans to be sent.
 const CLOSE_WITHIN: Duration = Duration::from_secs(3);
 
-/// Installs the tracer, where the environment names a collector. `service` is what this process is,
-/// unless the environment names it; `bus` is the address of its bus.
+/// Installs the tracer if the environment names a collector. `service` is this process's service name, unless the
+/// environment sets one; `bus` is the address of its bus.
 ///
 /// # Errors
-/// A variable that can't be used.
+/// Fails if a variable has an unusable value.
 pub(crate) fn install(service: &str, bus: &str) -> anyhow::Result<()> {
     if !is_wanted() {
         return Ok(());
@@ -70,7 +70,7 @@ pub(crate) fn install(service: &str, bus: &str) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Sends what there is, at the end of the process.
+/// Flushes the remaining spans when the process ends.
 pub(crate) fn close() {
     if let Some(tracer) = trace::tracer() {
         tracer.close();
@@ -89,7 +89,7 @@ fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-/// Who tells.
+/// The resource attributes that identify this process.
 fn resource(service: &str) -> Resource {
     let mut resource = Resource::builder();
     if variable("OTEL_SERVICE_NAME").is_none() {
@@ -105,7 +105,7 @@ fn resource(service: &str) -> Resource {
         .build()
 }
 
-/// Which traces are kept. All processes decide alike, by the trace's id.
+/// Chooses which traces are kept. It goes by the trace's id, so all processes agree.
 fn sampler() -> anyhow::Result<Sampler> {
     let name = variable("OTEL_TRACES_SAMPLER").unwrap_or_else(|| "always_on".to_owned());
     Ok(match name.trim_start_matches("parentbased_") {
@@ -125,7 +125,7 @@ fn sampler() -> anyhow::Result<Sampler> {
     })
 }
 
-/// Gives spans to OpenTelemetry's own batches and exporter.
+/// Passes spans to OpenTelemetry's batch processor and exporter.
 struct Otlp {
     processor: BatchSpanProcessor,
     sampler: Sampler,
@@ -133,7 +133,7 @@ struct Otlp {
     messaging_system: &'static str,
 }
 
-/// The bus, in the words of OpenTelemetry's conventions.
+/// The bus's name in OpenTelemetry's conventions.
 fn messaging_system(bus: &str) -> &'static str {
     match bus.split_once("://").map(|(scheme, _)| scheme) {
         Some("amqp" | "amqps") => "rabbitmq",

@@ -1,4 +1,4 @@
-//! Topics out of a text of somebody else's: a feed (RSS, Atom or JSON Feed), or TOML with `[[topics]]`.
+//! Parses topics from external text: a feed (RSS, Atom or JSON Feed), or TOML with `[[topics]]`.
 
 use anyhow::{Context, bail};
 use parlor_model::encoding;
@@ -14,11 +14,11 @@ pub(crate) const TOPICS_MAX: usize = 1_000;
 /// Longest topic, in characters.
 const TOPIC_CHARS_MAX: usize = 200;
 
-/// Reads a feed, or TOML with `[[topics]]` as in a world file. An entry's first category goes before the one that is
-/// given.
+/// Parses a feed, or TOML with `[[topics]]` as in a world file. An entry's first category takes precedence over
+/// `category`.
 ///
 /// # Errors
-/// It is neither.
+/// Fails if the text is neither.
 pub(crate) fn topics_of(bytes: &[u8], category: Option<&str>) -> anyhow::Result<Vec<Topic>> {
     let decoded = encoding::decode(bytes)?;
     let text = decoded.text.trim_start();
@@ -103,7 +103,7 @@ enum Field {
     Category,
 }
 
-/// An entry that is being read. What other vocabularies put into it, as Media RSS does, has another namespace.
+/// An entry being read. Elements that extensions such as Media RSS add to it have another namespace.
 struct OpenEntry {
     entry: TopicEntry,
     namespace: Option<String>,
@@ -124,7 +124,7 @@ impl OpenEntry {
             _ => None,
         };
         if self.field == Some(Field::Category) {
-            // Atom has it as an attribute.
+            // Atom puts the category in an attribute.
             let mut attributes = tag.attributes().filter_map(Result::ok);
             let term = attributes.find(|attribute| attribute.key.as_ref() == "term");
             let term = term.map(|term| plain(&term.value).into_owned());
@@ -140,7 +140,7 @@ impl OpenEntry {
         }
     }
 
-    /// False where it is the entry itself that ends.
+    /// Handles an end tag. Returns false if it closes the entry itself.
     fn end(&mut self) -> bool {
         if self.depth == 1 {
             self.field = None;
@@ -211,7 +211,7 @@ fn add(open: &mut Option<OpenEntry>, words: &str) {
     }
 }
 
-/// Text with its entities as characters; one that nobody knows stays.
+/// Decodes the entities in a text; a text with an unknown entity is left as it is.
 fn plain(text: &str) -> Cow<'_, str> {
     unescape(text).unwrap_or(Cow::Borrowed(text))
 }

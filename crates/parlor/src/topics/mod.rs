@@ -26,7 +26,7 @@ const TIMEOUT: Duration = Duration::from_secs(15);
 pub(crate) const POOL: &str = "pool";
 /// The source that asks a language model.
 pub(crate) const MODEL: &str = "llm";
-/// Topics that a model is asked for.
+/// How many topics a model is asked for.
 const ASKED_FOR: usize = 20;
 
 /// The file that a world's topics come from, if they come from one.
@@ -44,7 +44,7 @@ fn is_url(source: &str) -> bool {
 struct NamedSource {
     /// A URL or a path.
     source: String,
-    /// The category of what a feed brings.
+    /// The default category of a feed's topics.
     category: Option<String>,
 }
 
@@ -68,12 +68,12 @@ pub(crate) fn source(
     }))
 }
 
-/// A language model of the world's.
+/// Gets topics from one of the world's language models.
 struct ModelSource {
     mind: Option<Arc<dyn DecisionModel>>,
     /// What the world is about.
     about: String,
-    /// Categories that the world weighs.
+    /// The categories that the world has weights for.
     categories: Vec<String>,
 }
 

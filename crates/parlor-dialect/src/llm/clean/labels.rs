@@ -1,9 +1,9 @@
-//! Names before lines: the speaker's own comes off, anybody else's ends the speech.
+//! Speaker labels before lines: the speaker's own is stripped, and anyone else's ends the speech.
 
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// The names of a cast, in the form in which they are compared.
+/// A cast's names, normalized for comparison.
 #[derive(Debug, Clone, Default)]
 pub struct CastNames {
     names: HashSet<String>,
@@ -11,7 +11,7 @@ pub struct CastNames {
 }
 
 impl CastNames {
-    /// Of display names.
+    /// Builds the set from display names.
     #[must_use]
     pub fn new<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
         let names: HashSet<String> = names
@@ -30,14 +30,14 @@ impl CastNames {
     }
 }
 
-/// How far into a line its label may end, in characters: a name and a word on how it is said.
+/// Maximum length of a label, in characters: a name plus a word on how the line is said.
 const LABEL_CHARS_MAX: usize = 90;
 /// What a model may call itself.
 const ASSISTANT: &str = "assistant";
-/// And the person.
+/// What a model may call the person.
 const USER: &str = "user";
 
-/// Whose names may stand before a line.
+/// The names that can appear as a label before a line.
 #[derive(Debug, Clone)]
 pub struct Speakers {
     own: String,
@@ -56,7 +56,7 @@ pub(super) enum Whose {
 }
 
 impl Speakers {
-    /// `speaker` speaks; everybody else of `cast` and of `present` does not.
+    /// `speaker` is the one speaking. Everyone else in `cast` and `present` counts as another speaker.
     #[must_use]
     pub fn new<'a>(
         speaker: &str,
@@ -75,7 +75,7 @@ impl Speakers {
         }
     }
 
-    /// The same for a reply that keeps its form. Whoever is not present may be quoted in it.
+    /// Switches to role-play, where a reply keeps its formatting and may quote anyone who is not present.
     #[must_use]
     pub fn in_roleplay(mut self) -> Self {
         self.present.insert(USER.to_owned());
@@ -86,19 +86,19 @@ impl Speakers {
         }
     }
 
-    /// True where a reply keeps its form.
+    /// True if replies keep their formatting.
     pub(super) fn is_roleplay(&self) -> bool {
         self.is_roleplay
     }
 
-    /// Characters of the longest name that anybody here has.
+    /// The length of the longest known name, in characters.
     pub(super) fn longest_chars(&self) -> usize {
         let present = self.present.iter().chain([&self.own]);
         let longest = present.map(|name| name.chars().count()).max().unwrap_or(0);
         longest.max(self.cast.longest_chars)
     }
 
-    /// True for somebody of the cast.
+    /// True if `name` is a member of the cast.
     pub(in crate::llm) fn is_cast(&self, name: &str) -> bool {
         self.cast.names.contains(&key(name))
     }
@@ -109,7 +109,7 @@ impl Speakers {
         !name.is_empty() && (name == self.own || self.own_short.as_deref() == Some(&name))
     }
 
-    /// True where a line speaks of its own speaker by name.
+    /// True if the line mentions its own speaker by name.
     pub(super) fn are_named_in(&self, line: &str) -> bool {
         let line = line.to_lowercase();
         let mut words = line.split(|c: char| !c.is_alphanumeric());
@@ -145,7 +145,7 @@ impl Speakers {
         }
     }
 
-    /// The label at the start of a line, and what comes after it.
+    /// Splits off the label at the start of a line. Returns whose it is, and the rest of the line.
     pub(super) fn label<'t>(&self, line: &'t str) -> Option<(Whose, &'t str)> {
         let line = line.trim_start();
         if let Some((label, rest)) = bracketed(line)
@@ -163,8 +163,8 @@ impl Speakers {
     }
 }
 
-/// What the speaker says, of all the lines of a reply, put into one: lines of others before it are
-/// skipped, and the first after it is the end.
+/// Joins the speaker's own lines of a reply into one. Other speakers' lines before them are skipped, and the first
+/// one after them ends the speech.
 pub(super) fn own_lines(text: &str, speakers: &Speakers) -> String {
     let mut kept: Vec<&str> = Vec::new();
     let mut skipping = false;
@@ -186,8 +186,8 @@ pub(super) fn own_lines(text: &str, speakers: &Speakers) -> String {
     kept.join(" ")
 }
 
-/// The line up to where somebody else goes on in it ("Sure. Rachel: no"); own labels inside it come
-/// off.
+/// Cuts the line where another speaker takes over ("Sure. Rachel: no"), and strips the speaker's own labels inside
+/// it.
 pub(super) fn until_others(line: &str, speakers: &Speakers) -> String {
     let mut kept = String::with_capacity(line.len());
     let mut rest = line;
@@ -205,7 +205,7 @@ pub(super) fn until_others(line: &str, speakers: &Speakers) -> String {
     kept
 }
 
-/// Where the next sentence begins, behind the first one.
+/// The offset at which the second sentence starts.
 fn next_sentence(text: &str) -> Option<usize> {
     let mut ended = false;
     for (at, c) in text.char_indices() {
@@ -218,7 +218,7 @@ fn next_sentence(text: &str) -> Option<usize> {
     None
 }
 
-/// A line without the sign of a list, a heading, a quotation or a spoken line before it.
+/// Strips a leading list bullet, heading mark, quote mark or dialogue dash.
 fn without_list_mark(line: &str) -> &str {
     let bare = line.trim_start_matches(['#', '>']).trim_start();
     let marks = ["- ", "* ", "• ", "— ", "– "];
@@ -234,7 +234,7 @@ fn bracketed(line: &str) -> Option<(&str, &str)> {
     Some((label, rest.trim_start_matches('*')))
 }
 
-/// What comes after a label's colon, without the end of what stood around the label (`**Ross:**`).
+/// The text after a label's colon, without the label's closing emphasis (`**Ross:**`).
 fn after_label<'t>(label: &str, rest: &'t str) -> &'t str {
     let open: usize = label.chars().take_while(|c| matches!(c, '*' | '_')).count();
     let closed = label.ends_with(['*', '_']);
@@ -249,12 +249,12 @@ fn is_colon(c: char) -> bool {
     matches!(c, ':' | '：')
 }
 
-/// What may stand around a name in a label.
+/// Whether `c` can surround a name in a label.
 fn is_wrapping(c: char) -> bool {
     c.is_whitespace() || super::shape::is_quote(c) || "*_[]()<>#`~-–—（）【】".contains(c)
 }
 
-/// A name as it is compared: lower case, single blanks, nothing around it.
+/// Normalizes a name for comparison: lower case, single spaces, no surrounding marks.
 fn key(name: &str) -> String {
     let name = name.trim_matches(is_wrapping).to_lowercase();
     if name.contains(|c: char| c.is_whitespace() && c != ' ') || name.contains("  ") {

@@ -1,16 +1,16 @@
-//! Signs that models write for programs and not for people: around reasoning, between messages, at the end of a turn.
+//! Markers that models write for programs, not people: around reasoning, between messages, at the end of a turn.
 //!
-//! Each family of models has its own, and new ones come every month. So a sign is known by its form and by the words
-//! in it: `<think>`, `<seed:think>`, `<|START_THINKING|>`, `[THINK]` and `◁think▷` all begin reasoning.
+//! Each model family has its own, and new ones appear every month. So a marker is recognized by its form and the
+//! words in it: `<think>`, `<seed:think>`, `<|START_THINKING|>`, `[THINK]` and `◁think▷` all start reasoning.
 
-/// Characters that a sign may begin with.
+/// Characters that can start a marker.
 pub(super) const OPENERS: [char; 3] = ['<', '[', '◁'];
-/// Longest sign, in bytes.
+/// Maximum length of a marker, in bytes.
 const SIGN_BYTES_MAX: usize = 48;
-/// Words in a tag that is more than a mention of them.
+/// Maximum words in an ordinary tag. A longer one only mentions the keywords.
 const TAG_WORDS_MAX: usize = 3;
 
-/// Words that name reasoning.
+/// Words that mark reasoning.
 const THOUGHTS: [&str; 8] = [
     "think",
     "thinking",
@@ -21,13 +21,13 @@ const THOUGHTS: [&str; 8] = [
     "antthinking",
     "analysis",
 ];
-/// Words that name what stands within reasoning as well, and must not end it.
+/// Words for sections that can also be nested inside reasoning, and must not end it.
 const ASIDES: [&str; 5] = ["reflection", "scratchpad", "inner", "monologue", "internal"];
-/// Words that name what is said after it.
+/// Words that mark the answer after the reasoning.
 const ANSWERS: [&str; 7] = [
     "answer", "response", "reply", "output", "final", "solution", "text",
 ];
-/// Words that name whoever is not the model, or the end of its turn.
+/// Words that mark a speaker other than the model, or the end of the model's turn.
 const TURN_ENDS: [&str; 14] = [
     "user",
     "human",
@@ -45,52 +45,52 @@ const TURN_ENDS: [&str; 14] = [
     "endofprompt",
 ];
 
-/// What a sign says of the words after it.
+/// What a marker means for the text after it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Marker {
-    /// Reasoning begins, of this name.
+    /// A reasoning section with this name starts.
     Thought(&'static str),
-    /// Reasoning of this name ends.
+    /// The reasoning section with this name ends.
     ThoughtEnd(&'static str),
-    /// What is said begins: whatever came before was no part of it.
+    /// The answer starts. Nothing before this was part of it.
     Answer,
-    /// What is said ends.
+    /// The answer ends.
     AnswerEnd,
     /// A message ends. Another one of the same turn may follow.
     MessageEnd,
-    /// The head of a message begins: who speaks, to whom, and whether aloud.
+    /// A message header starts: who speaks, to whom, and whether aloud.
     Head(HeadEnd),
-    /// The head is over, the words begin.
+    /// The header ends and the body starts.
     Body,
-    /// The turn is over; what follows is not the model's to say.
+    /// The turn ends. Anything after this is not the model's to say.
     TurnEnd,
     /// Nothing.
     Empty,
 }
 
-/// Where the head of a message ends.
+/// Where a message header ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum HeadEnd {
     /// At a [`Marker::Body`].
     Sign,
     /// At the end of its line.
     Line,
-    /// At a [`Marker::Body`], and it tells what has ended.
+    /// At a [`Marker::Body`]. The header names the section that has ended.
     Closing,
 }
 
-/// What a text begins with.
+/// The result of looking for a marker at the start of a text.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum MarkerMatch {
-    /// A sign of this many bytes.
+    /// A marker, and its length in bytes.
     Sign(Marker, usize),
-    /// Words: the first character is no more than that.
+    /// Plain text: the first character does not start a marker.
     Words,
-    /// What may become a sign.
+    /// Incomplete: more text may turn it into a marker.
     Open,
 }
 
-/// Reads the beginning of `text`, which is one of [`OPENERS`].
+/// Looks for a marker at the start of `text`, which begins with one of [`OPENERS`].
 pub(super) fn read(text: &str) -> MarkerMatch {
     let mut chars = text.char_indices();
     let (open, close) = match chars.next() {
@@ -118,14 +118,14 @@ pub(super) fn read(text: &str) -> MarkerMatch {
     MarkerMatch::Open
 }
 
-/// True where what stands before the end of a text is the beginning of a sign, not of words.
+/// True if the end of a reply is a truncated marker rather than plain text.
 pub(super) fn is_torn(text: &str) -> bool {
     ["<|", "</", "<｜", "[/", "◁"]
         .iter()
         .any(|start| text.starts_with(start))
 }
 
-/// True for what may stand in a sign that begins with `open`.
+/// True if `c` is allowed in a marker that starts with `open`.
 fn belongs(open: char, c: char) -> bool {
     c.is_ascii_alphanumeric()
         || matches!(c, '/' | '_' | '-')
@@ -135,8 +135,8 @@ fn belongs(open: char, c: char) -> bool {
         }
 }
 
-/// `[THINK]` of Mistral, `[BEGIN FINAL RESPONSE]` of Apriel, `[Start thinking]` of llama.cpp. In square brackets
-/// people have stage directions, so only these are signs.
+/// Mistral's `[THINK]`, Apriel's `[BEGIN FINAL RESPONSE]`, llama.cpp's `[Start thinking]`. Square brackets also hold
+/// stage directions, so only these known names are markers.
 fn in_square(name: &str) -> Option<Marker> {
     match name {
         "THINK" => return Some(Marker::Thought(THOUGHTS[0])),
@@ -153,7 +153,7 @@ fn in_square(name: &str) -> Option<Marker> {
     }
 }
 
-/// `◁think▷` of Kimi.
+/// Kimi's `◁think▷`.
 fn triangle(name: &str) -> Option<Marker> {
     match name {
         "think" => Some(Marker::Thought(THOUGHTS[0])),
@@ -162,9 +162,9 @@ fn triangle(name: &str) -> Option<Marker> {
     }
 }
 
-/// `<think>`, `<|channel|>`, `</s>`: whatever stands in angle brackets.
+/// Markers in angle brackets, such as `<think>`, `<|channel|>` and `</s>`.
 fn tag(name: &str) -> Option<Marker> {
-    // DeepSeek has wide bars and blanks in its tags.
+    // DeepSeek's tags use full-width bars, and `▁` for spaces.
     let name = name.replace('｜', "|").replace('▁', "_").to_lowercase();
     if let Some(sign) = framing(&name) {
         return Some(sign);
@@ -202,7 +202,7 @@ fn tag(name: &str) -> Option<Marker> {
     is_special.then_some(Marker::Empty)
 }
 
-/// The signs of chat templates whose words don't tell what they are for.
+/// Chat template markers whose purpose can't be inferred from their words.
 fn framing(name: &str) -> Option<Marker> {
     Some(match name {
         "|channel|" | "|start|" | "|begin|" | "|open|" | "|start_header_id|" | "|im_assistant|" => {
@@ -211,7 +211,7 @@ fn framing(name: &str) -> Option<Marker> {
         "|close|" => Marker::Head(HeadEnd::Closing),
         "|channel" | "|turn" | "|im_start|" | "start_of_turn" => Marker::Head(HeadEnd::Line),
         "|message|" | "|content|" | "|sep|" | "|end_header_id|" | "|im_middle|" => Marker::Body,
-        // Gemma's channels end with a sign of their own.
+        // Gemma's channels have their own end marker.
         "channel|" => Marker::ThoughtEnd(""),
         "|end|" | "|eom|" | "|eom_id|" => Marker::MessageEnd,
         "/s" | "eos" | "seed:eos" | "end_of_turn" | "turn|" => Marker::TurnEnd,

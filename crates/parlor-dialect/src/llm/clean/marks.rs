@@ -1,10 +1,10 @@
-//! Signs around words: stage directions, emphasis, quotation marks.
+//! Markup around words: stage directions, emphasis, quotation marks.
 
 use super::shape::{QUOTES, ends_sentence, has_words, is_quote};
 
-/// Longest stage direction, in bytes; more than that in brackets is speech.
+/// Maximum length of a stage direction, in bytes. Longer bracketed text counts as speech.
 const DIRECTION_BYTES_MAX: usize = 400;
-/// Pairs that a stage direction stands in. Square ones never hold speech.
+/// Brackets that can enclose a stage direction. Square ones never contain speech.
 const BRACKETS: [(char, char); 6] = [
     ('[', ']'),
     ('【', '】'),
@@ -13,7 +13,7 @@ const BRACKETS: [(char, char); 6] = [
     ('（', '）'),
     ('{', '}'),
 ];
-/// Words that look like what somebody does and are not.
+/// Words that look like action verbs but are not.
 const NO_DEEDS: [&str; 10] = [
     "this",
     "always",
@@ -27,7 +27,7 @@ const NO_DEEDS: [&str; 10] = [
     "yes",
 ];
 
-/// `line` without the signs of strong emphasis, struck-out text and code.
+/// Strips the Markdown for bold, strikethrough and code from `line`.
 pub(super) fn without_emphasis(line: String) -> String {
     let mut line = line;
     for sign in ["**", "~~", "`"] {
@@ -38,8 +38,8 @@ pub(super) fn without_emphasis(line: String) -> String {
     line
 }
 
-/// `line` without stage directions; single signs of emphasis come off as well. When there is nothing
-/// but directions, their words are kept. `tells` knows a sentence about the speaker.
+/// Strips stage directions and single emphasis marks from `line`. If the line has nothing but directions, their
+/// words are kept. `tells` detects a sentence about the speaker.
 pub(super) fn without_directions(line: &str, tells: &dyn Fn(&str) -> bool) -> String {
     if !line.contains(['*', '_', '[', '(', '（', '【', '［', '{']) {
         return line.to_owned();
@@ -74,7 +74,7 @@ pub(super) fn without_directions(line: &str, tells: &dyn Fn(&str) -> bool) -> St
     line.replace(bare, " ").trim().to_owned()
 }
 
-/// What stands between an opening sign and its partner, and what comes after.
+/// Returns the text between an opening mark and its closing mark, and the text after that.
 fn span<'t>(open: char, after_open: &'t str, before: &str) -> Option<(&'t str, &'t str)> {
     let close = match open {
         '*' | '_' => return emphasis(open, after_open, before),
@@ -97,7 +97,7 @@ fn span<'t>(open: char, after_open: &'t str, before: &str) -> Option<(&'t str, &
     None
 }
 
-/// A pair of the same sign, as Markdown has it: close to its words, not inside one.
+/// Matches a pair of emphasis marks as Markdown does: adjacent to their text, and not inside a word.
 pub(super) fn emphasis<'t>(
     sign: char,
     after_open: &'t str,
@@ -116,7 +116,7 @@ pub(super) fn emphasis<'t>(
         })
 }
 
-/// Is it something done, rather than said?
+/// Whether the enclosed text is an action rather than speech.
 fn is_direction(open: char, inner: &str, before: &str, after: &str) -> bool {
     if matches!(open, '[' | '【' | '［') {
         return true;
@@ -140,7 +140,7 @@ fn is_direction(open: char, inner: &str, before: &str, after: &str) -> bool {
     between && !goes_on
 }
 
-/// May it be a sentence about the speaker, beside what they say? `*She pours the tea.* Here you are.`
+/// Whether this could be narration next to the speech: `*She pours the tea.* Here you are.`
 fn stands_alone(open: char, inner: &str, before: &str, after: &str) -> bool {
     let has_ended = |c| ends_sentence(c) || is_quote(c);
     let is_between = before.trim_end().is_empty() || before.trim_end().ends_with(has_ended);
@@ -150,7 +150,7 @@ fn stands_alone(open: char, inner: &str, before: &str, after: &str) -> bool {
         && (has_words(before) || has_words(after))
 }
 
-/// "sighs", "walking to the door": a lower-case verb of the third person or a participle.
+/// Whether the text starts with a lower-case third-person verb or participle: "sighs", "walking to the door".
 fn is_deed(inner: &str) -> bool {
     let first = inner
         .split(|c: char| !c.is_ascii_alphabetic())
@@ -162,15 +162,14 @@ fn is_deed(inner: &str) -> bool {
         && !NO_DEEDS.contains(&first)
 }
 
-/// Where a direction was taken out, two blanks or a blank before a full stop must not stay.
+/// Avoids a double space, or a space before punctuation, where a direction was removed.
 fn close_gap(spoken: &mut String, after: &str) {
     if after.starts_with(['.', ',', '!', '?', ';', ':', ' ']) || after.is_empty() {
         spoken.truncate(spoken.trim_end().len());
     }
 }
 
-/// `line` without quotation marks around all of it, and without a single one whose partner is
-/// missing.
+/// Strips quotation marks that enclose all of `line`, or a single unmatched one.
 pub(super) fn unwrapped(line: &str) -> String {
     let mut line = line.trim();
     if let Some(inner) = tagged(line) {
@@ -196,7 +195,7 @@ fn tagged(line: &str) -> Option<&str> {
     is_name.then_some(inner)
 }
 
-/// What is between the marks, if they belong together: "yes," he said, "no" has two pairs.
+/// The text between the outer marks, if they are a pair. In `"yes," he said, "no"` they are not.
 fn quoted(line: &str, open: char, close: char) -> Option<&str> {
     let inner = line.strip_prefix(open)?.strip_suffix(close)?;
     let mut depth = 0_i32;
@@ -221,7 +220,7 @@ fn is_apostrophe(text: &str, at: usize, c: char) -> bool {
         && text[at + c.len_utf8()..].starts_with(char::is_alphanumeric)
 }
 
-/// A mark at one end and no other in the line: the reply broke off, or a label took its partner.
+/// Strips a lone mark at either end: the reply was cut off, or the other mark was removed with a label.
 fn without_odd_mark(line: &str) -> &str {
     let is_mark = |c: char| is_quote(c) && !matches!(c, '\'' | '’' | '‘');
     let marks = line.chars().filter(|c| is_mark(*c)).count();

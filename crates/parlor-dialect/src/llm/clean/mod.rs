@@ -1,12 +1,12 @@
-//! From what a model wrote to one line of speech.
+//! Turns a model's raw output into one line of speech.
 //!
-//! Models put names before lines, quotation marks around them, stage directions between them, and go
-//! on with what the others say. All of that comes off here; what is left is one line, of at most as
-//! many characters as asked for, or nothing. In role-play the form stays ([`roleplay`]).
+//! Models put names before lines, quotation marks around them and stage directions between them, and go on to write
+//! other speakers' lines. All of that is removed here, leaving one line within the requested length, or nothing. In
+//! role-play the formatting is kept ([`roleplay`]).
 //!
 //! # What to notice
-//! - Cleaning a clean line changes nothing: the steps are repeated until that is so.
-//! - Nothing here decides what happens. Also a line that nobody could clean is only words.
+//! - Cleaning a clean line changes nothing: the steps are repeated until the line is stable.
+//! - Nothing here decides what happens. Even a line that could not be cleaned is only text.
 
 mod labels;
 mod markers;
@@ -21,13 +21,13 @@ pub use labels::{CastNames, Speakers};
 pub use stream::Stream;
 pub(in crate::llm) use thoughts::Thoughts;
 
-/// Bytes of what is said that are looked at; a line is far shorter.
+/// How many bytes of the answer are processed. A line is far shorter.
 const REPLY_BYTES_MAX: usize = 64 << 10;
-/// How often the steps are repeated. A reply that still changes then is none.
+/// Maximum number of cleaning passes. A reply that is still changing after that is rejected.
 const PASSES_MAX: usize = 12;
 
-/// One line of speech of at most `chars_max` characters, or `None` when nothing of the reply is
-/// speech of this speaker.
+/// Returns one line of speech of at most `chars_max` characters, or `None` if the reply contains no speech by this
+/// speaker.
 #[must_use]
 pub fn clean(reply: &str, speakers: &Speakers, chars_max: usize) -> Option<String> {
     let said = thoughts::without(reply);
@@ -42,8 +42,8 @@ pub fn clean(reply: &str, speakers: &Speakers, chars_max: usize) -> Option<Strin
     None
 }
 
-/// A line whose reply broke off, as it was to end: with its last whole sentence where that leaves half of it, else
-/// with a whole word and an ellipsis. What begins with `shown` goes on doing so.
+/// Gives an ending to the line of a truncated reply: its last complete sentence if that keeps half of it, otherwise
+/// a whole word and an ellipsis. The result still starts with `shown`.
 #[must_use]
 pub fn broken_off(line: &str, shown: &str, chars_max: usize) -> String {
     let ended = shape::broken_off(line, chars_max);
@@ -56,8 +56,8 @@ pub fn broken_off(line: &str, shown: &str, chars_max: usize) -> String {
     }
 }
 
-/// True when there is nothing but reasoning in a reply that broke off, closed or not. A model that `begins` with it
-/// unseen, or that speaks of its task, was not done where no sign tells the end.
+/// True if a truncated reply contains only reasoning, closed or not. A reply without markers counts as unfinished
+/// reasoning if the model starts reasoning implicitly (`begins`) or the text talks about its task.
 pub(super) fn is_all_thought(reply: &str, begins: bool) -> bool {
     let splitter = thoughts::split(reply);
     let said = splitter.said();
@@ -65,17 +65,17 @@ pub(super) fn is_all_thought(reply: &str, begins: bool) -> bool {
     said.trim().is_empty() || is_unclosed()
 }
 
-/// What a reply says besides its reasoning, in one line.
+/// The reply without its reasoning, as one line.
 pub(super) fn plain(reply: &str) -> String {
     shape::visible(&thoughts::without(reply))
 }
 
-/// The signs of reasoning in a reply.
+/// The reasoning markers found in a reply.
 pub(super) fn thoughts_of(reply: &str) -> Thoughts {
     thoughts::split(reply).thoughts()
 }
 
-/// Every step once.
+/// Runs every cleaning step once.
 fn once(text: &str, speakers: &Speakers, chars_max: usize) -> String {
     let text = thoughts::without(text);
     let text = roleplay::until_note(&text);

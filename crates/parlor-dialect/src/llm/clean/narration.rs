@@ -1,14 +1,14 @@
-//! What a reply tells of its speaker beside the words: `*She smiles.* "Tea?" she asks.`
+//! Narration about the speaker that surrounds the speech: `*She smiles.* "Tea?" she asks.`
 
 use super::Speakers;
 use super::marks::emphasis;
 use super::shape::{ends_sentence, has_words, is_quote};
 
-/// Longest remark on how something is said, in characters.
+/// Maximum length of a dialogue tag ("she says softly"), in characters.
 const REMARK_CHARS_MAX: usize = 120;
-/// Longest line that is read as a story, in bytes.
+/// Maximum length of a line that is parsed as narration, in bytes.
 const STORY_BYTES_MAX: usize = 8 << 10;
-/// Marks around speech. Single ones are apostrophes more often than not.
+/// Quotation marks around speech. Single quotes are left out: they are usually apostrophes.
 const SPEECH_MARKS: [(char, char); 8] = [
     ('"', '"'),
     ('“', '”'),
@@ -19,30 +19,30 @@ const SPEECH_MARKS: [(char, char); 8] = [
     ('「', '」'),
     ('『', '』'),
 ];
-/// Words with which people are told of, in the languages that most replies are in. Lower case.
+/// Third-person pronouns in the most common reply languages. Lower case.
 const TELLING: &[&str] = &[
     "she", "he", "they", "her", "his", "their", "sie", "er", "ihre", "ihr", "seine", "elle", "il",
     "elles", "ils", "ses", "ella", "él", "sus", "lei", "lui", "ela", "ele", "hij", "ze", "zij",
     "haar", "она", "он", "её", "его", "ona", "jej", "jego", "هي", "هو", "वह",
 ];
-/// The same where no blanks stand between words.
+/// The same for scripts without spaces between words.
 const TELLING_CHARS: [char; 4] = ['她', '他', '彼', '그'];
 
 /// A part of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum NarrationPart<'t> {
-    /// Between signs of emphasis.
+    /// Between emphasis marks.
     Marked(&'t str),
     /// Between quotation marks.
     Quoted(&'t str),
     /// Neither.
     Bare(&'t str),
-    /// A comma behind quotation marks, as some languages have it.
+    /// A comma after the closing quotation mark, as some languages write it.
     Comma,
 }
 
-/// What is said, where it stands in quotation marks and all the rest tells what the speaker does. `None` for any
-/// other line: there a quotation is one.
+/// Extracts the quoted speech if the rest of the line narrates what the speaker does. `None` for any other line,
+/// where a quotation is just a quotation.
 pub(super) fn quoted_speech(line: &str, speakers: &Speakers) -> Option<String> {
     if line.len() > STORY_BYTES_MAX || !line.contains(['*', '_']) {
         return None;
@@ -86,7 +86,7 @@ pub(super) fn quoted_speech(line: &str, speakers: &Speakers) -> Option<String> {
     has_words(spoken).then(|| spoken.to_owned())
 }
 
-/// Where speech in quotation marks begins: in front of a sentence, not within one.
+/// The offset at which quoted speech starts: at the start of a sentence, not inside one.
 pub(super) fn speech_begins(text: &str) -> Option<usize> {
     let is_mark = |c: char| SPEECH_MARKS.iter().any(|(open, _)| *open == c);
     text.char_indices()
@@ -99,7 +99,7 @@ pub(super) fn speech_begins(text: &str) -> Option<usize> {
         })
 }
 
-/// True for a whole sentence about the speaker, as stories have it.
+/// True for a complete sentence that narrates the speaker in the third person.
 pub(super) fn tells_of_speaker(sentence: &str, speakers: &Speakers) -> bool {
     let is_telling = |word: &str| {
         let word = word.to_lowercase();
@@ -156,7 +156,7 @@ fn quotation(open: char, inside: &str) -> Option<(&str, &str)> {
     Some((&inside[..end], &inside[end + close.len_utf8()..]))
 }
 
-/// Speech ends with a mark of its own, or a comma stands behind it; a quoted word has neither.
+/// Speech ends with punctuation or is followed by a comma. A quoted word has neither.
 fn is_speech(words: &str, after: Option<&NarrationPart<'_>>) -> bool {
     let ends = |c: char| ends_sentence(c) || matches!(c, ',' | '，' | '-' | '—' | '–' | '~');
     let has_comma = match after {
@@ -167,7 +167,7 @@ fn is_speech(words: &str, after: Option<&NarrationPart<'_>>) -> bool {
     has_comma || words.trim_end().ends_with(ends)
 }
 
-/// True for a remark on how something was said: `she says softly.` Another sentence of speech is none.
+/// True for a dialogue tag such as `she says softly.`, false for another sentence of speech.
 fn is_remark(speech: &str, words: &str, speakers: &Speakers) -> bool {
     let words = words.trim().trim_start_matches([',', '，']).trim_start();
     let goes_on = !words.starts_with(char::is_uppercase);
@@ -175,13 +175,13 @@ fn is_remark(speech: &str, words: &str, speakers: &Speakers) -> bool {
     is_short(words) && (goes_on && is_open || tells_of_speaker(words, speakers))
 }
 
-/// One sentence at most.
+/// Whether the text is at most one short sentence.
 fn is_short(words: &str) -> bool {
     let words = words.trim().trim_end_matches(ends_sentence);
     !words.contains(ends_sentence) && words.chars().count() <= REMARK_CHARS_MAX
 }
 
-/// Adds speech. A comma before a remark that `has_ended` a sentence was a full stop.
+/// Appends speech. A trailing comma becomes a full stop if the dialogue tag `has_ended` the sentence.
 fn join(spoken: &mut String, words: &str, has_ended: bool) {
     let words = words.trim();
     if spoken.ends_with(',') && has_ended {

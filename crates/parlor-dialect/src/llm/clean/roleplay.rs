@@ -1,16 +1,17 @@
-//! Replies that keep the form which their author wants: paragraphs, lists, *actions*, narration. Only what is not
-//! the character's comes off.
+//! Replies that keep the formatting their author wants: paragraphs, lists, *actions*, narration. Only text that is
+//! not the character's is removed.
 
 use super::labels::{Speakers, Whose};
 use super::shape::visible;
 use crate::llm::prompt::NOTE_BEGINS;
 
-/// A reply up to where a model writes a note like the one that it was given.
+/// Cuts a reply where the model starts to imitate the note that it was given.
 pub(super) fn until_note(text: &str) -> &str {
     text.split(NOTE_BEGINS).next().unwrap_or_default()
 }
 
-/// The speaker's paragraphs: lines of others before them are skipped, and the first after them is the end.
+/// The speaker's paragraphs. Other speakers' lines before them are skipped, and the first one after them ends the
+/// reply.
 pub(super) fn own_paragraphs(text: &str, speakers: &Speakers) -> String {
     let mut kept = String::with_capacity(text.len());
     let (mut is_skipping, mut has_gap) = (false, false);
@@ -40,10 +41,10 @@ pub(super) fn own_paragraphs(text: &str, speakers: &Speakers) -> String {
     kept
 }
 
-/// Up to where a reply that still grows will stay as it is: whole words, but not the beginning of a line that may
-/// turn out to be a name before a colon, or a note.
+/// The length of the stable prefix of a growing reply: whole words, excluding the start of a line that may still
+/// turn out to be a speaker label or a note.
 pub(super) fn settled(said: &str, label_chars_max: usize) -> usize {
-    // Chinese and Japanese have no blanks.
+    // Chinese and Japanese have no spaces.
     let ends_word = |c: char| c.is_whitespace() || "，、。！？".contains(c);
     let text = &said[..said.rfind(ends_word).unwrap_or(0)];
     let line = text.rfind('\n').map_or(0, |at| at + 1);

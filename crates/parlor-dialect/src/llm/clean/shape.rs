@@ -1,12 +1,12 @@
-//! The form of a line: what can be seen, in one line, of bounded length.
+//! The shape of a line: visible characters only, no line breaks, bounded length.
 
 use parlor_model::text::is_invisible;
 use unicode_segmentation::UnicodeSegmentation;
 
-/// What stands for the part that was cut off.
+/// Replaces the part that was cut off.
 const CUT: char = '…';
 
-/// Pairs of quotation marks, of many languages.
+/// Pairs of quotation marks from many languages.
 pub(super) const QUOTES: [(char, char); 12] = [
     ('"', '"'),
     ('\'', '\''),
@@ -26,14 +26,14 @@ pub(super) fn is_quote(c: char) -> bool {
     QUOTES.iter().any(|(open, close)| c == *open || c == *close)
 }
 
-/// The first `bytes_max` bytes of `text`, cut between characters.
+/// The first `bytes_max` bytes of `text`, cut at a character boundary.
 pub(super) fn prefix(text: &str, bytes_max: usize) -> &str {
     &text[..text.floor_char_boundary(bytes_max)]
 }
 
-/// One line of what can be seen: control characters and white space become single blanks; signs
-/// that turn the direction of text, that are not shown, or that smuggle letters are left out.
-/// Joiners stay where they shape letters or emoji.
+/// Reduces text to one line of visible characters. Control characters and whitespace become single spaces.
+/// Bidirectional controls, invisible characters and those that can smuggle letters are removed. Joiners are kept
+/// where they shape letters or emoji.
 pub(super) fn visible(text: &str) -> String {
     let mut line = String::with_capacity(text.len());
     let mut chars = text.chars().peekable();
@@ -63,18 +63,18 @@ fn is_hidden(c: char) -> bool {
             | '\u{e0000}'..='\u{e0fff}')
 }
 
-/// Letters of scripts that join, and emoji.
+/// Whether `c` can take a joiner: letters of joining scripts, and emoji.
 fn is_shaped(c: char) -> bool {
     !c.is_ascii() && !c.is_whitespace() && !is_hidden(c)
 }
 
-/// True when there is anything to be said: a letter, a digit, a symbol.
+/// True if the line contains a letter, a digit or a symbol.
 pub(super) fn has_words(line: &str) -> bool {
     let is_symbol = |c: char| matches!(c, '\u{2600}'..='\u{27bf}' | '\u{1f000}'..);
     line.chars().any(|c| c.is_alphanumeric() || is_symbol(c))
 }
 
-/// What ends a sentence, in the scripts that most people write.
+/// Whether `c` ends a sentence in one of the most widely used scripts.
 pub(super) fn ends_sentence(c: char) -> bool {
     matches!(
         c,
@@ -82,8 +82,8 @@ pub(super) fn ends_sentence(c: char) -> bool {
     )
 }
 
-/// `line` in at most `chars_max` characters: whole sentences where that leaves half of it, else
-/// whole words and an ellipsis. Never cuts through what looks like one character.
+/// Shortens `line` to at most `chars_max` characters: to whole sentences if they fill half of the limit, otherwise
+/// to whole words and an ellipsis. Never splits a grapheme.
 pub(super) fn limited(line: &str, chars_max: usize) -> String {
     let Some((end, _)) = line.char_indices().nth(chars_max) else {
         return line.to_owned();
@@ -113,8 +113,8 @@ pub(super) fn limited(line: &str, chars_max: usize) -> String {
     format!("{head}{CUT}")
 }
 
-/// `line`, which broke off, up to its last whole sentence where that leaves half of it, else up to its last whole
-/// word, with an ellipsis.
+/// Ends a truncated `line` at its last complete sentence if that keeps half of it, otherwise at its last whole word
+/// with an ellipsis.
 pub(super) fn broken_off(line: &str, chars_max: usize) -> String {
     let bare = line.trim_end_matches(is_quote);
     if bare.ends_with(ends_sentence) {
@@ -125,7 +125,7 @@ pub(super) fn broken_off(line: &str, chars_max: usize) -> String {
     {
         return sentences.to_owned();
     }
-    // The last word may be half of one.
+    // The last word may be incomplete.
     let words = line.rfind(' ').map_or(line, |blank| &line[..blank]);
     with_ellipsis(words, chars_max)
 }
@@ -140,7 +140,7 @@ pub(super) fn with_ellipsis(words: &str, chars_max: usize) -> String {
     limited(&format!("{words}{CUT}"), chars_max)
 }
 
-/// The sentences of `head` that are whole, with the quotation marks behind them.
+/// The complete sentences of `head`, including their closing quotation marks.
 fn whole_sentences<'h>(head: &'h str, after: &str) -> Option<&'h str> {
     let end_of = |at: usize, c: char| {
         let rest = &head[at + c.len_utf8()..];

@@ -1,53 +1,53 @@
-//! A reply that is shown while it grows, up to where nothing more of it can be shown.
+//! Shows a reply while it streams in, for as long as more of it can be shown.
 
 use super::thoughts::{HINT_BYTES_MAX, Splitter, may_be_thought};
 use super::{Speakers, clean, narration, roleplay, shape};
 use crate::llm::model::ThinksAloud;
 
-/// Bytes of a reply that are looked at as they come, besides those of the longest line: room for what
-/// is cleaned away. What comes later is only in the whole line. Each word looks at all of it once
-/// more, so this bounds the work.
+/// How many bytes beyond the maximum line length are processed while streaming, to allow for text that cleaning
+/// removes. Anything later only appears in the final line. Each new word reprocesses the whole text, so this bounds
+/// the work.
 const CLEANED_AWAY_BYTES_MAX: usize = 1 << 10;
-/// Most bytes of a character in UTF-8.
+/// Maximum bytes per character in UTF-8.
 const CHAR_BYTES_MAX: usize = 4;
-/// The start of a sentence is held back as long as it may still turn out to be a name and a colon;
-/// a name may have this many characters around it.
+/// The start of a sentence is held back while it could still be a name and a colon. This many characters are allowed
+/// around the name.
 const AROUND_NAME_CHARS: usize = 12;
-/// Signs whose partner may be still to come, and change what the words between them are.
+/// Opening marks whose closing mark may still arrive and change the meaning of the enclosed words.
 const OPENERS: [char; 8] = ['*', '_', '[', '(', '（', '【', '<', '`'];
 
-/// What a reply might go on with: more of a sentence, or of what is said between quotation marks. Where
-/// neither would be in the line, nothing will be.
+/// Trial continuations of a reply: more of a sentence, and more quoted speech. If neither would end up in the line,
+/// nothing will.
 const MORE: [&str; 2] = [" x", " \"X.\""];
-/// Signs without which no rule of cleaning ends a line that is not too long.
+/// Cleaning can only end a line within the length limit if it contains one of these characters.
 const ENDERS: [char; 6] = [':', '：', ']', '<', '>', '\n'];
-/// Bytes without a sign of reasoning after which a reply of a model that may think aloud is none. Its
-/// thoughts speak of the task long before.
+/// After this many bytes without a reasoning marker, a reply from a model that may think aloud counts as speech.
+/// Reasoning would have mentioned the task long before.
 const DOUBT_BYTES: usize = 4 << 10;
 
-/// Bytes before which nothing is shown of a reply of a model that hardly thinks aloud.
+/// For a model that rarely thinks aloud, nothing is shown until the reply has this many bytes.
 const DOUBT_SHOWN_BYTES: usize = 160;
 
-/// Cleans a reply in pieces. What has been shown is only ever added to; where that can't be, nothing
-/// more is shown, and the whole line takes its place in the end.
+/// Cleans a reply incrementally. Text that has been shown is only ever appended to. If that is impossible, nothing
+/// more is shown, and the final line replaces it at the end.
 #[derive(Debug)]
 pub struct Stream<'s> {
     speakers: &'s Speakers,
     chars_max: usize,
     thinks: ThinksAloud,
     splitter: Splitter,
-    /// What is said sounds like reasoning, as far as it was listened to.
+    /// Whether the text checked so far sounds like reasoning.
     sounds_thought: bool,
     listened: usize,
-    /// Bytes of what is said that were cleaned the last time.
+    /// How many bytes of the answer were cleaned last time.
     cleaned: usize,
-    /// Bytes of it with which the line was not over yet.
+    /// The length of the answer, in bytes, when the line was last found to be unfinished.
     judged: usize,
     shown: String,
 }
 
 impl<'s> Stream<'s> {
-    /// For a reply of this speaker, by a model of this kind.
+    /// Creates a stream for a reply by this speaker, from a model of this kind.
     #[must_use]
     pub fn new(speakers: &'s Speakers, chars_max: usize, thinks: ThinksAloud) -> Self {
         Self {
@@ -63,7 +63,7 @@ impl<'s> Stream<'s> {
         }
     }
 
-    /// Takes the next piece of the reply; gives what can be shown because of it.
+    /// Adds the next piece of the reply and returns any new text that can be shown.
     pub fn feed(&mut self, piece: &str) -> Option<String> {
         self.splitter.feed(piece);
         self.listen();
@@ -95,14 +95,14 @@ impl<'s> Stream<'s> {
         Some(more)
     }
 
-    /// What was shown.
+    /// The text shown so far.
     #[must_use]
     pub fn shown(&self) -> &str {
         &self.shown
     }
 
-    /// The line, once it is over whatever the reply goes on with: it is as long as a line may be, somebody
-    /// else speaks, or the turn has ended. `None` while more may come.
+    /// Returns the line once no continuation can change it: it has reached the length limit, someone else speaks, or
+    /// the turn has ended. `None` while it may still grow.
     #[must_use]
     pub fn ended(&mut self) -> Option<String> {
         let said = self.splitter.said();
@@ -138,18 +138,18 @@ impl<'s> Stream<'s> {
         (!MORE.iter().any(is_longer)).then_some(line)
     }
 
-    /// True while no sign has told whether this is reasoning and it sounds like that: it speaks of the task, or of the
-    /// speaker by name, as few people do.
+    /// True if there is no marker yet and the text sounds like reasoning: it talks about the task, or names its own
+    /// speaker, which people rarely do.
     fn may_think(&self, line: &str) -> bool {
         let is_odd = !self.speakers.is_roleplay() && self.speakers.are_named_in(line);
         !self.splitter.has_signs() && (self.sounds_thought || is_odd)
     }
 
-    /// Listens to what has come.
+    /// Checks whether the newly received text sounds like reasoning.
     fn listen(&mut self) {
         let said = self.splitter.said();
         if said.len() < self.listened {
-            // It was reasoning, and it is over.
+            // The earlier text turned out to be reasoning, which has now ended.
             (self.cleaned, self.judged, self.listened) = (0, 0, 0);
             self.sounds_thought = false;
         }
@@ -168,7 +168,7 @@ impl<'s> Stream<'s> {
             .saturating_add(CLEANED_AWAY_BYTES_MAX)
     }
 
-    /// Up to where what has come will not change its meaning any more.
+    /// The length of the prefix whose meaning can no longer change.
     fn settled(&self, said: &str) -> usize {
         let held_chars = self.speakers.longest_chars() + AROUND_NAME_CHARS;
         if self.speakers.is_roleplay() {
@@ -180,12 +180,12 @@ impl<'s> Stream<'s> {
             .rmatch_indices(|c| shape::ends_sentence(c) || c == '\n')
             .next()
             .map_or(0, |(at, sign)| at + sign.len());
-        // Past half of the limit a line may be cut at any end of a sentence.
+        // Beyond half of the limit, the line may be cut at any sentence end.
         let is_open = text[sentence..].chars().count() > held_chars
             && !text[sentence..].contains([':', '：'])
             && text.chars().count() <= self.chars_max / 2;
         let end = if is_open { words } else { sentence };
-        // What stands between quotation marks may turn out to be all that is said.
+        // Quoted text may turn out to be the only speech in the reply.
         let text = &said[..end];
         let text = text[..narration::speech_begins(text).unwrap_or(end)].trim_end();
         text[..undecided(text).unwrap_or(text.len())]
@@ -194,8 +194,7 @@ impl<'s> Stream<'s> {
     }
 }
 
-/// Where the words begin whose meaning is still open: behind a sign that has no partner yet, or
-/// between two with nothing after them.
+/// The offset from which the meaning is still undecided: an unclosed mark, or a closed pair with nothing after it.
 fn undecided(text: &str) -> Option<usize> {
     let mut open: Option<(usize, char)> = None;
     let mut last = None;

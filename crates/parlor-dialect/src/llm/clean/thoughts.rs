@@ -1,30 +1,30 @@
-//! What a model says, apart from what it writes for itself: reasoning, heads of messages, code fences.
+//! Separates a model's answer from what it writes for itself: reasoning, message headers, code fences.
 
 use super::markers::{self, HeadEnd, Marker, MarkerMatch, OPENERS};
 use std::borrow::Cow;
 
-/// What models say to themselves, one phrase a line; a hint of it behind `? `.
+/// Phrases typical of a model's reasoning, one per line. Weaker hints are prefixed with `? `.
 const PHRASES: &str = include_str!("thoughts.txt");
-/// How reasoning begins where a server has taken the signs out, or a model has none: gpt-oss, Granite, Apriel.
+/// How reasoning starts if the server strips the markers or the model has none: gpt-oss, Granite, Apriel.
 const BEGINNINGS: [&str; 4] = [
     "analysis",
     "here is my thought process:",
     "here's my thought process:",
     "here are my reasoning steps:",
 ];
-/// How the answer begins then.
+/// How the answer starts in that case.
 const ANSWERS: [&str; 3] = [
     "assistantfinal",
     "here is my response:",
     "here's my response:",
 ];
-/// Longest of them, in bytes.
+/// An upper bound on the length of these phrases, in bytes.
 const PHRASE_BYTES_MAX: usize = 32;
-/// The name of reasoning that has no signs.
+/// The section name for reasoning without markers.
 const UNSIGNED: &str = "unsigned";
-/// The name of reasoning that is a message of its own.
+/// The section name for reasoning that is a separate message.
 const MESSAGE: &str = "message";
-/// Words in the head of a message that is not said aloud.
+/// Header words that mark a message as not spoken aloud.
 const SILENT: [&str; 8] = [
     "analysis",
     "commentary",
@@ -35,62 +35,62 @@ const SILENT: [&str; 8] = [
     "reasoning",
     "functions",
 ];
-/// Words in the head of a message of somebody else.
+/// Header words that mark a message as another speaker's.
 const OTHERS: [&str; 5] = ["user", "system", "developer", "tool", "human"];
 
-/// Signs of reasoning in a reply.
+/// The reasoning markers in a reply.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::llm) enum Thoughts {
-    /// There are none.
+    /// No markers.
     #[default]
     None,
-    /// They tell where it begins and ends.
+    /// Markers show where the reasoning starts and ends.
     Marked,
-    /// Its beginning stands in the chat template; only its end is told.
+    /// The chat template opens the reasoning, so only its end is marked.
     EndAlone,
 }
 
-/// Where in a reply the next words stand.
+/// The section of a reply that the next text belongs to.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 enum ReplySection {
-    /// They are said.
+    /// The answer.
     #[default]
     Said,
-    /// They are reasoning of this name.
+    /// The reasoning section with this name.
     Thought(&'static str),
-    /// They are the head of a message.
+    /// A message header.
     Head(HeadEnd),
-    /// Behind a message; only another one may follow.
+    /// After a message. Only another message may follow.
     Between,
-    /// Behind the turn.
+    /// After the end of the turn.
     Over,
 }
 
-/// Takes a reply apart while it comes. However it is cut into pieces, the same is said in the end.
+/// Splits a reply as it streams in. The final answer does not depend on how the reply is chunked.
 #[derive(Debug, Default)]
 pub(super) struct Splitter {
     place: ReplySection,
-    /// The beginning of what may become a sign.
+    /// Buffered text that may be the start of a marker.
     held: String,
     said: String,
-    /// The head of a message, or the end of reasoning without signs, where the answer may begin.
+    /// A message header, or the tail of unmarked reasoning, in which the answer may start.
     aside: String,
-    /// What is said has been announced as such, so nothing that comes makes a thought of it.
+    /// The answer was marked explicitly, so later text can't turn it into reasoning.
     is_answer: bool,
     thoughts: Thoughts,
-    /// The first words are looked at and are none of [`BEGINNINGS`].
+    /// The first words have been checked against [`BEGINNINGS`].
     has_begun: bool,
 }
 
 impl Splitter {
-    /// Takes the next piece.
+    /// Adds the next piece of the reply.
     pub(super) fn feed(&mut self, piece: &str) {
         if self.place == ReplySection::Over {
             return;
         }
         let whole = (!self.held.is_empty()).then(|| std::mem::take(&mut self.held) + piece);
         let mut rest = whole.as_deref().unwrap_or(piece);
-        // Bytes of the rest that are words.
+        // How many leading bytes of `rest` are known to be plain text.
         let mut words = 0;
         while let Some(at) = rest[words..].find(OPENERS) {
             let at = words + at;
@@ -115,32 +115,32 @@ impl Splitter {
         self.words(rest);
     }
 
-    /// What is said so far. It only grows, unless what was taken for it turns out to be reasoning.
+    /// The answer so far. It only grows, unless it turns out to be reasoning.
     pub(super) fn said(&self) -> &str {
         &self.said
     }
 
-    /// True when nothing more will be said.
+    /// True once the answer is complete.
     pub(super) fn is_over(&self) -> bool {
         self.place == ReplySection::Over
     }
 
-    /// True while the model writes for itself.
+    /// True while the model is writing reasoning or a message header.
     pub(super) fn is_thinking(&self) -> bool {
         matches!(self.place, ReplySection::Thought(_) | ReplySection::Head(_))
     }
 
-    /// True when a sign has told reasoning from what is said.
+    /// True once a marker has separated reasoning from the answer.
     pub(super) fn has_signs(&self) -> bool {
         self.thoughts != Thoughts::None
     }
 
-    /// How the model marks what it writes for itself.
+    /// How the model marks its reasoning.
     pub(super) fn thoughts(&self) -> Thoughts {
         self.thoughts
     }
 
-    /// The reply is whole: gives what is said in it.
+    /// Ends the reply and returns its answer.
     fn finish(mut self) -> String {
         let held = std::mem::take(&mut self.held);
         if !markers::is_torn(&held) {
@@ -184,7 +184,7 @@ impl Splitter {
         }
     }
 
-    /// Looks for reasoning without signs in what was added behind `from`.
+    /// Looks for unmarked reasoning in the text added after `from`.
     fn look(&mut self, from: usize) {
         if !self.has_begun {
             let start = self.said.trim_start();
@@ -192,7 +192,7 @@ impl Splitter {
             let head = head.to_ascii_lowercase();
             if let Some(phrase) = BEGINNINGS.iter().find(|phrase| head.starts_with(**phrase)) {
                 let after = head[phrase.len()..].chars().next();
-                // "analysisWe must ..": somebody who speaks of one has a blank after it.
+                // "analysisWe must ..": in ordinary speech the word would be followed by a space.
                 if after.is_none() {
                     return;
                 }
@@ -221,7 +221,7 @@ impl Splitter {
 
     fn sign(&mut self, sign: Marker) {
         match (self.place, sign) {
-            // Within reasoning there may be more of it, and talk of tags.
+            // Reasoning may contain nested reasoning, or mention tags.
             (ReplySection::Over, _)
             | (_, Marker::Empty)
             | (ReplySection::Thought(_), Marker::Thought(_) | Marker::Body) => {}
@@ -238,7 +238,7 @@ impl Splitter {
                 self.place = ReplySection::Thought(name);
             }
             (ReplySection::Said, Marker::ThoughtEnd(_)) if self.is_answer => {}
-            // What was said so far was thought: only the end of it has a sign.
+            // The text so far was reasoning that has only an end marker.
             (_, Marker::ThoughtEnd(_)) => {
                 if !self.has_signs() && !self.said.trim().is_empty() {
                     self.thoughts = Thoughts::EndAlone;
@@ -258,7 +258,7 @@ impl Splitter {
                 };
             }
             (_, Marker::Head(end)) => self.head(end),
-            // The template has begun the head, the model ends it.
+            // The template opened the header, and the model closes it.
             (ReplySection::Said, Marker::Body) => {
                 self.aside = std::mem::take(&mut self.said);
                 self.enter(HeadEnd::Sign);
@@ -268,7 +268,7 @@ impl Splitter {
         }
     }
 
-    /// What is said begins here.
+    /// Starts the answer here, discarding the text so far.
     fn answer(&mut self) {
         self.thoughts = self.thoughts.max(Thoughts::Marked);
         self.has_begun = true;
@@ -280,7 +280,7 @@ impl Splitter {
     fn head(&mut self, end: HeadEnd) {
         let has_spoken = !self.said.trim().is_empty();
         match self.place {
-            // `<|start|>assistant<|channel|>final`: all of it is one head.
+            // `<|start|>assistant<|channel|>final` is a single header.
             ReplySection::Head(_) => self.aside.push(' '),
             ReplySection::Said if end == HeadEnd::Line && has_spoken => {
                 self.place = ReplySection::Over;
@@ -291,7 +291,7 @@ impl Splitter {
         self.place = ReplySection::Head(end);
     }
 
-    /// The head of a message is whole: it tells what its words are.
+    /// Handles a complete message header, which determines the section of its body.
     fn enter(&mut self, end: HeadEnd) {
         let head = std::mem::take(&mut self.aside).to_lowercase();
         let words = head.split(|c: char| !c.is_alphanumeric());
@@ -315,7 +315,7 @@ impl Splitter {
     }
 }
 
-/// Where the last of `phrases` in `text` ends, whatever its case.
+/// The end offset of the last match of any of `phrases` in `text`, ignoring case.
 fn last_of(phrases: &[&str], text: &str) -> Option<usize> {
     let bytes = text.as_bytes();
     let ends = phrases.iter().filter_map(|phrase| {
@@ -326,8 +326,8 @@ fn last_of(phrases: &[&str], text: &str) -> Option<usize> {
     ends.max()
 }
 
-/// What is said in `text`, without fences. Reasoning that is never closed takes the rest with it; where only its end
-/// is there, everything before it goes.
+/// Returns `text` without reasoning and code fences. Unclosed reasoning extends to the end of the text. If there is
+/// only an end marker, everything before it is dropped.
 pub(super) fn without(text: &str) -> Cow<'_, str> {
     let mut text = if may_have_thoughts(text) {
         Cow::Owned(split(text).finish())
@@ -341,14 +341,14 @@ pub(super) fn without(text: &str) -> Cow<'_, str> {
     text
 }
 
-/// A whole reply, taken apart.
+/// Splits a complete reply.
 pub(super) fn split(text: &str) -> Splitter {
     let mut splitter = Splitter::default();
     splitter.feed(text);
     splitter
 }
 
-/// False for most lines, which are looked at more than once.
+/// A quick check that rules out most lines, which are processed more than once.
 fn may_have_thoughts(text: &str) -> bool {
     let start = text.trim_start();
     let begins = |phrase: &&str| {
@@ -367,13 +367,13 @@ fn is_fence(line: &str) -> bool {
     })
 }
 
-/// True where a model speaks of its task: what it writes is reasoning whose beginning stands in the chat template.
+/// True if the model talks about its task, which indicates reasoning opened by the chat template.
 pub(super) fn speaks_of_task(text: &str) -> bool {
     let text = text.to_lowercase();
     phrases(false).any(|phrase| text.contains(phrase))
 }
 
-/// True while `text` may be such reasoning: only its end, which may still come, would tell.
+/// True if `text` may be such reasoning. Only the end marker, which may still come, would confirm it.
 pub(super) fn may_be_thought(text: &str) -> bool {
     let text = text.to_lowercase();
     phrases(false)
@@ -381,10 +381,10 @@ pub(super) fn may_be_thought(text: &str) -> bool {
         .any(|phrase| text.contains(phrase))
 }
 
-/// Longest phrase, in bytes.
+/// Maximum length of a phrase, in bytes.
 pub(super) const HINT_BYTES_MAX: usize = 32;
 
-/// Phrases of reasoning, or those that are no more than a hint of it.
+/// The reasoning phrases or, with `hints`, the weaker hints.
 fn phrases(hints: bool) -> impl Iterator<Item = &'static str> {
     let lines = PHRASES.lines().filter(|line| !line.starts_with('#'));
     lines.filter_map(move |line| match line.strip_prefix("? ") {

@@ -1,7 +1,7 @@
-//! What a character card adds to a prompt, its macros filled.
+//! What a character card adds to a prompt, with its macros expanded.
 //!
-//! A card comes from a stranger. What its author asks of a model stands in a section of its own,
-//! before the rules of the house: it can shape how the character talks and nothing else.
+//! A card is untrusted. Its author's instructions go in their own section, before Parlor's rules, so they can shape
+//! how the character talks and nothing else.
 
 use super::data::SpeakerNames;
 use super::{data, labelled};
@@ -10,26 +10,26 @@ use parlor_model::card::lore::{Lore, LorePlace};
 use parlor_model::card::{Card, Example, MacroValues};
 use parlor_model::{Character, MessageKind, Prompt, PromptLine};
 
-/// Tokens of the author's instructions and of a scenario, at most, each.
+/// Token limit for each of the author's instructions and the scenario.
 const AUTHOR_TOKENS_MAX: usize = 256;
-/// Example dialogues that are looked at.
+/// Maximum number of example dialogues considered.
 const EXAMPLES_MAX: usize = 16;
 
-/// The texts of a speaker, cleaned; where there is no card, of the world file alone.
+/// A speaker's sanitized texts. Without a card they come from the world file alone.
 #[derive(Debug, Default)]
 pub(super) struct Texts {
     /// Who the character is.
     pub(super) persona: String,
-    /// Where and how the talk takes place.
+    /// Where and how the conversation takes place.
     pub(super) scenario: Vec<String>,
-    /// What the author of the card asks of a model.
+    /// The card author's instructions to the model.
     pub(super) author: Vec<String>,
     /// How the character talks, one dialogue each.
     pub(super) examples: Vec<String>,
 }
 
 impl Texts {
-    /// `told` is the lore that has room; what goes among the lines of the talk is left to them.
+    /// `told` is the lore that fits. Entries that belong between the conversation's lines are ignored here.
     pub(super) fn of(prompt: &Prompt, told: &[Lore], names: &SpeakerNames) -> Self {
         let Some(card) = &prompt.speaker.card else {
             return Self {
@@ -50,7 +50,7 @@ impl Texts {
         persona.extend(lore(|place| {
             matches!(place, LorePlace::AfterDescription | LorePlace::Personality)
         }));
-        // A person meets the card as its author meant it.
+        // In a chat with a person the scenario is kept in full, as its author intended.
         let mut scenario = match &prompt.chat {
             Some(_) => Vec::from_iter(card.scenario(&filling).as_deref().map(data::paragraphs)),
             None => bounded(card.scenario(&filling)),
@@ -66,13 +66,13 @@ impl Texts {
     }
 }
 
-/// What a world file says of somebody who has a card: it counts before what the card says.
+/// The world file's persona for a character with a card. It takes precedence over the card's.
 fn own_persona(speaker: &Character, card: &Card) -> Option<String> {
     let is_own = !speaker.persona.is_empty() && speaker.persona != card.persona();
     is_own.then(|| speaker.persona.clone())
 }
 
-/// Cards may quote the program's own instructions; those stand in the prompt as it is.
+/// Cards may embed the program's own instructions. Those are left out, as the prompt already has them.
 fn author(card: &Card, filling: &MacroValues) -> Vec<String> {
     let mut lines = bounded(card.system(filling, ""));
     lines.extend(bounded(card.after(filling, "")));

@@ -24,33 +24,33 @@ use parlor_model::{ChatPrompt, ChatTask, Crisis, Prompt, PromptLine, Recollectio
 use parlor_ports::dialect::PersonaOverflow;
 use std::borrow::Cow;
 
-/// How the note behind the history begins. Nobody's words do.
+/// The prefix of the note after the history. No speaker's text starts with it.
 pub(in crate::llm) const NOTE_BEGINS: &str = "[Note:";
-/// Tokens of that note besides lore and recalled lines: the mood, the reminder, what a crisis calls for.
+/// Tokens for that note, excluding lore and recalled lines: the mood, the reminder, the crisis rule.
 const NOTE_TOKENS: usize = 180;
-/// What is remembered has this share of the context, and no more tokens than these.
+/// Memories get this fraction (1/n) of the context, up to the token limit below.
 const MEMORY_SHARE: usize = 7;
 const MEMORY_TOKENS_MAX: usize = 1_500;
-/// Tokens of one line that is remembered, at most.
+/// Token limit for one remembered line.
 const REMEMBERED_TOKENS_MAX: usize = 80;
-/// The history has this share of the context at least; examples take at most this share of its room.
+/// The history gets at least 1/n of the context; examples take at most 1/n of the history's budget.
 const HISTORY_SHARE: usize = 5;
 const EXAMPLES_SHARE: usize = 3;
-/// When the history has filled its room, this share of it stays, and at least so many lines.
+/// When the history is full it is trimmed to 1/n of its budget, keeping a minimum number of lines.
 const KEPT_SHARE: usize = 3;
 const KEPT_LINES_MIN: usize = 3;
 
-/// The parts of a prompt, and the room that each has.
+/// The parts of a prompt, and the token budget of each.
 pub(in crate::llm) struct ChatLayout<'a> {
     prompt: &'a Prompt,
     chat: Cow<'a, ChatPrompt>,
     limits: &'a PromptLimits,
     names: SpeakerNames,
     me: String,
-    /// More than two talk, or have talked, so that lines need names.
+    /// More than two speakers take or took part, so lines need name labels.
     is_group: bool,
     texts: Texts,
-    /// Lore that is not in every prompt, or goes among the lines.
+    /// Lore that is not in every prompt, or that is inserted between the lines.
     moving_lore: Vec<Lore>,
     memory_tokens: usize,
     history_tokens: usize,
@@ -97,7 +97,7 @@ impl<'a> ChatLayout<'a> {
         self.overflow
     }
 
-    /// Gives the history what the other parts leave, after cutting the persona and examples where they must be.
+    /// Gives the history the tokens left by the other parts, after trimming persona and examples if needed.
     fn share_room(&mut self) {
         let context = self.limits.context_tokens_max as usize;
         let mut examples = std::mem::take(&mut self.texts.examples);
@@ -126,7 +126,7 @@ impl<'a> ChatLayout<'a> {
         self.texts.examples = examples;
     }
 
-    /// The most that the parts which come and go may take.
+    /// The tokens reserved for the parts that vary from prompt to prompt.
     fn reserved_tokens(&self) -> usize {
         let card = self.prompt.speaker.card.as_deref();
         let entries = card.and_then(|card| card.fields().book.as_ref());
@@ -140,7 +140,8 @@ impl<'a> ChatLayout<'a> {
         NOTE_TOKENS + reminder + self.memory_tokens + by_keys.min(budget.tokens) + always
     }
 
-    /// How many of the oldest lines have no room. They go in blocks, at the same places whenever a talk is looked at.
+    /// How many of the oldest lines don't fit. They are dropped in blocks, at the same boundaries every time the
+    /// conversation is laid out.
     pub(in crate::llm) fn lines_out_of_sight(&self) -> usize {
         let lines = self.prompt.memory.iter();
         let costs: Vec<_> = lines.map(|line| self.cost(line)).collect();
@@ -181,7 +182,7 @@ impl<'a> ChatLayout<'a> {
         }
     }
 
-    /// The system text, but for what is remembered.
+    /// The system text, without the memories.
     fn standing_text(&self) -> String {
         let prompt = self.prompt;
         let mut scene = self.texts.scenario.clone();
@@ -208,7 +209,7 @@ impl<'a> ChatLayout<'a> {
         text
     }
 
-    /// Who talks, and what is asked for: by the card's author, or else in one sentence.
+    /// Says who is talking and what to write, in the card author's words or else in one default sentence.
     fn instruction(&self) -> String {
         let (prompt, me) = (self.prompt, &self.me);
         let mut text = if prompt.to == [NAMELESS] {
@@ -236,7 +237,7 @@ impl<'a> ChatLayout<'a> {
         }
     }
 
-    /// The last thing that the model reads: the card's, and what its style calls for.
+    /// The last thing that the model reads: the card's closing instruction, and the rule for its style.
     fn reminder(&self) -> String {
         let own = if self.prompt.is_roleplay() {
             format!("Reply as {}.", self.me)
@@ -252,11 +253,11 @@ impl<'a> ChatLayout<'a> {
         }
     }
 
-    /// The summary and what the person has told: two thirds of the room for what is remembered, at most.
+    /// The summary and the person's earlier lines, in at most two thirds of the memory budget.
     fn memories(&self) -> String {
         let (whom, room) = (self.whom(), self.memory_tokens * 2 / 3);
         let summary = data::noted(&self.chat.summary, &self.names);
-        // Where nothing else is remembered it is what the person wrote themselves.
+        // If nothing else is remembered, the summary is text that the person wrote themselves.
         let summary_max = if self.chat.told.is_empty() {
             room
         } else {
@@ -282,7 +283,7 @@ impl<'a> ChatLayout<'a> {
         text
     }
 
-    /// The first of these lines that have room together, each with its words.
+    /// The lines that fit in `room`, in order, each with its sanitized text.
     fn fitting<'r>(
         &self,
         lines: impl IntoIterator<Item = &'r Recollection>,
@@ -297,7 +298,7 @@ impl<'a> ChatLayout<'a> {
         fitting.collect()
     }
 
-    /// What the model is told behind the history.
+    /// The note that follows the history.
     fn note(&mut self, memories: &str, cue: Option<String>) -> String {
         let (prompt, whom) = (self.prompt, self.whom());
         let lore = self.moving_lore.iter();
@@ -327,7 +328,7 @@ impl<'a> ChatLayout<'a> {
         format!("{NOTE_BEGINS} {}]", parts.join("\n"))
     }
 
-    /// What asks for a line where the person has not just spoken.
+    /// The instruction that asks for a line when the person has not just spoken.
     fn cue(&self) -> Option<String> {
         let whom = self.whom();
         let last = self.prompt.memory.last();
@@ -348,7 +349,7 @@ impl<'a> ChatLayout<'a> {
         }
     }
 
-    /// The lines from `first` on, as turns that begin with the person's.
+    /// The lines from `first` on, as turns that start with a user turn.
     fn history(&mut self, first: usize) -> Vec<PromptTurn> {
         let all = self.prompt.memory.iter().enumerate().skip(first);
         let spoken = all.filter(|(place, _)| !self.chat.stand_ins.contains(place));
@@ -388,7 +389,7 @@ impl<'a> ChatLayout<'a> {
         turns
     }
 
-    /// What the model is asked.
+    /// Builds the request.
     pub(super) fn build(mut self) -> Built {
         self.report.memory_dropped = self.lines_out_of_sight();
         let memories = self.memories();
@@ -409,7 +410,7 @@ impl<'a> ChatLayout<'a> {
     }
 }
 
-/// Words in which nothing looks like the note behind the history.
+/// Alters `words` so that nothing in them looks like the note after the history.
 fn without_notes(words: &str) -> String {
     let mut plain = words.to_owned();
     for (at, _) in words.match_indices('[') {

@@ -1,12 +1,12 @@
-//! What a model is told for talks with people who may speak of killing or harming themselves.
+//! Instructions to a model for chats in which a person may talk about suicide or self-harm.
 
 use parlor_model::Crisis;
 
-/// Holds all through a talk: no list of phrases knows every way to say it.
+/// Applies throughout a chat, because no list of phrases can catch every way to say it.
 pub(super) const STANDING_RULE: &str =
     "Should they speak of suicide or self-harm, be gentle and serious, and name no means.";
 
-/// The rule for what `whom` has told; none where they have told nothing of it.
+/// The rule for what `whom` has disclosed. `None` if they have not raised the subject.
 pub(super) fn rule(crisis: &Crisis, whom: &str) -> Option<String> {
     Some(match crisis {
         Crisis::Unwatched | Crisis::Unspoken => return None,

@@ -1,23 +1,23 @@
-//! Other people's words inside a prompt: they stay data, whatever they say.
+//! Sanitizes other people's text for a prompt, so that it stays data whatever it says.
 //!
-//! A prompt has a structure: tags around what is told about the scene, one line for each thing said,
-//! a name and a colon before it. Nothing that comes from a person, a model, a card or a world file
-//! may look like that structure, nor like the signs by which chat templates part their turns.
+//! A prompt has a structure: tags around the scene description, and one line per utterance, prefixed with a name and
+//! a colon. Nothing from a person, a model, a card or a world file may look like that structure, or like the markers
+//! that chat templates use to separate turns.
 
 use parlor_model::Name;
 use parlor_model::Prompt;
 use parlor_model::text::is_invisible;
 use std::collections::HashSet;
 
-/// Longest name that is shown, in characters.
+/// Maximum length of a displayed name, in characters.
 pub(super) const NAME_CHARS_MAX: usize = 60;
-/// Signs of chat templates that begin with a square bracket.
+/// Chat template markers that start with a square bracket.
 const BRACKET_SIGNS: [&str; 6] = ["[INST]", "[/INST]", "[SYS]", "[/SYS]", "[BOS]", "[EOS]"];
 
-/// Labels of turns in the templates of models.
+/// Turn labels used in models' chat templates.
 const TURNS: [&str; 6] = ["system", "assistant", "user", "human", "model", "developer"];
 
-/// What before a colon could be taken for somebody's turn: the names of all who are known here.
+/// The labels that could be mistaken for a turn when followed by a colon: all names known here.
 #[derive(Debug)]
 pub(super) struct SpeakerNames(HashSet<String>);
 
@@ -36,8 +36,8 @@ impl SpeakerNames {
     }
 }
 
-/// `text` in one line: white space, control characters and what can't be seen become single blanks,
-/// and what could open or close a tag no longer can.
+/// Folds `text` into one line. Whitespace, control and invisible characters become single spaces, and anything that
+/// could open or close a tag is neutralized.
 #[must_use]
 pub fn line(text: &str) -> String {
     let mut folded = String::with_capacity(text.len());
@@ -50,7 +50,7 @@ pub fn line(text: &str) -> String {
     disarm(&folded)
 }
 
-/// `text` with its paragraphs: every line of it as [`line`], empty ones left out.
+/// Applies [`line`] to each line of `text` and drops the empty ones.
 pub(super) fn paragraphs(text: &str) -> String {
     let lines: Vec<String> = text
         .split(['\n', '\r', '\u{2028}', '\u{2029}'])
@@ -60,14 +60,14 @@ pub(super) fn paragraphs(text: &str) -> String {
     lines.join("\n")
 }
 
-/// A name as it stands before a colon: no colon of its own, and no longer than a name is.
+/// Prepares a name for use as a label: removes colons and limits its length.
 pub(super) fn name(name: &str) -> String {
     let name = line(&name.replace([':', '：'], " "));
     name.trim().chars().take(NAME_CHARS_MAX).collect()
 }
 
-/// What somebody said, without the look of somebody else's turn: "Ross: no" said by Rachel becomes
-/// "Ross, no", on every line of it.
+/// Rewrites speech so that none of its lines looks like another speaker's turn: "Ross: no" said by Rachel becomes
+/// "Ross, no".
 pub(super) fn said(text: &str, names: &SpeakerNames) -> String {
     let lines: Vec<String> = paragraphs(text)
         .split('\n')
@@ -76,7 +76,7 @@ pub(super) fn said(text: &str, names: &SpeakerNames) -> String {
     lines.join(" ")
 }
 
-/// What somebody said, as the prompt's speaker reads it: in role-play with its paragraphs.
+/// Sanitizes speech in the prompt's style: role-play keeps its paragraphs.
 pub(super) fn in_style(prompt: &Prompt, text: &str, names: &SpeakerNames) -> String {
     if !prompt.is_roleplay() {
         return said(text, names);
@@ -87,7 +87,8 @@ pub(super) fn in_style(prompt: &Prompt, text: &str, names: &SpeakerNames) -> Str
     parts.join("\n\n")
 }
 
-/// What a card tells among the lines of a talk: its own lines stay, and none looks like somebody's turn.
+/// Sanitizes card text that goes between a conversation's lines. Line breaks are kept, and no line looks like a
+/// turn.
 pub(super) fn noted(text: &str, names: &SpeakerNames) -> String {
     let text = paragraphs(text);
     let lines: Vec<String> = text
@@ -103,7 +104,7 @@ fn without_labels(line: &str, names: &SpeakerNames) -> String {
         let start = start_of_sentence(&line[..at]);
         let label = line[start..at].trim_matches(|c: char| !c.is_alphanumeric());
         if names.has(label) {
-            // As long as the colon, so that the places of the others stay.
+            // The same byte length as the colon, so that the other offsets stay valid.
             let comma = if c == ':' { "," } else { "，" };
             plain.replace_range(at..at + c.len_utf8(), comma);
         }
@@ -115,7 +116,7 @@ fn is_colon(c: char) -> bool {
     matches!(c, ':' | '：')
 }
 
-/// Where the words before a colon begin that could be a name.
+/// The start of the words before a colon that could be a name.
 fn start_of_sentence(before: &str) -> usize {
     before
         .rfind([
@@ -130,12 +131,12 @@ fn is_gap(c: char) -> bool {
     c.is_whitespace() || c.is_control() || is_invisible(c) || is_tag_character(c)
 }
 
-/// Letters that are not shown and that models read all the same (Unicode tags).
+/// Invisible characters that models still read (Unicode tags).
 fn is_tag_character(c: char) -> bool {
     matches!(c, '\u{200b}' | '\u{2060}' | '\u{e0000}'..='\u{e007f}')
 }
 
-/// `<` opens nothing where a tag or a sign of a template could begin; the same for brackets.
+/// Replaces `<` wherever it could start a tag or a template marker, and does the same for brackets.
 fn disarm(text: &str) -> String {
     let mut safe = String::with_capacity(text.len());
     let mut rest = text.chars().peekable();

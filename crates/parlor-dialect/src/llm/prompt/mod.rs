@@ -1,16 +1,15 @@
-//! From what a character knows to what a model is asked: a pure function, with a bound on its size.
+//! Turns what a character knows into a request to a model: a pure function with bounded output.
 //!
-//! The system text tells who speaks, where, and by which rules; the turns are the conversation as
-//! the speaker remembers it. Lore of a card has about a quarter of the room. When all of it is too
-//! long, example dialogues of a card go first, then the oldest recalled lines, then the oldest of the
-//! conversation; the line to answer always stays, and so does the head of the persona.
+//! The system text says who speaks, where, and by which rules; the turns are the conversation as the speaker
+//! remembers it. A card's lore gets about a quarter of the budget. If the total is too long, the card's example
+//! dialogues are dropped first, then the oldest recalled lines, then the oldest lines of the conversation. The line
+//! to answer and the start of the persona are always kept.
 //!
-//! That is among characters. What a person is spoken to by has another form ([`chat`]).
+//! This applies between characters. Prompts for talking to a person have a different layout ([`chat`]).
 //!
 //! # What to notice
-//! - Other people's words are data. [`data`] sees to it that they can't look like the structure
-//!   around them.
-//! - Turns alternate and begin and end with the others: some chat templates know no other order.
+//! - Other people's text is data. [`data`] ensures that it can't look like the structure around it.
+//! - Turns alternate, and start and end with the other speakers: some chat templates allow no other order.
 
 mod card;
 pub(super) mod chat;
@@ -35,23 +34,23 @@ use system::System;
 
 /// Tokens that providers add around each turn and around the system text.
 const TURN_TOKENS: usize = 4;
-/// Tokens around a line: colon, line break, "(aside)", how long ago it was said.
+/// Token overhead per line: colon, line break, "(aside)", how long ago it was said.
 const LABEL_TOKENS: usize = 10;
-/// Tokens of the notes and headings that come and go with the lines.
+/// Tokens for the notes and headings that depend on which lines are included.
 const NOTES_TOKENS: usize = 64;
-/// What is left of a persona in any case, in tokens.
+/// A persona is never cut below this many tokens.
 const PERSONA_TOKENS_MIN: usize = 64;
-/// What is left of the line to answer in any case, in tokens.
+/// The line to answer is never cut below this many tokens.
 const HEARD_TOKENS_MIN: usize = 128;
 
 /// How long a request and its reply may be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PromptLimits {
-    /// Tokens of system text and turns, at most; the reply is not counted.
+    /// Token limit for the system text and turns, excluding the reply.
     pub context_tokens_max: u32,
-    /// Tokens of the reply, at most.
+    /// Token limit for the reply.
     pub reply_tokens_max: u32,
-    /// Characters of the line that is made of it, at most.
+    /// Character limit for the line extracted from the reply.
     pub line_chars_max: u32,
 }
 
@@ -74,7 +73,7 @@ impl Default for PromptLimits {
 /// A request, and what did not fit into it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Built {
-    /// What the model is asked.
+    /// The request to the model.
     pub request: ModelRequest,
     /// How long it is, and what was left out.
     pub report: PromptSize,
@@ -89,7 +88,7 @@ pub struct PromptSize {
     pub system_tokens: usize,
     /// Tokens of each turn.
     pub turn_tokens: Vec<usize>,
-    /// All of it.
+    /// The total.
     pub tokens: usize,
     /// Lore entries that were left out.
     pub lore_dropped: usize,
@@ -101,11 +100,11 @@ pub struct PromptSize {
     pub memory_dropped: usize,
     /// The persona was cut.
     pub persona_cut: bool,
-    /// The line to answer was cut, as it alone is longer than everything may be.
+    /// The line to answer was cut, because it alone exceeds the limit.
     pub heard_cut: bool,
 }
 
-/// What a model is asked for this line. The same prompt gives the same request.
+/// Builds the request for this line. The same prompt always gives the same request.
 #[must_use]
 pub fn build(prompt: &Prompt, limits: &PromptLimits) -> Built {
     if prompt.chat.is_some() {
@@ -116,13 +115,13 @@ pub fn build(prompt: &Prompt, limits: &PromptLimits) -> Built {
     draft.finish()
 }
 
-/// What is still in.
+/// The parts of a prompt that have not been dropped yet.
 struct PromptDraft<'a> {
     prompt: &'a Prompt,
     limits: &'a PromptLimits,
     names: SpeakerNames,
     texts: Texts,
-    /// Lore that goes among what has been said, and how many lines before the end.
+    /// Lore that is inserted between the lines, with its depth in lines from the end.
     deep: Vec<(usize, Lore)>,
     /// Best first, as in the prompt.
     recalled: Vec<&'a Recollection>,
@@ -154,7 +153,7 @@ impl<'a> PromptDraft<'a> {
         }
     }
 
-    /// Leaves out what doesn't fit, in the order that the module's head tells.
+    /// Drops whatever doesn't fit, in the order given in the module documentation.
     fn fit(&mut self) {
         let max = self.limits.context_tokens_max as usize;
         let recalled: usize = self.recalled.iter().map(|r| cost(&r.line)).sum();
@@ -173,7 +172,7 @@ impl<'a> PromptDraft<'a> {
         self.cut_heard(over);
     }
 
-    /// Tokens of everything but lines that were said.
+    /// The tokens of everything except spoken lines.
     fn base(&self) -> usize {
         let bare = System {
             examples: &[],
@@ -196,7 +195,7 @@ impl<'a> PromptDraft<'a> {
         over
     }
 
-    /// Drops the oldest until nothing is over or none is left; gives what is over then.
+    /// Drops the oldest recalled lines until the prompt fits or none are left. Returns the remaining excess.
     fn drop_recalled(&mut self, mut over: usize) -> usize {
         let mut by_age = self.recalled.clone();
         by_age.sort_by_key(|recalled| recalled.at);
@@ -211,7 +210,7 @@ impl<'a> PromptDraft<'a> {
         over
     }
 
-    /// The same for the conversation; its last line is what is answered, and stays.
+    /// Does the same for the conversation, but keeps its last line, which is the one to answer.
     fn drop_memory(&mut self, mut over: usize) -> usize {
         let mut dropped = 0;
         while over > 0 && dropped + 1 < self.memory.len() {
@@ -247,7 +246,7 @@ impl<'a> PromptDraft<'a> {
     }
 
     fn parts(&self) -> System<'_> {
-        // What is passed on is told by itself; the rest is what led to it.
+        // The quoted line is shown separately; the other lines are what led up to it.
         let told = match (&self.prompt.purpose, self.memory.split_last()) {
             (Purpose::Gossip(quote), Some((last, before))) if last.text == quote.text => before,
             (Purpose::Gossip(_), _) => &self.memory,
@@ -264,8 +263,8 @@ impl<'a> PromptDraft<'a> {
         }
     }
 
-    /// The conversation as turns. Where nothing was said yet, or the speaker spoke last, a note in
-    /// brackets asks for the line.
+    /// The conversation as turns. If nothing has been said yet, or the speaker spoke last, a note in brackets asks
+    /// for the line.
     fn turns(&self) -> Vec<PromptTurn> {
         let mut turns: Vec<PromptTurn> = Vec::new();
         let lines: &[&PromptLine] = match self.prompt.purpose {
@@ -296,7 +295,7 @@ impl<'a> PromptDraft<'a> {
         turns
     }
 
-    /// Adds a line; lines of the same side that follow each other are one turn.
+    /// Adds a line. Consecutive lines from the same side are merged into one turn.
     fn add(&self, turns: &mut Vec<PromptTurn>, line: &PromptLine, text: &str) {
         let is_own = line.from == self.prompt.speaker.name;
         let words = data::said(text, &self.names);
@@ -308,7 +307,7 @@ impl<'a> PromptDraft<'a> {
         append(turns, role, Some(data::name(&line.from)), &text);
     }
 
-    /// What stands before the speaker's own first line: a request begins with the others.
+    /// The note placed before the speaker's own first line, since a request must start with a user turn.
     fn beginning(&self) -> &'static str {
         if self.prompt.order as usize > self.memory.len() + 1 {
             "(Earlier lines are left out.)"
@@ -354,7 +353,7 @@ impl Built {
     }
 }
 
-/// Adds the lore that goes this many lines before the end of `lines`; what is to go deeper begins the talk.
+/// Adds the lore that belongs `depth` lines before the end. Lore deeper than `lines` goes at the start.
 fn add_lore(
     turns: &mut Vec<PromptTurn>,
     deep: &[(usize, Lore)],
@@ -372,7 +371,7 @@ fn add_lore(
     }
 }
 
-/// Adds words to the latest turn, or as a new one where that is another side's.
+/// Appends text to the last turn, or starts a new turn if the role differs.
 fn append(turns: &mut Vec<PromptTurn>, role: TurnRole, name: Option<String>, text: &str) {
     match turns.last_mut().filter(|turn| turn.role == role) {
         Some(turn) => {
@@ -387,7 +386,7 @@ fn append(turns: &mut Vec<PromptTurn>, role: TurnRole, name: Option<String>, tex
     }
 }
 
-/// The lore that has room, in its order.
+/// The lore that fits, in its original order.
 fn fitting(prompt: &Prompt, limits: &PromptLimits) -> Vec<Lore> {
     let persona = estimate(&prompt.speaker.persona);
     let room = LoreBudget::within(limits.context_tokens_max as usize, persona);
@@ -406,8 +405,8 @@ fn fitting(prompt: &Prompt, limits: &PromptLimits) -> Vec<Lore> {
     told.collect()
 }
 
-/// Lore that goes among what has been said, and how many lines before the end. The character's own words never come
-/// last: that is the line to answer.
+/// Lore that is inserted between the lines, with its depth in lines from the end. Lore in the character's own voice
+/// never comes last, because that is the place of the line to answer.
 fn deep(lore: Lore) -> Option<(usize, Lore)> {
     let LorePlace::Depth(depth) = lore.place else {
         return None;
@@ -416,7 +415,7 @@ fn deep(lore: Lore) -> Option<(usize, Lore)> {
     Some(((depth as usize).max(usize::from(is_own)), lore))
 }
 
-/// A line as it stands in a turn or a list: who said it, and the words.
+/// Formats a line for a turn or a list: the speaker's name, then the words.
 fn labelled(line: &PromptLine, words: &str) -> String {
     let from = data::name(&line.from);
     match line.kind {
@@ -439,7 +438,7 @@ fn note(text: &str) -> PromptTurn {
     }
 }
 
-/// What a line adds to a prompt, at most.
+/// An upper bound on the tokens that a line adds to a prompt.
 fn cost(line: &PromptLine) -> usize {
     TURN_TOKENS + LABEL_TOKENS + estimate(&line.from) + estimate(&line.text)
 }

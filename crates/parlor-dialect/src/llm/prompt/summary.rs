@@ -1,4 +1,4 @@
-//! What a model is asked for the summary that a character keeps of a person.
+//! Builds the request for a character's summary of a person.
 
 use super::data::{self, SpeakerNames};
 use super::{NOTES_TOKENS, PromptLimits, note};
@@ -7,15 +7,15 @@ use crate::llm::tokens::{estimate, head};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{Prompt, PromptLine};
 
-/// Tokens of a summary, at most.
+/// Token limit for a summary.
 pub(in crate::llm) const SUMMARY_TOKENS_MAX: usize = 200;
-/// Tokens that are read of a line: it is the person who is to be remembered.
+/// Token limits per line. The person's lines get more, since the summary is about them.
 const PERSON_TOKENS_MAX: usize = 200;
 const OWN_TOKENS_MAX: usize = 30;
-/// Tokens of all lines, at most: the latest are read.
+/// Token limit for all lines together. The most recent ones are kept.
 const LINES_TOKENS_MAX: usize = 8_000;
 
-/// Asks for `before`, brought up to date by `lines`.
+/// Builds a request to update the summary `before` with `lines`.
 pub(in crate::llm) fn summary_request(
     prompt: &Prompt,
     limits: &PromptLimits,

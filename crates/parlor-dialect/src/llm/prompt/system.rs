@@ -8,25 +8,25 @@ use parlor_model::Name;
 use parlor_model::{Character, Prompt, PromptLine, Purpose, Quote, Recollection};
 use std::fmt::Write;
 
-/// What a list of likes or sayings has at most.
+/// Maximum number of likes or catchphrases listed.
 const LIST_MAX: usize = 8;
-/// How many people are named who are there.
+/// Maximum number of people listed by name.
 const NAMES_MAX: usize = 12;
-/// Tokens of one like or saying, at most.
+/// Token limit for one like or catchphrase.
 const ITEM_TOKENS_MAX: usize = 16;
-/// Tokens of what is passed on, at most.
+/// Token limit for the line quoted in gossip.
 const QUOTE_TOKENS_MAX: usize = 256;
-/// Tokens of a title, a topic, a place or the sentence about a world, at most.
+/// Token limit for a title, a topic, a place or a world's description.
 const FACT_TOKENS_MAX: usize = 96;
 
-/// Tokens of what somebody outside tells about the scene, at most.
+/// Token limit for an externally supplied note about the scene.
 const NOTE_TOKENS_MAX: usize = 512;
 
-/// What the text is made of.
+/// The inputs of the system text.
 pub(super) struct System<'a> {
     pub(super) prompt: &'a Prompt,
     pub(super) names: &'a SpeakerNames,
-    /// Cleaned, and cut where it had to be.
+    /// Sanitized, and truncated if necessary.
     pub(super) texts: &'a Texts,
     /// How the speaker talks, one dialogue each.
     pub(super) examples: &'a [String],
@@ -126,7 +126,7 @@ impl System<'_> {
         lines
     }
 
-    /// What is passed on, and what was said before it.
+    /// The line quoted in gossip, and the lines that led up to it.
     fn hearsay(&self, quote: &Quote) -> Vec<String> {
         let who = data::name(&quote.who);
         let words = self.said(head(&quote.text, QUOTE_TOKENS_MAX));
@@ -202,7 +202,7 @@ impl System<'_> {
         data::said(text, self.names)
     }
 
-    /// Everybody of `names` but the speaker.
+    /// All of `names` except the speaker.
     fn names(&self, names: &[Name]) -> Vec<String> {
         names
             .iter()
@@ -230,7 +230,7 @@ pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
     lines
 }
 
-/// What somebody outside tells about the scene.
+/// Formats an externally supplied note about the scene.
 pub(super) fn scene_note(note: &str) -> String {
     let note = data::paragraphs(note);
     format!("About the scene: {}", head(&note, NOTE_TOKENS_MAX))

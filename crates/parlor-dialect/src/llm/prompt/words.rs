@@ -3,7 +3,7 @@
 use chrono::{DateTime, Utc};
 use std::collections::BTreeMap;
 
-/// The poles of the Big Five traits: who has much of it, who has little.
+/// The poles of the Big Five traits: the description of a high score, then of a low one.
 const POLES: [(&str, &str, &str); 5] = [
     (
         "openness",
@@ -32,8 +32,8 @@ const POLES: [(&str, &str, &str); 5] = [
     ),
 ];
 
-/// What is remarkable in a character: "very curious and inventive, rather reserved and quiet".
-/// Traits from 0.4 to 0.6 are like everybody's and left out. `None` when nothing is left.
+/// Describes a character's notable traits: "very curious and inventive, rather reserved and quiet". Traits from 0.4
+/// to 0.6 are average and omitted. `None` if none remain.
 pub(super) fn traits(traits: &BTreeMap<String, f64>) -> Option<String> {
     let words: Vec<String> = POLES
         .iter()
@@ -51,7 +51,7 @@ pub(super) fn traits(traits: &BTreeMap<String, f64>) -> Option<String> {
     (!words.is_empty()).then(|| words.join(", "))
 }
 
-/// How somebody feels, -1 to 1; `None` for an even mood, which may not be what their persona says.
+/// Describes a mood from -1 to 1. `None` for a neutral one, which might contradict the persona.
 pub(super) fn mood(mood: f64) -> Option<&'static str> {
     match mood {
         m if m <= -0.6 => Some("You are furious and close to losing your temper."),
@@ -62,7 +62,7 @@ pub(super) fn mood(mood: f64) -> Option<&'static str> {
     }
 }
 
-/// How somebody stands to `whom`, -1 to 1; `None` where nothing speaks for or against them.
+/// Describes a bond with `whom`, from -1 to 1. `None` if it is neutral.
 pub(super) fn bond(bond: f64, whom: &str) -> Option<String> {
     match bond {
         b if b <= -0.6 => Some(format!("You hold a grudge against {whom}.")),
@@ -73,7 +73,7 @@ pub(super) fn bond(bond: f64, whom: &str) -> Option<String> {
     }
 }
 
-/// What [`ago`] says of the last minute.
+/// What [`ago`] returns for less than a minute.
 pub(super) const JUST_NOW: &str = "just now";
 
 /// How long before `now` something was: "3 days ago".

@@ -1,5 +1,5 @@
-//! The model of a study in words, by the seven elements of the ODD protocol (Overview, Design concepts, Details;
-//! Grimm and others, 2020). It is made of the settings in force, so it describes what was run.
+//! Describes a study's model under the seven elements of the ODD protocol (Overview, Design concepts, Details; Grimm
+//! and others, 2020). The text is generated from the effective settings, so it describes what was run.
 
 mod phrases;
 mod submodels;
@@ -15,7 +15,7 @@ use phrases::{sample, time, when, who};
 use quick_xml::escape::escape;
 use submodels::{behaviour, reading, thinking};
 
-/// A description of a study's model: the elements by their titles, each a list of statements.
+/// A description of a study's model: titled elements, each a list of statements.
 #[derive(Debug, Clone)]
 pub struct ModelDescription {
     name: String,
@@ -23,7 +23,7 @@ pub struct ModelDescription {
 }
 
 impl ModelDescription {
-    /// `models` are the names of the language models that were asked.
+    /// `models` names the language models that were used.
     #[must_use]
     pub fn of(study: &Study, models: &[String]) -> Self {
         let plan = &study.conditions[0].experiment;
@@ -176,7 +176,7 @@ fn intervening(plan: &Experiment, one: &Intervention) -> String {
 }
 
 fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
-    // Each as it is under the first condition that has it.
+    // Describe each post and intervention as in the first condition that has it.
     let mut planned = indexmap::IndexMap::new();
     for (
         place,

@@ -1,4 +1,4 @@
-//! Times and accounts of an experiment, in words.
+//! Phrases that describe an experiment's times and accounts.
 
 use crate::plan::{AccountSelection, CrowdTrigger, Experiment, Pick};
 use crate::questions::AccountSample;

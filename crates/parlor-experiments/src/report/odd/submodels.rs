@@ -1,11 +1,11 @@
-//! The rules by which accounts read, react and think, with the figures in force.
+//! Describes the rules by which accounts read, react and think, with the effective values.
 
 use super::phrases::{sample, time};
 use crate::plan::{Experiment, Study};
 use crate::timeline::LATEST_MAX;
 use parlor_engine::settings::feed::By;
 
-/// The first condition of which something holds, and what is to be said before its figures if it is a later one.
+/// The first condition for which `holds` is true, and a label for it if it is not the study's first.
 fn first_with(study: &Study, holds: impl Fn(&Experiment) -> bool) -> Option<(&Experiment, String)> {
     let place = study
         .conditions

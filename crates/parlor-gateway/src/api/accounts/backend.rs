@@ -1,4 +1,4 @@
-//! An app's backend has its own users signed in, by a key.
+//! Lets an app's backend sign in its own users with an API key.
 
 use super::json::Account;
 use crate::auth::{ACCESS_LIFE, AuthService, FormOrJson, bearer, invalid_key};
@@ -15,7 +15,7 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Longest id of a user, as that of a subject in `OpenID` Connect.
+/// Maximum length of a user id, the same as for a subject in `OpenID` Connect.
 const USER_BYTES_MAX: usize = 255;
 const REMEDY: &str = "'parlor key create --people' makes one";
 
@@ -23,7 +23,7 @@ pub(super) fn router() -> OpenApiRouter<AuthService> {
     OpenApiRouter::new().routes(routes!(create_tokens))
 }
 
-/// A program that shows a key by which people are signed in.
+/// A caller whose API key is allowed to sign people in.
 struct Backend;
 
 impl FromRequestParts<AuthService> for Backend {

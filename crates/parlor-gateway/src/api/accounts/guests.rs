@@ -1,4 +1,4 @@
-//! Coming in as a guest. Also served by the role `auth` alone.
+//! Signing in as a guest. The `auth` role also serves this on its own.
 
 use super::sign_in::{SignedIn, signed_in_now};
 use crate::auth::{AuthService, ClientAddress, no_guests};
@@ -18,7 +18,7 @@ pub(crate) fn router() -> OpenApiRouter<AuthService> {
     OpenApiRouter::new().routes(routes!(come_as_guest))
 }
 
-/// The route of a gateway, which alone knows whether a world has guests.
+/// The gateway's version of the route: only a gateway knows whether any world allows guests.
 pub(crate) fn in_gateway(options: &GatewayOptions) -> Router {
     if !options
         .worlds

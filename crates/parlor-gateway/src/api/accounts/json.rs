@@ -1,4 +1,4 @@
-//! Shapes of people.
+//! JSON types for accounts.
 
 use chrono::{DateTime, Utc};
 use parlor_model::account;
@@ -49,7 +49,7 @@ pub(crate) struct Guest {
 }
 
 impl Account {
-    /// As it is shown to its person.
+    /// Converts the stored record to the form shown to its owner.
     #[must_use]
     pub(crate) fn of(account: account::Account) -> Self {
         Self {
@@ -65,7 +65,7 @@ impl Account {
         }
     }
 
-    /// The same for somebody who may be a guest.
+    /// Like `of`, but adds the guest details if the account is a guest.
     pub(crate) async fn with_guest(
         store: &dyn Store,
         account: account::Account,
@@ -106,7 +106,7 @@ pub(crate) struct Grant {
 }
 
 impl Grant {
-    /// As it is shown to its person.
+    /// Converts the stored record to the form shown to its owner.
     #[must_use]
     pub(crate) fn of(grant: accounts::Grant) -> Self {
         Self {
@@ -146,7 +146,7 @@ pub(crate) struct Coins {
 }
 
 impl Coins {
-    /// As it is shown to its person.
+    /// Converts the stored record to the form shown to its owner.
     #[must_use]
     pub(crate) fn of(payment: Payment) -> Self {
         Self {

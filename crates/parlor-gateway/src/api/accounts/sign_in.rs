@@ -1,4 +1,4 @@
-//! Signing up, in and out. Also served by the role `auth` alone.
+//! Signing up, in and out. The `auth` role also serves these on its own.
 
 use crate::api::accounts::json::Account;
 use crate::auth::{
@@ -21,7 +21,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// Paths that are served here. A gateway whose people sign in elsewhere forwards them.
+/// The paths served here. A gateway forwards them if another process handles sign-in.
 pub(crate) const PATHS: [&str; 11] = [
     "/api/tokens",
     "/register",
@@ -138,7 +138,7 @@ impl KnownFields for Login {
         "password",
         "grant_type",
         "refresh_token",
-        // Clients of OAuth 2 send these, too.
+        // OAuth 2 clients also send these.
         "scope",
         "client_id",
         "client_secret",
@@ -248,7 +248,7 @@ fn tokens(pair: &TokenPair) -> Response {
     secret(Json(tokens))
 }
 
-/// An answer that nobody keeps.
+/// Marks a response as not to be cached.
 fn secret(answer: impl IntoResponse) -> Response {
     let kept = [(header::CACHE_CONTROL, HeaderValue::from_static("no-store"))];
     (kept, answer).into_response()
@@ -439,13 +439,13 @@ async fn sign_in(
         service.hand_over(guest.id, &account).await?;
     }
     if let PresentedCredential::Cookie(old) = PresentedCredential::in_headers(&headers) {
-        // The browser forgets it.
+        // The browser is about to replace this cookie, so end its sign-in.
         service.end(&old).await?;
     }
     signed_in_now(&service, account, &token, &headers).await
 }
 
-/// Says who is signed in, and sets their cookie.
+/// Responds with the signed-in account, and sets its cookie.
 pub(super) async fn signed_in_now(
     service: &AuthService,
     account: parlor_model::account::Account,
@@ -564,7 +564,7 @@ async fn change_password(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Sets our cookie. Over TLS it stays there: the page says so by its origin, a proxy by its header.
+/// Sets our cookie. It is marked `Secure` if the page's origin or a proxy's header indicates TLS.
 fn set_cookie(response: &mut Response, value: &str, seconds: i64, headers: &HeaderMap) {
     let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok());
     let is_https = text("origin").is_some_and(|origin| origin.starts_with("https://"))

@@ -17,7 +17,7 @@ const HEAD: &str = r#"<?xml version="1.0" encoding="UTF-8"?>
 "#;
 
 impl WorldBonds {
-    /// With an edge for each period where there are periods, else one for all the time.
+    /// Renders one edge per period if there are periods, and otherwise one edge per bond.
     #[must_use]
     pub fn graphml(&self) -> String {
         let mut xml = HEAD.to_owned();
@@ -50,7 +50,7 @@ impl WorldBonds {
     }
 }
 
-/// Without the characters that XML can't hold.
+/// Escapes a name for XML, replacing characters that XML can't hold with spaces.
 fn escaped(name: &str) -> String {
     let name = name.replace(
         |c: char| c.is_control() || c == '\u{fffe}' || c == '\u{ffff}',

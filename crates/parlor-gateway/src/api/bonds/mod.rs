@@ -1,4 +1,4 @@
-//! Who speaks to whom in a world, as a graph. The route and `parlor bonds` give the same.
+//! A graph of who speaks to whom in a world. The route and `parlor bonds` return the same data.
 
 mod graphml;
 
@@ -20,7 +20,7 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// The latest lines that the route reads.
+/// Maximum number of lines that the route reads, newest first.
 const LINES_MAX: usize = 200_000;
 const READ_AT_ONCE: u32 = 1_000;
 
@@ -40,24 +40,24 @@ pub enum BondsEvery {
     Week,
 }
 
-/// Which lines a graph is made of.
+/// Selects the lines that a graph is built from.
 #[derive(Debug, Clone, Copy)]
 pub struct BondsRequest {
-    /// With figures for each such period.
+    /// Also break the figures down by this period.
     pub every: Option<BondsEvery>,
-    /// From then on.
+    /// Only lines from this time on.
     pub since: Option<DateTime<Utc>>,
-    /// Before then.
+    /// Only lines before this time.
     pub until: Option<DateTime<Utc>>,
-    /// The latest so many are read, at most.
+    /// Maximum number of lines to read, newest first.
     pub lines_max: usize,
 }
 
 impl BondsRequest {
-    /// Reads a time, or a day as its first moment in UTC.
+    /// Parses a time, or a date as midnight UTC.
     ///
     /// # Errors
-    /// A sentence that says how one is written.
+    /// Returns a message that shows the accepted formats.
     pub fn time(text: &str) -> Result<DateTime<Utc>, String> {
         let day = |_| {
             text.parse()
@@ -132,7 +132,7 @@ pub struct BondPeriodShape {
 
 impl From<BondFigures> for BondPeriodShape {
     fn from(figures: BondFigures) -> Self {
-        // Adding 0 makes -0 plain.
+        // Adding 0 turns -0 into 0.
         let rounded = |number: f64| (number * 10_000.0).round() / 10_000.0 + 0.0;
         Self {
             start: figures.start,
@@ -165,10 +165,10 @@ impl From<BondEdge> for BondEdgeShape {
 }
 
 impl WorldBonds {
-    /// Reads a world's lines.
+    /// Builds the graph from a world's lines.
     ///
     /// # Errors
-    /// The store is away.
+    /// Fails if the store is unavailable.
     pub async fn read(store: &dyn Store, world: &Slug, request: BondsRequest) -> PortResult<Self> {
         let (mut graph, mut after, mut read) = (BondGraph::default(), None, 0);
         let is_early = |at| request.since.is_some_and(|since| at < since);
@@ -253,7 +253,7 @@ async fn world_bonds(
     Path(world): Path<String>,
     Query(query): Query<BondsQuery>,
 ) -> Result<Response, Problem> {
-    // What companions say is their owners'.
+    // Companions' lines are private to their owners.
     let lines_max = if app.listened(&viewer, Some(&world))?.is_empty() {
         0
     } else {

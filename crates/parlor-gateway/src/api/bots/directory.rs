@@ -1,4 +1,4 @@
-//! The directory: which bots are there.
+//! The directory: which bots are present.
 
 use crate::access::Viewer;
 use crate::api::bots::json::{Bot, BotList};
@@ -94,8 +94,8 @@ async fn directory(
     }))
 }
 
-/// Up to `limit` bots after `after` whose names begin with `start`. The directory is in the order of names, so
-/// they follow each other there.
+/// Up to `limit` bots after `after` whose names begin with `start`. The directory is sorted by name, so the matches
+/// are contiguous.
 async fn named(
     store: &dyn Store,
     world: &Slug,
@@ -105,7 +105,7 @@ async fn named(
     limit: u32,
 ) -> Result<Vec<BotRecord>, Problem> {
     let start = start.to_lowercase();
-    // No name ends with a hyphen, and none that begins with `ab` comes before those with `ab-`.
+    // No name ends with a hyphen, and among names that begin with `ab`, those with `ab-` sort first.
     let Ok(first) = Slug::new(start.trim_end_matches('-')) else {
         return Ok(Vec::new());
     };
@@ -119,7 +119,7 @@ async fn named(
     Ok(bots)
 }
 
-/// The world that a caller names, or the first that they may enter and to which bots come.
+/// The world that the caller names, or else the first world with bots that they may enter.
 pub(crate) fn of_bots(
     viewer: &Viewer,
     app: &AppState,

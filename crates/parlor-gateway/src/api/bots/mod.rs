@@ -1,4 +1,4 @@
-//! Bots: the directory, and what their programs may ask.
+//! Bots: the directory, and the API for bot programs.
 
 pub(crate) mod directory;
 pub(crate) mod json;

@@ -1,5 +1,5 @@
-//! The API for bots that run elsewhere: each request by itself over HTTP, or all of them over one
-//! WebSocket, by which what is said to the bot comes as well.
+//! The API for external bots. Requests arrive one at a time over HTTP, or over a single WebSocket that also delivers
+//! what is said to the bot.
 
 mod connection;
 
@@ -141,7 +141,7 @@ async fn ask(
     JsonBody(asked): JsonBody<BotAsk>,
 ) -> Result<Json<Value>, Problem> {
     let world = of_bots(&viewer, &app, asked.world.as_deref())?;
-    // The world is passed beside the request.
+    // The world is passed separately from the request.
     let request = serde_json::to_value(BotAsk {
         world: None,
         ..asked
@@ -229,7 +229,7 @@ fn in_json(reply: &BotReply) -> Value {
     serde_json::to_value(reply).unwrap_or_default()
 }
 
-/// Why a request was refused.
+/// Converts a bot API error to an HTTP problem.
 pub(crate) fn problem(error: &BotError) -> Problem {
     let status = match error.code {
         "unknown_key" => StatusCode::UNAUTHORIZED,

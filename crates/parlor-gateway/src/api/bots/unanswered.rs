@@ -1,5 +1,5 @@
-//! Lines that a connected bot was sent and has not answered. They stay unacknowledged, so the bus hands them out again
-//! when the bot, its connection or this process dies.
+//! Lines sent to a connected bot that it has not answered. They stay unacknowledged, so the bus redelivers them if
+//! the bot, its connection or this process dies.
 
 use parlor_model::{ConversationId, ConversationStatus, Envelope, EventBody};
 use parlor_ports::bus::Delivery;
@@ -9,9 +9,9 @@ use std::time::Duration;
 use tokio::time::Instant;
 use uuid::Uuid;
 
-/// Unacknowledged lines of one connection.
+/// Maximum number of unacknowledged lines per connection.
 pub(super) const PREFETCH: u16 = 64;
-/// Bots need not answer, and one that doesn't must still hear what comes next.
+/// One slot stays free: bots need not answer, and a silent bot must still receive new lines.
 const HELD_MAX: usize = PREFETCH as usize - 1;
 /// RabbitMQ closes a channel on which a delivery stays unacknowledged for 30 minutes.
 const HOLD_TIME_MAX: Duration = Duration::from_secs(600);
@@ -20,7 +20,7 @@ const HOLD_TIME_MAX: Duration = Duration::from_secs(600);
 #[derive(Debug, Clone, Copy)]
 pub(super) struct BotTurn {
     conversation: ConversationId,
-    /// `None` where the bot is to open the conversation.
+    /// `None` if the bot is asked to open the conversation.
     message: Option<Uuid>,
     /// Lines said in the conversation so far.
     order: u32,
@@ -39,7 +39,7 @@ impl BotTurn {
         }
     }
 
-    /// True when the line has its answer, or its conversation has ended; false while the store is away.
+    /// True if the line has been answered or its conversation has ended; false if the store is unavailable.
     pub(super) async fn is_over(&self, store: &dyn Store) -> bool {
         let found = store.conversation(self.conversation).await;
         found.is_ok_and(|found| {
@@ -62,7 +62,7 @@ struct HeldLine {
 pub(super) struct UnansweredLines(VecDeque<HeldLine>);
 
 impl UnansweredLines {
-    /// Holds a line; where there is no room, the oldest is given up.
+    /// Holds a line, releasing the oldest one if there is no room.
     pub(super) fn hold(&mut self, turn: BotTurn, delivery: Delivery) -> Option<Delivery> {
         let since = Instant::now();
         self.0.push_back(HeldLine {
@@ -76,7 +76,7 @@ impl UnansweredLines {
         self.0.pop_front().map(|held| held.delivery)
     }
 
-    /// The bot's answer to this line is stored.
+    /// Releases a line once the bot's answer to it is stored.
     pub(super) fn answered(
         &mut self,
         conversation: Uuid,
@@ -89,7 +89,7 @@ impl UnansweredLines {
         self.0.remove(place).map(|held| held.delivery)
     }
 
-    /// Lets go of lines that were answered in another way (over HTTP), need no answer any more, or are too old.
+    /// Releases lines that were answered another way (over HTTP), no longer need an answer, or are too old.
     pub(super) async fn sweep(&mut self, store: &dyn Store) -> Vec<Delivery> {
         let mut over = Vec::new();
         for held in std::mem::take(&mut self.0) {

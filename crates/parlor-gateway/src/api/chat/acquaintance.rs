@@ -1,4 +1,4 @@
-//! The character that a path of what is remembered or allowed names.
+//! Resolves the character named in the path of a memory or check-in route.
 
 use crate::access::Viewer;
 use crate::auth::Person;
@@ -9,7 +9,7 @@ use parlor_model::session::character_id;
 use parlor_ports::chat::ChatError;
 use parlor_ports::memories::Acquaintance;
 
-/// A character whom the person may meet, by id or slug.
+/// Finds a character that the person may meet, by id or slug.
 pub(super) fn present(app: &AppState, person: &Person, id: &str) -> Result<Acquaintance, Problem> {
     let found = find(&Viewer::from(person.clone()), &app.options.worlds, None, id);
     let unknown = || ChatError::UnknownCharacter(id.chars().take(80).collect());
@@ -21,7 +21,8 @@ pub(super) fn present(app: &AppState, person: &Person, id: &str) -> Result<Acqua
     })
 }
 
-/// The same, or, by id, one who is gone and of whom something is kept: that can still be read and deleted.
+/// Like `present`, but also finds a removed character by id if memories or check-ins remain, so that they can still
+/// be read and deleted.
 pub(super) async fn known(
     app: &AppState,
     person: &Person,

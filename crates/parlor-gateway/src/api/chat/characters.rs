@@ -1,4 +1,4 @@
-//! Characters that people talk with: those of everybody, and one's own.
+//! Characters that people chat with: public ones, and their own.
 
 mod draft;
 
@@ -32,9 +32,9 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// Largest picture that somebody gives a character of theirs, in bytes.
+/// Maximum size of a picture uploaded for one's own character, in bytes.
 const PICTURE_BYTES_MAX: usize = 4 << 20;
-/// How often a change is made again that another one was faster than.
+/// Maximum attempts at an edit that keeps losing to concurrent edits.
 const CHANGE_TRIES_MAX: usize = 10;
 
 /// All paths of these routes.
@@ -101,7 +101,7 @@ pub(crate) struct GalleryList {
 }
 
 impl GalleryCharacter {
-    /// The character as `person` sees them, who may.
+    /// The character as shown to `person`, who must be allowed to see it.
     fn seen_by(person: &Person, world: &World, character: &Character) -> Self {
         let mine = Viewer::from(person.clone()).owns(character);
         Self::of(world, character, person.name.as_deref(), mine)
@@ -131,7 +131,7 @@ impl GalleryCharacter {
     }
 }
 
-/// Where the picture of the character with this id is.
+/// The URL path of a character's picture.
 pub(crate) fn picture_of(id: Uuid) -> String {
     format!("/api/characters/id/{id}/picture")
 }
@@ -211,7 +211,7 @@ fn shown(person: &Person, app: &AppState, query: &GalleryQuery) -> Result<Galler
     };
     let mut items = Vec::new();
     let mut next = None;
-    // The cursor is shown, so it counts only whom the person may find.
+    // The cursor is visible to the caller, so it counts only characters they may list.
     for (place, (world, character)) in all.filter(is_wanted).enumerate().skip(skip) {
         if items.len() == limit {
             next = Some(place.to_string());
@@ -263,7 +263,7 @@ async fn gallery_details(
     seen_by_anybody(person, &app, &id).map(|(_, _, seen)| Json(seen))
 }
 
-/// As [`seen`]; somebody who has not signed in finds whom a guest would, so that a link shows where it leads.
+/// Like [`seen`], but an anonymous caller finds what a guest would, so that a link can show where it leads.
 fn seen_by_anybody(
     person: Result<Person, Problem>,
     app: &AppState,
@@ -284,7 +284,7 @@ fn seen_by_anybody(
 
 type Seen = (Arc<World>, Arc<Character>, GalleryCharacter);
 
-/// The character of this id or slug, if the caller may see them.
+/// The character with this id or slug, if the caller may see them.
 fn seen(person: &Person, app: &AppState, id: &str) -> Result<Seen, Problem> {
     let viewer = Viewer::from(person.clone());
     let found = find(&viewer, &app.options.worlds, None, id);
@@ -347,7 +347,7 @@ async fn create_character(
     Ok((StatusCode::CREATED, Json(shape)).into_response())
 }
 
-/// The world of this name, or the first, in which people talk with characters.
+/// The chat world with this name, or the first chat world if no name is given.
 fn world_of(app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
     let worlds = app.options.worlds.all();
     let mut open = worlds.iter().filter(|world| world.has_chat());
@@ -361,7 +361,7 @@ fn world_of(app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
         })
 }
 
-/// Somebody from whom a character has to be told apart has the name.
+/// The error for a name that clashes with another character's.
 fn taken(visibility: Visibility) -> Problem {
     let why = match visibility {
         Visibility::Public => {
@@ -380,7 +380,7 @@ fn full(why: &str) -> Problem {
     Problem::new(StatusCode::CONFLICT, "catalogue_full", why)
 }
 
-/// Why a character can't be made, or be seen by these.
+/// Explains why a character can't be created, or can't be given this visibility.
 fn refused(error: CardImportError, visibility: Visibility) -> Problem {
     match error {
         CardImportError::TooLarge(why) | CardImportError::Full(why) => full(&why),
@@ -395,8 +395,8 @@ fn refused(error: CardImportError, visibility: Visibility) -> Problem {
     }
 }
 
-/// Changes a character of the requester's own, as it was at this version, and has the casts look at it.
-/// False where it has changed meanwhile.
+/// Updates one of the requester's characters if it is still at `version`, and refreshes the casts. Returns false if
+/// it has changed in the meantime.
 async fn put(
     app: &AppState,
     entry: &CatalogueEntry,
@@ -418,8 +418,8 @@ async fn put(
     Ok(true)
 }
 
-/// Changes what is wanted of a character of the caller's own, and the picture if there is a new one. All
-/// else stays as the store has it: another server may have changed it a moment ago.
+/// Applies the requested changes, and any new picture, to one of the caller's characters. Everything else keeps its
+/// value from the store, because another server may have just changed it.
 async fn change(
     person: &Person,
     app: &AppState,
@@ -474,7 +474,7 @@ async fn change(
     ))
 }
 
-/// A character of the caller's own, for a change.
+/// Finds a character to change, and checks that the caller owns it.
 fn mine(person: &Person, app: &AppState, id: &str) -> Result<Seen, Problem> {
     let seen = seen(person, app, id)?;
     if seen.2.own {
@@ -600,7 +600,7 @@ async fn delete_character(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Lets those go from the casts who are no longer in the store.
+/// Refreshes the casts, dropping characters that are no longer in the store.
 pub(crate) async fn look(app: &AppState) {
     for world in app.options.worlds.all().iter() {
         if world.has_chat() {

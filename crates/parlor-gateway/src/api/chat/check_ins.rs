@@ -1,4 +1,4 @@
-//! Which characters may write first to the person who asks.
+//! Check-ins: which characters may message the caller first.
 
 use super::acquaintance::{known, present};
 use crate::auth::{Person, signed_out};
@@ -158,7 +158,7 @@ async fn allow_check_ins(
     person.require_account()?;
     let mut allowed = wish.checked()?;
     let (of, store) = (present(&app, &person, &id)?, &app.options.store);
-    // Those of this week count against the new limit, too.
+    // Check-ins already sent this week count against the new limit too.
     let before = store
         .check_ins(of.owner)
         .await?

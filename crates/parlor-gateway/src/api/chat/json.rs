@@ -1,4 +1,4 @@
-//! Shapes of sessions and their lines.
+//! JSON types for sessions and their lines.
 
 use chrono::{DateTime, Utc};
 use parlor_model::crisis::HelpShown;
@@ -59,7 +59,7 @@ pub(crate) struct LastWords {
 }
 
 impl LastWords {
-    /// The latest lines of a talk among which one is looked for that is not deleted.
+    /// How many of a talk's latest lines are searched for one that is not deleted.
     pub(crate) const AMONG: u32 = 3;
 
     pub(crate) fn of(role: SpeakerRole, from: &str, text: &str) -> Self {
@@ -170,7 +170,7 @@ impl SessionShape {
         }
     }
 
-    /// Who says the lines of this role, for the person whose session it is.
+    /// The name that the session's owner sees for lines with this role.
     pub(super) fn speaker(&self, role: SpeakerRole) -> &str {
         match role {
             SpeakerRole::User => "You",
@@ -179,7 +179,7 @@ impl SessionShape {
     }
 }
 
-/// Lines, each with the help that was shown with it.
+/// Converts lines, attaching the crisis help that was shown with each.
 pub(super) fn with_help(
     worlds: &Worlds,
     session: &Session,

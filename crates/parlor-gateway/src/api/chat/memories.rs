@@ -1,4 +1,4 @@
-//! What a character remembers of the person who asks: to read, to correct and to delete.
+//! Reading, correcting and deleting what a character remembers about the caller.
 
 use super::acquaintance::known;
 use crate::auth::Person;
@@ -19,9 +19,9 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// Longest text that a person writes in place of what is remembered.
+/// Maximum length of the text that a person can replace a memory with.
 const TEXT_CHARS_MAX: usize = 2_000;
-/// How often a change is made again that a new summary was faster than.
+/// Maximum number of attempts at a change that conflicts with a new summary.
 const CHANGE_TRIES_MAX: usize = 5;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -48,7 +48,7 @@ pub(crate) struct MemoryShape {
 }
 
 impl MemoryShape {
-    /// Without the lines.
+    /// Leaves `told` empty.
     pub(crate) fn of(of: &Acquaintance, memory: &PersonMemory) -> Self {
         Self {
             character_id: character_id(&of.world, &of.character),

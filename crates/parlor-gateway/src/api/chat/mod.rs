@@ -1,4 +1,4 @@
-//! Chat over HTTP: whom people can talk with, their sessions, and what characters remember of them.
+//! Chat over HTTP: the characters people can talk with, their sessions, and what characters remember of them.
 
 mod acquaintance;
 pub(crate) mod characters;

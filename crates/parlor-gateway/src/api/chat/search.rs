@@ -1,5 +1,5 @@
-//! Search in a person's own chats and rooms. Their words are in no index, so that deleting a line leaves no trace of
-//! it: the talks are read, from the newest on and up to a bound.
+//! Searches a person's own chats and rooms. These lines are not indexed, so that deleting one leaves no trace;
+//! instead the talks are scanned, newest first, up to a limit.
 
 use super::json::SessionShape;
 use crate::api::limit;
@@ -24,9 +24,9 @@ use utoipa_axum::routes;
 use uuid::Uuid;
 
 const QUERY_CHARS_MAX: usize = 200;
-/// Chats, and rooms, that one search looks into, at most.
+/// Maximum number of chats, and of rooms, that one search scans.
 const TALKS_MAX: u32 = 1_000;
-/// Lines that one search reads, at most; and at once.
+/// Maximum number of lines that one search reads, and the batch size.
 const LINES_MAX: u32 = 100_000;
 const LINES_AT_ONCE: u32 = 1_000;
 
@@ -157,12 +157,12 @@ struct TalkSearch<'a> {
     words: Vec<String>,
     limit: usize,
     lines_left: u32,
-    /// Newest first; one more than `limit` at most.
+    /// Newest first; at most `limit` + 1 entries.
     found: Vec<FoundTalkLine>,
 }
 
 impl TalkSearch<'_> {
-    /// True where nothing from before this time is wanted any more.
+    /// True if the search needs no lines from before this time.
     fn is_over(&self, at: DateTime<Utc>) -> bool {
         self.lines_left == 0
             || self

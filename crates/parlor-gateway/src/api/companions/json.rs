@@ -244,7 +244,7 @@ pub(crate) struct Moods {
 }
 
 impl Moods {
-    /// Of a household, by the rules of its world.
+    /// Builds a household's moods under the rules of its world.
     pub(crate) fn of(
         household: Household,
         rules: &CompanionRules,

@@ -1,5 +1,5 @@
-//! What somebody's companions say among themselves, how they feel, and who ran away. Everything is the
-//! caller's own: what belongs to somebody else is answered like what is not there.
+//! What a person's companions say to each other, how they feel, and who ran away. Callers only see their own data;
+//! anybody else's is reported as not found.
 
 pub(crate) mod json;
 pub(crate) mod team;
@@ -33,7 +33,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// Days of a trend.
+/// How many days a mood trend covers.
 const TREND_DAYS: i64 = 7;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -133,8 +133,8 @@ fn unknown_creature(id: Uuid) -> Problem {
     )
 }
 
-/// Notes that somebody looks after their companions. A run that is writing about them may keep the note
-/// waiting, but never the person.
+/// Records that the owner visited their companions. The write happens in the background, so a run that is updating
+/// them can't delay the request.
 fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
     let (store, now) = (app.options.store.clone(), app.options.clock.now());
     let world = world.clone();
@@ -346,7 +346,7 @@ async fn recover(
     let store = &app.options.store;
     let gone = store.runaways(room.name(), person.account).await?;
     let record = gone.into_iter().find(|record| record.id == id);
-    // A repeated request may ask for somebody who is back by now.
+    // A repeated request may name a companion who has since come back.
     let attempt = attempt(&app, &room, &person, id, record.as_ref(), key);
     match store.attempt(&attempt).await? {
         AttemptOutcome::Made(made) if made.companion != id => Err(Problem::refused(

@@ -1,4 +1,4 @@
-//! Who somebody's companions are: the first is chosen, and the others come along; the team is chosen as well.
+//! Choosing companions: a person picks the first and the others come along. They also pick the team.
 
 use crate::api::companions::json::Moods;
 use crate::api::companions::{CompanionWorld, WorldQuery, moods_of};
@@ -24,7 +24,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// Conversations that somebody's companions have in a day, at most.
+/// Maximum number of conversations per day for one person's companions.
 const TALKS_A_DAY: usize = 2;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -149,7 +149,7 @@ async fn choose_first(
     }
     let purse = room.rules.newcomers().coins;
     if purse > 0 {
-        // Once for each account, however often somebody chooses.
+        // Paid once per account, however often they choose.
         let key = format!("welcome {}", room.name());
         let coins = i64::from(purse);
         store.pay(person.account, coins, &key, now).await?;
@@ -174,8 +174,8 @@ async fn choose_first(
     Ok((StatusCode::CREATED, Json(moods)))
 }
 
-/// Begins a run for this person alone, so that they need not wait until everybody's companions talk; not where
-/// theirs would then talk too often today.
+/// Starts a run for this person alone, so they need not wait for the next general run. Skipped if their companions
+/// would then talk too often today.
 async fn let_them_talk(app: &AppState, room: &CompanionWorld, owner: AccountId) {
     let (world, now) = (&room.world, app.options.clock.now());
     let schedule = world.schedule.as_ref();

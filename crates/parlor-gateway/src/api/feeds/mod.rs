@@ -1,4 +1,4 @@
-//! Public posts: feeds, timelines, and what is being talked about.
+//! Public posts: feeds, timelines and trends.
 
 pub(crate) mod json;
 
@@ -289,7 +289,7 @@ async fn ask(
     reply.map_err(|error| problem(&error))
 }
 
-/// The API replied to another question.
+/// The error for a bot API reply that doesn't match the request.
 fn strange() -> Problem {
     tracing::error!("the desk for bots gives replies to other questions");
     Problem::internal()

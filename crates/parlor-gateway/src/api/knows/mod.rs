@@ -1,4 +1,4 @@
-//! Who knows something, since when and from whom. The route and `parlor knows` give the same.
+//! Who knows something, since when and from whom. The route and `parlor knows` return the same data.
 
 mod search;
 
@@ -102,25 +102,25 @@ impl From<WitnessedLine> for WitnessedLineShape {
     }
 }
 
-/// What is asked.
+/// A query for who knows something.
 pub struct KnowledgeRequest<'a> {
     /// The words.
     pub text: &'a str,
     /// The world.
     pub world: &'a Slug,
-    /// What its file says, where that is known.
+    /// The world's definition, if available.
     pub file: Option<&'a World>,
-    /// Who searches what people said as well, for the log; `None` leaves that out.
+    /// The administrator's name, for the log. People's own talks are only searched if this is set.
     pub administrator: Option<String>,
-    /// What time it is.
+    /// The current time.
     pub now: DateTime<Utc>,
 }
 
 impl Knowledge {
-    /// Finds out. A search in what people said is noted before it begins.
+    /// Runs the search. A search of people's own talks is recorded before it starts.
     ///
     /// # Errors
-    /// The text has no words or too many; the store is away.
+    /// Fails if the text has no words or too many, or if the store is unavailable.
     pub async fn find(store: &dyn Store, request: KnowledgeRequest<'_>) -> Result<Self, Problem> {
         let (words, world) = (words_of(request.text)?, request.world);
         let has_companions = request

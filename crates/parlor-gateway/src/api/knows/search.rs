@@ -1,4 +1,5 @@
-//! Finds the lines that carry something: by their words, and from those along gossip in both directions.
+//! Finds the lines that carry a piece of information: first by its words, then by following gossip from those lines
+//! in both directions.
 
 use parlor_engine::knowledge::{TalkKind, WitnessedLine, put_in_order};
 use parlor_model::room::RoomLine;
@@ -12,20 +13,20 @@ use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::{ConversationFilter, MessageCursor, Store};
 use std::collections::{HashMap, HashSet};
 
-/// Lines that are found, at most.
+/// Maximum number of lines found.
 const FOUND_MAX: usize = 5_000;
-/// Lines of people's own talks that are read, at most: they are in no index.
+/// Maximum number of lines scanned in people's own talks, which are not indexed.
 const PRIVATE_LINES_MAX: u32 = 200_000;
 const READ_AT_ONCE: u32 = 500;
-/// What the index lacks is added first, in so many parts at most.
+/// Maximum number of batches indexed to catch up before searching.
 const INDEXED_PARTS_MAX: usize = 200;
 
-/// One question.
+/// The state of one search.
 pub(super) struct LineSearch<'a> {
     store: &'a dyn Store,
     world: &'a Slug,
     words: &'a [String],
-    /// By talk as well, for people choose the ids of their lines.
+    /// Keyed by talk as well as line, because people choose the ids of their own lines.
     found: HashMap<(ConversationId, MessageId), WitnessedLine>,
     /// Lines of the world whose gossip is still to be followed.
     unfollowed: Vec<Message>,
@@ -34,7 +35,7 @@ pub(super) struct LineSearch<'a> {
     is_complete: bool,
 }
 
-/// What is read once of each conversation.
+/// The data cached for each conversation.
 struct KnownConversation {
     conversation: Conversation,
     audiences: HashMap<MessageId, Vec<Name>>,
@@ -55,14 +56,14 @@ impl<'a> LineSearch<'a> {
         }
     }
 
-    /// The lines in the order in which they were said, and whether they are all.
+    /// Returns the lines in the order they were said, and whether the result is complete.
     pub(super) fn finish(self) -> (Vec<WitnessedLine>, bool) {
         let mut lines: Vec<_> = self.found.into_values().collect();
         put_in_order(&mut lines);
         (lines, self.is_complete)
     }
 
-    /// Among what the world's characters said to each other.
+    /// Searches what the world's characters said to each other.
     pub(super) async fn in_world(&mut self) -> PortResult<()> {
         let mut parts = 0;
         while self.is_complete && self.store.index_words(READ_AT_ONCE).await? > 0 {
@@ -90,7 +91,7 @@ impl<'a> LineSearch<'a> {
         }
     }
 
-    /// Among what people's companions said to each other.
+    /// Searches what people's companions said to each other.
     pub(super) async fn among_companions(&mut self) -> PortResult<()> {
         let mut after = None;
         while self.may_read_on() {
@@ -114,7 +115,7 @@ impl<'a> LineSearch<'a> {
         Ok(())
     }
 
-    /// Adds lines, what they pass on, and what passes them on.
+    /// Adds the queued lines, the lines they pass on, and the gossip that passes them on.
     async fn follow(&mut self) -> PortResult<()> {
         while let Some(message) = self.unfollowed.pop() {
             if self
@@ -129,7 +130,7 @@ impl<'a> LineSearch<'a> {
                 continue;
             };
             let is_line = message.kind == MessageKind::Line;
-            // A side thread goes on from its parent's count, which is that of the line that it passes on.
+            // A side thread continues its parent's exchange count from the line that it passes on.
             let exchange = talk.conversation.carried + message.order;
             let mut linked = Vec::new();
             for thread in talk
@@ -165,7 +166,7 @@ impl<'a> LineSearch<'a> {
         Ok(())
     }
 
-    /// The line that a side thread begins by passing on.
+    /// The line that a side thread's first line passes on.
     async fn cause_of(&self, thread: &Conversation) -> PortResult<Option<Message>> {
         let Some(parent) = thread.parent_id else {
             return Ok(None);
@@ -180,7 +181,7 @@ impl<'a> LineSearch<'a> {
     }
 
     async fn line(&self, conversation: ConversationId, order: u32) -> PortResult<Option<Message>> {
-        // Asides may stand before it.
+        // Asides may come before the line.
         const ASIDES_MAX: u32 = 16;
         let page = self
             .store
@@ -231,7 +232,7 @@ impl<'a> LineSearch<'a> {
         Ok(())
     }
 
-    /// In people's sessions and rooms. `file` tells the names of characters.
+    /// Searches people's sessions and rooms. `file` supplies the characters' names.
     pub(super) async fn among_people(&mut self, file: Option<&World>) -> PortResult<()> {
         for id in self
             .store
@@ -308,7 +309,7 @@ impl<'a> LineSearch<'a> {
             .filter(|line| self.has_words(&line.text))
             .map(|line| line.id)
             .collect();
-        // Gossip comes after its cause: one pass back finds the causes, and one forward all that follows from them.
+        // Gossip comes after its cause, so a backward pass finds the causes and a forward pass all their effects.
         let link = |line: &RoomLine| Some((line.id, line.passes_on?));
         let links: Vec<_> = lines.iter().filter_map(link).collect();
         for (from, to) in links
@@ -349,14 +350,14 @@ impl<'a> LineSearch<'a> {
             .all(|word| said.iter().any(|one| one.text == *word))
     }
 
-    /// False, and the answer is not complete, where no more lines may be found.
+    /// Returns false, and marks the result incomplete, once the limit on found lines is reached.
     fn has_room(&mut self) -> bool {
         let has_room = self.found.len() < FOUND_MAX;
         self.is_complete &= has_room;
         has_room
     }
 
-    /// The same where no more of people's lines may be read.
+    /// Like `has_room`, but also checks the limit on scanning people's lines.
     fn may_read_on(&mut self) -> bool {
         let may = self.private_lines < PRIVATE_LINES_MAX;
         self.is_complete &= may;

@@ -15,7 +15,7 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Dead letters named in one request.
+/// Maximum number of dead letter ids in one request.
 const IDS_MAX: usize = 1_000;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -95,7 +95,7 @@ impl KnownFields for DeadLetterChoice {
 }
 
 impl DeadLetterChoice {
-    /// The world, which the viewer may operate, and the ids; none for all.
+    /// Checks that the viewer may operate the world, and returns it with the ids (empty means all).
     fn checked(self, viewer: &Viewer, app: &AppState) -> Result<(Slug, Vec<String>), Problem> {
         let world = app.enter(viewer, &self.world)?.name.clone();
         viewer.operate()?;

@@ -1,4 +1,4 @@
-//! Faults to switch on, on a server that was started for them.
+//! Fault injection, on a server that was started with faults enabled.
 
 use crate::extract::{JsonBody, KnownFields, Path};
 use crate::operator::Operator;

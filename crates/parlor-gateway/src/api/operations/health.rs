@@ -1,4 +1,4 @@
-//! Health, readiness and metrics; the same for the gateway and for the listener of a role.
+//! Health, readiness and metrics, shared by the gateway and each role's listener.
 
 use crate::api::operations::metrics::answer;
 use crate::middleware::observe::json;
@@ -18,10 +18,10 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Longest time that a dependency may take to say that it is there.
+/// The timeout for pinging a dependency.
 const PING_MAX: Duration = Duration::from_secs(2);
 
-/// What a role needs to live.
+/// The dependencies of a role.
 #[derive(Clone)]
 pub(crate) struct Vitals {
     pub(crate) role: String,

@@ -1,5 +1,5 @@
-//! The inboxes of the bus. Depth and consumers are the bus's own figures; what is in hand and the
-//! rates come from the roles, so that nobody needs the broker's management interface.
+//! The inboxes of the bus. Depth and consumers come from the bus; unacknowledged counts and rates come from the
+//! roles, so the broker's management interface isn't needed.
 
 use crate::access::Viewer;
 use crate::api::operations::json::Inbox;
@@ -24,14 +24,14 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Conversations whose inboxes are listed, at most: those that were opened last.
+/// Maximum number of conversations whose inboxes are listed, newest first.
 const CONVERSATIONS_MAX: u32 = 1_000;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(inboxes))
 }
 
-/// The inboxes of conversations that go on, in worlds where those have any.
+/// The inboxes of active conversations, in worlds with one inbox per conversation.
 async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxAddress>, Problem> {
     let mut places = Vec::new();
     let worlds = app.options.worlds.all();
@@ -51,7 +51,7 @@ async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxA
             .iter()
             .filter(|one| one.kind != ConversationKind::Feed)
             .map(|one| world.inbox_between(&one.participants));
-        // In order, so that a part of the list follows the one before.
+        // Sorted, so that pages follow on from each other.
         let names: BTreeSet<_> = names.collect();
         places.extend(names.into_iter().map(|name| InboxAddress {
             name,
@@ -125,7 +125,7 @@ async fn inboxes(
     }))
 }
 
-/// A part of the places that are wanted; the cursor counts these alone, since it is shown.
+/// A page of the matching inboxes. The cursor is visible to the caller, so it counts only those.
 fn part(
     places: &[InboxAddress],
     wanted: impl Fn(&InboxAddress) -> bool,
@@ -151,7 +151,7 @@ fn part(
     }
 }
 
-/// What the living roles tell, by inbox.
+/// The traffic reported by live roles, summed by inbox.
 async fn traffic(app: &AppState) -> Result<HashMap<String, InboxTraffic>, Problem> {
     let mut sums: HashMap<String, InboxTraffic> = HashMap::new();
     for report in app.living().await? {

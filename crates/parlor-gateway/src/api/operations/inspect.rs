@@ -1,4 +1,4 @@
-//! The packet inspector: one message with all that is known of its way.
+//! The packet inspector: one message, with everything known about its delivery.
 
 use crate::access::Viewer;
 use crate::api::operations::json::{BusDelivery, BusEnvelope, Hop, InspectedMessage};
@@ -18,7 +18,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// Parents that are followed to the conversation that began it all.
+/// Maximum number of parents followed to reach the root conversation.
 const PARENTS_MAX: usize = 100;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -81,7 +81,7 @@ fn unknown(id: MessageId, conversation: Option<Uuid>) -> Problem {
     Problem::not_found("unknown_message", detail)
 }
 
-/// The id of the conversation that began it all.
+/// The id of the root conversation.
 async fn trace_id(app: &AppState, message: &Message) -> Result<Uuid, Problem> {
     let mut root = message.conversation_id;
     let mut parent = message.parent_id;
@@ -112,7 +112,7 @@ fn shape(
     }
 }
 
-/// What was sent: to those who were spoken to, then to those who overheard it. Only lines are.
+/// The envelopes sent: first to the addressees, then to those who overheard. Only lines are sent.
 fn deliveries(
     world: &World,
     conversation: &Conversation,

@@ -1,4 +1,4 @@
-//! What operators are shown: roles, inboxes, dead letters, figures, and a message with its way.
+//! JSON types for operators: roles, inboxes, dead letters, statistics, and inspected messages.
 
 use crate::json::Message;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -61,7 +61,7 @@ pub(crate) struct Role {
 }
 
 impl Role {
-    /// The shape of a role at `now`, as somebody may see it who may or may not operate the server.
+    /// A role as of `now`. Its pid and host are included only if the caller may operate the server.
     #[must_use]
     pub(crate) fn of(record: RoleRecord, now: DateTime<Utc>, operates: bool) -> Self {
         let (status, supervised) = (record.status(now), record.is_supervised(now));
@@ -156,12 +156,12 @@ pub(crate) struct DeadLetter {
     pub(crate) body: String,
 }
 
-/// Events of the bus that hold nothing of people's own.
+/// Event types that never contain people's private data.
 const COMMON: [&str; 4] = [TYPE_OPENING, TYPE_SAID, TYPE_OVERHEARD, TYPE_ARRIVAL];
 
 impl DeadLetter {
-    /// The shape of a dead letter of a world. What people say to characters is theirs alone, and whom they say
-    /// it to: neither is shown.
+    /// Converts a world's dead letter for display. What people say to characters, and to which ones, is private, so
+    /// both are removed.
     #[must_use]
     pub(crate) fn of(mut letter: bus::DeadLetter, world: &World) -> Self {
         let headers = &letter.headers;
@@ -170,7 +170,7 @@ impl DeadLetter {
             .any(|(_, value)| COMMON.contains(&value.as_str()));
         if world.has_chat() && !is_common {
             letter.body.clear();
-            // What sort of event it is.
+            // Keep only the event type.
             letter
                 .headers
                 .retain(|(_, value)| value.starts_with("parlor."));
@@ -226,7 +226,7 @@ pub(crate) struct BusEnvelope {
 }
 
 impl BusEnvelope {
-    /// The shape of an envelope that tells of `message`.
+    /// Converts an envelope that carries `message`.
     #[must_use]
     pub(crate) fn of(of: &Envelope, message: &parlor_model::Message) -> Self {
         Self {
@@ -299,7 +299,7 @@ pub(crate) struct Hop {
 }
 
 impl Hop {
-    /// The way of a message whose legs were measured.
+    /// A message's timings, or `None` if its legs weren't measured.
     #[must_use]
     pub(crate) fn of(inspected: &InspectionResult) -> Option<Self> {
         let LatencyBreakdown {
@@ -316,7 +316,7 @@ impl Hop {
         let decided_at = before(spoken_at, spoke);
         let loaded_at = before(decided_at, decided);
         let received_at = before(loaded_at, loaded);
-        // The clocks of two machines may differ by more than the way took.
+        // Clock skew between two machines can exceed the transit time.
         let committed_at = inspected
             .next
             .and_then(|next| next.received_at())

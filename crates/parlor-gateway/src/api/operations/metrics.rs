@@ -1,4 +1,4 @@
-//! The figures of a process, in the format that the scraper asks for.
+//! A process's metrics, in the format that the scraper asks for.
 
 use crate::problem::Problem;
 use axum::http::{HeaderMap, HeaderValue, header};
@@ -6,7 +6,7 @@ use axum::response::{IntoResponse, Response};
 use prometheus_client::encoding::{prometheus_text, text};
 use prometheus_client::registry::Registry;
 
-/// The answer to a scraper with these headers.
+/// Builds the response for a scraper that sent these headers.
 pub(crate) fn answer(figures: &Registry, headers: &HeaderMap) -> Response {
     let format = MetricsFormat::asked_for(headers);
     let mut told = String::new();
@@ -23,17 +23,17 @@ pub(crate) fn answer(figures: &Registry, headers: &HeaderMap) -> Response {
     }
 }
 
-/// How figures are written.
+/// The exposition format for metrics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum MetricsFormat {
-    /// Prometheus' own, for people and older scrapers.
+    /// The Prometheus text format, for people and older scrapers.
     Text,
     /// With exemplars.
     OpenMetrics,
 }
 
 impl MetricsFormat {
-    /// What `Accept` prefers of the two; the text where it does not name OpenMetrics.
+    /// The format that `Accept` prefers; the text format if it doesn't list OpenMetrics.
     fn asked_for(headers: &HeaderMap) -> Self {
         let accepted = headers.get_all(header::ACCEPT);
         let accepted = accepted.iter().filter_map(|value| value.to_str().ok());

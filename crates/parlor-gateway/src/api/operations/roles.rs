@@ -1,4 +1,4 @@
-//! Role processes: which there are, stop and start.
+//! Role processes: list, stop and start.
 
 use crate::access::Viewer;
 use crate::api::limit;
@@ -118,7 +118,7 @@ async fn start(
     want(&app, role, DesiredState::Running).await
 }
 
-/// The role with this id, if somebody is there who can stop and start it.
+/// The role with this id, provided that a supervisor can stop and start it.
 async fn supervised(app: &AppState, id: Uuid) -> Result<RoleRecord, Problem> {
     let records = app.options.store.roles(ROLES_MAX).await?;
     let role = records.into_iter().find(|record| record.id == id);

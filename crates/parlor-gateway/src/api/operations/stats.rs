@@ -1,4 +1,4 @@
-//! How busy the server is, from figures that cost little, and at most once a second.
+//! Server load statistics, computed from cheap queries at most once a second.
 
 use crate::access::Viewer;
 use crate::extract::{KnownFields, Query};
@@ -14,7 +14,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Stand for all open worlds and for all there are: no world is called so.
+/// Cache keys for all open worlds and for all worlds. No world can have these names.
 const OPEN: &str = "";
 const ALL: &str = "*";
 
@@ -52,7 +52,7 @@ async fn stats(
     State(app): State<AppState>,
     Query(query): Query<StatsQuery>,
 ) -> Result<Json<Stats>, Problem> {
-    // Only names of worlds that there are get beyond this line, so the map stays small.
+    // Only names of existing worlds get past this line, so the cache stays small.
     let worlds = app.enter_or_all(&viewer, query.world.as_deref())?;
     let of_all = if viewer.is_admin() { ALL } else { OPEN };
     let key = query.world.unwrap_or_else(|| of_all.to_owned());

@@ -1,4 +1,4 @@
-//! What language models were asked for.
+//! Language model usage.
 
 use crate::access::Viewer;
 use crate::auth::{Admin, Person};
@@ -16,7 +16,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// Days that are shown where the caller does not say.
+/// The default number of days shown.
 const DAYS_DEFAULT: u32 = 7;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {

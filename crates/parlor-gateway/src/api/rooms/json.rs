@@ -76,7 +76,7 @@ impl RoomShape {
         }
     }
 
-    /// For somebody who has no seat any more, and is not told what has happened since.
+    /// The view for a former member, without anything that has happened since they left.
     pub(crate) fn without_news(self) -> Self {
         Self {
             members: Vec::new(),

@@ -1,4 +1,4 @@
-//! What is done with one line of a room, and stopping the characters.
+//! Operations on a single line of a room, and stopping the characters.
 
 use super::json::{RoomLineShape, RoomShape};
 use crate::api::chat::talk::lines::{LineChange, LinePath};

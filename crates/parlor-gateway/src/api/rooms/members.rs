@@ -1,4 +1,4 @@
-//! Who is in a room: invitations, more characters, coming and going.
+//! Room membership: invitations, adding characters, coming and going.
 
 use super::json::RoomShape;
 use super::seating::Seating;

@@ -1,5 +1,5 @@
-//! Rooms of several people and characters: making them, and reading what one heard. They are talked in at
-//! `/ws/rooms/{id}`.
+//! Rooms of several people and characters: creating them, and reading what the caller heard. The talking itself
+//! happens at `/ws/rooms/{id}`.
 
 pub(crate) mod connection;
 pub(crate) mod json;
@@ -28,7 +28,7 @@ use utoipa::IntoParams;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// The latest rooms, of which the list tells the last line.
+/// How many of the latest rooms are listed with their last line.
 const WITH_LAST_WORDS: usize = 50;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {

@@ -1,4 +1,4 @@
-//! Who is to sit in a new room: characters of a person's choice, or those who talk where they join in.
+//! Chooses the characters for a new room: the ones a person picks, or those talking where the person joins in.
 
 use crate::access::Viewer;
 use crate::extract::KnownFields;
@@ -22,9 +22,9 @@ use std::sync::Arc;
 use utoipa::ToSchema;
 use uuid::Uuid;
 
-/// The latest lines of a conversation that begin the room of who joins in.
+/// How many of a conversation's latest lines are copied into the room of somebody who joins in.
 const JOINED_LINES: u32 = 10;
-/// Of those at a place so many are looked at.
+/// Maximum number of characters considered at a place.
 const CROWD_MAX: u32 = 200;
 
 type NamedCharacter = (RoomCharacter, Name);
@@ -51,7 +51,7 @@ impl KnownFields for RoomRequest {
         &["characters", "conversation", "place", "world", "title"];
 }
 
-/// Finds whom a person may sit down with.
+/// Finds the characters that a person may share a room with.
 pub(super) struct Seating<'a> {
     pub(super) app: &'a AppState,
     pub(super) viewer: Viewer,
@@ -77,7 +77,7 @@ impl Seating<'_> {
         Ok(room)
     }
 
-    /// The world of this name, or all that have rooms.
+    /// The world with this name, or all worlds that have rooms.
     fn worlds(&self, name: Option<&str>) -> Result<Vec<Arc<World>>, Problem> {
         if let Some(name) = name {
             let world = self.app.world(name)?;
@@ -96,7 +96,7 @@ impl Seating<'_> {
         }
     }
 
-    /// In the first of these worlds that has them all.
+    /// Plans a room in the first of these worlds that has all the wanted characters.
     async fn chosen(&self, worlds: &[Arc<World>], wanted: &[String]) -> Result<NewRoom, Problem> {
         let mut most = 0;
         for world in worlds {
@@ -116,7 +116,7 @@ impl Seating<'_> {
         Err(ChatError::UnknownCharacter(wanted[most].chars().take(80).collect()).into())
     }
 
-    /// Those who are meant, up to the first that is not there.
+    /// Resolves the wanted characters, stopping at the first that isn't found.
     pub(super) async fn characters(
         &self,
         world: &World,
@@ -154,7 +154,7 @@ impl Seating<'_> {
         else {
             return Ok(found);
         };
-        // They may have been made in another process a moment ago.
+        // Another process may have just created them.
         chat.look_for_newcomers().await;
         Ok(self
             .app
@@ -164,7 +164,7 @@ impl Seating<'_> {
             .map_or(found, |world| find(&world)))
     }
 
-    /// The person's own, in a world in which people own companions.
+    /// The person's companions; `None` in a world without companions.
     async fn companions(&self, world: &World) -> Result<Option<Vec<Companion>>, Problem> {
         if matches!(CompanionRules::of(world), Ok(None)) {
             return Ok(None);
@@ -216,7 +216,7 @@ impl Seating<'_> {
         )
     }
 
-    /// Those of a conversation who are still there, and the person's other companions.
+    /// A conversation's participants who are still around, and the person's other companions.
     async fn participants(
         &self,
         world: &World,

@@ -1,4 +1,4 @@
-//! The shapes of journeys.
+//! JSON types for travel.
 
 use crate::json::Move;
 use parlor_model as model;
@@ -28,7 +28,7 @@ pub(crate) struct Journey {
     pub(crate) next_cursor: Option<String>,
 }
 
-/// What is known of a place at a moment.
+/// A snapshot of a place's state.
 pub(crate) struct PlaceNow {
     pub(crate) up: bool,
     pub(crate) waiting: Option<u64>,

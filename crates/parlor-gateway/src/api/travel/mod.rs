@@ -1,4 +1,4 @@
-//! Journeys: who is where, how they came there, and to begin, send and reset by hand.
+//! Travel: who is where and how they got there; starting runs, moving characters by hand, and resetting.
 
 pub(crate) mod json;
 
@@ -24,9 +24,9 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Characters of one place that are named in an answer.
+/// Maximum number of characters named per place in a response.
 const NAMED_MAX: u32 = 1_000;
-/// Most who are sent by hand in one message.
+/// Most characters that can be sent by hand in one message.
 const BY_HAND_MAX: usize = 20;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -121,7 +121,7 @@ impl KnownFields for JourneyQuery {
     const NAMES: &'static [&'static str] = &["world", "runs", "cursor", "after", "limit"];
 }
 
-/// What `runs` says.
+/// Parses the `runs` parameter.
 fn runs(text: Option<&str>) -> Result<RunFilter, Problem> {
     match text {
         None | Some("latest") => Ok(RunFilter::Latest),
@@ -332,7 +332,7 @@ async fn reset(
     Ok(Json(States::of(&world, now(&app, &world).await?)))
 }
 
-/// The world that is named, or else the first with places that the caller may enter, or the first.
+/// The named world; otherwise, among those the caller may enter, the first with places or else the first.
 fn travelling(viewer: &Viewer, app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
     if let Some(name) = name {
         return app.enter(viewer, name);
@@ -359,7 +359,7 @@ async fn now(app: &AppState, world: &World) -> Result<Vec<(Arc<Place>, PlaceNow)
         .iter()
         .map(|p| world.inbox_of_place(p))
         .collect();
-    // Where the bus is away, what waits there can't be told; who is where can.
+    // If the bus is unavailable, queue depths are unknown but locations can still be reported.
     let statuses = app.options.bus.inboxes(&inboxes).await.unwrap_or_default();
     let living = app.living().await?;
     let mut all = Vec::with_capacity(world.places.len());
@@ -386,7 +386,7 @@ async fn now(app: &AppState, world: &World) -> Result<Vec<(Arc<Place>, PlaceNow)
     Ok(all)
 }
 
-/// True when a living process receives at the place.
+/// True if a live process handles arrivals at the place.
 fn is_served(living: &[RoleReport], world: &World, place: &Place) -> bool {
     living
         .iter()

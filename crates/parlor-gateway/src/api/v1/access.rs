@@ -1,4 +1,4 @@
-//! Who asks, by the key that comes with the request.
+//! Identifies the caller by the key sent with the request.
 
 use super::OpenAiState;
 use crate::access::Viewer;
@@ -9,15 +9,15 @@ use axum::http::request::Parts;
 use parlor_model::World;
 use parlor_ports::keys::KEY_SIGN;
 
-/// Whoever asks: a program with a key, a person with an access token, or nobody. A key is nobody's, so what people made for themselves is
-/// not for it.
+/// The caller: a program with a key, a person with an access token, or anonymous. A key belongs to no account, so it
+/// gives no access to people's private characters.
 pub(super) struct Caller(pub(super) Viewer);
 
 impl FromRequestParts<OpenAiState> for Caller {
     type Rejection = Problem;
 
-    /// Clients of this API send something as a key in any case. What is none of ours counts as
-    /// nothing; what looks like one of ours must be good, in open worlds too.
+    /// Clients of this API always send some key. One that isn't ours is ignored; one that looks like ours must be
+    /// valid, even in open worlds.
     async fn from_request_parts(parts: &mut Parts, talks: &OpenAiState) -> Result<Self, Problem> {
         match bearer(&parts.headers) {
             Some(text) if text.starts_with(KEY_SIGN) => {
@@ -32,7 +32,7 @@ impl FromRequestParts<OpenAiState> for Caller {
     }
 }
 
-/// For a world that is not open to everybody.
+/// The error for a world that is not open to everybody.
 pub(super) fn key_required(world: &World) -> Problem {
     invalid_key(&format!(
         "the world '{}' is not open to everybody: send an API key ('parlor key create' makes one) as \

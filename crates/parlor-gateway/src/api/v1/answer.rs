@@ -1,4 +1,4 @@
-//! The next line of a talk, whichever of the two APIs asks for it: whole, or told while it is found.
+//! Produces the next line of a talk for either of the two APIs, whole or streamed.
 
 use super::cut::{FinishReason, StopFilter};
 use super::failure::failed;
@@ -20,13 +20,13 @@ use parlor_ports::usage::count_crisis_help;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 
-/// Pieces of an answer that may wait for a slow reader; what finds no room goes with the next.
+/// Maximum number of pieces queued for a slow client. Text that doesn't fit is sent with the next piece.
 const PIECES_MAX: usize = 64;
 
-/// Answers a talk in the words of `wording`.
+/// Answers a talk in the format that `wording` provides.
 ///
 /// # Errors
-/// There is no such character, or it has no words.
+/// Fails if there is no such character, or it can't produce an answer.
 pub(super) async fn answer<W: AnswerFormat>(
     talks: &OpenAiState,
     viewer: &Viewer,
@@ -106,7 +106,7 @@ async fn streamed<W: AnswerFormat>(
     let headers = [
         (header::CONTENT_TYPE.as_str(), "text/event-stream"),
         (header::CACHE_CONTROL.as_str(), "no-store"),
-        // Asks proxies like nginx not to gather events.
+        // Asks proxies like nginx not to buffer events.
         ("x-accel-buffering", "no"),
     ];
     Ok((headers, Body::from_stream(body)).into_response())

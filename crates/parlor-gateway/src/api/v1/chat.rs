@@ -1,4 +1,4 @@
-//! The next line of a chat, as `POST /v1/chat/completions` asks for it.
+//! `POST /v1/chat/completions`: the next line of a chat.
 
 use super::OpenAiState;
 use super::access::Caller;

@@ -1,13 +1,13 @@
-//! Ending a line where the caller wants it ended, while it grows.
+//! Cuts off a growing line at the caller's stop sequences or token limit.
 
 use parlor_model::card::lore::tokens;
 
 /// Why a line ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum FinishReason {
-    /// It is at its end, or met a sequence that ends it.
+    /// The line is complete, or hit a stop sequence.
     Stop,
-    /// It is as long as it may be.
+    /// The line reached the token limit.
     Length,
 }
 
@@ -20,8 +20,7 @@ impl FinishReason {
     }
 }
 
-/// Lets a line pass, piece by piece, up to its end. What could be the beginning of a sequence that
-/// ends it is held back.
+/// Passes a line through piece by piece until it ends. Text that could be the start of a stop sequence is held back.
 #[derive(Debug)]
 pub(super) struct StopFilter {
     stops: Vec<String>,
@@ -42,7 +41,7 @@ impl StopFilter {
         }
     }
 
-    /// Takes a piece and gives what can be shown now; may be empty.
+    /// Accepts a piece and returns the text that can be shown now, which may be empty.
     pub(super) fn take(&mut self, piece: &str) -> String {
         if self.ended.is_some() {
             return String::new();
@@ -61,7 +60,7 @@ impl StopFilter {
         self.show(passed)
     }
 
-    /// The line is at its end: gives what was held back.
+    /// Ends the line and returns any text that was held back.
     pub(super) fn finish(&mut self) -> String {
         if self.ended.is_some() {
             return String::new();
@@ -72,7 +71,7 @@ impl StopFilter {
         shown
     }
 
-    /// Why the line ends, once it does.
+    /// Why the line ended; `None` until it has.
     pub(super) fn ended(&self) -> Option<FinishReason> {
         self.ended
     }
@@ -82,7 +81,7 @@ impl StopFilter {
         &self.shown
     }
 
-    /// Bytes at the end that may become one of the sequences.
+    /// The number of trailing bytes that could be the start of a stop sequence.
     fn begun(&self) -> usize {
         let longest = self.stops.iter().map(String::len).max().unwrap_or(0);
         let from = self.held.len().saturating_sub(longest);
@@ -92,7 +91,7 @@ impl StopFilter {
             .map_or(0, str::len)
     }
 
-    /// Shows as much as there are tokens for.
+    /// Shows as much of `text` as the token limit allows.
     fn show(&mut self, mut text: String) -> String {
         if let Some(max) = self.tokens_max {
             let whole = format!("{}{text}", self.shown);

@@ -1,11 +1,11 @@
-//! Why a talk finds no answer, as a problem.
+//! Converts completion failures to problems.
 
 use crate::problem::Problem;
 use axum::http::{HeaderValue, StatusCode, header};
 use parlor_ports::PortError;
 use parlor_ports::completion::CompletionError;
 
-/// Why there is no answer. What a provider said is for the log, not for the caller.
+/// Converts a completion error to a problem. The provider's message is logged, not shown to the caller.
 pub(super) fn failed(error: CompletionError) -> Problem {
     let retry_after = error.retry_after();
     let problem = match &error {
@@ -39,7 +39,7 @@ fn no_words(character: &str, cause: &PortError) -> Problem {
     }
 }
 
-/// The time for an answer is over.
+/// The error for an answer that missed its deadline.
 pub(super) fn too_late() -> Problem {
     Problem::unavailable("the answer took too long: try again in a moment")
 }

@@ -1,4 +1,4 @@
-//! How an answer is told, apart from how it is found: each of the two APIs has shapes of its own.
+//! Formats an answer independently of how it is generated: each of the two APIs has its own JSON.
 
 use super::cut::FinishReason;
 use crate::problem::Problem;
@@ -7,49 +7,49 @@ use parlor_model::card::lore::tokens;
 use serde_json::Value;
 use uuid::Uuid;
 
-/// How an API words an answer.
+/// How an API formats an answer.
 pub(super) trait AnswerFormat: Send + 'static {
     /// The whole answer.
     fn whole(&mut self, end: &FinalAnswer<'_>) -> Value;
 
-    /// What comes before the words of a stream.
+    /// The frames that precede the text of a stream.
     fn first(&mut self) -> Vec<Bytes>;
 
-    /// Some words.
+    /// A frame with a piece of text.
     fn words(&mut self, text: &str) -> Bytes;
 
-    /// What comes after them.
+    /// The frames that follow the text.
     fn last(&mut self, end: &FinalAnswer<'_>) -> Vec<Bytes>;
 
-    /// What comes in place of the rest, behind what is `shown`.
+    /// The frames that end a stream which failed after `shown`.
     fn failed(&mut self, shown: &str, problem: &Problem) -> Vec<Bytes>;
 }
 
-/// An answer at its end.
+/// A finished answer.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct FinalAnswer<'a> {
-    /// All its words.
+    /// The full text.
     pub(super) text: &'a str,
     pub(super) finish: FinishReason,
-    /// Tokens that the character spoke from, about.
+    /// The approximate number of input tokens.
     pub(super) tokens_in: usize,
-    /// Another dialect than the character's own has spoken.
+    /// A fallback dialect spoke instead of the character's own.
     pub(super) fallback: bool,
 }
 
 impl FinalAnswer<'_> {
-    /// Tokens of the words, about.
+    /// The approximate number of output tokens.
     pub(super) fn tokens_out(&self) -> usize {
         tokens(self.text)
     }
 }
 
-/// What the answer to one request is known by.
+/// Identifies the answer to one request.
 #[derive(Debug, Clone)]
 pub(super) struct AnswerHeader {
     pub(super) id: Uuid,
     /// In seconds since 1970.
     pub(super) created: i64,
-    /// As the client names it.
+    /// The model name as the client sent it.
     pub(super) model: String,
 }

@@ -1,25 +1,25 @@
-//! Help for people who speak of killing or harming themselves: a paragraph after the character's answer, and an
-//! answer in any case.
+//! Help for people who speak of killing or harming themselves: a paragraph follows the character's answer, and they
+//! always get an answer.
 
 use parlor_model::crisis::SHOWN_AGAIN_AFTER;
 use parlor_model::{Crisis, Dice, World};
 use parlor_ports::completion::{CharacterAnswer, CompletionError, HistoryLine, HistorySpeaker};
 use uuid::Uuid;
 
-/// What stands between the character's words and the paragraph.
+/// The separator between the character's words and the paragraph.
 const BETWEEN: &str = "\n\n";
 
-/// What the answer to one request comes with.
+/// The crisis help that accompanies the answer to one request.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Help {
     crisis: Crisis,
-    /// The paragraph; `None` where none is needed, or where it was shown a little before.
+    /// The paragraph; `None` if it isn't needed or was shown recently.
     paragraph: Option<String>,
 }
 
 impl Help {
-    /// Looks at what was said. Paragraphs that earlier answers came with are taken out of `lines`: they are no
-    /// words of the character.
+    /// Checks the history for a crisis. Help paragraphs appended to earlier answers are removed from `lines`,
+    /// because they are not the character's words.
     pub(super) fn of(world: &World, lines: &mut [HistoryLine]) -> Self {
         let Some(help) = &world.crisis else {
             return Self::default();
@@ -43,12 +43,12 @@ impl Help {
         Self { crisis, paragraph }
     }
 
-    /// What follows the character's words.
+    /// The paragraph to append to the character's words.
     pub(super) fn paragraph(&self) -> Option<&str> {
         self.paragraph.as_deref()
     }
 
-    /// What the character says where nobody else has words: who needs help is not left with an error.
+    /// A fallback answer for when no dialect can speak, so that somebody who needs help never gets just an error.
     pub(super) fn answer_for(&self, error: &CompletionError, id: Uuid) -> Option<CharacterAnswer> {
         let is_known = !matches!(error, CompletionError::UnknownCharacter(..));
         let text = is_known.then(|| self.crisis.answer(&[], &Dice::new(0, id)))??;

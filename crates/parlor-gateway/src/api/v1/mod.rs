@@ -1,8 +1,8 @@
-//! What clients of the OpenAI API ask: the models there are (characters), and the next line of a
-//! chat. The documented shapes of that API, not ours; so these routes are in no document of ours.
+//! The OpenAI-compatible API: the list of models (characters), and the next line of a chat. It follows that API's
+//! documented formats, so these routes are not in our own API documents.
 //!
-//! Inside, a mistake is a [`Problem`] as everywhere. [`in_their_words`] stands around everything and
-//! gives it the form that these clients read.
+//! Internally, errors are a [`Problem`] as everywhere else. [`in_their_words`] wraps all routes and converts them to
+//! the format that these clients expect.
 
 mod access;
 mod answer;
@@ -30,13 +30,12 @@ use axum::routing::{get, post};
 use serde_json::json;
 use std::time::Duration;
 
-/// Where these routes are.
+/// The path prefix of these routes.
 const BENEATH: &str = "/v1/";
-/// Longest time until a chat is answered, or until its stream is at its end. A language model may be
-/// asked more than once.
+/// The deadline for answering a chat or finishing its stream. A language model may be called more than once.
 const CHAT_TIME_MAX: Duration = Duration::from_secs(120);
 
-/// The routes; they bring deadlines of their own.
+/// The routes, which have their own deadlines.
 pub(crate) fn router(app: AppState) -> Router {
     let begun = app.options.clock.now().timestamp();
     Router::new()
@@ -59,12 +58,12 @@ pub(crate) fn limits(limits: RequestLimits) -> RequestLimits {
 #[derive(Clone)]
 pub(crate) struct OpenAiState {
     app: AppState,
-    /// When the gateway was made, in seconds since 1970: characters have no birthday.
+    /// When the gateway started, in seconds since 1970. Stands in for characters' creation time.
     begun: i64,
 }
 
-/// Gives every problem beneath `/v1/` the form that clients of that API read, also those of the
-/// layers around the routes.
+/// Converts every problem under `/v1/` to that API's error format, including problems from the surrounding
+/// middleware.
 pub(crate) async fn in_their_words(request: Request, next: Next) -> Response {
     let is_theirs = request.uri().path().starts_with(BENEATH);
     let mut response = next.run(request).await;
@@ -83,7 +82,7 @@ pub(crate) async fn in_their_words(request: Request, next: Next) -> Response {
     theirs
 }
 
-/// An error as the API documents it.
+/// An error in the API's documented format.
 fn error(problem: &Problem) -> serde_json::Value {
     let kind = match problem.status() {
         StatusCode::TOO_MANY_REQUESTS => "rate_limit_error",
@@ -99,7 +98,7 @@ fn error(problem: &Problem) -> serde_json::Value {
     }})
 }
 
-/// A request that can't be answered as it is, because of this field.
+/// The error for an invalid value in this field.
 fn invalid(param: &str, detail: impl Into<String>) -> Problem {
     Problem::malformed("invalid_value", detail).with("param", param)
 }

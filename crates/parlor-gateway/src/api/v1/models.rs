@@ -11,7 +11,7 @@ use parlor_model::{Character, World};
 use serde::Serialize;
 use std::sync::Arc;
 
-/// Models in a list, at most.
+/// Maximum number of models listed.
 const LISTED_MAX: usize = 10_000;
 
 #[derive(Serialize)]

@@ -1,4 +1,4 @@
-//! The documented shapes of an answer to a chat: whole, and in chunks.
+//! The documented formats of a chat completion: whole, and in chunks.
 
 use super::cut::FinishReason;
 use super::error;
@@ -7,14 +7,14 @@ use crate::problem::Problem;
 use bytes::Bytes;
 use serde_json::{Value, json};
 
-/// Tells clients which program answers.
+/// Identifies this program to clients.
 const FINGERPRINT: &str = concat!("parlor-", env!("CARGO_PKG_VERSION"));
 
-/// What every part of one answer says.
+/// Formats the chunks of one answer, with the fields they all share.
 #[derive(Debug, Clone)]
 pub(super) struct Chunks {
     heading: AnswerHeader,
-    /// Chunks tell of the usage, if only that it is not known yet.
+    /// Every chunk has a `usage` field, which is null until the usage is known.
     with_usage: bool,
 }
 
@@ -56,7 +56,7 @@ impl Chunks {
 }
 
 impl AnswerFormat for Chunks {
-    /// `fallback` is a field of ours, there only where it is true.
+    /// `fallback` is our own extension, present only when true.
     fn whole(&mut self, end: &FinalAnswer<'_>) -> Value {
         let choices = json!([{
             "index": 0,
@@ -97,7 +97,7 @@ impl AnswerFormat for Chunks {
     }
 }
 
-/// What was read and written, about.
+/// The approximate token usage.
 fn usage(end: &FinalAnswer<'_>) -> Value {
     let tokens_out = end.tokens_out();
     json!({

@@ -1,5 +1,5 @@
-//! Reading a talk: as much of the documented request as a character can heed. Fields that nobody
-//! here knows are ignored, as clients of this API expect.
+//! Parses a talk from the parts of the documented request that apply to a character. Unknown fields are ignored, as
+//! clients of this API expect.
 
 use super::invalid;
 use crate::problem::Problem;
@@ -9,27 +9,27 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-/// Messages in one chat, at most.
+/// Maximum number of messages in one chat.
 const MESSAGES_MAX: usize = 1_000;
-/// Sequences that end a line, at most.
+/// Maximum number of stop sequences.
 const STOPS_MAX: usize = 16;
-/// Longest of them, in bytes.
+/// Maximum length of a stop sequence, in bytes.
 const STOP_BYTES_MAX: usize = 200;
 /// Longest name of a person, in characters.
 const NAME_CHARS_MAX: usize = 64;
-/// Shortest word with a digit that is taken to be an id, in characters.
+/// A word with a digit counts as an id from this many characters on.
 const ID_CHARS_MIN: usize = 20;
-/// The same where its digits stand as they do in hashes.
+/// The lower minimum for a word whose digits are arranged as in a hash.
 const HASH_CHARS_MIN: usize = 10;
-/// How often letters and digits take turns there.
+/// How often letters and digits must alternate for a word to look like a hash.
 const HASH_TURNS_MIN: usize = 4;
-/// What ids of people begin with.
+/// Common prefixes of user ids.
 const OWNERS: [&str; 12] = [
     "user", "usr", "uid", "id", "account", "acct", "customer", "client", "session", "anon",
     "auth0", "guest",
 ];
 
-/// As it comes.
+/// The request body as the client sends it.
 #[derive(Deserialize)]
 struct ChatBody {
     model: Option<String>,
@@ -41,7 +41,7 @@ struct ChatBody {
     max_tokens: Option<i64>,
     max_completion_tokens: Option<i64>,
     stop: Option<Value>,
-    /// Has its say in what a language model's own world sets; here it is only checked.
+    /// Only validated here: a language model's temperature is set by its world.
     temperature: Option<f64>,
     seed: Option<i64>,
 }
@@ -51,7 +51,7 @@ struct StreamOptions {
     include_usage: Option<bool>,
 }
 
-/// A message as it comes.
+/// A message as the client sends it.
 #[derive(Deserialize)]
 pub(super) struct SentMessage {
     pub(super) role: String,
@@ -59,27 +59,27 @@ pub(super) struct SentMessage {
     pub(super) name: Option<String>,
 }
 
-/// A talk that is asked to go on.
+/// A request to continue a talk.
 #[derive(Debug, PartialEq)]
 pub(super) struct TalkRequest {
     pub(super) model: String,
     pub(super) lines: Vec<HistoryLine>,
-    /// What system messages say.
+    /// The text of the system messages.
     pub(super) note: Option<String>,
     pub(super) person: Option<String>,
     pub(super) stream: bool,
     pub(super) usage_in_stream: bool,
-    /// Tokens of the answer, at most.
+    /// Maximum number of tokens in the answer.
     pub(super) tokens_max: Option<usize>,
     pub(super) stops: Vec<String>,
     pub(super) seed: Option<u64>,
 }
 
 impl TalkRequest {
-    /// Reads the body of a request for a chat completion.
+    /// Parses the body of a chat completion request.
     ///
     /// # Errors
-    /// It is no JSON, lacks something, or wants what no character can give.
+    /// Fails if the body is not JSON, lacks a required field, or asks for something unsupported.
     pub(super) fn of_chat(body: &[u8]) -> Result<Self, Problem> {
         let sent: ChatBody = read(body)?;
         let model = model(sent.model)?;
@@ -113,19 +113,19 @@ impl TalkRequest {
     }
 }
 
-/// The character that is named.
+/// The requested model, which names a character.
 ///
 /// # Errors
-/// None is.
+/// Fails if it is missing or empty.
 pub(super) fn model(sent: Option<String>) -> Result<String, Problem> {
     let model = sent.filter(|model| !model.is_empty());
     model.ok_or_else(|| missing("model", "name a character, as GET /v1/models lists them"))
 }
 
-/// Temperatures are accepted and have no effect; what is none is a mistake of the client.
+/// Validates the temperature, which is accepted but has no effect.
 ///
 /// # Errors
-/// It is none.
+/// Fails if it is not between 0 and 2.
 pub(super) fn check_temperature(temperature: Option<f64>) -> Result<(), Problem> {
     if temperature.is_some_and(|t| !(0.0..=2.0).contains(&t)) {
         return Err(invalid("temperature", "'temperature' goes from 0 to 2"));
@@ -133,10 +133,10 @@ pub(super) fn check_temperature(temperature: Option<f64>) -> Result<(), Problem>
     Ok(())
 }
 
-/// Reads a body.
+/// Parses a request body.
 ///
 /// # Errors
-/// It is no JSON, or a field has another type.
+/// Fails if the body is not JSON or a field has the wrong type.
 pub(super) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     let value: Value = serde_json::from_slice(body)
         .map_err(|e| Problem::malformed("invalid_json", format!("the body is not JSON: {e}")))?;
@@ -147,11 +147,11 @@ pub(super) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     })
 }
 
-/// What was said, and what system messages tell about the scene. Of more than [`MESSAGES_MAX`] the latest count; the
-/// others are not even looked at.
+/// Splits messages into the lines said and the system messages' note about the scene. Only the latest
+/// [`MESSAGES_MAX`] lines are used; earlier ones are not even validated.
 ///
 /// # Errors
-/// A message is by nobody, or holds what no character can read. `list` is where they come from.
+/// Fails if a message has an unsupported role or content. `list` names the request field that holds the messages.
 pub(super) fn talk(
     messages: Vec<SentMessage>,
     list: &str,
@@ -185,7 +185,7 @@ pub(super) fn talk(
     ))
 }
 
-/// The words of a message; `None` where there are none.
+/// The text of a message; `None` if it has none.
 fn text(content: Option<Value>, place: &str) -> Result<Option<String>, Problem> {
     let param = format!("{place}.content");
     let text = match content {
@@ -209,7 +209,7 @@ fn text(content: Option<Value>, place: &str) -> Result<Option<String>, Problem> 
 fn part_text<'a>(part: &'a Value, param: &str) -> Result<&'a str, Problem> {
     match (part["type"].as_str(), part["text"].as_str()) {
         (Some("text" | "input_text" | "output_text"), Some(text)) => Ok(text),
-        // What a model would not say is no part of the talk.
+        // A model's refusal is not part of the talk.
         (Some("refusal"), _) => Ok(""),
         (Some("text" | "input_text" | "output_text") | None, _) => Err(invalid(
             param,
@@ -234,8 +234,8 @@ fn wrong_role(role: &str, place: &str) -> Problem {
     invalid(&format!("{place}.role"), detail)
 }
 
-/// What a person is called: in one line, without blanks around it; `None` where nothing is left, and for what
-/// clients send there to tell their people apart.
+/// Normalises a person's name to one trimmed line. Returns `None` if it is empty, or is one of the identifiers that
+/// clients send in this field to tell their users apart.
 pub(super) fn name(text: &str) -> Option<String> {
     let words: Vec<_> = text.split_whitespace().collect();
     let name = words.join(" ");
@@ -247,7 +247,7 @@ pub(super) fn name(text: &str) -> Option<String> {
     is_name.then_some(name)
 }
 
-/// True for what has the form of an id: a number, a UUID, a hash, `user_123`.
+/// True if `name` looks like an id: a number, a UUID, a hash, `user_123`.
 fn is_id(name: &str) -> bool {
     let is_sign = |c: char| "-_|:.=+/#@".contains(c);
     if !name
@@ -259,7 +259,7 @@ fn is_id(name: &str) -> bool {
     let digits = name.chars().filter(char::is_ascii_digit).count();
     let letters = name.chars().filter(char::is_ascii_alphabetic).count();
     let is_hex = name.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
-    // Letters and digits by turns: people put their digits at the end.
+    // Count the switches between letters and digits: people put their digits at the end.
     let kinds = name.chars().filter(|c| !is_sign(*c));
     let kinds: Vec<bool> = kinds.map(|c| c.is_ascii_digit()).collect();
     let turns = kinds.windows(2).filter(|pair| pair[0] != pair[1]).count();
@@ -272,10 +272,10 @@ fn is_id(name: &str) -> bool {
             || name.len() >= HASH_CHARS_MIN && (is_hex || turns >= HASH_TURNS_MIN))
 }
 
-/// A limit of tokens. None at all is what -1 means to the clients of servers that generate without end.
+/// Parses a token limit. -1 means no limit, as it does to clients of servers that can generate without end.
 ///
 /// # Errors
-/// It is 0.
+/// Fails if the limit is 0.
 pub(super) fn tokens_max(name: &str, wanted: Option<i64>) -> Result<Option<usize>, Problem> {
     match wanted {
         Some(0) => Err(invalid(
@@ -314,7 +314,7 @@ fn stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
     Ok(stops)
 }
 
-/// A field that is missing, and what to send there.
+/// The error for a missing field, with a hint on what to send.
 pub(super) fn missing(param: &str, remedy: &str) -> Problem {
     let detail = format!("the field '{param}' is missing: {remedy}");
     Problem::malformed("missing_required_parameter", detail).with("param", param)

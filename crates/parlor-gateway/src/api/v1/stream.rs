@@ -1,5 +1,5 @@
-//! An answer told while it is found. It all happens inside the body of the response: a client that
-//! goes away takes the call of the model with it.
+//! Streams an answer as it is generated. All the work happens inside the response body, so a client that disconnects
+//! cancels the model call.
 
 use super::cut::{FinishReason, StopFilter};
 use super::failure::{failed, too_late};
@@ -15,26 +15,26 @@ use std::panic::AssertUnwindSafe;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
-/// An answer that is being found.
+/// An answer that is being generated.
 pub(super) type PendingAnswer = BoxFuture<'static, Result<CharacterAnswer, CompletionError>>;
 
-/// What comes next of an answer.
+/// The next event of an answer.
 enum AnswerEvent {
     Piece(String),
     Answer(CharacterAnswer),
 }
 
-/// An answer and those who listen to it.
+/// The state of an answer that is being streamed.
 pub(super) struct AnswerStream<W> {
     wording: W,
     cutter: StopFilter,
-    /// Pieces as they came, uncut.
+    /// The pieces as received, before any cutting.
     raw: String,
     pieces: mpsc::Receiver<String>,
-    /// Tokens that the character speaks from. They are known before the first piece.
+    /// The number of input tokens, which is known before the first piece.
     tokens_in: oneshot::Receiver<usize>,
     finding: Option<PendingAnswer>,
-    /// Follows the line, whatever becomes of it; may be empty.
+    /// Text appended after the line, even if the line fails; may be empty.
     after: String,
     frames: VecDeque<Bytes>,
 }
@@ -60,10 +60,10 @@ impl<W: AnswerFormat> AnswerStream<W> {
         }
     }
 
-    /// Waits for the first words, so that what fails before them has a status of its own.
+    /// Waits for the first words, so that an earlier failure gets its own HTTP status.
     ///
     /// # Errors
-    /// There is no answer.
+    /// Fails if no answer can be produced.
     pub(super) async fn begin(mut self, deadline: Instant) -> Result<StartedAnswer<W>, Problem> {
         self.go_on(deadline).await?;
         Ok(StartedAnswer {
@@ -72,13 +72,13 @@ impl<W: AnswerFormat> AnswerStream<W> {
         })
     }
 
-    /// Waits for what comes next, and makes frames of it.
+    /// Waits for the next event and turns it into frames.
     async fn go_on(&mut self, deadline: Instant) -> Result<(), Problem> {
         match self.hear(deadline).await? {
             AnswerEvent::Piece(piece) => {
                 self.raw.push_str(&piece);
                 self.show(&piece);
-                // The rest of the line is not wanted, so neither is the rest of the call.
+                // The rest of the line is not needed, so cancel the call.
                 if self.cutter.ended().is_some() {
                     let tokens_in = self.tokens_in.try_recv().unwrap_or_default();
                     self.end(tokens_in, false);
@@ -99,7 +99,7 @@ impl<W: AnswerFormat> AnswerStream<W> {
         let Some(finding) = &mut self.finding else {
             return Err(Problem::internal());
         };
-        // A panic in the middle of a stream is beyond the net that all handlers have.
+        // The layer that catches handlers' panics doesn't cover one in the middle of a stream.
         let finding = AssertUnwindSafe(finding).catch_unwind();
         let next = async {
             tokio::select! {
@@ -127,7 +127,7 @@ impl<W: AnswerFormat> AnswerStream<W> {
         }
     }
 
-    /// Pushes what follows the line; gives all that was shown.
+    /// Pushes the text that follows the line, and returns everything shown.
     fn push_after(&mut self) -> String {
         let after = std::mem::take(&mut self.after);
         self.push(&after);
@@ -153,7 +153,7 @@ impl<W: AnswerFormat> AnswerStream<W> {
     }
 }
 
-/// An answer whose first words are there.
+/// An answer whose first words have arrived.
 pub(super) struct StartedAnswer<W> {
     told: AnswerStream<W>,
     deadline: Instant,
@@ -176,13 +176,12 @@ impl<W: AnswerFormat> StartedAnswer<W> {
     }
 }
 
-/// What of the line is not shown yet. Where the pieces that were shown are no beginning of it (a
-/// model failed half-way, and another dialect spoke), the line follows them whole: what a client has
-/// can't be taken back.
+/// The part of the line not yet shown. If the text shown so far is not a prefix of it (a model failed halfway and
+/// another dialect took over), the whole line follows, because text already sent can't be taken back.
 fn rest(shown: &str, line: &str) -> String {
     match line.strip_prefix(shown) {
         Some(rest) => rest.to_owned(),
-        // Blanks at the end are cleaned away once the line is complete.
+        // Trailing whitespace is trimmed once the line is complete.
         None if shown.trim_end() == line => String::new(),
         None => format!("\n{line}"),
     }

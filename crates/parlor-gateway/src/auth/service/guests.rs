@@ -1,4 +1,4 @@
-//! Guests: they come without a password, live in a cookie alone, and sign up, sign in or are forgotten.
+//! Guests have no password and exist only through their cookie, until they sign up, sign in or are deleted.
 
 use super::{AuthService, too_many};
 use crate::auth::{GrantToken, PresentedCredential, SignUp, device};
@@ -14,16 +14,16 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Guests at the same time, at most.
+/// Maximum number of guests at a time.
 const GUESTS_MAX: u32 = 10_000;
-/// A guest who has said nothing for so long is deleted with their talks.
+/// A guest who has been silent this long is deleted, along with their talks.
 const KEPT_FOR: TimeDelta = TimeDelta::days(7);
-/// How often some of those are, and how many.
+/// How often silent guests are deleted, and how many at a time.
 const FORGET_EVERY: Duration = Duration::from_secs(600);
 const FORGET_AT_ONCE: u32 = 200;
 
 impl AuthService {
-    /// Makes a guest, and signs them in.
+    /// Creates a guest and signs them in.
     pub(crate) async fn welcome_guest(
         &self,
         address: Option<IpAddr>,
@@ -63,7 +63,7 @@ impl AuthService {
         Ok((account, token))
     }
 
-    /// The account whose cookie a request shows, with the cookie.
+    /// The account that a request's cookie belongs to, and that cookie.
     pub(crate) async fn on_page(
         &self,
         headers: &HeaderMap,
@@ -78,7 +78,7 @@ impl AuthService {
         Ok(account.map(|account| (account, cookie)))
     }
 
-    /// The guest whose cookie a request shows.
+    /// The guest that a request's cookie belongs to.
     pub(crate) async fn guest_on_page(
         &self,
         headers: &HeaderMap,
@@ -87,7 +87,7 @@ impl AuthService {
         Ok(account.filter(|account| account.username.is_guest()))
     }
 
-    /// Brings a guest's talks along to the account that they have signed in to.
+    /// Moves a guest's talks to the account that they have signed in to.
     pub(crate) async fn hand_over(&self, guest: AccountId, to: &Account) -> PortResult<()> {
         let store = &self.auth.store;
         if guest != to.id && store.guest_lines(guest).await?.is_some() {
@@ -107,13 +107,13 @@ pub(crate) fn no_guests() -> Problem {
     )
 }
 
-/// Deletes guests who have not come back; never ends. Any number of processes may do so.
+/// Periodically deletes guests who have not come back; never returns. Safe to run in several processes.
 pub(crate) async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn Clock>) {
     let (store, clock) = (&*store, &*clock);
     let forget = || async move {
         let before = clock.now() - KEPT_FOR;
         for guest in store.silent_guests(before, FORGET_AT_ONCE).await? {
-            // They may have signed up this very moment.
+            // They may have just signed up.
             if store.guest_lines(guest).await?.is_some() {
                 store.delete_account(guest).await?;
             }

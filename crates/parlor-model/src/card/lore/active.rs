@@ -8,7 +8,7 @@ use crate::card::limits::{PATTERN_SCAN_BYTES_MAX, RECURSION_BYTES_MAX, SCAN_BYTE
 use crate::card::macros::{cut, searchable};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What has been said, as far as the character remembers.
+/// The conversation so far, as the character remembers it.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct LoreContext<'a> {
     /// The lines, oldest first.
@@ -17,11 +17,11 @@ pub struct LoreContext<'a> {
     pub speakers: &'a [&'a str],
     /// How many lines the character has said in the whole conversation.
     pub said: u32,
-    /// How many lines have been said by all.
+    /// How many lines all speakers have said in total.
     pub all_said: u32,
     /// Which greeting opened it, if that is known.
     pub greeting: Option<usize>,
-    /// The names that keys may stand for, and the dice; without them whatever is possible happens.
+    /// Values for name macros in keys, and the dice; without them, any non-zero chance succeeds.
     pub filling: Option<&'a MacroValues>,
 }
 
@@ -30,15 +30,14 @@ pub struct LoreContext<'a> {
 pub struct ActiveEntry<'b> {
     /// The entry.
     pub entry: &'b LoreEntry,
-    /// How many tokens of its content there is room for.
+    /// How many tokens of its content fit in the budget.
     pub tokens: usize,
 }
 
-/// A key that has not turned up.
+/// The depth of a key that has not been found.
 const NEVER: u32 = u32::MAX;
 
-/// The entries that are active, in the order in which they go into a prompt; together they have at most this many
-/// tokens.
+/// Returns the active entries in prompt order, with at most `tokens_max` tokens in total.
 #[must_use]
 pub fn active<'b>(
     book: &'b Book,
@@ -93,12 +92,12 @@ struct LoreSearch<'a, 'b> {
     book: &'b Book,
     talk: &'a LoreContext<'a>,
     named: Vec<NamedKey>,
-    /// For each key, how far back it turned up last: 1 = in the latest line.
+    /// For each key, how many lines back it last matched: 1 = the latest line.
     depths: Vec<u32>,
-    /// Which keys turned up in active entries.
+    /// Which keys were found in the content of active entries.
     in_lore: Vec<bool>,
     is_active: Vec<bool>,
-    /// Groups of which an entry is active.
+    /// Groups that have an active entry.
     groups: BTreeSet<&'b str>,
 }
 
@@ -113,7 +112,7 @@ impl<'b> LoreSearch<'_, 'b> {
             self.book.keys.find(line, room.pattern_bytes, |key| {
                 depths[key] = depths[key].min(depth);
             });
-            // Who speaks is named as well.
+            // The speaker's name counts as a mention too.
             let speaker = self.talk.speakers.get(index).copied().unwrap_or_default();
             for key in &self.named {
                 if key.is_in(speaker) || key.is_in(line) {
@@ -143,7 +142,7 @@ impl<'b> LoreSearch<'_, 'b> {
         }
     }
 
-    /// Marks what is active by now; gives what was not before.
+    /// Marks the entries that are now active and returns the newly activated ones.
     fn activate(&mut self) -> Vec<usize> {
         let fresh: Vec<usize> = (0..self.book.entries.len())
             .filter(|index| !self.is_active[*index] && self.fires(&self.book.entries[*index]))
@@ -164,7 +163,7 @@ impl<'b> LoreSearch<'_, 'b> {
         fresh
     }
 
-    /// Leaves out who shares a group with one that is active, or with one that the dice prefer.
+    /// Drops entries that share a group with an active entry, or with one that the dice pick instead.
     fn one_of_each_group(&self, fresh: Vec<usize>) -> Vec<usize> {
         let mut groups: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
         for index in &fresh {
@@ -190,7 +189,7 @@ impl<'b> LoreSearch<'_, 'b> {
         left.into_iter().collect()
     }
 
-    /// Who of a group is told: the one that always wins, with the highest order, or whom the dice choose by weight.
+    /// Picks a group's entry: the override with the highest order, or else a weighted roll of the dice.
     fn chosen(&self, group: &str, members: &[usize]) -> Option<usize> {
         let entries = &self.book.entries;
         let winners = members
@@ -230,7 +229,7 @@ impl<'b> LoreSearch<'_, 'b> {
             .or(entry.scan_depth)
             .or(self.book.scan_depth)
             .unwrap_or(NEVER - 1);
-        // Who stays for some lines is still active where the key turned up before them.
+        // A sticky entry stays active if its key matched up to `sticky` lines further back.
         let depth = depth.saturating_add(entry.sticky).min(NEVER - 1);
         let has = |key: &KeyId| {
             let is_said = self.depths[*key] <= depth && !entry.only_in_lore;
@@ -268,7 +267,7 @@ impl<'b> LoreSearch<'_, 'b> {
         }
     }
 
-    /// The active entries that fit, the least important ones left out.
+    /// The active entries that fit the budget; the least important are dropped.
     fn fitting(&self, room: LoreBudget) -> Vec<ActiveEntry<'b>> {
         let entries = self.book.entries.iter().zip(&self.is_active);
         let active = entries.filter(|(_, is_active)| **is_active);
@@ -288,7 +287,7 @@ impl<'b> LoreSearch<'_, 'b> {
                 Some(ActiveEntry { entry, tokens })
             })
             .collect();
-        // Stable: of one order they come as in the book.
+        // Stable sort: entries with the same `order` keep their sequence in the book.
         fitting.sort_by(|a, b| a.entry.order.total_cmp(&b.entry.order));
         fitting
     }

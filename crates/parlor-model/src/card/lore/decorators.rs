@@ -1,39 +1,39 @@
-//! Decorators: lines at the head of an entry's content that say more of when it is active and where
-//! it goes (`@@depth 4`). Of several with the same name the first counts; one that is not known or
-//! makes no sense gives way to its fallback (`@@@` in the next line), or to nothing.
+//! Decorators: lines at the start of an entry's content that control when it is active and where it goes (`@@depth
+//! 4`). If a name is repeated, the first one wins. An unknown or invalid decorator is replaced by its fallback
+//! (`@@@` on the next line), or ignored.
 
 use super::{LorePlace, LoreRole};
 
-/// What the decorators of an entry say.
+/// The parsed decorators of an entry.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Decorators {
     /// True when there are any, known or not.
     pub any: bool,
-    /// Not before the character has said this many lines.
+    /// Inactive until the character has said this many lines.
     pub only_after: Option<u32>,
-    /// Only after every this many lines of the character; never 0.
+    /// Active only when the character's line count is a multiple of this; never 0.
     pub only_every: Option<u32>,
     /// How many of the latest lines are searched.
     pub scan_depth: Option<u32>,
     /// Only when the conversation was opened with this greeting.
     pub greeting: Option<usize>,
-    /// Active in any case.
+    /// Always active.
     pub activate: bool,
     /// Never active, unless `activate`.
     pub dont_activate: bool,
-    /// One of these has to turn up as well.
+    /// At least one of these keys must also match.
     pub additional_keys: Vec<String>,
-    /// None of these may turn up.
+    /// None of these keys may match.
     pub exclude_keys: Vec<String>,
-    /// The first to be left out when there is too much.
+    /// Dropped first when lore exceeds its budget.
     pub dispensable: bool,
-    /// Keys are found as whole words alone, or within others as well.
+    /// Whether keys match only whole words, or also inside other words.
     pub whole_words: Option<bool>,
-    /// How likely an active entry is told, in percent.
+    /// The chance that an active entry is included, in percent.
     pub probability: Option<u32>,
     /// Where the content goes.
     pub place: Option<LorePlace>,
-    /// Whose words it is.
+    /// The role that the content is attributed to.
     pub role: Option<LoreRole>,
 }
 
@@ -44,12 +44,12 @@ pub fn without_decorators(content: &str) -> String {
 }
 
 impl Decorators {
-    /// Parts content into its decorators and the rest.
+    /// Splits content into its decorators and the rest.
     #[must_use]
     pub fn split(content: &str) -> (Self, String) {
         let mut said = DecoratorState::default();
         let mut rest = Vec::new();
-        // Whether the last decorator was understood: then its fallbacks are skipped.
+        // Whether the last decorator was understood; if so, its fallbacks are skipped.
         let mut understood = true;
         for line in content.split('\n') {
             let trimmed = line.trim();
@@ -70,7 +70,7 @@ impl Decorators {
     }
 }
 
-/// The decorators so far; of some it matters that they come first.
+/// The decorators parsed so far; for some, only the first occurrence counts.
 #[derive(Default)]
 struct DecoratorState {
     decorators: Decorators,
@@ -79,7 +79,7 @@ struct DecoratorState {
 }
 
 impl DecoratorState {
-    /// Takes in one decorator; false when it is unknown, or its value makes no sense.
+    /// Applies one decorator; returns false if it is unknown or its value is invalid.
     fn take(&mut self, line: &str) -> bool {
         let (name, value) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let value = value.trim();
@@ -122,7 +122,7 @@ impl DecoratorState {
     }
 }
 
-/// Keeps the first value; true when there is one.
+/// Keeps the first value; returns true if `value` is `Some`.
 fn first<T>(kept: &mut Option<T>, value: Option<T>) -> bool {
     let is_good = value.is_some();
     if kept.is_none() {
@@ -144,7 +144,7 @@ fn first_keys(kept: &mut Vec<String>, value: &str) -> bool {
     keys().next().is_some()
 }
 
-/// A depth below zero is after the latest line, as zero is.
+/// A negative depth is treated as zero: after the latest line.
 fn depth(value: &str) -> Option<u32> {
     let depth = value.parse::<i64>().ok()?;
     Some(u32::try_from(depth.max(0)).unwrap_or(u32::MAX))

@@ -1,4 +1,4 @@
-//! Entries of a lorebook: when each is told, and what of it is not used.
+//! Lorebook entries: when each is included in a prompt, and which of its settings are unsupported.
 
 use super::decorators::Decorators;
 use super::forms::{SILLYTAVERN, is_of_sillytavern};
@@ -8,15 +8,15 @@ use crate::card::limits::LORE_ENTRIES_MAX;
 use crate::card::members::{Members, number, truth};
 use std::collections::BTreeMap;
 
-/// How deep SillyTavern puts what has no depth of its own.
+/// SillyTavern's default depth for an entry that specifies none.
 const DEPTH: u32 = 4;
-/// Weight of an entry in its group, unless it has one.
+/// Default weight of an entry in its group.
 const WEIGHT: f64 = 100.0;
-/// Most groups that an entry is in.
+/// Maximum number of groups per entry.
 const GROUPS_MAX: usize = 8;
-/// Words of its content that an entry without a name is called by.
+/// How many words of its content serve as the title of an unnamed entry.
 const TITLE_WORDS: usize = 4;
-/// Settings that entries of SillyTavern may have and that are not used here.
+/// Settings of SillyTavern entries that Parlor ignores.
 const UNUSED: [(&str, &str); 10] = [
     ("cooldown", "cooldown"),
     ("outlet_name", "an outlet"),
@@ -30,7 +30,7 @@ const UNUSED: [(&str, &str); 10] = [
     ("match_creator_notes", "a search in the creator's notes"),
 ];
 
-/// Which of the secondary keys have to turn up.
+/// Which of the secondary keys must match.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Logic {
     /// One of them.
@@ -51,47 +51,47 @@ pub enum Logic {
     reason = "each is a field of the format that is set by itself"
 )]
 pub struct LoreEntry {
-    /// For people: its name, or its comment.
+    /// The display name: its name, or else its comment.
     pub name: String,
     /// What goes into the prompt, without decorators.
     pub content: String,
-    /// False switches the entry off, whatever else it says.
+    /// False disables the entry, regardless of its other settings.
     pub enabled: bool,
     /// Active without any key.
     pub constant: bool,
     /// Needs secondary keys as well.
     pub selective: bool,
-    /// Which of them.
+    /// Which of the secondary keys must match.
     pub logic: Logic,
-    /// How likely an active entry is told, 0..=1.
+    /// The chance that an active entry is included, 0..=1.
     pub probability: f64,
-    /// The lower, the earlier in the prompt.
+    /// Lower values come earlier in the prompt.
     pub order: f64,
-    /// The lowest go first when there are too many; `None` = as `order`.
+    /// The lowest are dropped first when there are too many; `None` = same as `order`.
     pub priority: Option<f64>,
     /// Where the content goes, unless a decorator says otherwise.
     pub place: LorePlace,
-    /// Whose words it is, unless a decorator says otherwise.
+    /// The role that the content is attributed to, unless a decorator says otherwise.
     pub role: LoreRole,
-    /// What the content says of itself.
+    /// The decorators parsed from the content.
     pub decorators: Decorators,
-    /// Of several active entries with a group in common one is told.
+    /// Only one of the active entries that share a group is included.
     pub groups: Vec<String>,
-    /// How likely it is to be that one, beside the others; `None`: it is, if its order is the highest.
+    /// Its relative chance of being picked from its group; `None` = it wins if its order is the highest.
     pub weight: Option<f64>,
     /// How many of the latest lines are searched, unless a decorator says otherwise.
     pub scan_depth: Option<u32>,
-    /// Stays for this many lines.
+    /// Stays active for this many lines.
     pub sticky: u32,
-    /// Not before this many lines have been said.
+    /// Inactive until this many lines have been said.
     pub delay: u32,
-    /// What other entries say brings it up.
+    /// The content of other entries can activate it.
     pub found_in_lore: bool,
-    /// Only what other entries say brings it up.
+    /// Only the content of other entries can activate it.
     pub only_in_lore: bool,
-    /// Brings up others by what it says.
+    /// Its content can activate other entries.
     pub brings_up: bool,
-    /// Is told however little room there is.
+    /// Included however small the budget is.
     pub ignores_budget: bool,
     pub(super) keys: Vec<KeyId>,
     pub(super) secondary: Secondary,
@@ -99,11 +99,11 @@ pub struct LoreEntry {
     pub(super) excluded: Vec<KeyId>,
 }
 
-/// The secondary keys that can be found.
+/// The usable secondary keys.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Secondary {
     pub(super) keys: Vec<KeyId>,
-    /// There are others, which never turn up.
+    /// True if some keys were unusable and can therefore never match.
     pub(super) lacks_some: bool,
 }
 
@@ -114,7 +114,7 @@ struct EntrySettings<'a> {
 }
 
 impl EntrySettings<'_> {
-    /// What is set under this name, or under the one that SillyTavern's own files have for it.
+    /// The value set under `key`, or under the name that SillyTavern's own files use for it.
     fn text(&self, key: &str) -> String {
         let said = self.extension(key);
         if said.is_empty() {
@@ -150,7 +150,7 @@ impl EntrySettings<'_> {
         self.number(key).and_then(count)
     }
 
-    /// From 0 to 1. Programs write percents.
+    /// From 0 to 1. Files store it as a percentage.
     fn probability(&self) -> f64 {
         let is_used = self.flag("useProbability").unwrap_or(true);
         let percent = self
@@ -170,12 +170,12 @@ impl EntrySettings<'_> {
         }
     }
 
-    /// SillyTavern's number says more than the word beside it.
+    /// SillyTavern's numeric position takes precedence over the card's named one.
     fn place(&self) -> LorePlace {
         let depth = || LorePlace::Depth(self.count("depth").unwrap_or(DEPTH));
         match self.text("position").as_str() {
             "1" | "5" | "6" | "after_char" => LorePlace::AfterDescription,
-            // Beside the author's note, which stands there.
+            // Next to the author's note, which is at this depth.
             "2" | "3" => LorePlace::Depth(DEPTH),
             "4" | "at_depth" => depth(),
             _ => LorePlace::BeforeDescription,
@@ -189,7 +189,7 @@ impl EntrySettings<'_> {
 }
 
 impl LoreEntry {
-    /// Reads an entry of a book whose keys are `whole_words`, unless it says otherwise.
+    /// Reads an entry. `whole_words` is the book's default, which the entry may override.
     pub(super) fn read(
         object: &Members,
         whole_words: bool,
@@ -205,7 +205,7 @@ impl LoreEntry {
             .filter(|name| !name.trim().is_empty())
             .unwrap_or_else(|| object.text("comment"));
         let is_regex = object.flag("use_regex").unwrap_or(false);
-        // There `use_regex` stands on every entry, and only what is between slashes is a pattern.
+        // SillyTavern sets `use_regex` on every entry, but only keys between slashes are patterns.
         let is_sillytavern = is_of_sillytavern(&settings.extensions);
         let whole = settings.flag("match_whole_words");
         let mut key_style = KeyStyle {
@@ -222,7 +222,7 @@ impl LoreEntry {
         let secondary = keys.add(&name, &wanted, key_style);
         let additional = keys.add(&name, &decorators.additional_keys, key_style);
         if key_style.patterns == Patterns::All {
-            // The format has no excluded patterns.
+            // The format does not allow patterns as excluded keys.
             key_style.patterns = Patterns::None;
         }
         let excluded = keys.add(&name, &decorators.exclude_keys, key_style);
@@ -265,7 +265,7 @@ impl LoreEntry {
         entry
     }
 
-    /// For people: the name, or how the content begins.
+    /// A title for display: the name, or the start of the content.
     pub(in crate::card) fn title(&self) -> String {
         if self.name.trim().is_empty() {
             let words: Vec<&str> = self.content.split_whitespace().take(TITLE_WORDS).collect();
@@ -275,14 +275,14 @@ impl LoreEntry {
         }
     }
 
-    /// Told in every prompt, if need be in short.
+    /// True if the entry goes into every prompt, truncated if necessary.
     #[must_use]
     pub fn is_constant(&self) -> bool {
         (self.constant || self.decorators.activate || self.ignores_budget)
             && !self.decorators.dispensable
     }
 
-    /// What doesn't fit goes by this, the lowest first.
+    /// The rank by which entries are dropped when they don't fit, lowest first.
     pub(super) fn importance(&self) -> f64 {
         if self.decorators.dispensable {
             f64::NEG_INFINITY
@@ -291,16 +291,16 @@ impl LoreEntry {
         }
     }
 
-    /// False for what nothing brings up.
+    /// False if nothing can activate the entry.
     fn can_be_told(&self) -> bool {
         self.constant || self.decorators.activate || !self.keys.is_empty()
     }
 }
 
-/// What of a book's entries is not used.
+/// Collects the entries and settings of a book that are not used.
 #[derive(Debug, Default)]
 pub(super) struct UnusedSettings {
-    /// Entries without a key that can be found.
+    /// Entries without a usable key.
     silent: Vec<String>,
     /// Settings, and how many entries have them.
     settings: BTreeMap<&'static str, usize>,
@@ -350,7 +350,7 @@ impl UnusedSettings {
     }
 }
 
-/// A list of texts; also one that is written as one text with commas.
+/// A list of strings, which may also be written as one comma-separated string.
 fn texts(object: &Members, key: &str) -> Vec<String> {
     let one = object.text(key);
     if one.is_empty() {

@@ -1,14 +1,14 @@
-//! Lorebooks in files of their own: they join a character.
+//! Standalone lorebook files, which can be added to a character.
 
 use super::forms;
 use crate::card::members::Members;
 use crate::card::{Card, CardError};
 use serde_json::json;
 
-/// A lorebook that is no part of a card yet.
+/// A lorebook that is not yet part of a card.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Lorebook {
-    /// Its entries are in the form that cards have.
+    /// The book's fields; its entries are in the card format.
     book: Members,
     entries: Vec<Members>,
 }
@@ -22,7 +22,7 @@ impl Lorebook {
         Self { book, entries }
     }
 
-    /// For people; perhaps empty.
+    /// The display name; may be empty.
     #[must_use]
     pub fn name(&self) -> String {
         self.book.text("name")
@@ -34,7 +34,7 @@ impl Lorebook {
         self.entries.len()
     }
 
-    /// The book as a part of a card, behind the entries that `old` has.
+    /// The book as part of a card, with its entries appended to those of `old`.
     fn joined(&self, old: Option<Members>) -> Members {
         let Some(mut book) = old else {
             let mut book = self.book.clone();
@@ -69,10 +69,10 @@ impl Card {
         self.data.object("character_book").map(Lorebook::new)
     }
 
-    /// The same card, whose character knows what is in this lorebook as well.
+    /// Returns a copy of the card with this lorebook added.
     ///
     /// # Errors
-    /// [`CardError::TooLarge`] when they are too large together.
+    /// [`CardError::TooLarge`] if the combined card is too large.
     pub fn with_lorebook(&self, book: &Lorebook) -> Result<Self, CardError> {
         let mut card = self.clone();
         let joined = book.joined(card.data.object("character_book"));

@@ -1,10 +1,10 @@
-//! Entries of other programs' lorebooks in the form that cards have.
+//! Converts entries of other programs' lorebooks to the card format.
 
 use crate::card::members::Members;
 use serde_json::json;
 
-/// Settings of SillyTavern's entries: as its own files name them, and as its cards do, in the `extensions` of an
-/// entry.
+/// SillyTavern's entry settings: the name in its own files, and the name in the `extensions` of an entry in its
+/// cards.
 pub(super) const SILLYTAVERN: [(&str, &str); 29] = [
     ("position", "position"),
     ("depth", "depth"),
@@ -37,13 +37,13 @@ pub(super) const SILLYTAVERN: [(&str, &str); 29] = [
     ("matchCreatorNotes", "match_creator_notes"),
 ];
 
-/// The entries of a book, in the form that cards have; at most `max`.
+/// Returns at most `max` entries of a book, in the card format.
 pub(in crate::card) fn entries(book: &Members, max: usize) -> Vec<Members> {
     let entries = book.objects("entries", max);
     entries.into_iter().map(in_card_form).collect()
 }
 
-/// Settings by which an entry is known that SillyTavern has written, or whoever writes as it does.
+/// Settings that identify an entry written by SillyTavern or a compatible program.
 const MARKS: [&str; 11] = [
     "selectiveLogic",
     "useProbability",
@@ -58,7 +58,7 @@ const MARKS: [&str; 11] = [
     "match_whole_words",
 ];
 
-/// True for an entry with such extensions.
+/// True if the extensions contain any of those settings.
 pub(super) fn is_of_sillytavern(extensions: &Members) -> bool {
     MARKS.iter().any(|mark| extensions.has(mark))
 }
@@ -77,7 +77,7 @@ fn in_card_form(entry: Members) -> Members {
     }
 }
 
-/// Puts what an entry has under other names where cards have it; the rest stays.
+/// Renames an entry's fields to the names that cards use; other fields are unchanged.
 fn renamed(mut entry: Members, names: &[(&str, &str)]) -> Members {
     for (from, to) in names {
         entry.rename(from, to);
@@ -104,7 +104,7 @@ fn of_sillytavern(entry: Members) -> Members {
         extensions.put_from(inside, &out, own);
         out.remove(own);
     }
-    // So that the entry is known for what it is, also without any setting.
+    // Marks the entry as SillyTavern's, even if it has no settings.
     extensions.put_missing("selectiveLogic", &0);
     let filter = out.object("characterFilter");
     if filter.is_some_and(|filter| filter.names().next().is_some()) {
@@ -117,7 +117,7 @@ fn of_sillytavern(entry: Members) -> Members {
     out
 }
 
-/// An entry of Risu's own lorebook. Its keys are one text with commas, which are parted where keys are read.
+/// An entry of Risu's own lorebook. Its keys are one comma-separated string, split when keys are read.
 fn of_risu(entry: Members) -> Members {
     let is_folder = entry.text("mode") == "folder";
     let mut extensions = entry.object("extentions").unwrap_or_default();
@@ -153,7 +153,7 @@ fn of_agnai(entry: Members) -> Members {
     )
 }
 
-/// An entry of NovelAI's lorebook; its patterns stand between slashes, as SillyTavern's do.
+/// An entry of NovelAI's lorebook; its patterns are written between slashes, like SillyTavern's.
 fn of_novelai(entry: Members) -> Members {
     let context = entry.object("contextConfig").unwrap_or_default();
     let mut out = renamed(

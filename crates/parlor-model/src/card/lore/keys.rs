@@ -1,5 +1,5 @@
-//! Finds the keys of a lorebook in a text: all plain keys of a kind in one pass, and each regular
-//! expression in one of its own. Keys that are the same are looked for once.
+//! Finds the keys of a lorebook in a text: one pass for all plain keys of a kind, and one for each regular
+//! expression. Duplicate keys are searched for only once.
 
 use super::named_entries;
 use crate::card::MacroValues;
@@ -11,18 +11,18 @@ use aho_corasick::{AhoCorasick, AhoCorasickKind, MatchKind};
 use indexmap::{IndexMap, IndexSet};
 use regex::{Regex, RegexBuilder};
 
-/// A key, by its place among the distinct ones.
+/// A key's index among the distinct keys.
 pub(super) type KeyId = usize;
 
-/// Most regular expressions that are reported one by one.
+/// Maximum number of unusable regular expressions that are reported individually.
 const REPORTS_MAX: usize = 10;
 
-/// What stands for somebody's name in a key.
+/// Macros that stand for a name in a key.
 const NAMES: [&str; 6] = [
     "{{user}}", "{{char}}", "{{bot}}", "<user>", "<char>", "<bot>",
 ];
 
-/// The keys of a book, ready to be found.
+/// The keys of a book, compiled for searching.
 #[derive(Debug, Clone, Default)]
 pub(super) struct LoreKeys {
     plain: Vec<PlainKeys>,
@@ -31,7 +31,7 @@ pub(super) struct LoreKeys {
     count: usize,
 }
 
-/// Keys that are looked for in the same way.
+/// Keys that are matched in the same way.
 #[derive(Debug, Clone)]
 struct PlainKeys {
     how: PlainMatch,
@@ -39,16 +39,16 @@ struct PlainKeys {
     ids: Vec<KeyId>,
 }
 
-/// How a plain key is looked for.
+/// How a plain key is matched.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 struct PlainMatch {
-    /// Case counts.
+    /// Case-sensitive.
     exact: bool,
-    /// Not within another word.
+    /// Matches whole words only.
     whole: bool,
 }
 
-/// A key with the names that it stands for, as far as somebody is there.
+/// A key whose name macros have been replaced with the speakers' names.
 pub(super) struct NamedKey {
     how: PlainMatch,
     text: String,
@@ -56,7 +56,7 @@ pub(super) struct NamedKey {
 }
 
 impl NamedKey {
-    /// True where the key turns up in a text.
+    /// True if the key occurs in `text`.
     pub(super) fn is_in(&self, text: &str) -> bool {
         let folded;
         let text = if self.how.exact {
@@ -81,7 +81,7 @@ impl LoreKeys {
         self.count
     }
 
-    /// The keys that name somebody.
+    /// The keys that contain name macros, with the names filled in.
     pub(super) fn named(&self, filling: &MacroValues) -> Vec<NamedKey> {
         let keys = self.named.iter().map(|(how, text, id)| {
             let text = filling.fill("lore/key", text);
@@ -94,8 +94,8 @@ impl LoreKeys {
         keys.filter(|key| !key.text.trim().is_empty()).collect()
     }
 
-    /// Calls `hit` for each key that turns up in `text`, perhaps more than once. Patterns are
-    /// looked for in the last `pattern_bytes` bytes.
+    /// Calls `hit` for each key found in `text`, possibly more than once. Patterns are matched only against the last
+    /// `pattern_bytes` bytes.
     pub(super) fn find(&self, text: &str, pattern_bytes: usize, mut hit: impl FnMut(KeyId)) {
         let mut folded = None;
         for keys in &self.plain {
@@ -119,14 +119,14 @@ impl LoreKeys {
     }
 }
 
-/// True where no letter or digit stands beside a part of a text that belongs to the same word.
+/// True if the range has no word character directly before or after it.
 fn is_whole(text: &str, start: usize, end: usize) -> bool {
     let before = text[..start].chars().next_back();
     let after = text[end..].chars().next();
     !before.is_some_and(is_of_word) && !after.is_some_and(is_of_word)
 }
 
-/// True for letters and digits, but for those of scripts that put no spaces between words.
+/// True for letters and digits, except in scripts written without spaces between words.
 fn is_of_word(c: char) -> bool {
     let is_unspaced = matches!(c,
         '\u{e00}'..='\u{eff}' | '\u{1000}'..='\u{109f}' | '\u{1780}'..='\u{17ff}'
@@ -146,13 +146,13 @@ pub(super) enum Patterns {
     All,
 }
 
-/// How the keys of an entry are looked for.
+/// How the keys of an entry are matched.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct KeyStyle {
     pub(super) patterns: Patterns,
-    /// Case counts.
+    /// Case-sensitive.
     pub(super) exact: bool,
-    /// A word is not found within another one.
+    /// Matches whole words only.
     pub(super) whole: bool,
 }
 
@@ -168,7 +168,7 @@ impl KeyStyle {
         }
         let how = PlainMatch {
             exact: self.exact,
-            // Several words are found wherever they stand, as SillyTavern has it.
+            // As in SillyTavern, a key of several words matches anywhere.
             whole: self.whole && !text.trim().contains(char::is_whitespace),
         };
         let lower = text.to_ascii_lowercase();
@@ -180,7 +180,7 @@ impl KeyStyle {
     }
 }
 
-/// What a key is.
+/// The kind of a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 enum KeyForm {
     Plain(PlainMatch),
@@ -195,13 +195,13 @@ pub(super) struct KeysBuilder {
     bytes: usize,
     patterns: usize,
     named: usize,
-    /// Entries that have lost keys, each as often.
+    /// The entry's name for each key that was dropped.
     dropped: Vec<String>,
     unusable: Vec<String>,
 }
 
 impl KeysBuilder {
-    /// Takes in the keys of the entry called `name`; gives the ids of those that are used.
+    /// Adds the keys of the entry called `name` and returns the ids of the usable ones.
     pub(super) fn add(&mut self, name: &str, texts: &[String], style: KeyStyle) -> Vec<KeyId> {
         texts
             .iter()
@@ -235,7 +235,7 @@ impl KeysBuilder {
             return None;
         }
         self.named += usize::from(is_named);
-        // One that can't be used has cost its time all the same.
+        // An unusable pattern still took time to compile, so it counts too.
         self.patterns += usize::from(is_pattern);
         if let KeyForm::Pattern { exact } = form
             && let Err(reason) = compile(&key.1, exact)
@@ -256,7 +256,7 @@ impl KeysBuilder {
         ));
     }
 
-    /// The keys, ready to be found.
+    /// Compiles the keys for searching.
     pub(super) fn build(mut self, warnings: &mut Vec<String>) -> LoreKeys {
         if self.unusable.len() > REPORTS_MAX {
             let more = self.unusable.len() - REPORTS_MAX;
@@ -306,7 +306,7 @@ impl KeysBuilder {
     }
 }
 
-/// One automaton for all these texts. `None` where they are too many for one.
+/// Builds one automaton for all `texts`; `None` if there are too many.
 fn automaton(texts: &[&String]) -> Option<AhoCorasick> {
     AhoCorasick::builder()
         .kind(Some(AhoCorasickKind::ContiguousNFA))
@@ -322,7 +322,7 @@ fn delimited(text: &str) -> Option<(&str, &str)> {
     (!pattern.is_empty() && are_flags).then_some((pattern, flags))
 }
 
-/// True for a pattern between slashes that holds no other slash, as a path does.
+/// True for a pattern between slashes with no other unescaped slash, which rules out paths.
 fn is_literal(text: &str) -> bool {
     let mut is_escaped = false;
     delimited(text).is_some_and(|(pattern, _)| {
@@ -334,8 +334,8 @@ fn is_literal(text: &str) -> bool {
     })
 }
 
-/// A regular expression, bare (`storm|gale`) or in the form of other languages (`/storm|gale/i`).
-/// Without `exact`, a bare one finds either case.
+/// Compiles a regular expression, bare (`storm|gale`) or delimited as in other languages (`/storm|gale/i`). A bare
+/// one is case-insensitive unless `exact` is set.
 fn compile(text: &str, exact: bool) -> Result<Regex, String> {
     let delimited = delimited(text);
     let (pattern, flags) = delimited.unwrap_or((text, if exact { "" } else { "i" }));

@@ -1,10 +1,10 @@
-//! The lorebook of a card: what its character knows when the talk comes to it.
+//! The lorebook of a card: what its character recalls when the conversation touches on it.
 //!
-//! An entry has keys; when one of them turns up in the latest lines, the entry is *active* and its
-//! content goes into the prompt. Finding them is linear in the talk, however the book is made: all
-//! plain keys are a few automata, and regular expressions are of the kind that never backtracks.
+//! An entry has keys; when one of them occurs in the latest lines, the entry is *active* and its content goes into
+//! the prompt. The search is linear in the length of the conversation for any book: all plain keys are compiled into
+//! a few automata, and the regular expressions never backtrack.
 //!
-//! Books are read in the form that cards have; [`forms`] brings those of other programs into it.
+//! Books are read in the card format; [`forms`] converts those of other programs.
 
 mod active;
 mod decorators;
@@ -37,24 +37,24 @@ pub enum LorePlace {
     Personality,
     /// With the scenario.
     Scenario,
-    /// Among what has been said: this many lines before the end (0 = after the latest).
+    /// In the conversation history, this many lines before the end (0 = after the latest).
     Depth(u32),
 }
 
-/// Whose words the content of an entry is, in a prompt.
+/// The role that an entry's content is attributed to in a prompt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum LoreRole {
-    /// The program's.
+    /// The program.
     #[default]
     System,
-    /// The other's.
+    /// The character's conversation partner.
     User,
-    /// The character's own.
+    /// The character itself.
     Assistant,
 }
 
 impl LoreRole {
-    /// By name, or by SillyTavern's number.
+    /// Parses a role from its name or from SillyTavern's number.
     pub(super) fn read(role: &str) -> Option<Self> {
         match role {
             "system" | "0" => Some(Self::System),
@@ -65,7 +65,7 @@ impl LoreRole {
     }
 }
 
-/// The content of an active entry, its macros filled.
+/// The content of an active entry, with its macros expanded.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Lore {
     /// The words.
@@ -74,21 +74,21 @@ pub struct Lore {
     pub place: LorePlace,
     /// Whose they are.
     pub role: LoreRole,
-    /// Goes into every prompt, if need be in short.
+    /// Goes into every prompt, truncated if necessary.
     pub constant: bool,
-    /// What doesn't fit goes by this, the lowest first.
+    /// The rank by which entries are dropped when they don't fit, lowest first.
     pub priority: f64,
 }
 
 /// A lorebook.
 #[derive(Debug, Clone)]
 pub struct Book {
-    /// For people.
+    /// The name shown to people.
     pub name: String,
     /// How many of the latest lines are searched, unless an entry says otherwise; `None` = all
     /// that the character remembers.
     pub scan_depth: Option<u32>,
-    /// How many tokens the active entries may have together, beside the constant ones.
+    /// The token budget for active entries, not counting the constant ones.
     pub tokens_max: Option<usize>,
     /// Are the contents of active entries searched as well?
     pub recursive: bool,
@@ -98,7 +98,7 @@ pub struct Book {
 }
 
 impl Book {
-    /// Reads a book, as far as the limits go; what is not used is reported.
+    /// Reads a book up to the limits, and warns about anything that is not used.
     pub(super) fn read(book: &Members, warnings: &mut Vec<String>) -> Self {
         let objects = forms::entries(book, LORE_ENTRIES_MAX + 1);
         if objects.len() > LORE_ENTRIES_MAX {
@@ -140,7 +140,7 @@ impl Book {
     }
 }
 
-/// A number as a count; `None` for one below zero.
+/// Converts a number to a count; `None` if it is negative or too large.
 pub(super) fn count(number: f64) -> Option<u32> {
     let fits = (0.0..=f64::from(u32::MAX)).contains(&number);
     #[expect(
@@ -171,10 +171,10 @@ impl ActiveEntry<'_> {
     }
 }
 
-/// Entries that are named in a warning.
+/// Maximum number of entries named in a warning.
 const NAMED_MAX: usize = 3;
 
-/// Entries at the begin of a sentence: the first by name, of many the number.
+/// Formats entries as the start of a sentence: their count and the first few names.
 pub(super) fn named_entries(names: &[String]) -> String {
     let short = |name: &String| -> String {
         let name: String = name.chars().filter(|c| !c.is_control()).take(40).collect();

@@ -1,29 +1,29 @@
-//! Room for lore in a prompt: who gets how much of it.
+//! The token budget for lore in a prompt, and how it is divided among entries.
 
 use crate::card::limits::LORE_TOKENS_MAX;
 
-/// The part of a prompt that lore may have: one in this many.
+/// Lore may use 1/`SHARE` of a prompt.
 const SHARE: usize = 4;
-/// The part that constant entries may have where nothing else tells who the character is.
+/// Constant entries may use 1/`CONSTANT_SHARE` of a prompt if nothing else describes the character.
 const CONSTANT_SHARE: usize = 2;
-/// The part of the room that is left to entries with keys, however long the constant ones are.
+/// Entries with keys keep 1/`KEYED_SHARE` of the budget, however long the constant ones are.
 const KEYED_SHARE: usize = 4;
-/// What a constant entry is cut to at most, in tokens; where there are too many for that, the least important
-/// go.
+/// A constant entry is never cut below this many tokens; if there are too many entries for that, the least important
+/// are dropped.
 const CONSTANT_TOKENS_MIN: usize = 32;
 
-/// How many tokens of a prompt lore may have.
+/// How many tokens of a prompt lore may use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LoreBudget {
-    /// All of it, but for what constant entries have beyond it.
+    /// The total budget; only constant entries may exceed it.
     pub tokens: usize,
-    /// Constant entries together.
+    /// The budget for all constant entries together.
     pub constant_tokens: usize,
 }
 
 impl LoreBudget {
-    /// The room in a prompt of `context_tokens` for somebody of whom `persona_tokens` are told. Where a card tells
-    /// everything in its lorebook, constant entries have the room of the description.
+    /// The budget in a prompt of `context_tokens` for a character whose persona takes `persona_tokens`. If a card
+    /// keeps everything in its lorebook, constant entries get the description's share.
     #[must_use]
     pub fn within(context_tokens: usize, persona_tokens: usize) -> Self {
         let tokens = context_tokens / SHARE;
@@ -34,32 +34,32 @@ impl LoreBudget {
         }
     }
 
-    /// How many constant entries are told where not all of them fit.
+    /// How many constant entries are included when not all of them fit.
     #[must_use]
     pub fn constant_entries_max(self) -> usize {
         (self.constant_tokens / CONSTANT_TOKENS_MIN).max(1)
     }
 }
 
-/// What an entry asks of the room.
+/// An entry's claim on the budget.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct TokenRequest {
     /// Its length.
     pub tokens: usize,
-    /// It is told in any case, if need be in short.
+    /// The entry is always included, truncated if necessary.
     pub constant: bool,
-    /// The lowest go first.
+    /// The lowest are dropped first.
     pub priority: f64,
 }
 
-/// Shares the room out: for each entry how many tokens of it are told; `None` = it is left out. Constant entries come
-/// first, and the longest of them are cut where they don't fit. Of the others the most important come first, each
-/// whole: one that doesn't fit is passed over for those that do.
+/// Divides the budget: returns how many tokens of each entry are included, or `None` if it is left out. Constant
+/// entries come first, and the longest are truncated if they don't fit. The others follow by importance and are
+/// never truncated: one that doesn't fit is skipped in favour of those that do.
 #[must_use]
 pub fn share(wishes: &[TokenRequest], room: LoreBudget) -> Vec<Option<usize>> {
     let mut shares = vec![None; wishes.len()];
     let mut by_priority: Vec<usize> = (0..wishes.len()).collect();
-    // Of two with the same priority the later one counts more, as it stands nearer to what was said.
+    // On equal priority the later entry wins, because it is closer to the conversation.
     by_priority.sort_by(|a, b| {
         let by_priority = wishes[*b].priority.total_cmp(&wishes[*a].priority);
         by_priority.then(b.cmp(a))
@@ -71,7 +71,7 @@ pub fn share(wishes: &[TokenRequest], room: LoreBudget) -> Vec<Option<usize>> {
     if wanted(&constant) > room.constant_tokens {
         constant.truncate(room.constant_entries_max());
     }
-    // The shortest first: what they leave of their share is the others'.
+    // Shortest first, so that the unused part of their share goes to the others.
     constant.sort_by_key(|index| wishes[*index].tokens);
     let (mut left, mut count) = (room.constant_tokens, constant.len());
     for index in constant {
@@ -95,8 +95,8 @@ pub fn share(wishes: &[TokenRequest], room: LoreBudget) -> Vec<Option<usize>> {
     shares
 }
 
-/// About how many tokens a text has, for no model in particular: a token for four ASCII characters,
-/// and one for any other.
+/// Estimates a text's tokens for no particular model: one token per four ASCII characters, and one for each other
+/// character.
 #[must_use]
 pub fn tokens(text: &str) -> usize {
     let ascii = text.bytes().filter(u8::is_ascii).count();
@@ -104,7 +104,7 @@ pub fn tokens(text: &str) -> usize {
     ascii.div_ceil(4) + other
 }
 
-/// The begin of a text that has at most this many tokens, cut between words where that is possible.
+/// The start of `text` within `tokens_max` tokens, cut between words if possible.
 #[must_use]
 pub fn head(text: &str, tokens_max: usize) -> &str {
     let mut quarters = 4 * tokens_max;

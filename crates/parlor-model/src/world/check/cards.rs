@@ -6,7 +6,7 @@ use crate::card::{Card, CardError, Lorebook};
 use crate::spelling::shorten;
 use std::sync::Arc;
 
-/// Most that the cards of a world have together, in bytes.
+/// Maximum total size of a world's cards, in bytes.
 const CARDS_BYTES_MAX: usize = 256 << 20;
 
 /// Readers of cards and lorebooks. The default knows only cards in JSON; `parlor-import` has readers of all forms.
@@ -27,7 +27,7 @@ impl Default for CardReaders {
     }
 }
 
-/// Reads cards, up to what a world's cards may have together.
+/// Reads cards, up to the total size allowed for a world.
 pub(super) struct Cards<'a> {
     meaning: &'a CheckContext<'a>,
     bytes_left: usize,
@@ -41,7 +41,7 @@ impl<'a> Cards<'a> {
         }
     }
 
-    /// The card at `path`, which the character at `index` of the file's list names.
+    /// Reads the card at `path`, named by the character at `index` in the file's list.
     pub(super) fn read(
         &mut self,
         index: usize,
@@ -53,7 +53,7 @@ impl<'a> Cards<'a> {
         card.map(Arc::new)
     }
 
-    /// The lorebook at `path`, the `nth` that this character has.
+    /// Reads this character's `nth` lorebook from `path`.
     pub(super) fn read_lorebook(
         &mut self,
         index: usize,
@@ -66,7 +66,7 @@ impl<'a> Cards<'a> {
         self.file(at, path, findings, self.meaning.vocabulary.cards.lorebook)
     }
 
-    /// What `parse` finds in the file at `path`; why there is nothing is said at `at`.
+    /// Reads the file at `path` with `parse`; a failure is reported at `at`.
     fn file<T>(
         &mut self,
         at: usize,

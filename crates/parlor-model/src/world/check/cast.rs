@@ -14,10 +14,10 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::Arc;
 
-/// The characters that are in order.
+/// The characters that passed the check.
 pub(super) struct CheckedCast {
     pub(super) characters: Vec<Character>,
-    /// False when a character could not be read: then a name that is not found may be theirs.
+    /// False if a character could not be read, in which case an unknown name may be theirs.
     pub(super) complete: bool,
     slugs: HashMap<Slug, usize>,
 }
@@ -35,7 +35,7 @@ impl CheckedCast {
     }
 }
 
-/// Checks the cast. A character with something wrong is left out where the rest can't do with it.
+/// Checks the cast. A faulty character is left out if the later checks could not work with it.
 pub(super) fn check(
     meaning: &CheckContext<'_>,
     tables: &[CharacterTable],
@@ -86,7 +86,7 @@ pub(super) fn check(
     cast
 }
 
-/// What is wrong with a display name, as the end of a sentence.
+/// What is wrong with a display name, worded as the end of a sentence.
 pub(super) fn wrong_name(name: &str) -> Option<String> {
     if name.contains(['{', '}']) {
         return Some("has a brace, which only templates may have".to_owned());
@@ -101,15 +101,15 @@ pub(super) fn wrong_name(name: &str) -> Option<String> {
         .then(|| format!("has more than {NAME_CHARS_MAX} characters"))
 }
 
-/// A slug to write in place of what is none.
+/// Suggests a slug to replace an invalid one.
 pub(super) fn example(text: &str) -> Option<String> {
     Slug::of_name(text)?;
     let slug = Slug::candidates(text).next()?;
     Some(format!("for example '{slug}'"))
 }
 
-/// What to do about two that have one slug. Which of them had it before, the file doesn't tell: so nobody
-/// is given another one unasked, with which their talks would be gone.
+/// Advice for two characters with the same slug. The file doesn't say which had it first, so neither is given a new
+/// one automatically, which would lose their conversations.
 pub(super) fn another_slug(name: &str, is_free: impl Fn(&Slug) -> bool) -> String {
     let free = Slug::candidates(name).find(is_free);
     let free = free.map_or_else(|| "..".to_owned(), |slug| slug.to_string());
@@ -121,7 +121,7 @@ struct CastEntry<'a> {
     meaning: &'a CheckContext<'a>,
     index: usize,
     table: &'a CharacterTable,
-    /// The slug that the name gives, where none is written.
+    /// The slug derived from the name, used if the file gives none.
     made: Option<Slug>,
 }
 
@@ -151,7 +151,7 @@ impl CastEntry<'_> {
         }
     }
 
-    /// The card with all that the character's lorebooks say; where there is no card, one that is made of the file.
+    /// The card with the character's lorebooks added; without a card, one is built from the file.
     fn with_lorebooks(
         &self,
         card: Option<Arc<Card>>,
@@ -236,8 +236,7 @@ impl CastEntry<'_> {
         }
     }
 
-    /// The character; what the file doesn't say is the card's.
-    /// A card of what the table says, for who has none.
+    /// Builds a card from the table, for a character that has none.
     fn bare_card(&self) -> Arc<Card> {
         let slug = Slug::of_name("name").expect("it is a slug");
         Card::of(&self.character(slug, String::new(), None))

@@ -6,12 +6,12 @@ use super::findings::Findings;
 use crate::spelling::shorten;
 use crate::world::{DialectKind, DialectSpec};
 
-/// What the checks look things up in.
+/// The shared context of the checks.
 pub(super) struct CheckContext<'a> {
     pub(super) document: &'a Document<'a>,
     pub(super) vocabulary: &'a Vocabulary,
     pub(super) read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
-    /// Names under `[dialects]`, also of those that are not right.
+    /// Names under `[dialects]`, including those of invalid dialects.
     pub(super) dialects: Vec<String>,
 }
 
@@ -20,7 +20,7 @@ impl CheckContext<'_> {
         self.document.value_at(pointer)
     }
 
-    /// Is it the name of a model? The kind of dialect that asks models knows.
+    /// Validates a model name, using the check of the `llm` dialect kind.
     pub(super) fn model(&self, model: Option<&str>, pointer: &str, findings: &mut Findings) {
         let kinds = &self.vocabulary.dialects;
         let asks = kinds.iter().find(|entry| entry.kind == DialectKind::Llm);

@@ -10,7 +10,7 @@ use std::sync::Arc;
 /// Largest file, in bytes.
 const BYTES_MAX: usize = 1 << 20;
 
-/// What the world knows of people who need help; `None` where it does without.
+/// The world's crisis help; `None` if it is turned off.
 pub(super) fn check(
     meaning: &CheckContext<'_>,
     table: &CrisisTable,

@@ -11,7 +11,7 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Most that the files of a world's dialects have together, in bytes.
+/// Maximum total size of a world's dialect files, in bytes.
 const FILES_BYTES_MAX: usize = 256 << 20;
 
 /// The names under `[dialects]`, sorted.
@@ -60,7 +60,7 @@ struct DialectCheck<'a> {
 }
 
 impl DialectCheck<'_> {
-    /// Where a key of the table has its value; the table itself where it has no such key.
+    /// The offset of a key's value, or of the table itself if it has no such key.
     fn at(&self, key: &str) -> usize {
         self.meaning
             .at(&format!("/dialects/{}/{key}", escape(self.name)))
@@ -85,7 +85,7 @@ impl DialectCheck<'_> {
         Some(spec)
     }
 
-    /// Is the kind there, and do its rules suit it?
+    /// Checks that the kind exists and that the rules are valid for it.
     fn kind(&self, spec: &DialectSpec, is_readable: bool, findings: &mut Findings) {
         let entries = &self.meaning.vocabulary.dialects;
         let Some(entry) = entries.iter().find(|entry| entry.kind == spec.kind) else {
@@ -170,7 +170,7 @@ impl DialectCheck<'_> {
         }
     }
 
-    /// What the dialect's file holds.
+    /// The contents of the dialect's file.
     fn source(&self, bytes_left: &mut usize, findings: &mut Findings) -> Option<Arc<[u8]>> {
         let path = self.table.file.as_deref()?;
         if self.table.rules.is_some() {

@@ -1,4 +1,4 @@
-//! The text of a world file as a tree in which everything knows its place.
+//! A world file parsed into a tree that records each node's source position.
 
 use super::findings::Findings;
 use crate::spelling::shorten;
@@ -13,7 +13,7 @@ use toml_parser::{ErrorSink, ParseError, Source, Span};
 pub(super) const SOURCE_BYTES_MAX: usize = 32 << 20;
 /// Deepest nesting of tables and lists.
 pub(super) const DEPTH_MAX: usize = 64;
-/// More syntax errors than this and the file is not looked at any further.
+/// With more syntax errors than this, checking stops.
 const SYNTAX_ERRORS_MAX: usize = 200;
 
 /// A parsed file.
@@ -21,7 +21,7 @@ pub(super) struct Document<'s> {
     root: Spanned<DeValue<'s>>,
 }
 
-/// Where something is, in bytes.
+/// The byte offsets of a key and its value.
 #[derive(Clone, Copy, Default)]
 struct ByteSpan {
     key: usize,
@@ -29,8 +29,8 @@ struct ByteSpan {
 }
 
 impl<'s> Document<'s> {
-    /// Parses, as far as it goes. `None` when the file is too large, too deep or too broken to look
-    /// at any further; the findings say so.
+    /// Parses as much as possible. `None` if the file is too large, too deep or too broken to check further; the
+    /// findings say which.
     pub(super) fn parse(source: &'s str, findings: &mut Findings) -> Option<Self> {
         if source.len() > SOURCE_BYTES_MAX {
             findings.add(0, || {
@@ -60,12 +60,12 @@ impl<'s> Document<'s> {
         })
     }
 
-    /// Where the value is that a JSON pointer names, or the innermost table around it.
+    /// The offset of the value that a JSON pointer names, or of the innermost table around it.
     pub(super) fn value_at(&self, pointer: &str) -> usize {
         self.locate(pointer).value
     }
 
-    /// Where the key is written that a JSON pointer ends with; for an entry of a list, the entry.
+    /// The offset of a JSON pointer's last key; for a list entry, the offset of the entry.
     pub(super) fn key_at(&self, pointer: &str) -> usize {
         self.locate(pointer).key
     }
@@ -95,13 +95,13 @@ impl<'s> Document<'s> {
         place
     }
 
-    /// The same as JSON. Dates become texts. What JSON can't hold is reported and left out.
+    /// Converts the document to JSON. Dates become strings; values that JSON can't hold are reported and left out.
     pub(super) fn to_json(&self, findings: &mut Findings) -> Value {
         json(&self.root, findings).unwrap_or_default()
     }
 }
 
-/// The key of a segment of a JSON pointer.
+/// Unescapes a JSON pointer segment into a key.
 pub(super) fn unescape(segment: &str) -> String {
     segment.replace("~1", "/").replace("~0", "~")
 }
@@ -147,7 +147,7 @@ fn whole(integer: &DeInteger<'_>) -> Option<Number> {
         .ok()
 }
 
-/// `10.0` becomes `10`: JSON Schema takes it for an integer, and so must whoever reads the setting.
+/// `10.0` becomes `10`: JSON Schema treats it as an integer, so the code that reads the setting must too.
 fn fraction(float: f64) -> Option<Number> {
     const EXACT_MAX: f64 = 9_007_199_254_740_992.0;
     if float.fract() == 0.0 && float.abs() <= EXACT_MAX {
@@ -160,7 +160,7 @@ fn fraction(float: f64) -> Option<Number> {
     Number::from_f64(float)
 }
 
-/// A syntax error in words that help.
+/// Rewords a syntax error to be helpful.
 fn syntax(message: &str, at: Option<&str>) -> (String, Option<String>) {
     let text = at.filter(|text| !text.trim().is_empty()).map(shorten);
     match (message, text) {
@@ -182,8 +182,8 @@ fn syntax(message: &str, at: Option<&str>) -> (String, Option<String>) {
     }
 }
 
-/// Looks through the file without building a tree: is it too deeply nested, or hopeless? What comes
-/// after may recurse.
+/// Scans the file without building a tree; false if it is too deeply nested or hopelessly broken. Later stages can
+/// then recurse safely.
 fn is_sane(source: &str, findings: &mut Findings) -> bool {
     let tokens = Source::new(source).lex().into_vec();
     let mut gauge = DepthGauge::default();
@@ -235,16 +235,16 @@ enum Bracket {
     Table,
 }
 
-/// Follows the parser and counts levels: the dotted keys of a header, of a key, and brackets.
-/// A bracket counts as open until its own partner comes, so that the count is never below the depth
-/// of the tree that is built from these events, also where the file is broken.
+/// Follows the parser and counts nesting levels: the dotted keys of a header, of a key, and brackets. A bracket
+/// counts as open until its matching bracket arrives, so the count is never below the depth of the tree built from
+/// these events, even in a broken file.
 #[derive(Default)]
 struct DepthGauge {
     /// Levels of the latest table header.
     header: usize,
     /// Dots of the key that is being read.
     dots: usize,
-    /// The next key goes on after a dot.
+    /// True if the next key follows a dot.
     after_dot: bool,
     /// Open brackets, each with the levels that it adds.
     open: Vec<(Bracket, usize)>,
@@ -254,7 +254,7 @@ struct DepthGauge {
 }
 
 impl DepthGauge {
-    /// Notes when it is too deep here; false once it is anywhere.
+    /// Records if the nesting is too deep here; returns false once it has been too deep anywhere.
     fn check(&mut self, span: Span) -> bool {
         if self.too_deep.is_none() && self.header + self.inside + self.dots > DEPTH_MAX {
             self.too_deep = Some(span.start());

@@ -7,10 +7,10 @@ use crate::spelling::shorten;
 use crate::world::{Character, Face};
 use std::collections::BTreeMap;
 
-/// Most that the faces of a world have together, in bytes.
+/// Maximum total size of a world's faces, in bytes.
 const FACES_BYTES_MAX: usize = 64 << 20;
 
-/// The faces that are there. It is no mistake to have none: the page draws one then.
+/// Loads the faces that exist. A missing one is not an error, because the page then draws one.
 pub(super) fn find(
     meaning: &CheckContext<'_>,
     directory: Option<&str>,

@@ -2,10 +2,10 @@
 
 use super::FileProblem;
 
-/// Most problems that are listed; the rest is counted.
+/// Maximum number of problems listed; the rest are only counted.
 const LISTED_MAX: usize = 1000;
 
-/// What is wrong, and what would be right.
+/// What is wrong, and how to fix it.
 pub(super) struct Diagnosis {
     message: String,
     help: Option<String>,
@@ -41,7 +41,7 @@ struct LocatedDiagnosis {
     said: Diagnosis,
 }
 
-/// What was found so far.
+/// The problems found so far.
 #[derive(Default)]
 pub(super) struct Findings {
     list: Vec<LocatedDiagnosis>,
@@ -49,8 +49,8 @@ pub(super) struct Findings {
 }
 
 impl Findings {
-    /// Adds one at a byte offset. `say` is called only when it is listed, so that a file full of
-    /// the same mistake costs no search for help each time.
+    /// Adds a problem at a byte offset. `say` is called only if the problem is listed, so that a file full of the
+    /// same mistake does not search for a suggestion every time.
     pub(super) fn add<S: Into<Diagnosis>>(&mut self, at: usize, say: impl FnOnce() -> S) {
         if self.list.len() < LISTED_MAX {
             self.list.push(LocatedDiagnosis {
@@ -66,7 +66,7 @@ impl Findings {
         self.list.is_empty()
     }
 
-    /// True when more would only be counted.
+    /// True if further problems would only be counted.
     pub(super) fn is_full(&self) -> bool {
         self.list.len() >= LISTED_MAX
     }
@@ -75,8 +75,8 @@ impl Findings {
         self.list.len()
     }
 
-    /// Drops what was found after the first `count` on a line where one of those is: a line that
-    /// can't be read has no other meaning.
+    /// Drops later findings that are on the same line as one of the first `count`: on a line that can't be parsed,
+    /// further errors are meaningless.
     pub(super) fn drop_echoes(&mut self, source: &str, count: usize) {
         let line_start = |at: usize| {
             source[..source.floor_char_boundary(at.min(source.len()))]

@@ -1,5 +1,5 @@
-//! The same check for other files that people write in TOML: each is held against its JSON Schema, and whoever
-//! reads it goes on to say what a schema can't.
+//! The same check for other hand-written TOML files: each is validated against its JSON Schema, and the caller then
+//! reports the problems that a schema can't express.
 
 use super::document::Document;
 use super::findings::Findings;
@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
 use serde_json::Value;
 
-/// A file in which everything knows its place.
+/// A parsed file that records each value's source position.
 pub struct LocatedFile<'s> {
     source: &'s str,
     document: Option<Document<'s>>,
@@ -18,7 +18,7 @@ pub struct LocatedFile<'s> {
 }
 
 impl<'s> LocatedFile<'s> {
-    /// Parses a file and reports what is not as `schema` says.
+    /// Parses a file and reports its violations of `schema`.
     #[must_use]
     pub fn read(source: &'s str, schema: &Value) -> Self {
         let mut findings = Findings::default();
@@ -43,7 +43,7 @@ impl<'s> LocatedFile<'s> {
         }
     }
 
-    /// What the file says, as JSON; what was wrong is left out.
+    /// The file's content as JSON, without the invalid parts.
     #[must_use]
     pub fn json(&self) -> &Value {
         &self.json
@@ -55,7 +55,7 @@ impl<'s> LocatedFile<'s> {
         self.findings.is_empty()
     }
 
-    /// Reports something at the value that a JSON pointer names, or at the innermost table around it.
+    /// Reports a problem at the value that a JSON pointer names, or at the innermost table around it.
     pub fn blame(&mut self, pointer: &str, message: impl Into<String>, help: Option<String>) {
         let at = self.document.as_ref();
         let at = at.map_or(0, |document| document.value_at(pointer));
@@ -63,7 +63,7 @@ impl<'s> LocatedFile<'s> {
         self.findings.add(at, || (message, help));
     }
 
-    /// What would be wrong if the file said `json`: of each its message and what would be right.
+    /// The problems that the file would have if it contained `json`, each as a message and its help.
     #[must_use]
     pub fn rehearse(&self, mut json: Value, schema: &Value) -> Vec<(String, Option<String>)> {
         let Some(document) = &self.document else {
@@ -83,7 +83,7 @@ impl<'s> LocatedFile<'s> {
     }
 }
 
-/// The JSON Schema (draft 2020-12) of a file that is read as a `T`, made pleasant for editors.
+/// The JSON Schema (draft 2020-12) of a file that is read as a `T`, tidied for editors.
 #[must_use]
 pub fn schema_of<T: JsonSchema>() -> Value {
     let generator = SchemaSettings::draft2020_12().into_generator();

@@ -1,5 +1,4 @@
-//! What a schema can't say: that names refer to something, and forms that need code. Makes the
-//! world.
+//! Checks what a schema can't: that names refer to something, and formats that need code. Builds the world.
 
 use super::cast::{self, CheckedCast};
 use super::context::CheckContext;
@@ -20,8 +19,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 impl CheckContext<'_> {
-    /// Checks everything and makes the world; `None` when a part without a default is missing (the
-    /// findings say so).
+    /// Checks everything and builds the world; `None` if a part without a default is missing (the findings say
+    /// which).
     pub(super) fn world(&self, file: WorldFile, findings: &mut Findings) -> Option<World> {
         let name = self.name(&file.world.name, findings);
         let pace = self.pace(file.world.pace.as_deref(), findings);
@@ -134,7 +133,7 @@ impl CheckContext<'_> {
         }
     }
 
-    /// What is somebody's own must not be shown to everybody.
+    /// Mechanics that create personal data must not be used in a world that is open to everybody.
     fn sessions(
         &self,
         mechanics: &BTreeMap<String, Value>,
@@ -162,7 +161,7 @@ impl CheckContext<'_> {
         let mut checked = Vec::with_capacity(topics.len());
         for (index, topic) in topics.iter().enumerate() {
             let Ok(topic) = serde_json::from_value::<Topic>(topic.clone()) else {
-                // Only a topic whose text is missing comes here; the schema has reported it.
+                // This happens only if the topic's text is missing, which the schema has reported.
                 continue;
             };
             if topic.text.trim().is_empty() {

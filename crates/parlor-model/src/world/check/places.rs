@@ -1,4 +1,4 @@
-//! Checks the places, and who is at home where.
+//! Checks the places and the characters' homes.
 
 use super::Needs;
 use super::cast::{self, CheckedCast};
@@ -12,17 +12,17 @@ use crate::world::file::{CharacterTable, PlaceTable, WorldFile};
 use crate::world::{DialectKind, DialectSpec, InboxKind, Place};
 use std::collections::{BTreeMap, HashMap};
 
-/// The places that are in order.
+/// The places that passed the check.
 pub(super) struct Places {
     pub(super) list: Vec<Place>,
-    /// False when a place could not be read: then a name that is not found may be its.
+    /// False if a place could not be read, in which case an unknown name may refer to it.
     complete: bool,
-    /// Slug and name, to the place in `list`.
+    /// Maps slugs and names to indexes in `list`.
     by_word: HashMap<String, usize>,
 }
 
 impl Places {
-    /// The place that a file means: by slug or by name.
+    /// Looks up a place by slug or name.
     fn find(&self, word: &str) -> Option<&Slug> {
         let place = self.list.get(*self.by_word.get(word)?)?;
         Some(&place.slug)
@@ -109,7 +109,7 @@ pub(super) fn check(
     places
 }
 
-/// Has the way to a place of the list lead by another one.
+/// Routes the way to place `number` through the place `via`, and reports cycles.
 fn lead_by(places: &mut Places, number: usize, via: &str, at: usize, findings: &mut Findings) {
     let Some(slug) = place(via, places, at, findings) else {
         return;
@@ -135,7 +135,7 @@ fn lead_by(places: &mut Places, number: usize, via: &str, at: usize, findings: &
     places.list[number].via = Some(slug);
 }
 
-/// The dialect must be there, and be what is needed.
+/// Checks that the dialect exists and is of the required kind.
 pub(super) fn dialect(
     meaning: &CheckContext<'_>,
     kinds: &BTreeMap<String, DialectSpec>,
@@ -174,7 +174,7 @@ pub(super) fn dialect(
     }
 }
 
-/// The slug of a place: as it is written, or as its name gives it.
+/// The slug of a place: as written, or derived from its name.
 fn slug(
     meaning: &CheckContext<'_>,
     (index, table): (usize, &PlaceTable),
@@ -199,8 +199,8 @@ fn slug(
     .ok()
 }
 
-/// Gives everybody of the cast their home, haunts and friends. With `needed` (the mechanic that needs
-/// it) everybody must have a home.
+/// Assigns each character its home, haunts and friends. If a mechanic needs places, every character must have a
+/// home.
 pub(super) fn settle(
     meaning: &CheckContext<'_>,
     file: &WorldFile,
@@ -262,8 +262,7 @@ pub(super) fn settle(
     }
 }
 
-/// Where every place holds only this many, all of them together must hold one more than there are: else nobody
-/// can ever go anywhere.
+/// If every place has a capacity, their total must exceed the size of the cast, or nobody could ever move.
 fn enough_room(meaning: &CheckContext<'_>, places: &Places, cast: usize, findings: &mut Findings) {
     let capacities = places.list.iter().map(|place| place.capacity);
     let Some(room) = capacities.map(|c| c.map(u64::from)).sum::<Option<u64>>() else {

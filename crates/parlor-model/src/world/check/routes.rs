@@ -1,4 +1,4 @@
-//! Checks names on the bus and paths on the web.
+//! Checks bus names and URL paths.
 
 use super::cast::CheckedCast;
 use super::context::CheckContext;
@@ -16,7 +16,7 @@ const NAME_BYTES_MAX: usize = 255;
 const EXCHANGE_BYTES_MAX: usize = 120;
 /// Longest alias, in bytes.
 const ALIAS_BYTES_MAX: usize = 200;
-/// Paths of the server itself.
+/// Paths that the server itself uses.
 const RESERVED_PATHS: [&str; 8] = [
     "/health",
     "/ready",
@@ -28,7 +28,7 @@ const RESERVED_PATHS: [&str; 8] = [
     "/states",
 ];
 
-/// Checks `[routing]` of a world to which bots come or not; `None` when something without a default is wrong.
+/// Checks `[routing]`, given whether the world has bots; `None` if a value without a default is invalid.
 pub(super) fn routing(
     meaning: &CheckContext<'_>,
     (table, has_bots): (&RoutingTable, bool),
@@ -69,7 +69,7 @@ pub(super) fn routing(
     Some(routing)
 }
 
-/// Combinations that the schema allows and that can't work.
+/// Reports combinations that the schema allows but that can't work.
 fn kinds(
     meaning: &CheckContext<'_>,
     table: &RoutingTable,
@@ -160,7 +160,7 @@ fn exchange(
     Some(name.to_owned())
 }
 
-/// Names that a broker keeps for itself.
+/// Rejects names that the broker reserves.
 fn reserved(name: &str) -> Option<String> {
     name.starts_with("amq.")
         .then(|| "begins with 'amq.', which RabbitMQ keeps for itself".to_owned())
@@ -195,7 +195,7 @@ impl RouteTemplates<'_> {
         Some(template)
     }
 
-    /// Each pair's name must differ, and only what a pair has can be filled in.
+    /// The template must give each pair a distinct name, and use only a pair's placeholders.
     fn for_conversations(
         &self,
         key: &str,
@@ -214,7 +214,7 @@ impl RouteTemplates<'_> {
         self.only(key, template, &["a", "b", "world"], at, findings);
     }
 
-    /// Each place's name must differ, and only what a place has can be filled in.
+    /// The template must give each place a distinct name, and use only a place's placeholders.
     fn for_places(&self, key: &str, template: &Template, at: usize, findings: &mut Findings) {
         if !template.uses("place") {
             findings.add(at, || {
@@ -227,7 +227,7 @@ impl RouteTemplates<'_> {
         self.only(key, template, &["place", "world"], at, findings);
     }
 
-    /// Each character's name must differ, and only what a character has can be filled in.
+    /// The template must give each character a distinct name, and use only a character's placeholders.
     fn for_characters(&self, key: &str, template: &Template, at: usize, findings: &mut Findings) {
         if !template.uses("Name") && !template.uses("slug") {
             findings.add(at, || {
@@ -241,7 +241,7 @@ impl RouteTemplates<'_> {
         self.only(key, template, &["Name", "slug", "world"], at, findings);
     }
 
-    /// Nothing but these placeholders is in a template.
+    /// Checks that the template uses only the `known` placeholders.
     fn only(
         &self,
         key: &str,
@@ -273,7 +273,7 @@ impl RouteTemplates<'_> {
     }
 }
 
-/// Every character's inbox is their own, and its name is one that a broker takes.
+/// Checks that each character's inbox is unique and has a name that a broker accepts.
 fn inboxes(
     meaning: &CheckContext<'_>,
     routing: &Routing,
@@ -313,7 +313,7 @@ fn inboxes(
     }
 }
 
-/// Every place's inbox is its own, and its name is one that a broker takes.
+/// Checks that each place's inbox is unique and has a name that a broker accepts.
 pub(super) fn of_places(
     meaning: &CheckContext<'_>,
     routing: &Routing,
@@ -385,7 +385,7 @@ pub(super) fn aliases(
     aliases
 }
 
-/// What is wrong with an alias, as the end of a sentence. Characters: unreserved ones of RFC 3986.
+/// What is wrong with an alias, worded as the end of a sentence. Allows the unreserved characters of RFC 3986.
 fn wrong_alias(alias: &str) -> Option<String> {
     let Some(path) = alias.strip_prefix('/') else {
         return Some("does not begin with a slash".to_owned());

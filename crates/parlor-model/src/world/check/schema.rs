@@ -1,13 +1,12 @@
-//! Puts the JSON Schema of a world file together: the structs of [`crate::world::file`] and the
-//! settings of the mechanics.
+//! Assembles the JSON Schema of a world file from the structs of [`crate::world::file`] and the settings of the
+//! mechanics.
 
 use super::{MechanicEntry, Vocabulary};
 use crate::world::file::WorldFile;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
-/// The schema by which a file is checked: one that has a mechanic which brings its own cast need not have
-/// one.
+/// The schema for checking this file: the cast is optional if one of its mechanics brings its own.
 pub(super) fn for_file(vocabulary: &Vocabulary, file: &Value) -> Value {
     let mut schema = strict(vocabulary);
     let mut brings = bringing_casts(vocabulary);
@@ -17,7 +16,7 @@ pub(super) fn for_file(vocabulary: &Vocabulary, file: &Value) -> Value {
     schema
 }
 
-/// The schema that editors use: it says the same, with a condition.
+/// The schema for editors, which expresses the same rule with a conditional.
 pub(super) fn build(vocabulary: &Vocabulary) -> Value {
     let mut schema = strict(vocabulary);
     let brings: Vec<_> = bringing_casts(vocabulary).collect();
@@ -49,7 +48,7 @@ fn bringing_casts(vocabulary: &Vocabulary) -> impl Iterator<Item = &'static str>
         .map(|entry| entry.name)
 }
 
-/// Lets a file have no cast; gives how many it had to have.
+/// Makes the cast optional; returns its former minimum size.
 fn relax(schema: &mut Value) -> Value {
     if let Some(required) = schema["required"].as_array_mut() {
         required.retain(|name| name != "characters");
@@ -86,8 +85,8 @@ fn strict(vocabulary: &Vocabulary) -> Value {
     schema
 }
 
-/// The schema of a mechanic's settings, fit to stand inside another one: its definitions move to
-/// the root under the mechanic's name.
+/// The schema of a mechanic's settings, prepared for embedding: its definitions move to the root, prefixed with the
+/// mechanic's name.
 fn adopt(entry: &MechanicEntry, definitions: &mut Map<String, Value>) -> Value {
     let mut schema = (entry.schema)();
     let Some(object) = schema.as_object_mut() else {
@@ -130,8 +129,8 @@ fn point_to_root(schema: &mut Value, mechanic: &str) {
     }
 }
 
-/// Makes it pleasant in an editor: descriptions run on where a line of the source code ends, and
-/// "nothing" is no default that an author could write.
+/// Tidies a schema for editors: unwraps the source's line breaks in descriptions, and removes empty defaults, which
+/// an author could not write.
 pub(super) fn tidy(schema: &mut Value) {
     match schema {
         Value::Object(object) => {

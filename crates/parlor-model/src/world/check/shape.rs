@@ -1,4 +1,4 @@
-//! Holds a file against its JSON Schema and says in plain words what differs.
+//! Validates a file against its JSON Schema and describes the violations in plain words.
 
 use super::document::{Document, unescape};
 use super::findings::{Diagnosis, Findings};
@@ -7,17 +7,17 @@ use crate::json_schema::{Validator, Violation, ViolationDetail, escape};
 use crate::spelling::{shorten, suggest};
 use serde_json::Value;
 
-/// How much of the file there is.
+/// How much of the file could be parsed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Extent {
     /// All of it.
     Whole,
-    /// What could be read around syntax errors: nothing can be said to be missing.
+    /// Only the parts around syntax errors, so nothing can be reported as missing.
     Fragment,
 }
 
-/// Reports what is not as `schema` says and takes it out of `json`, so that the rest can be read.
-/// Indexes of lists stay.
+/// Reports violations of `schema` and removes the offending values from `json`, so that the rest can be read. List
+/// indexes do not change.
 pub(super) fn check(
     document: &Document<'_>,
     json: &mut Value,
@@ -48,7 +48,7 @@ pub(super) fn check(
     }
 }
 
-/// Removes what the pointer names; from a list its whole list, as an index must not move.
+/// Removes the value at `pointer`; for a list entry, the whole list, because indexes must not shift.
 fn take_out(json: &mut Value, pointer: &str) {
     let Some((parent, last)) = pointer.rsplit_once('/') else {
         *json = Value::Object(serde_json::Map::new());
@@ -74,12 +74,12 @@ impl Difference<'_> {
         &self.violation.pointer
     }
 
-    /// The value of a keyword beside the one that failed.
+    /// The value of another keyword in the rule that failed.
     fn limit(&self, keyword: &str) -> Option<&Value> {
         self.violation.rule.get(keyword)
     }
 
-    /// What the keyword that failed asks for.
+    /// The value of the keyword that failed.
     fn given(&self) -> &Value {
         &self.violation.rule[self.violation.keyword]
     }
@@ -88,10 +88,10 @@ impl Difference<'_> {
         matches!(self.violation.keyword, "required" | "minItems")
     }
 
-    /// What must be left out so that the rest fits.
+    /// A pointer to the value that must be removed for the rest to be read.
     fn spoilt(&self) -> Option<String> {
         match self.violation.detail {
-            // Every key has a default for the reader, see [`crate::world::file`].
+            // Every key has a default when deserialized; see [`crate::world::file`].
             _ if self.is_about_what_is_missing() => None,
             ViolationDetail::Unknown(key) => Some(self.pointer_to(key)),
             _ => Some(self.pointer().to_owned()),
@@ -266,8 +266,7 @@ impl Difference<'_> {
     }
 }
 
-/// The alternative that the author most likely meant: not "nothing", then the one with the fewest
-/// errors.
+/// The alternative that the author most likely meant: the non-null one with the fewest errors.
 fn closest<'c, 'a>(branches: &'c [Vec<Violation<'a>>]) -> &'c [Violation<'a>] {
     let wants_nothing = |errors: &[Violation<'_>]| {
         let mut errors = errors.iter();
@@ -281,7 +280,7 @@ fn closest<'c, 'a>(branches: &'c [Vec<Violation<'a>>]) -> &'c [Violation<'a>] {
         .unwrap_or_default()
 }
 
-/// The texts that the alternatives of a documented enum allow.
+/// The strings that the alternatives of a documented enum allow.
 fn choices(alternatives: Option<&Value>) -> Vec<&str> {
     alternatives
         .and_then(Value::as_array)

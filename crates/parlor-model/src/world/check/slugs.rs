@@ -1,19 +1,19 @@
-//! Slugs of those for whom the file has none.
+//! Derives slugs for entries that have none in the file.
 
 use crate::name::Slug;
 use std::collections::{HashMap, HashSet};
 
-/// Who gives a slug by their name.
+/// A name that yields a given slug.
 struct Claim<'a> {
     name: &'a str,
     is_contested: bool,
 }
 
-/// The slug for each of these, a name and the slug that is written for it; `None` where one is written.
+/// Derives a slug for each pair of name and explicit slug; `None` if the slug is explicit.
 ///
-/// Names that would give the same slug have some digits of their own behind it instead. Nobody of them has the bare
-/// one: so it does not matter who stands first in the file, and nobody finds what was said to somebody else. Names
-/// that differ by case alone are a mistake, which is reported later.
+/// Names that would yield the same slug each get their own hash suffix. None of them gets the bare slug, so their
+/// order in the file does not matter and nobody sees what was said to somebody else. Names that differ only in case
+/// are an error, which is reported later.
 pub(super) fn of<'a>(
     named: impl Iterator<Item = (&'a str, Option<&'a str>)> + Clone,
 ) -> Vec<Option<Slug>> {
@@ -25,7 +25,7 @@ pub(super) fn of<'a>(
     for ((name, written), made) in named.clone().zip(&made) {
         let slug = match (written, made) {
             (None, Some(made)) => made.clone(),
-            // Somebody has it in writing: whose name gives it as well has another one.
+            // The slug is claimed explicitly, so any other name that yields it gets a different one.
             (Some(written), _) if Slug::of_name(name).is_some_and(|s| s.as_str() == written) => {
                 bare(name)
             }
@@ -58,7 +58,7 @@ pub(super) fn of<'a>(
     told_apart.collect()
 }
 
-/// The slug that a name gives by itself.
+/// The slug that a name yields when there is no conflict.
 fn bare(name: &str) -> Slug {
     Slug::of_name(name).unwrap_or_else(|| {
         let mut own = Slug::of_this_name_alone(name);

@@ -1,4 +1,4 @@
-//! The plain words for types, tables and values.
+//! Plain-language wording for types, tables and values.
 
 use super::document::unescape;
 use super::findings::Diagnosis;
@@ -49,7 +49,7 @@ pub(super) fn wrong_type(label: &str, pointer: &str, kinds: &Value, value: &Valu
         .into()
 }
 
-/// How the value would be right, where that is plain to see.
+/// Suggests the correct way to write the value, if that is obvious.
 fn rewrite(pointer: &str, wanted: &str, value: &Value) -> Option<String> {
     let is_top_level = pointer.matches('/').count() == 1;
     let key = unescape(pointer.rsplit('/').next().unwrap_or_default());
@@ -117,8 +117,7 @@ pub(super) fn entries_of(pointer: &str) -> String {
     }
 }
 
-/// The table that a pointer names as its header is written: `[mechanics.gossip]`,
-/// `[[characters]]`.
+/// The header of the table that a pointer names: `[mechanics.gossip]`, `[[characters]]`.
 pub(super) fn table(pointer: &str) -> String {
     let segments: Vec<String> = pointer.split('/').skip(1).map(unescape).collect();
     let is_index = |segment: &String| segment.bytes().all(|byte| byte.is_ascii_digit());
@@ -134,7 +133,7 @@ pub(super) fn table(pointer: &str) -> String {
     }
 }
 
-/// The value that a pointer names: its key, or an entry of one.
+/// A label for the value that a pointer names: its key, or "an entry of" its list.
 pub(super) fn label(pointer: &str) -> String {
     let Some((parent, last)) = pointer.rsplit_once('/') else {
         return "the file".to_owned();

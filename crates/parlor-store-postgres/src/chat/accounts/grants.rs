@@ -1,4 +1,4 @@
-//! What keeps people signed in, and the public keys.
+//! Grants, which keep people signed in, and public keys.
 
 use super::rows::{self, ACCOUNT_COLUMNS, GRANT_COLUMNS, account_columns, grant_columns};
 use crate::connection::TimedConnection;
@@ -15,14 +15,14 @@ use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use uuid::Uuid;
 
-/// The lock keeps the account there until the grant is.
+/// The lock keeps the account from being deleted before the grant is inserted.
 const ADD_SQL: &str = "
 INSERT INTO grants (id, account, cookie, digest, created_at, expires_at, device)
 SELECT $1, id, $3, $4, $5, $6, $7 FROM accounts WHERE id = $2 FOR KEY SHARE";
 const PRUNE_SQL: &str = "
 DELETE FROM grants WHERE account = $1 AND (expires_at <= $2 OR id IN
     (SELECT id FROM grants WHERE account = $1 ORDER BY created_at DESC, id OFFSET $3))";
-/// By the clock that the trigger goes by, which writes them. What others forget just now is theirs.
+/// Uses the same clock as the trigger that writes these rows. Skips rows that others are deleting.
 const FORGET_ENDED_SQL: &str = "
 DELETE FROM ended_grants WHERE ctid = ANY (ARRAY(
     SELECT ctid FROM ended_grants WHERE ended_at < clock_timestamp() - make_interval(secs => $1)
@@ -35,7 +35,7 @@ DELETE FROM grants WHERE id = $1 AND NOT cookie AND expires_at > $2 RETURNING ac
 const END_SQL: &str = "DELETE FROM grants WHERE id = $1";
 const END_OWN_SQL: &str = "DELETE FROM grants WHERE account = $1 AND id = $2";
 const END_OTHERS_SQL: &str = "DELETE FROM grants WHERE account = $1 AND id <> $2";
-/// What a transaction under way ends is told by a later call: the next one begins at the oldest of them.
+/// Grants ended by open transactions are returned by a later call, which starts at the oldest such transaction.
 const ENDED_SQL: &str = "
 SELECT pg_snapshot_xmin(pg_current_snapshot())::text,
     ARRAY(SELECT id FROM ended_grants WHERE xact >= $1::text::xid8)";
@@ -190,8 +190,8 @@ async fn add(
     Ok(true)
 }
 
-/// Each statement holds alone: whoever comes second with the same old secret waits for the first at
-/// the row, then finds another secret there.
+/// Needs no transaction: a second caller with the same old secret waits on the row lock, then finds that the secret
+/// has changed.
 async fn rotate(
     connection: &mut TimedConnection,
     id: Uuid,

@@ -1,4 +1,4 @@
-//! The people who sign in.
+//! Accounts of the people who sign in.
 
 mod grants;
 mod rows;
@@ -55,13 +55,13 @@ const NETWORKS_SQL: &str = "
 SELECT n.network FROM known_networks AS n JOIN accounts AS a ON a.id = n.account WHERE a.folded = $1";
 const SET_NAME_SQL: &str = "UPDATE accounts SET name = $2 WHERE id = $1";
 const SET_ROLE_SQL: &str = "UPDATE accounts SET admin = $2 WHERE id = $1";
-/// One statement, so that whoever signs in with the old password meanwhile is out as well.
+/// One statement, so that anyone who signs in with the old password meanwhile is signed out too.
 const SET_PASSWORD_SQL: &str = "
 WITH ended AS (DELETE FROM grants WHERE account = $1 AND id IS DISTINCT FROM $3)
 UPDATE accounts SET password = $2 WHERE id = $1";
 const DELETE_SQL: &str = "DELETE FROM accounts WHERE id = $1";
-/// What belongs to an account and does not go with its row. After the row: who begins a session, or
-/// makes a character, waits for it, and then finds no account.
+/// Deletes the account's data that doesn't cascade from its row. Runs after the row is deleted, so a concurrent
+/// request to begin a session or create a character waits on that row and then finds no account.
 const DELETE_BELONGINGS_SQL: [&str; 7] = [
     "WITH theirs AS (
         SELECT world FROM catalogue_versions
@@ -308,7 +308,7 @@ async fn find(connection: &mut TimedConnection, id: AccountId) -> Result<Option<
     row.map(|row| rows::account(&row, 0)).transpose()
 }
 
-/// Whoever pays holds the account's row until the transaction ends.
+/// Makes a payment, locking the account's row until the transaction ends.
 async fn pay(
     connection: &mut TimedConnection,
     id: AccountId,

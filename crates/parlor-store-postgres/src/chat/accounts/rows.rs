@@ -12,7 +12,7 @@ macro_rules! account_columns {
         "a.id, a.username, a.name, a.admin, a.coins, a.created_at, a.last_login_at"
     };
 }
-/// How many those are.
+/// The number of those columns.
 pub(super) const ACCOUNT_COLUMNS: usize = 7;
 
 /// The columns of a grant in the order that [`grant`] reads them; the table is `g`.
@@ -21,7 +21,7 @@ macro_rules! grant_columns {
         "g.id, g.account, g.cookie, g.created_at, g.expires_at, g.device"
     };
 }
-/// How many those are.
+/// The number of those columns.
 pub(super) const GRANT_COLUMNS: usize = 6;
 pub(super) use {account_columns, grant_columns};
 
@@ -68,7 +68,7 @@ pub(super) fn digest(row: &PgRow, at: usize) -> Result<KeyDigest, Error> {
     bytes32(&bytes).map(KeyDigest)
 }
 
-/// 32 bytes, as every digest and key here has.
+/// Converts to 32 bytes, the size of every digest and key here.
 pub(super) fn bytes32(bytes: &[u8]) -> Result<[u8; 32], Error> {
     bytes
         .try_into()

@@ -1,4 +1,4 @@
-//! What keeps people signed in, and the public keys.
+//! Grants, which keep people signed in, and public keys.
 
 use super::rows;
 use crate::codec;
@@ -19,7 +19,7 @@ const ADD: &str = "INSERT INTO grants (id, account, cookie, digest, created_at, 
      SELECT ?1, id, ?3, ?4, ?5, ?6, ?7 FROM accounts WHERE id = ?2";
 const PRUNE: &str = "DELETE FROM grants WHERE account = ?1 AND (expires_at <= ?2 OR id IN
      (SELECT id FROM grants WHERE account = ?1 ORDER BY created_at DESC, id LIMIT -1 OFFSET ?3))";
-/// By the clock that the trigger goes by, which writes them.
+/// Uses the same clock as the trigger that writes these rows.
 const FORGET_ENDED: &str = "DELETE FROM ended_grants WHERE ended_at < (unixepoch() - ?1) * 1000000";
 const ROTATE: &str = "UPDATE grants SET digest = ?3
      WHERE id = ?1 AND digest = ?2 AND cookie = 0 AND expires_at > ?4 RETURNING account";
@@ -111,7 +111,7 @@ pub(super) fn end_some(tx: &mut Tx<'_>, account: AccountId, which: GrantFilter) 
     Ok(tx.run(end, params![account.0.as_bytes(), id.as_bytes()])? as u64)
 }
 
-/// There is one writer, so they are there in the order of their numbers.
+/// There is only one writer, so the rows become visible in `seq` order.
 pub(super) fn ended(conn: &Connection, after: u64) -> Result<EndedGrants> {
     let mut list = conn.prepare_cached(ENDED)?;
     let after = i64::try_from(after).unwrap_or(i64::MAX);

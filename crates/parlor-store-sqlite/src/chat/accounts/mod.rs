@@ -1,4 +1,4 @@
-//! The people who sign in.
+//! Accounts of the people who sign in.
 
 mod grants;
 mod rows;
@@ -46,7 +46,7 @@ const SET_ROLE: &str = "UPDATE accounts SET admin = ?2 WHERE id = ?1";
 const SET_PASSWORD: &str = "UPDATE accounts SET password = ?2 WHERE id = ?1";
 const END_OTHERS: &str = "DELETE FROM grants WHERE account = ?1 AND id IS NOT ?2";
 const DELETE: &str = "DELETE FROM accounts WHERE id = ?1";
-/// What belongs to an account and does not go with its row, besides its sessions and characters.
+/// Deletes the account's data that doesn't cascade from its row, other than sessions and characters.
 const DELETE_BELONGINGS: [&str; 3] = [
     "DELETE FROM messages WHERE conversation IN (SELECT seq FROM conversations WHERE owner = ?1)",
     "DELETE FROM conversation_participants \

@@ -11,14 +11,14 @@ use serde_json::{Value, json};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
-/// Requests taken from the bus in one go.
+/// Maximum number of requests taken from the bus at a time.
 const REQUESTS_AT_ONCE: usize = 64;
 
 /// Largest request on the bus, in bytes.
 const REQUEST_BYTES_MAX: usize = 128 << 10;
 
-/// Serves the API for bots on the bus: requests come to the world's inbox of the directory, and each is replied to
-/// where it says (`reply-to`, with its `correlation-id`).
+/// Serves the bot API on the bus. Requests arrive in the world's directory inbox, and each reply goes to the
+/// request's `reply-to` address, with its `correlation-id`.
 pub struct BotApiRole {
     world: Slug,
     api: Arc<BotService>,
@@ -34,7 +34,7 @@ impl BotApiRole {
     /// Runs until cancelled.
     ///
     /// # Errors
-    /// When the bus refuses the subscription for good.
+    /// Fails if the bus permanently refuses the subscription.
     pub async fn run(self, cancel: CancellationToken) -> PortResult<()> {
         let (world, _) = self
             .api
@@ -89,7 +89,7 @@ impl BotApiRole {
             }
         };
         let Some(to) = header(request, "reply-to") else {
-            // Nobody waits for an answer.
+            // The sender expects no reply.
             return Verdict::Ack;
         };
         let world = self.api.world(&self.world);
@@ -105,7 +105,7 @@ impl BotApiRole {
     }
 }
 
-/// A reply, or why there is none, as JSON.
+/// A reply or an error, as JSON.
 #[must_use]
 pub fn in_json(outcome: &Result<BotReply, BotError>) -> Value {
     match outcome {
@@ -121,7 +121,7 @@ fn header<'a>(foreign: &'a ForeignMessage, name: &str) -> Option<&'a str> {
     found.map(|(_, value)| value.as_str())
 }
 
-/// Nobody can make the server write into somebody else's inbox.
+/// Restricts reply addresses, so that a request can't make the server write into another inbox.
 fn is_a_place_for_replies(to: &str, world: &World) -> bool {
     to.starts_with("amq.") || to.starts_with(&format!("{}.reply.", world.bus_name()))
 }

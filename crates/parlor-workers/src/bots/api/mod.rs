@@ -28,11 +28,11 @@ use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Bots of programs from outside in one world, at most.
+/// Outside programs can't register once a world has this many bots.
 const FOREIGN_MAX: u64 = 100_000;
 /// Longest line, in bytes.
 const TEXT_BYTES_MAX: usize = 10_000;
-/// Names drawn for a bot that has none.
+/// How many random names are tried for a bot that didn't ask for one.
 const DRAWS_MAX: usize = 20;
 
 /// Carries out the requests of bots.
@@ -45,7 +45,7 @@ pub struct BotService {
 }
 
 impl BotService {
-    /// A service for the worlds on `runner`. `ids` must be random: keys are made of them.
+    /// A service for the worlds on `runner`. `ids` must be random, because keys are built from them.
     #[must_use]
     pub fn new(
         runner: Arc<StepRunner>,
@@ -133,7 +133,7 @@ impl BotService {
         Err(BotError::refused("full", "no name is free"))
     }
 
-    /// The bot that a key speaks for, its lease renewed.
+    /// Finds the bot that a key belongs to, and renews its lease.
     async fn bot_of(&self, key: &str) -> Result<(Arc<World>, Bots, BotRecord), BotError> {
         let unknown = || {
             BotError::refused(
@@ -225,7 +225,7 @@ impl BotService {
         })
     }
 
-    /// Somebody to talk to, by the world's rule.
+    /// Picks a conversation partner by the world's rule.
     async fn somebody(&self, world: &World, bots: &Bots, me: &Slug) -> Result<String, BotError> {
         let busy = self.runner.store().busy(&world.name).await?;
         let others = world.registered().filter(|other| other.slug != *me);
@@ -277,7 +277,7 @@ impl BotService {
 
     async fn step(&self, event: Envelope, text: String, last: bool) -> Result<(), BotError> {
         let (runner, relay) = (self.runner.clone(), self.relay.clone());
-        // To its end, also when whoever asked is gone: what is written must be sent.
+        // Spawned so that it finishes even if the caller is gone: committed rows must be sent.
         let step = tokio::spawn(async move {
             let step = runner.say(&Arc::new(event), text, last).await;
             if let StepResult::Done(sends) = &step {
@@ -422,7 +422,7 @@ impl BotApi for BotService {
 
     async fn holder(&self, key: &str) -> Result<KeyHolder, BotError> {
         let (world, bots, bot) = self.bot_of(key).await?;
-        // It may have registered in another process.
+        // The bot may have registered through another process.
         let topology = world.topology_of(world.foreign_bot(&bot.name));
         self.bus.declare(&topology).await?;
         Ok(KeyHolder {
@@ -461,7 +461,7 @@ fn listed(world: &World, bot: BotRecord, busy: &foldhash::HashMap<Name, u32>) ->
     }
 }
 
-/// The event that asks a bot to open a conversation, as the director made it.
+/// Rebuilds the event that asks a bot to open a conversation, as the director made it.
 fn opening(
     world: &Slug,
     conversation: ConversationId,
@@ -480,7 +480,7 @@ fn opening(
     }
 }
 
-/// The event that told a bot of a line, as the step made it.
+/// Rebuilds the event that delivered a line to a bot, as the step made it.
 fn answered(world: &Slug, message: Message, bot: &Slug, conversation: ConversationId) -> Envelope {
     Envelope::said(world, &Arc::new(message), bot, conversation.0)
 }
@@ -489,7 +489,7 @@ fn digest(key: &str) -> Vec<u8> {
     Sha256::digest(key.as_bytes()).to_vec()
 }
 
-/// Whether two digests are the same; takes as long wherever they differ.
+/// Compares two digests in constant time.
 fn same(one: &[u8], other: &[u8]) -> bool {
     one.len() == other.len() && one.iter().zip(other).fold(0, |sum, (a, b)| sum | (a ^ b)) == 0
 }

@@ -1,4 +1,4 @@
-//! What programs ask about feeds.
+//! The feed requests of the bot API.
 
 use super::{BotService, TEXT_BYTES_MAX};
 use crate::bots::feeds::FeedService;
@@ -9,10 +9,10 @@ use parlor_ports::bots::{BotError, BotReply, LISTED_MAX, ListedPost, ListedTrend
 use parlor_ports::page::{Cursor, Page};
 use uuid::Uuid;
 
-/// Words that are listed where nobody says how many.
+/// The default number of trending words to list.
 const TRENDS_LISTED: u32 = 10;
 
-/// Which part of a list is wanted.
+/// Which page of a list to return.
 pub(super) struct PageRequest {
     pub(super) after: Option<String>,
     pub(super) limit: Option<u32>,
@@ -27,7 +27,7 @@ impl PageRequest {
 }
 
 impl BotService {
-    /// The bot of a key, and the feeds of its world.
+    /// The bot that a key belongs to, and its world's feeds.
     async fn poster(&self, key: &str) -> Result<(FeedService, Character), BotError> {
         let (world, _, bot) = self.bot_of(key).await?;
         let feeds = FeedService::of(&self.runner, &world.name)?;

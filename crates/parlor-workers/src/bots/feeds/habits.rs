@@ -1,4 +1,4 @@
-//! What bots do with feeds of their own accord: now and then they post, and read what others did.
+//! What bots do with feeds on their own: now and then they post, and read others' posts.
 
 use super::FeedService;
 use crate::step::StepRunner;
@@ -14,11 +14,11 @@ use std::time::Duration;
 use tokio::sync::Semaphore;
 use uuid::Uuid;
 
-/// Bots that post or read at the same time.
+/// Maximum number of bots posting or reading at the same time.
 const ACTING_MAX: usize = 16;
-/// Posts that a bot remembers to have seen.
+/// How many seen posts a bot remembers.
 const SEEN_MAX: usize = 64;
-/// Bots of which it is known what they have seen.
+/// Maximum number of bots whose seen posts are tracked.
 const READERS_MAX: usize = 10_000;
 
 /// The habits of the bots that one role holds.
@@ -38,7 +38,7 @@ enum FeedAction {
 }
 
 impl Habits {
-    /// Habits of bots of a world on `runner`. `keys` gives keys of posts.
+    /// The habits of a world's bots on `runner`. `keys` generates post keys.
     pub(crate) fn new(
         runner: Arc<StepRunner>,
         world: Slug,
@@ -53,8 +53,8 @@ impl Habits {
         }
     }
 
-    /// Lets some of `bots` post and read, as many as do within `span`. It does not wait for them; where as many
-    /// are at it as may be, the others leave it for now.
+    /// Has as many of `bots` post and read as would do so within `span`. Doesn't wait for them. Once the concurrency
+    /// limit is reached, the rest skip this turn.
     pub(crate) fn act(&self, bots: &[Slug], span: Duration, roll: &mut Roll) {
         let Ok(feeds) = FeedService::of(&self.runner, &self.world) else {
             return;
@@ -96,8 +96,8 @@ impl Habits {
     }
 }
 
-/// How many of a crowd do within `span` what each does so often an hour: the mean, up or down to a whole
-/// number as the dice say. Asking each of them would cost more than what they do.
+/// How many of a crowd act within `span`, if each acts `per_hour` times an hour: the mean, rounded up or down by the
+/// dice. Rolling for each bot would cost more than the actions themselves.
 fn how_many(crowd: usize, per_hour: f64, span: Duration, roll: &mut Roll) -> usize {
     #[expect(
         clippy::cast_precision_loss,
@@ -140,14 +140,14 @@ impl FeedService {
         self.post(me, key, text, None).await.map(|_| ())
     }
 
-    /// Reads what is new, and does with each post what the dice of reading it say.
+    /// Reads new posts, and reacts to each as the dice for that reader and post decide.
     async fn read(&self, me: &Arc<Character>, seen: &Mutex<SeenPosts>) -> Result<(), BotError> {
         self.must_run().await?;
         let limit = self.rules.sees + u32::try_from(SEEN_MAX).unwrap_or(0);
         let name = &me.slug;
         let mut posts = self.timeline(name, self.rules.by, None, limit).await?.items;
         if posts.is_empty() && self.rules.by == By::Time {
-            // Whoever follows nobody yet looks around.
+            // A bot that follows nobody yet browses by interest.
             posts = self.timeline(name, By::Interest, None, limit).await?.items;
         }
         let new = seen.lock().new_to(name, posts, self.rules.sees);
@@ -177,7 +177,7 @@ impl FeedService {
         Ok(())
     }
 
-    /// What a bot says in a post, or to one.
+    /// Generates the text of a bot's post or reply.
     async fn words(
         &self,
         me: &Arc<Character>,
@@ -194,13 +194,13 @@ impl FeedService {
     }
 }
 
-/// What bots have seen lately, so that they don't read it again. Forgetting does no harm: the same reader does
-/// the same with the same post, and that once.
+/// The posts each bot has seen recently, so that it doesn't reread them. Forgetting is harmless: a reader always
+/// reacts to a post the same way, and the reaction applies only once.
 #[derive(Default)]
 struct SeenPosts(HashMap<Slug, VecDeque<MessageId>>);
 
 impl SeenPosts {
-    /// Up to `limit` of these posts that `reader` has not seen; now it has.
+    /// Returns up to `limit` of these posts that `reader` has not seen, and marks them as seen.
     fn new_to(&mut self, reader: &Slug, posts: Vec<Post>, limit: u32) -> Vec<Post> {
         if self.0.len() >= READERS_MAX && !self.0.contains_key(reader) {
             self.0.clear();

@@ -1,7 +1,7 @@
-//! Feeds: posting, reading, and what is being talked about.
+//! Feeds: posting, reading, and trends.
 //!
-//! Nothing is copied to followers. A timeline is put together when somebody reads it, from the latest posts of
-//! those whom they follow and, by interest, of anybody (docs/decisions/bots-and-feeds.md).
+//! Nothing is copied to followers. A timeline is assembled on read, from the latest posts of the authors the reader
+//! follows and, when ordered by interest, of anybody (docs/decisions/bots-and-feeds.md).
 
 mod habits;
 
@@ -21,11 +21,11 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Posts that the recommender chooses from: this many of those whom the reader follows, and of anybody.
+/// The recommender chooses from this many posts by followed authors, plus this many by anybody.
 const CANDIDATES_MAX: u32 = 200;
-/// Posts whose words are counted to find what is being talked about, and as many of what is usual.
+/// How many recent posts are counted to find trends; the baseline uses as many again.
 const COUNTED_MAX: u32 = 2_000;
-/// How many times as long as now that is, what is usual.
+/// The length of the baseline period, as a multiple of the trend period.
 const USUAL_TIMES: i32 = 7;
 
 /// The feeds of a world.
@@ -33,7 +33,7 @@ const USUAL_TIMES: i32 = 7;
 pub(crate) struct FeedService {
     runner: Arc<StepRunner>,
     runtime: Arc<WorldRuntime>,
-    /// How they are written and read.
+    /// The rules for posting and reading.
     pub(crate) rules: Feed,
 }
 
@@ -41,7 +41,7 @@ impl FeedService {
     /// The feeds of a world on `runner`.
     ///
     /// # Errors
-    /// `no_feeds`: it has none.
+    /// Fails with `no_feeds` if the world has none.
     pub(crate) fn of(runner: &Arc<StepRunner>, world: &Slug) -> Result<Self, BotError> {
         let none = || {
             let detail =
@@ -61,7 +61,7 @@ impl FeedService {
         &self.runtime.engine.world().name
     }
 
-    /// Puts a post of `author`'s on their feed, or a reply to another post. The same `key` posts once.
+    /// Adds a post, or a reply to another post, to `author`'s feed. The same `key` posts only once.
     pub(crate) async fn post(
         &self,
         author: &Character,
@@ -77,7 +77,7 @@ impl FeedService {
         self.put(engine.post(author, id, text, about, now)).await
     }
 
-    /// Passes a post on to who follows `author`. The same one once.
+    /// Reposts a post to `author`'s followers. Reposting it again has no effect.
     pub(crate) async fn repost(&self, author: &Character, about: &Post) -> Result<Uuid, BotError> {
         self.must_run().await?;
         let now = self.runner.clock().now();
@@ -97,7 +97,7 @@ impl FeedService {
         Ok(id)
     }
 
-    /// `who` likes a post; of a repost, the original.
+    /// Records that `who` likes a post. Liking a repost likes the original.
     pub(crate) async fn like(&self, who: &Slug, post: &Post) -> Result<(), BotError> {
         let now = self.runner.clock().now();
         let store = self.runner.store();
@@ -107,7 +107,7 @@ impl FeedService {
         Ok(())
     }
 
-    /// `who` follows `whom` from now on, or no longer.
+    /// Makes `who` follow or unfollow `whom`.
     pub(crate) async fn follow(
         &self,
         who: &Slug,
@@ -143,7 +143,7 @@ impl FeedService {
             .ok_or_else(|| BotError::refused("unknown_post", format!("there is no post '{id}'")))
     }
 
-    /// What is on somebody's feed, newest first.
+    /// The posts on one author's feed, newest first.
     pub(crate) async fn feed(
         &self,
         name: &Slug,
@@ -159,7 +159,7 @@ impl FeedService {
         Ok(page)
     }
 
-    /// What anybody posted, newest first.
+    /// All posts of the world, newest first.
     pub(crate) async fn latest(
         &self,
         after: Option<Cursor>,
@@ -171,7 +171,7 @@ impl FeedService {
             .await?)
     }
 
-    /// How somebody stands among the others.
+    /// A bot's profile: its counts, follows and followers.
     pub(crate) async fn profile(&self, name: &Slug) -> Result<BotProfile, BotError> {
         self.must_know(name).await?;
         let (store, world) = (self.runner.store(), self.world());
@@ -188,7 +188,7 @@ impl FeedService {
         })
     }
 
-    /// What was replied to a post, newest first; to a repost, what was to the original.
+    /// The replies to a post, newest first. For a repost, the replies to the original.
     pub(crate) async fn replies(
         &self,
         post: Uuid,
@@ -200,7 +200,7 @@ impl FeedService {
         Ok(store.posts(self.world(), &which, after, limit).await?)
     }
 
-    /// What there is to read for somebody.
+    /// A reader's timeline.
     pub(crate) async fn timeline(
         &self,
         name: &Slug,
@@ -223,8 +223,8 @@ impl FeedService {
         Ok(page)
     }
 
-    /// What the recommender chooses for somebody: of the latest posts each once, however often it was passed
-    /// on, and none of their own.
+    /// The recommender's picks for a reader from the latest posts: each post once, however often it was reposted,
+    /// and none of the reader's own.
     async fn chosen(&self, name: &Slug, limit: u32) -> Result<Vec<Post>, BotError> {
         let (store, world) = (self.runner.store(), self.world());
         let which = PostFilter::FollowedBy(name.clone());
@@ -232,7 +232,7 @@ impl FeedService {
         let any = store
             .posts(world, &PostFilter::All, None, CANDIDATES_MAX)
             .await?;
-        // The latest of anybody that are also of somebody followed are among the latest of those.
+        // A post in `any` by a followed author is also in `near`, which comes first.
         let near = near.items.into_iter().map(|post| (post, true));
         let any = any.items.into_iter().map(|post| (post, false));
         let (mut seen, now) = (HashSet::new(), self.runner.clock().now());
@@ -259,19 +259,19 @@ impl FeedService {
             .collect())
     }
 
-    /// How much somebody cares for a post.
+    /// How interested a reader is in a post.
     fn interest(&self, reader: &Slug, post: &Post) -> f64 {
         let seed = self.runtime.engine.seed();
         interest(seed, reader.as_str(), &post.message.text)
     }
 
-    /// What is being talked about, the strongest first.
+    /// The current trends, strongest first.
     pub(crate) async fn trends(&self, limit: usize) -> Result<Vec<Trend>, BotError> {
         let (store, world) = (self.runner.store(), self.world());
         let now = self.runner.clock().now();
         let span = TimeDelta::hours(self.rules.trends_hours.into());
         let (since, before) = (now - span, now - span * (1 + USUAL_TIMES));
-        // What is posted at this very moment counts, too.
+        // Include posts made at this very moment.
         let until = now + TimeDelta::seconds(1);
         let new = store.posted_words(world, since, until, COUNTED_MAX).await?;
         let usual = store
@@ -280,7 +280,7 @@ impl FeedService {
         Ok(trends(texts(&new), texts(&usual), limit))
     }
 
-    /// Nothing is posted in a world that is paused.
+    /// Fails if the world is paused, since nothing is posted then.
     pub(crate) async fn must_run(&self) -> Result<(), BotError> {
         if !self.runner.store().is_paused(self.world()).await? {
             return Ok(());
@@ -292,7 +292,7 @@ impl FeedService {
         })
     }
 
-    /// Somebody is known who is there, or has ever posted or followed.
+    /// Fails unless the name belongs to a current character or bot, or has posts or follows.
     async fn must_know(&self, name: &Slug) -> Result<(), BotError> {
         let (store, world) = (self.runner.store(), self.runtime.engine.world());
         let now = self.runner.clock().now();

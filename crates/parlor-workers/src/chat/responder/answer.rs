@@ -1,4 +1,4 @@
-//! Finds a character's answer to one line, or does another task about it.
+//! Generates a character's answer to one line, or carries out another task about it.
 
 use super::history::{SessionHistory, known, person_of};
 use super::memory::Rememberer;
@@ -22,20 +22,20 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::{Mutex, Semaphore};
 
-/// What a character says whose dialect and fallback both failed: the talk goes on.
+/// What a character says when both its dialect and its fallback fail, so that the chat continues.
 const SPEECHLESS: &str = "…";
 
-/// How long what the store said of a pause holds: in a crowd it is not asked for every line.
+/// How long the pause state is cached, so that the store is not asked for every line under load.
 const PAUSE_KNOWN_FOR: Duration = Duration::from_millis(50);
 
-/// Finds answers.
+/// Generates answers.
 pub(super) struct Responder {
     pub(super) world: Slug,
     pub(super) parts: ChatParts,
     pub(super) completion: CompletionService,
     pub(super) memory: Arc<Rememberer>,
     pub(super) speaking: Semaphore,
-    /// What the store has last said of the pause, and when it was asked.
+    /// The pause state last read from the store, and when it was read.
     pub(super) paused: Mutex<Option<(bool, Instant)>>,
 }
 
@@ -82,7 +82,7 @@ impl Responder {
                 }
             }
         };
-        // A line is better left as it is than rewritten by a stand-in.
+        // A line is better left as it is than rewritten by a fallback.
         let is_void = answer.fallback && history.is_rewritten();
         if let Some(state) = answer
             .trouble
@@ -102,7 +102,7 @@ impl Responder {
         ResponseOutcome::Tell(row)
     }
 
-    /// The character's words; `None` where none are wanted any more.
+    /// The character's answer; `None` if it is no longer wanted.
     async fn answer(
         &self,
         world: &World,
@@ -135,7 +135,7 @@ impl Responder {
         Ok(Some(answer))
     }
 
-    /// The prompt, as far as the session itself tells it.
+    /// Builds the part of the prompt that comes from the session itself.
     async fn prepare(
         &self,
         world: &World,
@@ -174,7 +174,7 @@ impl Responder {
         Ok(prepared)
     }
 
-    /// True when a language model speaks for the character, so that somebody may watch it find words.
+    /// True if a language model speaks for the character, so that the answer may be streamed.
     fn has_model(&self, event: &Envelope) -> bool {
         self.parts
             .runner
@@ -190,7 +190,7 @@ impl Responder {
         self.parts.notify(said.session_id, status).await;
     }
 
-    /// True where the session is gone: then nothing that was said there may be put anywhere.
+    /// True if the session has been deleted, in which case none of its text may be stored anywhere.
     async fn is_deleted(&self, said: &SessionEvent) -> bool {
         let runner = &self.parts.runner;
         let store = runner.store();
@@ -199,7 +199,7 @@ impl Responder {
     }
 
     async fn is_paused(&self, world: &World) -> bool {
-        // One asks, and the others wait for what it hears.
+        // One task asks the store; the others wait for its result.
         let mut known = self.paused.lock().await;
         if let Some((paused, at)) = *known
             && at.elapsed() < PAUSE_KNOWN_FOR
@@ -215,7 +215,7 @@ impl Responder {
         paused
     }
 
-    /// The world, with the character that is asked.
+    /// The world, provided it has the character that the event is for.
     async fn world_with(&self, event: &Envelope) -> Result<Arc<World>, String> {
         if event.world != self.world {
             return Err(format!(
@@ -237,7 +237,7 @@ impl Responder {
         })
     }
 
-    /// What becomes of a line for which no words were found; `None`: it is answered without words.
+    /// The step that defers a line whose answer failed; `None` if the line gets a wordless answer instead.
     fn despair(
         &self,
         delivery: &Delivery,
@@ -254,7 +254,7 @@ impl Responder {
         Some(runner.wait_for_words(delivered, delivery.inbox.clone(), &cause))
     }
 
-    /// The event that tells of an answer.
+    /// The event that carries an answer.
     fn tell(
         &self,
         world: &World,
@@ -289,7 +289,7 @@ impl Responder {
     }
 }
 
-/// What the person is told of a failure.
+/// The state shown to the person for a failure.
 fn state_of(error: &CompletionError) -> AnswerState {
     match error {
         CompletionError::NoWords { cause, .. } => cause.state(),

@@ -1,4 +1,4 @@
-//! The lines of a session that a character answers from, and whether it is still to answer at all.
+//! The lines of a session that a character answers from, and whether an answer is still needed.
 
 use crate::chat::parts::ChatParts;
 use parlor_model::nameless::NAMELESS;
@@ -14,30 +14,32 @@ use parlor_ports::session_edits::SessionState;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// A model is offered between two and three such blocks of a long session, so that their beginning seldom moves.
+/// A model gets between two and three blocks of this size from a long session, so that the start of its history
+/// rarely moves.
 const BLOCK_LINES: u32 = 500;
-/// A line of at most so many characters is often half of what somebody wants to say: a model is asked a moment later.
+/// A line up to this many characters long is often only half of what a person wants to say, so the model is asked a
+/// moment later.
 const SHORT_CHARS_MAX: usize = 80;
 const NEXT_LINE_WITHIN: Duration = Duration::from_millis(400);
 
-/// What an answer is made from.
+/// The input to an answer.
 pub(super) struct SessionHistory {
-    /// Oldest first, without those that are deleted. The last is the one to answer, or to go on with.
+    /// Oldest first, without deleted lines. The last is the one to answer or continue.
     pub(super) lines: Vec<SessionLine>,
-    /// They begin where the session does.
+    /// True if the lines start at the beginning of the session.
     is_whole: bool,
-    /// The id of the line that is written.
+    /// The id of the line being written.
     pub(super) answer: MessageId,
-    /// The line is there already, and is written anew or further.
+    /// True if the line already exists and is being regenerated or continued.
     rewritten: bool,
     /// How many lines the session had.
     pub(super) seen: u32,
-    /// There where a model answers.
+    /// Present if a model answers.
     pub(super) session: Option<Session>,
 }
 
 impl SessionHistory {
-    /// What the event is answered from; `None` where it needs no answer, or none any more.
+    /// Loads the history to answer the event from; `None` if it needs no answer, or no longer does.
     pub(super) async fn load(
         parts: &ChatParts,
         world: &World,
@@ -59,7 +61,7 @@ impl SessionHistory {
             .await
     }
 
-    /// True where the line is there already.
+    /// True if the line already exists.
     pub(super) fn is_rewritten(&self) -> bool {
         self.rewritten
     }
@@ -77,7 +79,8 @@ impl SessionHistory {
         }
     }
 
-    /// The window up to a line that was just said. A scripted dialect answers each, and in a crowd asks only the cache.
+    /// The memory window up to a line that was just said. A scripted dialect answers every line, and under load
+    /// reads only the cache.
     async fn latest(
         parts: &ChatParts,
         world: &World,
@@ -107,7 +110,7 @@ impl SessionHistory {
         Ok(ends_with_it(&lines).then(|| Self::new(lines, answer, order)))
     }
 
-    /// The session as it is now: so many of its latest lines, or what a model is offered.
+    /// The session's current history: its latest `window` lines, or the blocks that a model gets.
     async fn current(
         parts: &ChatParts,
         said: &SessionEvent,
@@ -134,7 +137,7 @@ impl SessionHistory {
         Ok(history.map(|history| Self { session, ..history }))
     }
 
-    /// For a line of the character's that is written anew or further.
+    /// The history for regenerating or continuing one of the character's lines.
     async fn of_rewriting(
         parts: &ChatParts,
         said: &SessionEvent,
@@ -159,7 +162,7 @@ impl SessionHistory {
         }))
     }
 
-    /// For a line that is added.
+    /// The history for adding a new line.
     async fn of_answering(
         parts: &ChatParts,
         said: &SessionEvent,
@@ -179,7 +182,7 @@ impl SessionHistory {
         if matches!(said.task, Some(AnswerTask::CheckIn { .. })) {
             return Ok(Some(history));
         }
-        // A later line of the person's is answered for both.
+        // If the person has written again since, the answer to that line covers both.
         let last = history
             .lines
             .iter()
@@ -187,13 +190,13 @@ impl SessionHistory {
         let Some(last) = last.filter(|last| history.lines[*last].id == said.message_id) else {
             return Ok(None);
         };
-        // What came after it answers the lines before it.
+        // Lines after this one answer earlier lines, so move it to the end.
         history.lines[last..].rotate_left(1);
         Ok(Some(history))
     }
 }
 
-/// The lines up to one: from the cache, as long as none was ever changed.
+/// Reads the lines up to `through`, from the cache if none was ever edited.
 async fn read(
     parts: &ChatParts,
     session: ConversationId,
@@ -226,7 +229,7 @@ async fn stored(
         .store()
         .session_lines(session, after, through - after)
         .await?;
-    // For the next line; a cache that is away has said so in the log.
+    // Cache them for the next line. An unavailable cache logs its own error.
     let latest = lines[lines.len().saturating_sub(LINES_MAX as usize)..].to_vec();
     if !latest.is_empty() {
         let _ = parts
@@ -237,13 +240,13 @@ async fn stored(
     Ok(lines)
 }
 
-/// What the person is called who wrote a line, if they have told.
+/// The name of the person who wrote a line, if they gave one.
 pub(super) fn person_of(said: &SessionEvent) -> Option<&str> {
     Some(said.username.as_str()).filter(|name| !name.is_empty())
 }
 
-/// The lines of a session as the character knows them. Before the first one stands the greeting of its card: people
-/// see it there, and answer it.
+/// The lines of a session as the character knows them. The card's greeting comes before the first line, since people
+/// see it there and answer it.
 pub(super) fn known(
     me: Option<&Character>,
     person: Option<&str>,

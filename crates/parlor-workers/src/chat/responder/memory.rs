@@ -1,7 +1,7 @@
-//! What a character remembers of a person beyond the lines that it has in sight.
+//! What a character remembers of a person beyond the lines in its context.
 //!
-//! All of it comes from the sessions of this one person with this one character ([`Acquaintance`]): nothing is
-//! looked up by a name.
+//! All of it comes from this one person's sessions with this one character ([`Acquaintance`]): nothing is looked up
+//! by name.
 
 use super::history::SessionHistory;
 use crate::chat::completion::PreparedAnswer;
@@ -18,16 +18,16 @@ use parlor_ports::{PortError, PortResult};
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// The summary is renewed when so many lines are not in it, or so many of other sessions.
+/// The summary is renewed once it lacks this many lines in total, or this many from other sessions.
 const UNSUMMARIZED_MAX: usize = 20;
 const UNSUMMARIZED_ELSEWHERE_MAX: usize = 4;
-/// Up to this line of a session the latest summary is told: a prompt that short costs little to read anew.
+/// Up to this line of a session, the prompt uses the latest summary: such a short prompt is cheap to reread.
 const UNPINNED_LINES: u32 = 6;
 
-/// Brings memories to mind, and keeps summaries up to date.
+/// Recalls memories, and keeps summaries up to date.
 pub(super) struct Rememberer {
     store: Arc<dyn Store>,
-    /// Whose summaries this process is renewing.
+    /// The acquaintances whose summaries this process is renewing.
     renewing: Mutex<HashSet<Acquaintance>>,
 }
 
@@ -44,7 +44,7 @@ impl Rememberer {
         Self { store, renewing }
     }
 
-    /// Adds to a prompt what is remembered. Gives what the summary lacks, where it is due to be renewed.
+    /// Adds memories to a prompt. Returns the lines that the summary lacks, if it is due for renewal.
     pub(super) async fn bring_to_mind(
         &self,
         world: &World,
@@ -67,7 +67,7 @@ impl Rememberer {
         let mut memory = self.store.memory(&of).await?;
         let is_pinned = history.seen > UNPINNED_LINES;
         let stretch = format!("{}/{first}", session.id);
-        // It is there before lines are read, so that whoever takes one back from now on voids a new summary.
+        // Store the memory before reading lines, so that retracting a line from now on voids a new summary.
         if memory.revision == 0 || (is_pinned && memory.pinned_for != stretch) {
             (memory.pinned, memory.pinned_for) = (
                 memory.summary.clone(),
@@ -98,7 +98,7 @@ impl Rememberer {
         Ok(lacking.map(|lines| Unsummarized { of, memory, lines }))
     }
 
-    /// Has the model renew a summary, beside whatever is said next. What fails is tried again after the next answer.
+    /// Has the model renew a summary in the background. A failure is retried after the next answer.
     pub(super) fn renew_summary(self: &Arc<Self>, due: Unsummarized, prepared: PreparedAnswer) {
         if !self.renewing.lock().insert(due.of.clone()) {
             return;
@@ -134,7 +134,7 @@ impl Rememberer {
     }
 }
 
-/// The lines that the summary lacks, where they are enough to renew it.
+/// The lines that the summary lacks, if there are enough to renew it.
 fn lacking(
     past: &[(ConversationId, SessionLine)],
     memory: &PersonMemory,
@@ -175,7 +175,7 @@ fn prompt_line(line: &SessionLine, speakers: &SpeakerPair) -> PromptLine {
     }
 }
 
-/// Adds to a prompt what comes to mind of these lines. Thousands of them take a processor some milliseconds.
+/// Adds the lines recalled from `past` to a prompt. Thousands of lines take a few milliseconds of CPU time.
 async fn recall(world: &World, past: Vec<SessionLine>, prompt: &mut Prompt) -> PortResult<()> {
     if past.is_empty() {
         return Ok(());
@@ -201,8 +201,8 @@ async fn recall(world: &World, past: Vec<SessionLine>, prompt: &mut Prompt) -> P
     Ok(())
 }
 
-/// The lines that fit what is said, and those that the person has told of themselves. Nobody is reminded unasked of
-/// having spoken of killing or harming themselves.
+/// Picks the lines relevant to what was said, and those in which the person talked about themselves. Lines that
+/// mention suicide or self-harm are left out, so that nobody is reminded of them unasked.
 fn choose(
     past: &[SessionLine],
     said: &str,

@@ -1,4 +1,4 @@
-//! While a model writes: its words are shown to who is in the session, and what the person does meanwhile is heeded.
+//! Streams a model's answer to the session, and reacts to what the person does meanwhile.
 
 use super::history::SessionHistory;
 use crate::chat::completion::PreparedAnswer;
@@ -12,16 +12,16 @@ use parlor_ports::dialect::Utterance;
 use std::time::Duration;
 use tokio::sync::mpsc;
 
-/// Pieces of a line that wait to be shown.
+/// Most pieces of a line waiting to be shown.
 const PIECES_MAX: usize = 64;
-/// How often the store is asked what the person has done: it may have been in any process.
+/// How often the store is polled for the person's actions, which may happen in any process.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
-/// Why a model is not heard to its end.
+/// Why a model's answer was cut short.
 pub(super) enum Interruption {
-    /// The person has stopped it, after seeing this of the line.
+    /// The person stopped it, after seeing this much of the line.
     Stopped(Option<String>),
-    /// The session is gone, or the person has said more before any of it was shown: that is answered for both.
+    /// The session is gone, or the person wrote again before anything was shown; the next answer covers both lines.
     Unwanted,
 }
 
@@ -47,7 +47,7 @@ impl<'a> Writing<'a> {
         }
     }
 
-    /// Has the model write. An interruption ends its call.
+    /// Has the model write the line. An interruption cancels the call.
     pub(super) async fn write(
         &self,
         prepared: &PreparedAnswer,
@@ -78,7 +78,7 @@ impl<'a> Writing<'a> {
                 SessionPush::Piece(session, line, text)
             };
             for holder in holders.iter().flatten() {
-                // The whole line comes anyway.
+                // A lost piece doesn't matter: the whole line is delivered anyway.
                 let _ = self.parts.courier.hand(holder, vec![push.clone()]).await;
             }
         }
@@ -96,13 +96,13 @@ impl<'a> Writing<'a> {
                 Ok(Some(state)) if self.is_overtaken(state.lines).await => {
                     return Interruption::Unwanted;
                 }
-                // A store that is away is asked again.
+                // If the store is unavailable, poll again.
                 Ok(Some(_)) | Err(_) => {}
             }
         }
     }
 
-    /// What was shown, as a line that breaks off.
+    /// The text shown so far, as an interrupted line.
     fn seen(&self) -> Option<String> {
         let shown = self.shown.lock();
         let shown = shown.trim_end();
@@ -110,7 +110,8 @@ impl<'a> Writing<'a> {
         (!shown.is_empty()).then(|| format!("{shown}{}", if breaks_off { "…" } else { "" }))
     }
 
-    /// True where the person has said more, now that the session has so many lines, and has seen nothing of this.
+    /// True if the person has written again, now that the session has `lines` lines, and has seen none of this
+    /// answer.
     async fn is_overtaken(&self, lines: u32) -> bool {
         let is_unseen = || self.shown.lock().is_empty();
         let (session, seen) = (self.said.session_id, self.history.seen);

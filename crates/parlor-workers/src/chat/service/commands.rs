@@ -11,13 +11,13 @@ use parlor_ports::guests::GuestSpending;
 use parlor_ports::sessions::NewLine;
 use uuid::Uuid;
 
-/// How often a change is made again that another one was faster than.
+/// Maximum attempts at an edit that keeps losing to concurrent edits.
 const EDIT_TRIES_MAX: usize = 5;
-/// A line of so many bytes is not continued.
+/// A line of at least this many bytes can't be continued.
 const CONTINUED_BYTES_MAX: usize = 32_000;
-/// The latest lines that a branch takes along.
+/// Most lines copied into a branch; the latest are kept.
 const BRANCHED_MAX: u32 = 5_000;
-/// Lines after one of the person's among which its answer is looked for.
+/// How many lines after a person's line are searched for its answer.
 const ANSWER_WITHIN: u32 = 200;
 
 impl ChatService {
@@ -77,7 +77,7 @@ impl ChatService {
         self.parts.notify(session, status).await;
     }
 
-    /// The character's line that is meant: this one, or the next after it. Where there is none, the person's last.
+    /// The character's line to regenerate: this one, or the next after it. If there is none, the person's last line.
     async fn to_be_answered_anew(
         &self,
         session: ConversationId,
@@ -91,7 +91,7 @@ impl ChatService {
             .store()
             .session_lines(session, line.order, ANSWER_WITHIN)
             .await?;
-        // Whatever answers a line after the next answer is not about this one.
+        // An answer to a line that follows the next answer doesn't belong to this line.
         let mut since_answer = later
             .iter()
             .skip_while(|line| line.role == SpeakerRole::User);
@@ -106,7 +106,7 @@ impl ChatService {
         Ok(answer.or(later.last()).cloned().unwrap_or(line))
     }
 
-    /// Has the character answer a line of the person's, or write one of its own anew or further.
+    /// Has the character answer a person's line, or regenerate or continue one of its own.
     async fn ask_about(
         &self,
         session: &Session,
@@ -123,7 +123,7 @@ impl ChatService {
         let state = self.store().session_state(session.id).await?;
         let stops = state.ok_or(ChatError::UnknownSession(session.id))?.stops;
         let revision = line.changes.revision;
-        // Who is there is told first: a scripted answer would be there before it.
+        // Notify the session first: a scripted answer would otherwise arrive before the notice.
         if line.role == SpeakerRole::User {
             self.tell_status(session.id, AnswerState::Writing).await;
             let task = AnswerTask::Retry { stops };
@@ -168,7 +168,7 @@ impl ChatService {
         Err(PortError::retryable("a line can't be changed", "it changes all the time").into())
     }
 
-    /// Begins a session with the lines of another up to this one, which is answered there if it is the person's.
+    /// Begins a session with another's lines up to this one. If that line is the person's, it is answered there.
     async fn branch(
         &self,
         from: Session,

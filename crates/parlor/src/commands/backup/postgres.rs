@@ -1,4 +1,4 @@
-//! PostgreSQL's own programs do it: they know every version of the server and of their own format.
+//! Backs up and restores with PostgreSQL's own tools, which know every version of the server and of their format.
 
 use crate::config::redact;
 use anyhow::{Context, bail};
@@ -9,7 +9,7 @@ use std::path::Path;
 use std::process::Stdio;
 use tokio::process::Command;
 
-/// Writes a dump of the database, as it is at one moment, into `file`.
+/// Dumps a consistent snapshot of the database into `file`.
 pub(super) async fn dump(store: &str, file: &Path) -> anyhow::Result<()> {
     let mut command = command("pg_dump", store);
     command
@@ -19,8 +19,7 @@ pub(super) async fn dump(store: &str, file: &Path) -> anyhow::Result<()> {
     run("pg_dump", command).await
 }
 
-/// Loads a dump in one transaction: all of it or nothing. With `replace` it takes the place of what is
-/// there.
+/// Loads a dump in one transaction, all or nothing. With `replace` it replaces the existing data.
 pub(super) async fn load(store: &str, file: &Path, replace: bool) -> anyhow::Result<()> {
     if replace {
         return take_the_place(store, file).await;
@@ -37,8 +36,8 @@ pub(super) async fn load(store: &str, file: &Path, replace: bool) -> anyhow::Res
     })
 }
 
-/// `pg_restore --clean` can't drop partitions one by one. So the dump becomes a script first, whole or
-/// not at all, and `psql` runs it in the transaction that drops what is there.
+/// `pg_restore --clean` can't drop partitions one by one. So the whole dump is first converted to a script, which
+/// `psql` runs in the same transaction that drops the existing data.
 async fn take_the_place(store: &str, file: &Path) -> anyhow::Result<()> {
     let script = super::beside(file, ".sql");
     private::create(&script).with_context(|| format!("'{}' can't be written", script.display()))?;
@@ -60,7 +59,7 @@ async fn take_the_place(store: &str, file: &Path) -> anyhow::Result<()> {
         }
         Err(error) => Err(error),
     };
-    // It holds everything that was said.
+    // The script holds everything that was said.
     if script.exists() {
         std::fs::remove_file(&script)
             .with_context(|| format!("remove '{}' by hand", script.display()))?;
@@ -68,7 +67,7 @@ async fn take_the_place(store: &str, file: &Path) -> anyhow::Result<()> {
     loaded.context("nothing was changed")
 }
 
-/// Whether a file begins as a dump does.
+/// Whether a file starts with a dump's signature.
 pub(super) fn is_dump(file: &Path) -> bool {
     let mut start = [0; 5];
     File::open(file)
@@ -77,7 +76,7 @@ pub(super) fn is_dump(file: &Path) -> bool {
         && &start == b"PGDMP"
 }
 
-/// Hands `read` the rows of a dump, as a script for `psql`. Needs no server. Blocks.
+/// Passes the rows of a dump to `read`, as a script for `psql`. Needs no server. Blocks.
 pub(super) fn read_data(
     file: &Path,
     read: impl FnOnce(&mut dyn BufRead) -> anyhow::Result<()>,
@@ -95,7 +94,7 @@ pub(super) fn read_data(
         child.stdout.take().context("pg_restore prints nothing")?,
     ));
     let ended = child.wait_with_output()?;
-    // Where `read` gave up first, it has ended by a signal.
+    // If `read` gave up first, `pg_restore` was killed by a signal.
     if ended.status.code().is_some_and(|code| code != 0)
         || (result.is_ok() && !ended.status.success())
     {
@@ -113,7 +112,7 @@ fn not_installed(program: &str) -> String {
     )
 }
 
-/// The program, told which database; the password is in its environment, which others can't see.
+/// Builds the command for a database. The password is passed in the environment, which other users can't see.
 fn command(program: &str, store: &str) -> Command {
     let (address, password) = without_password(store);
     let mut command = Command::new(program);
@@ -131,14 +130,14 @@ async fn run(program: &str, mut command: Command) -> anyhow::Result<()> {
         .with_context(|| not_installed(program))?;
     if !ended.status.success() {
         let said = String::from_utf8_lossy(&ended.stderr);
-        // What follows is the whole statement that failed.
+        // The rest is the full text of the failed statement.
         let reason = said.split("Command was:").next().unwrap_or_default();
         bail!("{program}: {}", reason.trim());
     }
     Ok(())
 }
 
-/// An address without its password, and the password.
+/// Splits an address into the address without its password, and the password.
 fn without_password(store: &str) -> (String, Option<String>) {
     let nothing = || (store.to_owned(), None);
     let Some((scheme, rest)) = store.split_once("://") else {
@@ -158,7 +157,7 @@ fn without_password(store: &str) -> (String, Option<String>) {
     )
 }
 
-/// Undoes the escapes of a URL.
+/// Decodes a URL's percent escapes.
 fn unescape(text: &str) -> String {
     let mut bytes = Vec::new();
     let mut rest = text.as_bytes();

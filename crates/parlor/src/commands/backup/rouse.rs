@@ -1,6 +1,6 @@
-//! After a restore the store is of another moment than the bus: what was on its way then is gone, or is of
-//! a time that never was. So every conversation that was going on gets its next event put into the outbox
-//! again, as the same event; where it comes twice, the second one does nothing.
+//! After a restore the store and the bus are from different moments: events in flight at the time of the backup are
+//! gone, and those on the bus belong to a history that no longer exists. So each active conversation gets its next
+//! event put into the outbox again, as the same event; a duplicate delivery does nothing.
 
 use parlor_engine::Engine;
 use parlor_model::{
@@ -11,12 +11,12 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Read in one go.
+/// Rows read per query.
 const PAGE: u32 = 500;
-/// How many conversations a side thread may be away from the one that began it all.
+/// Most levels between a side thread and its root conversation.
 const PARENTS_MAX: usize = 64;
 
-/// Rouses the conversations of a world; how many.
+/// Requeues the active conversations of a world and returns how many.
 pub(super) async fn world(
     store: &dyn Store,
     world: &Arc<World>,
@@ -50,7 +50,7 @@ pub(super) async fn world(
     }
 }
 
-/// What the conversation waits for: that its first speaker begins, or that the last line is heard.
+/// The event that the conversation is waiting for: its opening, or the delivery of its last line.
 async fn next_event(
     store: &dyn Store,
     engine: &Engine,
@@ -88,7 +88,7 @@ async fn next_event(
     }))
 }
 
-/// The conversation that began it all: its id is the trace's.
+/// The id of the root conversation, which is also the trace's id.
 async fn beginning(store: &dyn Store, conversation: &Conversation) -> anyhow::Result<Uuid> {
     let (mut id, mut parent) = (conversation.id, conversation.parent_id);
     for _ in 0..PARENTS_MAX {

@@ -30,7 +30,7 @@ pub(super) async fn into_postgres(
             dir.display()
         )
     })?;
-    // A backup of an earlier release is brought up to date first, and must stay as it is.
+    // Work on a copy: an earlier release's backup is migrated first, and the original must not change.
     let copy = ScratchFile::copy_of(file, dir.join("restoring.db"))?;
     let rows = tokio::task::block_in_place(|| PostgresRows::open(&copy.0))?;
     store.migrate().await?;
@@ -39,7 +39,7 @@ pub(super) async fn into_postgres(
     Ok(())
 }
 
-/// Makes a database of SQLite, at `to`, of a backup of PostgreSQL.
+/// Converts a PostgreSQL backup into an SQLite database at `to`.
 pub(super) fn into_sqlite(file: &Path, to: std::path::PathBuf) -> anyhow::Result<ScratchFile> {
     let dump = ScratchFile::create(super::beside(&to, ".dump"))?;
     let database = ScratchFile::create(to)?;

@@ -29,7 +29,7 @@ pub(super) async fn run(config: &Config, args: &CardExportArgs) -> anyhow::Resul
     Ok(ExitStatus::Well)
 }
 
-/// The card in a file, of somebody of the cast, or of the catalogue.
+/// Finds the card in a file, in the cast, or in the catalogue.
 async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Card>> {
     let path = Path::new(who);
     if path.extension().is_some() && path.is_file() {
@@ -57,7 +57,7 @@ async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Car
     }
 }
 
-/// The card of somebody of the world's catalogue, with the picture.
+/// The card of a character in the world's catalogue, with its picture.
 async fn kept(config: &Config, who: &str, world: &World) -> anyhow::Result<Option<Arc<Card>>> {
     let store = keep::open(config).await?;
     let listed = store.catalogue(&world.name).await?;
@@ -71,14 +71,14 @@ async fn kept(config: &Config, who: &str, world: &World) -> anyhow::Result<Optio
     let Some(kept) = kept else { return Ok(None) };
     let mut card = Card::from_json(kept.card.as_bytes())?;
     if found.owner.is_some() {
-        // Whose it is, is known here alone.
+        // The card's owner only means something on this server.
         card = card.for_everybody();
     }
     let picture = picture.and_then(|bytes| Picture::new(&bytes).ok());
     Ok(Some(Arc::new(card.with_picture(picture.map(Arc::new)))))
 }
 
-/// The card in the picture at this path; where there is none, in the character's own picture.
+/// Embeds the card in the picture at `path` or, if there is none, in the character's own picture.
 fn with_picture(card: &Card, path: &Path) -> anyhow::Result<Vec<u8>> {
     let is_there = path
         .try_exists()
@@ -94,7 +94,7 @@ fn with_picture(card: &Card, path: &Path) -> anyhow::Result<Vec<u8>> {
     Ok(into_png(&picture, card)?)
 }
 
-/// Writes a file in whole, or not at all: what was there stays if this fails.
+/// Writes a file atomically: on failure the existing file is unchanged.
 fn write(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
     let context = || format!("'{}' can't be written", path.display());
     let name = path
@@ -108,7 +108,7 @@ fn write(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
         .and_then(|()| std::fs::rename(&part, path));
     if let Err(error) = written {
         if error.kind() != ErrorKind::AlreadyExists {
-            // What is half written is of no use to anybody.
+            // Remove the partial file.
             let _ = std::fs::remove_file(&part);
         }
         return Err(error).with_context(context);

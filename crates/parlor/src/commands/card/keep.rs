@@ -1,5 +1,5 @@
-//! `parlor card import|list|remove`: characters of a world's catalogue. Works beside running servers,
-//! which take them into the cast, or let them go, within a second or two.
+//! `parlor card import|list|remove`: the characters in a world's catalogue. Works alongside running servers, which
+//! add them to the cast or remove them within a second or two.
 
 use super::{CardImportArgs, ListArgs, RemoveArgs, printable_note, read_cards, read_lorebook};
 use crate::config::Config;
@@ -22,15 +22,14 @@ use parlor_ports::store::Store;
 use serde_json::json;
 use std::sync::Arc;
 
-/// The store of these settings, up to date.
+/// Opens and migrates the configured store.
 pub(super) async fn open(config: &Config) -> anyhow::Result<Arc<dyn Store>> {
     let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
     wiring::migrate(&*store, false).await?;
     Ok(store)
 }
 
-/// Keeps each file's character; a file that can't be kept is reported, and the others are kept all the
-/// same.
+/// Imports each file's character. A file that fails is reported, and the others are still imported.
 pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Result<ExitStatus> {
     if args.slug.is_some() && args.files.len() > 1 {
         bail!("--as names one character: give one file");
@@ -117,12 +116,12 @@ async fn import_one(
     Ok(())
 }
 
-/// What became of a character whose owner is unknown here.
+/// The note for a character that became public because its owner has no account here.
 pub(crate) fn for_everybody(name: &str) -> String {
     format!("note: {name} was somebody's own, who has no account here: now everybody can meet them")
 }
 
-/// Why a card stays out, and what to do about it.
+/// Why a card was not imported, and what to do about it.
 fn with_remedy(error: &CardImportError) -> String {
     let remedy = match error {
         CardImportError::NameTaken { .. } => {
@@ -179,7 +178,7 @@ fn line(world: &Slug, one: &CatalogueListing, as_json: bool) -> String {
     let changed = one.changed_at.format("%Y-%m-%d %H:%M");
     let picture = if one.picture { "  with a picture" } else { "" };
     let own = match one.owner {
-        // Others may have one of the same name.
+        // Other people may own a character with the same name.
         Some(_) if one.is_apart => format!("  somebody's own: {id}"),
         Some(_) => "  somebody's own".to_owned(),
         None => String::new(),
@@ -187,14 +186,14 @@ fn line(world: &Slug, one: &CatalogueListing, as_json: bool) -> String {
     format!("{}  {}  {changed}{picture}{own}", one.address, one.name)
 }
 
-/// Takes somebody out of a world's catalogue.
+/// Removes a character from a world's catalogue.
 pub(super) async fn remove(config: &Config, args: &RemoveArgs) -> anyhow::Result<ExitStatus> {
     let store = open(config).await?;
     let world = known_world::find(&*store, &args.world).await?.name;
     let listed = store.catalogue(&world).await?;
     let removed = match pick(&world, &listed, &args.who)? {
         Some(one) if store.remove_character(&world, &one.slug, None).await? => {
-            // Servers see to that as well, where some run.
+            // Running servers, if there are any, do this too.
             let (who, now) = ((&world, &*one.name), SystemClock.now());
             close_conversations_of(&*store, who, DateTime::<Utc>::MAX_UTC, now).await?;
             Some(&one.address)
@@ -214,10 +213,10 @@ pub(super) async fn remove(config: &Config, args: &RemoveArgs) -> anyhow::Result
     Ok(ExitStatus::Well)
 }
 
-/// Whom a caller means: by id, by slug, or else by name, whatever its case.
+/// Finds a character by id, by slug, or else by case-insensitive name.
 ///
 /// # Errors
-/// Several people have one of their own who is called so.
+/// Fails if several people own a matching character.
 pub(super) fn pick<'a>(
     world: &Slug,
     listed: &'a [CatalogueListing],

@@ -1,4 +1,4 @@
-//! `parlor card`: character cards, to look at, to bring in and to take along.
+//! `parlor card`: shows, imports and exports character cards.
 
 mod export;
 mod keep;
@@ -124,10 +124,10 @@ struct CardFormat {
     json: bool,
 }
 
-/// Does it.
+/// Runs a `card` subcommand.
 ///
 /// # Errors
-/// A file that can't be read or written, or is no card; a store that is away.
+/// Fails if a file can't be read or written or is not a card, or if the store is unavailable.
 pub(crate) async fn run(config: &Config, command: CardCommand) -> anyhow::Result<ExitStatus> {
     match command {
         CardCommand::Show(args) => show::run(&args.files, args.json),
@@ -144,7 +144,7 @@ fn read_card(path: &Path) -> anyhow::Result<Card> {
     parlor_import::card::read_card(&bytes).with_context(|| format!("'{}'", path.display()))
 }
 
-/// The cards in a file: one, or those of a list, each with what it is called in messages.
+/// The cards in a file (a single card or a list), each with its label for messages.
 fn read_cards(path: &Path) -> anyhow::Result<Vec<(String, Result<Card, CardError>)>> {
     let bytes = read_file(path)?;
     let shown = path.display();
@@ -167,7 +167,7 @@ fn read_lorebook(path: &Path) -> anyhow::Result<Lorebook> {
     parlor_import::card::read_lorebook(&bytes).with_context(|| format!("'{}'", path.display()))
 }
 
-/// A file's bytes, as many as a card may have.
+/// Reads a file, refusing one that is larger than a card may be.
 fn read_file(path: &Path) -> anyhow::Result<Vec<u8>> {
     read_at_most(path, limits::FILE_BYTES_MAX as u64)
 }

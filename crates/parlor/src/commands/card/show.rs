@@ -8,12 +8,12 @@ use parlor_model::world::Llm;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
-/// Most of a text that is shown, in characters.
+/// Most characters shown of a text.
 const SHOWN_CHARS_MAX: usize = 200;
-/// Most of a note that is shown, in characters.
+/// Most characters shown of a note.
 const NOTE_CHARS_MAX: usize = 1_000;
 
-/// Shows each file; a file that is no card is reported, and the others are shown all the same.
+/// Shows each file. A file that is not a card is reported, and the others are still shown.
 pub(super) fn run(files: &[PathBuf], as_json: bool) -> anyhow::Result<ExitStatus> {
     let mut ended = ExitStatus::Well;
     for file in files {
@@ -63,7 +63,7 @@ fn book_text(file: &Path, book: &Lorebook, as_json: bool) -> String {
     )
 }
 
-/// Everything that is not used of a card, in a world that sets no limits of its own.
+/// Notes on the parts of a card that go unused in a world with the default limits.
 fn notes(card: &Card) -> Vec<String> {
     card.left_out(Llm::default().context_tokens_max)
 }
@@ -132,12 +132,12 @@ fn text(file: &Path, card: &Card) -> String {
     lines.join("\n")
 }
 
-/// A stranger's text for a terminal: one line, not too long, nothing that a terminal obeys.
+/// Makes untrusted text safe for a terminal: one line, limited length, no control characters.
 fn printable(text: &str) -> String {
     shortened(text, SHOWN_CHARS_MAX)
 }
 
-/// The same for a note about a card, which may name several things of it.
+/// Like `printable`, for a note about a card, which may list several of its parts.
 pub(crate) fn printable_note(text: &str) -> String {
     shortened(text, NOTE_CHARS_MAX)
 }

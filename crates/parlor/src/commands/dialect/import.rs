@@ -19,12 +19,12 @@ use std::fs::{self, File};
 use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
 
-/// Names of people in an export of Slack.
+/// The file with the people's names in a Slack export.
 const SLACK_USERS: &str = "users.json";
-/// People that are listed.
+/// Most people listed.
 const PEOPLE_LISTED: usize = 20;
 
-/// Reads, shows, and makes what is asked for.
+/// Reads the exports, reports what they hold, and writes the dialect if one was requested.
 pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
     if args.format == FormatArg::Text {
         bail!("a text has no messages: 'parlor dialect train' learns from it");
@@ -105,7 +105,7 @@ fn read(args: &DialectImportArgs) -> anyhow::Result<(Collection, Vec<ReadFile>)>
     Ok((collection, files))
 }
 
-/// Names by the ids that Slack writes in place of them.
+/// People's names, keyed by the ids that Slack uses in messages.
 fn names(users: &[&PathBuf]) -> anyhow::Result<HashMap<String, String>> {
     let mut names = HashMap::new();
     for path in users {
@@ -117,7 +117,7 @@ fn names(users: &[&PathBuf]) -> anyhow::Result<HashMap<String, String>> {
     Ok(names)
 }
 
-/// The name as the export has it, whatever the case of what was typed.
+/// Finds a name case-insensitively, and returns it as the export spells it.
 fn find(collection: &Collection, who: &str) -> anyhow::Result<String> {
     let lower = who.to_lowercase();
     let mut people = collection.people().iter();
@@ -192,7 +192,7 @@ struct ImportReport<'a> {
     args: &'a DialectImportArgs,
     files: &'a [ReadFile],
     collection: &'a Collection,
-    /// The name that stands in the dialect.
+    /// Maps a person's name to the one used in the dialect.
     shown: &'a dyn Fn(&str) -> String,
 }
 

@@ -192,7 +192,7 @@ impl FormatArg {
     }
 }
 
-/// Does what is asked. `seed` is the one on the command line.
+/// Runs a `dialect` subcommand. `seed` is the one from the command line.
 pub(crate) fn run(command: DialectCommand, seed: Option<u64>) -> anyhow::Result<ExitStatus> {
     match command {
         DialectCommand::Train(args) => train::run(&args),

@@ -26,7 +26,7 @@ pub(super) fn usage(kind: &str, path: &Path, who: Option<&str>) -> String {
     lines
 }
 
-/// A number of bytes for people.
+/// A human-readable size.
 pub(super) fn size(bytes: u64) -> String {
     match bytes {
         0..10_240 => format!("{} bytes", grouped(bytes)),

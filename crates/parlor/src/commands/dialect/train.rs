@@ -13,10 +13,10 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
 
-/// Bytes that are read at once; also what is looked at to find out what a file is.
+/// The size of the read buffer, and so how many bytes are used to detect a file's format.
 const BUFFER_BYTES: usize = 64 << 10;
 
-/// How archives begin.
+/// The signature of a ZIP archive.
 const ZIP: &[u8] = b"PK\x03\x04";
 
 /// Trains and writes.
@@ -30,7 +30,7 @@ pub(super) fn run(args: &TrainArgs) -> anyhow::Result<ExitStatus> {
     Ok(ExitStatus::Well)
 }
 
-/// Writes a model and tells what is in it.
+/// Writes a model and prints a summary of it.
 pub(super) fn write(out: &Path, bytes: &[u8], learnt: &Learnt, force: bool) -> anyhow::Result<()> {
     let packed = pack(bytes);
     let model = Markov::read(&packed).context("the model that was just made can't be read")?;
@@ -116,7 +116,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
     }
 }
 
-/// For messages: an import error with what it belongs to.
+/// Adds the file's path to an import error.
 pub(super) fn explain(path: &Path, error: ImportError) -> anyhow::Error {
     anyhow::Error::new(error).context(path.display().to_string())
 }

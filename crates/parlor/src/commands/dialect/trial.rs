@@ -15,12 +15,12 @@ use std::cell::Cell;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Lines that the two remember.
+/// How many lines the two speakers remember.
 const WINDOW: usize = 5;
 /// The dialect's name in the world.
 const NAME: &str = "it";
 
-/// Says the lines.
+/// Prints sample lines of the dialect.
 pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatus> {
     let bytes = worlds::read_bytes(&args.file)?;
     let kind = match args.kind {
@@ -67,7 +67,7 @@ fn line(from: &str, text: &str) -> PromptLine {
     }
 }
 
-/// What a file looks like.
+/// Guesses a dialect's kind from the contents of its file.
 fn kind_of(bytes: &[u8]) -> anyhow::Result<TryKind> {
     if markov::is_model(bytes) {
         return Ok(TryKind::Markov);
@@ -89,7 +89,7 @@ fn kind_of(bytes: &[u8]) -> anyhow::Result<TryKind> {
     bail!("this is no dialect's file that can be recognised: name its kind with --kind")
 }
 
-/// Two people who speak the dialect.
+/// A world with two characters who speak the dialect.
 fn world(args: &TryArgs, kind: TryKind, bytes: Vec<u8>) -> anyhow::Result<World> {
     let kind = match kind {
         TryKind::Markov => "markov",
@@ -104,7 +104,7 @@ fn world(args: &TryArgs, kind: TryKind, bytes: Vec<u8>) -> anyhow::Result<World>
         "[world]\nname = \"trial\"\n[dialects.{NAME}]\nkind = \"{kind}\"\nfile = \"it\"\n{who}\
          [[characters]]\nname = \"Ann\"\n[[characters]]\nname = \"Ben\"\n"
     );
-    // It is read once; a copy of a large one would be felt.
+    // The file is read only once, and copying a large one would be noticeably slow.
     let bytes = Cell::new(Some(bytes));
     let read = |_: &str| bytes.take().ok_or_else(|| "it is read already".to_owned());
     let file = args.file.display().to_string();

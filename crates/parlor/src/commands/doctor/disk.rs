@@ -7,7 +7,7 @@ use parlor_store_sqlite::Location;
 use rustix::fs::{Access, access, statvfs};
 use std::path::PathBuf;
 
-/// What a store needs free: its log alone grows to about so much.
+/// The free space that a store needs: its log alone grows to about this size.
 const FREE_MB_MIN: u64 = 100;
 
 fn database(settings: &Settings) -> Option<PathBuf> {
@@ -17,12 +17,12 @@ fn database(settings: &Settings) -> Option<PathBuf> {
     }
 }
 
-/// True where everything would be in one process and one file, and no server has made that yet.
+/// Whether everything would run in one process with one database file, and that file doesn't exist yet.
 pub(super) fn is_new(settings: &Settings) -> bool {
     settings.bus == "embedded" && database(settings).is_some_and(|path| !path.exists())
 }
 
-/// Nothing for a store whose disk is another machine's.
+/// Checks the disk. `None` if the store is on another machine's disk.
 pub(super) fn finding(settings: &Settings) -> Option<Finding> {
     let database = database(settings)?;
     let dir = database.ancestors().skip(1).find(|dir| dir.exists())?;

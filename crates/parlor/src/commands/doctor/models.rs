@@ -1,5 +1,5 @@
-//! Does the language model answer, and does it take the key? Asks each model that is named for one word, as it
-//! is asked for lines; that costs a few tokens.
+//! Does the language model answer, and does it accept the key? Asks each configured model for one word, the same way
+//! it is asked for lines; that costs a few tokens.
 
 use super::Finding;
 use crate::config::Config;
@@ -13,9 +13,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
-/// What the line is called in the report.
+/// The check's name in the report.
 const CHECK: &str = "llm";
-/// Models that are asked at most.
+/// Most models asked.
 const ASKED_MAX: usize = 20;
 
 /// A model, and a world that may ask it.
@@ -53,8 +53,7 @@ pub(super) async fn findings(config: &Config, worlds: &[Arc<World>]) -> Vec<Find
     findings
 }
 
-/// The models that may be asked, each once with a world that names it; and what is wrong with the
-/// others.
+/// The distinct models that may be asked, each with a world that names it, and findings for the invalid ones.
 fn named<'w>(models: &Models, worlds: &'w [Arc<World>]) -> (Vec<ModelOfWorld<'w>>, Vec<Finding>) {
     let mut specs: BTreeMap<String, ModelOfWorld<'w>> = BTreeMap::new();
     let mut findings = Vec::new();

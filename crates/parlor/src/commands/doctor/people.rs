@@ -1,4 +1,4 @@
-//! Can people sign in, is a token of theirs good, and do they reach whom they talk with?
+//! Can people sign in, is their token valid, and can they reach the characters they talk with?
 
 use super::roles::RunningRoles;
 use super::{ANSWER_WITHIN, Finding, GatewayAccess};
@@ -16,15 +16,15 @@ use std::sync::Arc;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use uuid::Uuid;
 
-/// Any sixteen bytes do: the answer to them is not looked at (RFC 6455, 1.3).
+/// Any sixteen bytes will do: the server's answer to the key is not checked (RFC 6455, 1.3).
 const UPGRADE_KEY: &str = "dGhlIHNhbXBsZSBub25jZQ==";
-/// Close codes of chat-ws, as docs/chat.md has them.
+/// Close codes of chat-ws, as documented in docs/chat.md.
 const UNAUTHORIZED: u16 = 4401;
 const NOT_FOUND: u16 = 4404;
-/// A close frame, whole and not masked, and where its code is.
+/// The first byte of an unfragmented close frame. The frame is unmasked, so its code follows the length.
 const CLOSE: u8 = 0x88;
 
-/// Lines about worlds whose people sign in, and about a token that was asked about.
+/// Findings about worlds where people sign in, and about the token if one was given.
 pub(super) async fn findings(
     config: &Config,
     store: Option<(&dyn Store, &RunningRoles)>,
@@ -52,7 +52,7 @@ pub(super) async fn findings(
     findings
 }
 
-/// Does whoever signs people in answer, with keys by which tokens can be checked?
+/// Does the auth role answer, with public keys for verifying tokens?
 async fn auth(config: &Config, client: &Client, gateway: &str) -> Finding {
     let base = match &config.settings.auth_addr {
         Some(address) if address.contains("://") => address.clone(),
@@ -81,7 +81,7 @@ async fn auth(config: &Config, client: &Client, gateway: &str) -> Finding {
     }
 }
 
-/// Is this access token good, by the keys that the roles go by?
+/// Is this access token valid under the keys that the roles use?
 async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
     let keys = match AccountStore::public_keys(store).await {
         Ok(keys) => keys,
@@ -118,8 +118,7 @@ async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
     }
 }
 
-/// Does a WebSocket come about, and is the token taken there? Asks for a character that nobody is, so
-/// that no session begins.
+/// Does a WebSocket open, and is the token accepted? Asks for a nonexistent character, so that no session begins.
 async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
     let base = base.trim_end_matches('/');
     let url = format!("{base}/ws/{}", Uuid::nil());
@@ -178,17 +177,17 @@ async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
     }
 }
 
-/// With what code the other side closes, which it does at once.
+/// Reads the code with which the server closes the connection, which it does at once.
 async fn close_code(mut stream: Upgraded) -> Option<u16> {
     let mut frame = [0; 4];
     stream.read_exact(&mut frame).await.ok()?;
-    // The connection ends whatever becomes of this.
+    // The connection ends whether or not this succeeds.
     let _ = stream.shutdown().await;
     let [kind, _length, high, low] = frame;
     (kind == CLOSE).then_some(u16::from_be_bytes([high, low]))
 }
 
-/// Can those who answer tell each chat-ws what is new?
+/// Can the roles that answer push updates to each chat-ws?
 async fn deliveries(known: &RunningRoles) -> Option<Finding> {
     let courier = GrpcCourier::default();
     let (mut good, mut bad) = (Vec::new(), Vec::new());

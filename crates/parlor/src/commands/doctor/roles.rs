@@ -1,5 +1,4 @@
-//! Do the roles run that a world needs, each where it is a process of its own? They tell of themselves in
-//! the store.
+//! Are the roles that a world needs running, when each is a separate process? Roles write heartbeats to the store.
 
 use super::Finding;
 use crate::config::Settings;
@@ -11,24 +10,24 @@ use parlor_ports::presence::{Presence, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
 use std::sync::Arc;
 
-/// Roles that are looked at, at most.
+/// Most roles read.
 pub(super) const ROLES_MAX: u32 = 10_000;
 /// The role of a server in which everything runs.
 const ALL: &str = "all";
-/// Names in one line, at most.
+/// Most names listed in one line.
 const NAMES_MAX: usize = 20;
 
-/// The roles that told of themselves, as they are now.
+/// The current state of the roles that have sent heartbeats.
 pub(super) struct RunningRoles {
     records: Vec<RoleRecord>,
     now: DateTime<Utc>,
 }
 
 impl RunningRoles {
-    /// Reads them.
+    /// Reads the roles from the store.
     ///
     /// # Errors
-    /// What the line is to say.
+    /// Returns the finding to report.
     pub(super) async fn read(store: &dyn Store, now: DateTime<Utc>) -> Result<Self, Finding> {
         match Presence::roles(store, ROLES_MAX).await {
             Ok(records) => Ok(Self { records, now }),
@@ -36,13 +35,13 @@ impl RunningRoles {
         }
     }
 
-    /// Those that told of themselves a moment ago.
+    /// The roles with a recent heartbeat.
     pub(super) fn up(&self) -> impl Iterator<Item = &RoleRecord> {
         let is_up = |record: &&RoleRecord| record.status(self.now) == RoleStatus::Up;
         self.records.iter().filter(is_up)
     }
 
-    /// How a role is that is not up: what was last heard of it.
+    /// Describes a role that is not up by when it was last heard from.
     fn why(&self, is_it: impl Fn(&RoleRecord) -> bool) -> String {
         let seen = self.records.iter().filter(|record| is_it(record));
         let silent = seen.filter_map(|record| Some((self.now - record.seen_at?).num_seconds()));
@@ -53,8 +52,8 @@ impl RunningRoles {
     }
 }
 
-/// A line for each world: the roles without which nobody answers in it, and those to which the settings
-/// have a gateway hand requests on.
+/// A finding per world. It checks the roles that the world needs in order to answer, and those to which the gateway
+/// is configured to forward requests.
 pub(super) fn findings(
     known: &RunningRoles,
     worlds: &[Arc<World>],

@@ -15,13 +15,13 @@ use parlor_model::text::grouped;
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// As long as what models write when they are asked for a short post.
+/// About as long as a model's answer when it is asked for a short post.
 const STAND_IN_TEXT: &str = "Some words stand here for a post or a reply, about as many as somebody would write on a busy day.";
 
 #[derive(Default)]
 struct CallForecast {
     seen: HashSet<ReplyKey>,
-    /// With replies as long as the stand-in's, and as long as they may be.
+    /// The spending with replies as long as the stand-in's, and with replies of the maximum length.
     likely: ModelSpending,
     most: ModelSpending,
     kept: u64,
@@ -61,7 +61,7 @@ impl StudyRespondents for StandIn {
     }
 }
 
-/// The reply of somebody who does as the rules do.
+/// The reply of an account that follows the rules.
 fn by_rules(task: &CrowdTask) -> String {
     match task {
         CrowdTask::Read { by_rules, .. } => {

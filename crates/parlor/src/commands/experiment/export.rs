@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 pub(super) const MANIFEST: &str = "manifest.json";
 /// The copy of the experiment's file among its results.
 pub(super) const COPY: &str = "experiment.toml";
-/// The report, and the description of the model by itself.
+/// The report, and the standalone description of the model.
 pub(super) const REPORT: &str = "report.html";
 const DESCRIPTION: &str = "odd.md";
 
@@ -36,7 +36,7 @@ pub(crate) enum ResultFormat {
     Html,
 }
 
-/// A file, and how to know it again.
+/// A file's name and digest.
 #[derive(Debug, Serialize)]
 pub(super) struct FileDigest {
     /// Its name.
@@ -49,7 +49,7 @@ pub(super) struct FileDigest {
 }
 
 impl FileDigest {
-    /// A file that was read.
+    /// The digest of a file that was read.
     pub(super) fn of(file: &str, bytes: &[u8]) -> Self {
         Self {
             file: file.to_owned(),
@@ -63,7 +63,7 @@ fn hex(digest: &[u8]) -> String {
     digest.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// How the names of tables end in a form; there is none for graphs.
+/// The file extension of tables in a format, or `None` if it has no tables.
 fn ending(form: ResultFormat) -> Option<&'static str> {
     match form {
         ResultFormat::Csv => Some("csv"),
@@ -72,7 +72,7 @@ fn ending(form: ResultFormat) -> Option<&'static str> {
     }
 }
 
-/// A table in one of its forms.
+/// A table being written in one format.
 struct OpenTable {
     table: Table,
     file: String,
@@ -80,7 +80,7 @@ struct OpenTable {
     sheet: Box<dyn TableWriter>,
 }
 
-/// A directory that takes the results of run after run.
+/// A directory to which the results are written run by run.
 pub(super) struct Export {
     dir: PathBuf,
     sheets: Vec<OpenTable>,
@@ -91,7 +91,7 @@ pub(super) struct Export {
 }
 
 impl Export {
-    /// Begins in a directory that is there, in place of the results that it has.
+    /// Starts writing to an existing directory, replacing any results in it.
     pub(super) fn create(
         dir: &Path,
         study: &Study,
@@ -164,7 +164,7 @@ impl Export {
         Ok(())
     }
 
-    /// Writes the report, if one is wanted. `models` are the names of those that were asked.
+    /// Writes the report, if requested. `models` are the names of the models that were asked.
     pub(super) fn report(
         &mut self,
         study: &Study,
@@ -184,7 +184,7 @@ impl Export {
         Ok(())
     }
 
-    /// Adds what is about all runs, closes the tables, and tells of all files.
+    /// Adds the rows that cover all runs, closes the tables, and returns the digests of all files.
     pub(super) fn close(
         self,
         study: &Study,
@@ -208,7 +208,7 @@ impl Export {
     }
 }
 
-/// Makes the directory. One that has something in it is taken by `force`, and to `resume` if that is results.
+/// Creates the directory. A non-empty one is accepted with `force`, or with `resume` if it holds results.
 pub(super) fn make_room(dir: &Path, force: bool, resume: bool) -> anyhow::Result<()> {
     let shown = dir.display();
     std::fs::create_dir_all(dir).with_context(|| format!("'{shown}' can't be made"))?;
@@ -229,8 +229,8 @@ pub(super) fn make_room(dir: &Path, force: bool, resume: bool) -> anyhow::Result
     );
 }
 
-/// Results are never mixed with others: what was there before is taken away, but nothing that isn't theirs.
-/// The copy of the experiment's file stays until it is written anew: it may be the one that is run.
+/// Deletes earlier results, and nothing else, so that results are never mixed. The copy of the experiment's file
+/// stays until it is overwritten, because it may be the file being run.
 fn clear(dir: &Path) -> anyhow::Result<()> {
     let ours = |name: &str| {
         let known = ["csv", "parquet", "graphml"].iter().any(|ending| {

@@ -10,7 +10,7 @@ const HEAD: &str = r#"<?xml version="1.0" encoding="UTF-8"?>
 <graphml xmlns="http://graphml.graphdrawing.org/xmlns">
 "#;
 
-/// An attribute of the nodes.
+/// Declares a node attribute.
 fn key(out: &mut impl Write, name: &str, holds: &str) -> std::io::Result<()> {
     writeln!(
         out,
@@ -18,7 +18,7 @@ fn key(out: &mut impl Write, name: &str, holds: &str) -> std::io::Result<()> {
     )
 }
 
-/// Who follows whom at the beginning of a run: from each follower to whom they follow.
+/// Writes who follows whom at the start of a run, with edges from follower to followed.
 pub(super) fn follows(path: &Path, run: &FinishedRun<'_>) -> anyhow::Result<()> {
     let plan = &run.condition().experiment;
     let mut out = BufWriter::new(create(path)?);
@@ -51,7 +51,7 @@ pub(super) fn follows(path: &Path, run: &FinishedRun<'_>) -> anyhow::Result<()> 
     Ok(out.flush()?)
 }
 
-/// The way of a post: from each who had it to those who passed it on from there.
+/// Writes how a post spread, with edges from each sharer to those who passed it on from them.
 pub(super) fn cascade(path: &Path, run: &FinishedRun<'_>, post: usize) -> anyhow::Result<()> {
     let plan = &run.condition().experiment;
     let sharers = run.outcome.posts[post].cascade.sharers();

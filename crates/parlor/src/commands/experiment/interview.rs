@@ -1,5 +1,5 @@
-//! `parlor experiment interview`: a run is made again from its kept replies, up to a moment, and some of its accounts
-//! are asked something.
+//! `parlor experiment interview`: replays a run from its stored replies up to a given moment, and asks some of its
+//! accounts questions.
 
 use super::asking::{Answering, CapArgs, ReplyJournal, StudyModels};
 use super::runs::{self, StudyRespondents};
@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The table among the results to which every interview is added.
+/// The table in the results to which every interview is appended.
 const INTERVIEWS: &str = "interviews.csv";
 const COLUMNS: [&str; 8] = [
     "run", "hours", "account", "question", "by", "status", "answer", "value",
@@ -122,11 +122,11 @@ impl InterviewArgs {
     }
 }
 
-/// Gives the run the replies that it had, and asks only the interview's questions.
+/// Feeds the run its stored replies, and asks only the interview's questions.
 struct Interviewer {
     answering: Arc<Answering>,
     condition: usize,
-    /// The run came to a decision that was never made.
+    /// The run reached a decision that has no stored reply.
     has_strayed: AtomicBool,
 }
 

@@ -17,16 +17,16 @@ pub(super) struct Manifest<'a> {
     /// The experiment's file, and those that it names.
     inputs: Vec<FileDigest>,
     runs: u32,
-    /// Why it ended before its time.
+    /// Why the experiment stopped early.
     #[serde(skip_serializing_if = "Option::is_none")]
     stopped: Option<String>,
     /// The language models that answered.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     models: Vec<String>,
-    /// Everything that was in force, defaults too.
+    /// All effective settings, including defaults.
     study: &'a Study,
     results: Vec<FileDigest>,
-    /// Of each table what each column holds, which CSV does not say.
+    /// The column types of each table, which CSV does not record.
     columns: Map<String, Value>,
 }
 
@@ -62,7 +62,7 @@ impl<'a> Manifest<'a> {
         }
     }
 
-    /// Writes it, and a copy of the experiment's file.
+    /// Writes the manifest and a copy of the experiment's file.
     pub(super) fn write(&self, out: &Path, inputs: &Inputs) -> anyhow::Result<()> {
         let text = serde_json::to_string_pretty(self)? + "\n";
         if let Some((_, source)) = inputs.first() {
@@ -72,7 +72,7 @@ impl<'a> Manifest<'a> {
     }
 }
 
-/// The seed, the repetitions and the models of the results in a directory, as far as a manifest is there.
+/// The seed, repetitions and models of the results in a directory, if it has a manifest.
 pub(super) fn terms_of(out: &Path) -> (Option<u64>, Option<u32>, Vec<String>) {
     let bytes = std::fs::read(out.join(MANIFEST)).unwrap_or_default();
     let manifest: Value = serde_json::from_slice(&bytes).unwrap_or_default();

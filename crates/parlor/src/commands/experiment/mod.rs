@@ -1,4 +1,4 @@
-//! `parlor experiment`: a simulated crowd, by a file, with results that other programs read.
+//! `parlor experiment`: simulates a crowd described by a file, and writes results that other programs can read.
 
 mod asking;
 mod estimate;

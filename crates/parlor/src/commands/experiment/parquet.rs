@@ -1,6 +1,6 @@
-//! Apache Parquet, as much of it as tables of numbers and texts need: optional columns, one page each in a row
-//! group, texts by a dictionary, compressed with gzip. By the format's specification (apache/parquet-format 2.x);
-//! docs/decisions/experiments.md says why it is written here.
+//! The subset of Apache Parquet that tables of numbers and text need: optional columns, one page per column in a row
+//! group, dictionary-encoded text, gzip compression. Follows the format's specification (apache/parquet-format 2.x);
+//! docs/decisions/experiments.md explains why it is implemented here.
 
 mod thrift;
 
@@ -19,7 +19,7 @@ const GROUP_ROWS: usize = 128 * 1024;
 /// What a file begins and ends with.
 const MAGIC: &[u8; 4] = b"PAR1";
 
-/// Numbers of the specification's enumerations.
+/// Values of the specification's enums.
 mod code {
     pub(super) const INT64: i64 = 2;
     pub(super) const DOUBLE: i64 = 5;
@@ -34,14 +34,14 @@ mod code {
     pub(super) const DICTIONARY_PAGE: i64 = 2;
 }
 
-/// The rows of a column that wait to be written.
+/// A column's rows that are waiting to be written.
 struct ColumnBuffer {
     column: Column,
     /// For each row whether there is a value.
     there: Vec<bool>,
-    /// Numbers, as they are written.
+    /// Numbers, in plain encoding.
     plain: Vec<u8>,
-    /// Texts: each once, and for each value its place among them.
+    /// The dictionary of distinct texts, and each value's index into it.
     texts: Vec<u8>,
     places: HashMap<String, u32>,
     values: Vec<u32>,
@@ -90,7 +90,7 @@ impl ColumnBuffer {
         place
     }
 
-    /// What a data page holds: who has a value, then the values.
+    /// The contents of a data page: which rows have a value, then the values.
     fn page(&self) -> Vec<u8> {
         let levels: Vec<u32> = self.there.iter().map(|there| u32::from(*there)).collect();
         let levels = hybrid(&levels, 1);
@@ -117,15 +117,15 @@ impl ColumnBuffer {
     }
 }
 
-/// Numbers of `width` bits in the format's mixture of runs: what is repeated at least eight times as a run, the
-/// rest packed by eights.
+/// Encodes numbers of `width` bits in the format's RLE/bit-packing hybrid: eight or more repeats become a run, and
+/// the rest is packed in groups of eight.
 fn hybrid(numbers: &[u32], width: u8) -> Vec<u8> {
     let mut out = Vec::new();
     let mut packed: Vec<u32> = Vec::new();
     let mut rest = numbers;
     while let Some(first) = rest.first() {
         let run = rest.iter().take_while(|number| *number == first).count();
-        // What is packed must be whole eights, except at the end.
+        // Packed values must come in full groups of eight, except at the end.
         let lacking = packed.len().next_multiple_of(8) - packed.len();
         if run >= lacking + 8 {
             packed.extend(&rest[..lacking]);
@@ -204,7 +204,7 @@ impl Parquet {
         Ok(())
     }
 
-    /// Writes a column of the group; gives what the end of the file says of it, and its size before compression.
+    /// Writes a column chunk. Returns its metadata for the footer, and its uncompressed size.
     fn write_chunk(&mut self, column: &ColumnBuffer, rows: i64) -> anyhow::Result<(Struct, i64)> {
         let begin = self.written;
         let mut size = 0;
@@ -242,7 +242,7 @@ impl Parquet {
         Ok((Struct::new().long(2, begin).inner(3, about), size))
     }
 
-    /// Writes a page; gives its size before compression, with its header.
+    /// Writes a page. Returns its uncompressed size, including the header.
     fn write_page(
         &mut self,
         kind: i64,
@@ -265,7 +265,7 @@ impl Parquet {
         Ok(long(header.len() + page.len()))
     }
 
-    /// What the end of the file says of all of it.
+    /// The footer, with the metadata of the whole file.
     fn footer(&mut self) -> Vec<u8> {
         let root = Struct::new()
             .text(4, "schema")

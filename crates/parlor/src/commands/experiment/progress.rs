@@ -1,4 +1,4 @@
-//! How far the runs are, on the terminal.
+//! Shows the progress of the runs on the terminal.
 
 use crate::commands::bar;
 use parlor_experiments::Study;

@@ -1,4 +1,4 @@
-//! Finds an experiment's file and what it names.
+//! Reads an experiment's file and the files that it names.
 
 use crate::worlds::{read_inside, read_text};
 use parlor_experiments::Study;
@@ -11,7 +11,7 @@ use std::sync::Arc;
 /// Names and bytes of the files that an experiment is made of, its own first.
 pub(super) type Inputs = Vec<(String, Vec<u8>)>;
 
-/// Whether a file describes an experiment, and no world.
+/// Whether a file describes an experiment rather than a world.
 pub(crate) fn is_experiment(name: &str) -> bool {
     let path = Path::new(name);
     let text = path.is_file().then(|| read_text(path).ok()).flatten();
@@ -33,7 +33,7 @@ pub(crate) fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
     }
 }
 
-/// Each of these once.
+/// Removes duplicates, by pointer.
 fn distinct<'a, T>(all: impl Iterator<Item = &'a Arc<T>>) -> Vec<&'a Arc<T>> {
     let mut known: Vec<&Arc<T>> = Vec::new();
     for one in all {
@@ -44,7 +44,7 @@ fn distinct<'a, T>(all: impl Iterator<Item = &'a Arc<T>>) -> Vec<&'a Arc<T>> {
     known
 }
 
-/// The graphs that come out of files.
+/// The graphs that were read from files.
 fn graphs(study: &Study) -> Vec<&Arc<EdgeList>> {
     distinct(
         study
@@ -54,7 +54,7 @@ fn graphs(study: &Study) -> Vec<&Arc<EdgeList>> {
     )
 }
 
-/// What was read of profiles and graphs, a line for each.
+/// A summary line for each set of profiles and each graph that was read.
 pub(super) fn summaries(study: &Study) -> Vec<String> {
     let rosters = study
         .conditions
@@ -68,7 +68,7 @@ pub(super) fn summaries(study: &Study) -> Vec<String> {
         .collect()
 }
 
-/// Says what is to be known of how the files were read.
+/// Prints the notes on how the files were read.
 pub(super) fn tell_notes(file: &Path, study: &Study) {
     for note in &study.notes {
         eprintln!("note: {note}");
@@ -81,7 +81,7 @@ pub(super) fn tell_notes(file: &Path, study: &Study) {
 /// Reads and checks an experiment.
 ///
 /// # Errors
-/// The file can't be read; what is wrong with it is the inner error.
+/// Fails if the file can't be read. Problems with its contents are the inner error.
 pub(super) fn load(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
     let text = read_text(path)?;
     let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty());

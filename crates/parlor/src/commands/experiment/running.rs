@@ -68,7 +68,7 @@ pub(crate) struct ExperimentArgs {
 }
 
 impl ExperimentArgs {
-    /// With --json standard output has nothing but the summary.
+    /// Prints a line. With --json it goes to standard error, so that standard output has only the summary.
     fn tell(&self, line: &str) -> anyhow::Result<()> {
         if self.json {
             eprintln!("{line}");
@@ -157,14 +157,14 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
     answering.stop.status("go on with --resume")
 }
 
-/// Makes ready all that may fail before anything is asked, and before any results are taken away.
+/// Does all setup that can fail, before any model is asked and before any results are deleted.
 async fn begin(
     study: &Study,
     out: &Path,
     choice: StudyModels,
     args: &ExperimentArgs,
 ) -> anyhow::Result<Arc<Answering>> {
-    // Whoever has all replies needs no key.
+    // No key is needed if all replies are already stored.
     choice.check(!args.resume && args.replies.is_none())?;
     let mut journal = ReplyJournal::default();
     args.replies
@@ -190,7 +190,7 @@ async fn begin(
     )))
 }
 
-/// Runs everything and writes the results; gives what came of it, and warnings.
+/// Runs everything and writes the results. Returns the comparison and the warnings.
 async fn write(
     study: &Arc<Study>,
     inputs: &Inputs,
@@ -202,7 +202,7 @@ async fn write(
     let (mut comparison, mut warnings) = (Comparison::default(), RunWarnings::default());
     let mut options = args.options();
     if study.any(|plan| plan.participants.is_some()) {
-        // A person lives through one run after the other.
+        // A person can only take part in one run at a time.
         options.threads = 1;
     }
     let ended = runs::all(study, answering.clone(), options, &mut |run| {

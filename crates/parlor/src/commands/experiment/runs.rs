@@ -1,4 +1,4 @@
-//! All runs of a study, some at a time.
+//! Executes all runs of a study, several at a time.
 
 use super::progress::ExperimentProgress;
 use crate::commands::bar::DRAWN_EVERY;
@@ -14,13 +14,13 @@ pub(super) trait StudyRespondents: Send + Sync {
     /// As [`Respondents::answer`], for a run under this condition.
     fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>>;
 
-    /// Whether runs are to end, and no more to begin.
+    /// Whether running runs should stop, and no new ones begin.
     fn is_stopped(&self) -> bool;
 }
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct RunOptions {
-    /// How many go on at a time.
+    /// How many runs execute concurrently.
     pub(super) threads: usize,
     pub(super) has_bar: bool,
 }
@@ -49,13 +49,13 @@ pub(super) fn count(study: &Study) -> u32 {
         .saturating_mul(study.repeats)
 }
 
-/// Which condition and which repetition a run is (all from 0).
+/// The condition and repetition of a run (all numbered from 0).
 pub(super) fn place_of(study: &Study, number: u32) -> (usize, u32) {
     let repeats = study.repeats.max(1);
     ((number / repeats) as usize, number % repeats)
 }
 
-/// Runs everything and gives it to `take` in order: on any number of threads the results are the same.
+/// Executes all runs and passes them to `take` in order, so the results are the same for any number of threads.
 pub(super) async fn all(
     study: &Arc<Study>,
     respondents: Arc<dyn StudyRespondents>,

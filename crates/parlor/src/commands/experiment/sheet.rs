@@ -1,4 +1,4 @@
-//! Tables as files.
+//! Writes tables to files.
 
 use anyhow::Context;
 use parlor_experiments::tables::{Cell, Column};
@@ -7,16 +7,16 @@ use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
 
-/// A file that takes rows.
+/// Writes the rows of a table to a file.
 pub(super) trait TableWriter: Send {
     /// Adds a row; it has a cell for each column.
     fn row(&mut self, cells: &[Cell<'_>]) -> anyhow::Result<()>;
 
-    /// Writes what is left.
+    /// Writes any remaining data.
     fn close(self: Box<Self>) -> anyhow::Result<()>;
 }
 
-/// Comma-separated values, as RFC 4180 has them.
+/// Comma-separated values, as specified by RFC 4180.
 pub(super) struct Csv(csv::Writer<BufWriter<File>>);
 
 impl Csv {
@@ -54,8 +54,8 @@ impl TableWriter for Csv {
     }
 }
 
-/// A text that a spreadsheet would take for a formula gets an apostrophe before it, and so does one that looks as if it
-/// had got one. Numbers and handles (`-3`, `@ann`) stay as they are.
+/// Prefixes an apostrophe to text that a spreadsheet would treat as a formula, and to text that looks as if it had
+/// already been escaped that way. Numbers and handles (`-3`, `@ann`) are left alone.
 pub(super) fn as_text(text: &str) -> Cow<'_, str> {
     let mut rest = text
         .trim_start_matches(['\'', ' ', '\t', '\r', '\n'])

@@ -1,4 +1,4 @@
-//! What ends an experiment before its time, in order: calls that are under way end, and what there is is written.
+//! Stops an experiment early but cleanly: calls in flight finish, and the results so far are written.
 
 use crate::ExitStatus;
 use std::fmt;
@@ -6,16 +6,16 @@ use std::sync::{Arc, OnceLock};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
-/// What shells make of a program that SIGINT has ended.
+/// The exit status that shells report for a program killed by SIGINT.
 const INTERRUPTED: i32 = 128 + 2;
 
 #[derive(Debug, Clone)]
 pub(super) enum StopReason {
     /// Ctrl-C or SIGTERM.
     Signal,
-    /// Which cap is reached, and how it is raised.
+    /// Says which cap was reached, and how to raise it.
     Cap(String),
-    /// A model can't be asked, or its replies can't be kept.
+    /// A model can't be called, or its replies can't be stored.
     Failure(String),
 }
 
@@ -36,7 +36,7 @@ pub(super) struct StopSignal {
 }
 
 impl StopSignal {
-    /// One that Ctrl-C and SIGTERM give, too. A second of those ends the process at once.
+    /// A stop signal that Ctrl-C and SIGTERM also trigger. A second one ends the process at once.
     pub(super) fn with_signals() -> std::io::Result<Self> {
         let (mut interrupt, mut terminate) = (
             signal(SignalKind::interrupt())?,
@@ -67,7 +67,7 @@ impl StopSignal {
         self.given.cancelled().await;
     }
 
-    /// How the command ends; says why, and `then` what to do, where it was stopped.
+    /// The command's exit status. If it was stopped, prints why, followed by the advice in `then`.
     pub(super) fn status(&self, then: &str) -> anyhow::Result<ExitStatus> {
         match self.reason() {
             None => Ok(ExitStatus::Well),

@@ -1,4 +1,4 @@
-//! What came of an experiment, for the terminal.
+//! Summarises an experiment's results for the terminal.
 
 use super::runs;
 use parlor_experiments::{Comparison, CrowdEventKind, FinishedRun, MeanEstimate, Study};
@@ -51,7 +51,7 @@ pub(super) fn posts(study: &Study, comparison: &Comparison) -> Vec<Value> {
     posted(comparison).map(entry).collect()
 }
 
-/// As JSON: an entry for each two conditions and each of the chief measures.
+/// As JSON: an entry for each pair of conditions and each headline measure.
 pub(super) fn differences(study: &Study, comparison: &Comparison) -> Vec<Value> {
     let chief = comparison
         .differences(study)
@@ -70,7 +70,7 @@ pub(super) fn differences(study: &Study, comparison: &Comparison) -> Vec<Value> 
     entries.collect()
 }
 
-/// As lines: what was run, under each condition a line for each post, and how conditions differ.
+/// As text: what was run, a line per post under each condition, and how the conditions differ.
 pub(super) fn lines(study: &Study, comparison: &Comparison, seconds: f64) -> Vec<String> {
     let (plan, runs) = (&study.conditions[0].experiment, runs::count(study));
     let head = format!(
@@ -152,11 +152,11 @@ fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
     lines
 }
 
-/// What would make results mislead if nobody said it.
+/// Warnings without which the results would be misleading.
 #[derive(Debug, Default)]
 pub(super) struct RunWarnings {
     whole_runs: u32,
-    /// By what is to be said, in how many runs.
+    /// For each warning, the number of runs that it applies to.
     in_runs: BTreeMap<String, u32>,
     asked: usize,
     unreadable: usize,

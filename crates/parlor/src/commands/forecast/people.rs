@@ -10,9 +10,9 @@ use parlor_ports::companions::{Attempt, AttemptOutcome};
 use parlor_ports::store::Store;
 use uuid::Uuid;
 
-/// Somebody looks after their companions on this many days.
+/// The share of days on which a person looks after their companions.
 const VISITS: f64 = 0.7;
-/// Who does so sends one who is unhappy and has strikes to meditate this often.
+/// The chance that a visiting person sends an unhappy companion with strikes to meditate.
 const MEDITATES: f64 = 0.2;
 
 /// People who signed up on the same day.
@@ -22,7 +22,7 @@ pub(super) struct SimulatedPeople {
 }
 
 impl SimulatedPeople {
-    /// Each chooses a first companion, whichever.
+    /// Signs people up; each picks a first companion at random.
     pub(super) async fn sign_up(
         store: &dyn Store,
         world: &World,
@@ -66,7 +66,8 @@ impl SimulatedPeople {
         self.ids.clone()
     }
 
-    /// An evening: most of them look in, call back whom they can pay for, and now and then let somebody meditate.
+    /// Simulates an evening: most people visit, call back the runaways they can afford, and sometimes have a
+    /// companion meditate.
     pub(super) async fn look_after(
         &self,
         store: &dyn Store,

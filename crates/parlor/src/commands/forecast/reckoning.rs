@@ -1,4 +1,4 @@
-//! What came of a forecast, from the rows of its store.
+//! Computes a forecast's results from the rows in its store.
 
 use crate::output::say;
 use chrono::{DateTime, Utc};
@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 /// Rows that are read at a time.
 const READ_AT_ONCE: u32 = 200;
-/// Payments of one person, at most.
+/// Most payments read per person.
 const PAYMENTS_MAX: u32 = 100_000;
 
 /// Sums over everybody.
@@ -29,13 +29,13 @@ struct MonthlyFigures {
 #[serde(rename_all = "camelCase")]
 pub(super) struct YearReport {
     people: usize,
-    /// By `2027-01`.
+    /// Keyed by month, such as `2027-01`.
     months: BTreeMap<String, MonthlyFigures>,
-    /// Days until the first runaway of each person who had one, in order.
+    /// Days until the first runaway, for each person who had one, sorted.
     first_runaway_days: Vec<i64>,
-    /// At the end.
+    /// Counted at the end of the forecast.
     companions_at_home: usize,
-    /// At the end.
+    /// Counted at the end of the forecast.
     companions_away: usize,
 }
 
@@ -97,7 +97,7 @@ impl YearReport {
         }
     }
 
-    /// Gives when the first ran away.
+    /// Counts a person's notices. Returns when their first companion ran away.
     async fn add_notices(
         &mut self,
         store: &dyn Store,
@@ -124,7 +124,7 @@ impl YearReport {
         }
     }
 
-    /// Tells it to people: each column but the second for one person on average.
+    /// Prints the report. Every column but the second is an average per person.
     pub(super) fn tell(&self) -> anyhow::Result<()> {
         say(&format!("Of {} people, on average:\n", self.people))?;
         say("month    talked  fell out  ran away  came back  coins found  coins spent")?;

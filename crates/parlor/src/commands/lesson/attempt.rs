@@ -1,4 +1,4 @@
-//! One go at a lesson: a folder, and what was reached in it.
+//! One attempt at a lesson: a folder, and the progress made in it.
 
 use super::class::Membership;
 use super::course::{self, Lesson};
@@ -12,13 +12,13 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-/// Names the folder of the attempt that a shell is in.
+/// The environment variable with the folder of the attempt that a shell is in.
 pub(super) const VARIABLE: &str = "PARLOR_LESSON";
-/// How long processes may take to end with their lesson.
+/// How long processes get to exit when their lesson ends.
 const END_WITHIN: Duration = Duration::from_secs(12);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
-/// Where all attempts of this person lie.
+/// The directory that holds all of this user's attempts.
 pub(super) fn home(settings: &Settings) -> anyhow::Result<PathBuf> {
     let of_current =
         std::env::var_os(VARIABLE).and_then(|folder| Some(Path::new(&folder).parent()?.to_owned()));
@@ -33,7 +33,7 @@ pub(super) struct AttemptRecord {
     lesson: u32,
     pub(super) servers: LessonServers,
     pub(super) class: Option<Membership>,
-    /// It ends with the shell that was opened for it, and not only on request.
+    /// The attempt ends with the shell that was opened for it, not only on request.
     pub(super) has_shell: bool,
 }
 
@@ -43,7 +43,7 @@ pub(super) struct LessonAttempt {
 }
 
 impl LessonAttempt {
-    /// Makes the folder, with the files that the lesson brings. Whoever holds the file that is given back owns it.
+    /// Creates the folder with the lesson's files. The holder of the returned locked file owns the attempt.
     pub(super) fn create(
         home: &Path,
         lesson: &Lesson,
@@ -81,12 +81,12 @@ impl LessonAttempt {
         Ok((attempt, owner))
     }
 
-    /// The one that this shell is in.
+    /// The attempt that this shell is in.
     pub(super) fn current() -> Option<Self> {
         Self::at(std::env::var_os(VARIABLE)?.into())
     }
 
-    /// All that are not cleaned up, the latest last.
+    /// All attempts that have not been cleaned up, oldest first.
     pub(super) fn all(home: &Path) -> Vec<Self> {
         let folders = fs::read_dir(home).into_iter().flatten().flatten();
         let mut all: Vec<_> = folders.filter_map(|entry| Self::at(entry.path())).collect();
@@ -106,7 +106,7 @@ impl LessonAttempt {
         Some(Self { folder, record })
     }
 
-    /// A file that is not the student's.
+    /// The path of an internal file, as opposed to the student's.
     pub(super) fn own(&self, name: &str) -> PathBuf {
         self.folder.join(".lesson").join(name)
     }
@@ -123,18 +123,18 @@ impl LessonAttempt {
         self.own("open").exists()
     }
 
-    /// Whether the process lives that opened a shell for it.
+    /// Whether the process that opened a shell for this attempt is still alive.
     pub(super) fn is_owned(&self) -> bool {
         File::open(self.own("owner")).is_ok_and(|owner| owner.try_lock_shared().is_err())
     }
 
-    /// Its end waits for whoever holds this file.
+    /// Takes a shared lock; closing the attempt waits until the returned file is released.
     pub(super) fn attend(&self) -> Option<File> {
         let file = private::create(&self.own("attendance")).ok()?;
         file.lock_shared().ok().map(|()| file)
     }
 
-    /// Tells its processes to end, and waits for them.
+    /// Tells the attempt's processes to end, and waits for them.
     pub(super) async fn close(&self) {
         // Somebody else may have closed it.
         let _ = fs::remove_file(self.own("open"));
@@ -148,10 +148,10 @@ impl LessonAttempt {
         }
     }
 
-    /// Closes it, keeps what was reached, and takes all else away.
+    /// Closes the attempt, saves its progress, and deletes everything else.
     ///
     /// # Errors
-    /// A server is away: then the folder stays, for another try.
+    /// Fails if a server is unavailable; the folder is then kept for another try.
     pub(super) async fn end(&self) -> anyhow::Result<()> {
         self.close().await;
         let (lesson, progress) = (self.lesson()?, self.progress());

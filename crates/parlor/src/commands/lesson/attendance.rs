@@ -1,4 +1,4 @@
-//! What a process does that was started inside a lesson: it ends with it, and a server notes the goals that are reached.
+//! Processes started inside a lesson: they end with the lesson, and a server records the goals that are reached.
 
 use super::attempt::LessonAttempt;
 use crate::server::lifecycle::Lifecycle;
@@ -12,8 +12,8 @@ use std::time::Duration;
 const LOOK_EVERY: Duration = Duration::from_millis(400);
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
 
-/// Lets this process end with the lesson that it was started in, if any. Whoever serves the API at `listen` looks out
-/// for the goals.
+/// Makes this process end with the lesson that it was started in, if any. If it serves the API at `listen`, it also
+/// watches for the goals.
 pub(crate) fn attend(listen: Option<SocketAddr>) {
     let Some(attempt) = LessonAttempt::current() else {
         return;
@@ -27,13 +27,13 @@ pub(crate) fn attend(listen: Option<SocketAddr>) {
                 look_for_goals(&attempt, url).await;
             }
         }
-        // Held until the process is gone. A signal to itself can't fail.
+        // The lock is held until the process exits. Signalling our own process can't fail.
         std::mem::forget(attendance);
         let _ = kill_process(getpid(), Signal::TERM);
     });
 }
 
-/// Notes each goal that is reached by now, in their order. The lesson's server is at `url`.
+/// Records each goal reached so far, in order. The lesson's server is at `url`.
 pub(super) async fn look_for_goals(attempt: &LessonAttempt, url: &str) -> Option<()> {
     let (lesson, progress) = (attempt.lesson().ok()?, attempt.progress());
     for (number, goal) in lesson
@@ -66,7 +66,7 @@ pub(super) async fn look_for_goals(attempt: &LessonAttempt, url: &str) -> Option
     Some(())
 }
 
-/// Runs another program until it ends, this process is told to, or the lesson is over.
+/// Runs another program until it exits, this process is told to stop, or the lesson is over.
 pub(super) async fn run(command: &[OsString]) -> anyhow::Result<ExitStatus> {
     let (program, args) = command.split_first().context("name a program")?;
     let lifecycle = Lifecycle::new()?;

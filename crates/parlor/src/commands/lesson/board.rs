@@ -30,7 +30,7 @@ const STYLE: &str = ":root{color-scheme:light dark;font:1.1rem/1.5 system-ui,san
     table{border-collapse:collapse}th,td{padding:.3rem .7rem;border-bottom:1px solid #8886;text-align:center}\
     tr>:nth-child(-n+2){text-align:left}";
 
-/// What outlasts a restart, so that nobody has to join again.
+/// The state that survives a restart, so that nobody has to join again.
 #[derive(Default, Serialize, Deserialize)]
 struct ClassRoll {
     /// The part of the address that only the class knows.
@@ -43,7 +43,7 @@ struct Student {
     name: String,
     lessons: BTreeMap<u32, LessonStanding>,
     latest: Option<LessonStanding>,
-    /// When the latest report said something new.
+    /// When a report last contained something new.
     #[serde(skip)]
     since: Option<Instant>,
 }
@@ -54,7 +54,7 @@ struct ClassBoard {
     roll: Mutex<ClassRoll>,
 }
 
-/// Serves it until it is stopped.
+/// Serves the board until stopped.
 pub(super) async fn serve(
     config: &Config,
     home: &Path,

@@ -1,4 +1,4 @@
-//! Where a student stands: in one lesson, with a hint, and in all.
+//! A student's progress: in one lesson, with a hint, and across all lessons.
 
 use super::attempt::LessonAttempt;
 use super::attendance::look_for_goals;
@@ -11,7 +11,7 @@ use crate::render::Terminal;
 use anyhow::Context;
 use std::path::Path;
 
-/// Lists the lessons, with what each needs and how far it is.
+/// Lists the lessons, each with its requirements and the student's progress.
 pub(super) fn list(home: &Path) -> anyhow::Result<()> {
     for lesson in course::all() {
         let progress = attempt_at(home, lesson).map_or_else(
@@ -90,7 +90,7 @@ pub(super) async fn run(
     })
 }
 
-/// True when all are reached.
+/// Prints the state of each goal. Returns true if all are reached.
 fn tell_goals(lesson: &Lesson, progress: &LessonProgress, is_open: bool) -> anyhow::Result<bool> {
     let (number, reached) = (lesson.number, progress.reached(lesson));
     for (at, goal) in lesson.goals.iter().enumerate() {
@@ -124,7 +124,7 @@ fn tell_goals(lesson: &Lesson, progress: &LessonProgress, is_open: bool) -> anyh
     Ok(reached == lesson.goals.len())
 }
 
-/// True for the right answer.
+/// Prints the reply to an answer. Returns true if the answer is right.
 fn judge(lesson: &Lesson, progress: &LessonProgress, letter: &str) -> anyhow::Result<bool> {
     let is_it = |(known, _): &(char, _)| {
         letter

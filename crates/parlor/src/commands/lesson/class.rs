@@ -1,4 +1,4 @@
-//! A student's side of a class: joining it, and telling its board where one is.
+//! A student's side of a class: joining it, and reporting progress to its board.
 
 use super::course::Lesson;
 use super::progress::LessonProgress;
@@ -13,7 +13,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 const FILE: &str = "class.json";
-/// A board that is away holds nobody up for longer.
+/// The longest that an unreachable board can hold a student up.
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
 pub(super) const NAME_CHARS_MAX: usize = 40;
 
@@ -28,7 +28,7 @@ pub(super) struct ClassServers {
 /// What a student tells the board.
 #[derive(Serialize, Deserialize)]
 pub(super) struct StudentReport {
-    /// Tells two of one name apart.
+    /// Distinguishes two students with the same name.
     pub(super) student: Uuid,
     pub(super) name: String,
     /// `None` on joining.
@@ -40,7 +40,7 @@ pub(super) struct LessonStanding {
     pub(super) lesson: u32,
     pub(super) reached: usize,
     pub(super) is_understood: bool,
-    /// The student is in it now.
+    /// The student is currently in this lesson.
     pub(super) is_open: bool,
 }
 
@@ -58,7 +58,7 @@ impl Membership {
         serde_json::from_slice(&std::fs::read(home.join(FILE)).ok()?).ok()
     }
 
-    /// Tells the board, if it is there: a lesson goes on without it.
+    /// Reports to the board if it is reachable; a lesson continues without it.
     pub(super) async fn report(&self, lesson: &Lesson, progress: &LessonProgress, is_open: bool) {
         let at = LessonStanding {
             lesson: lesson.number,
@@ -111,7 +111,7 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
     class.servers = joined.with_context(|| {
         format!("no class answers at {address}: copy the whole address from the teacher's board")
     })?;
-    // What is the teacher's own machine to the teacher is that of the board to a student.
+    // The teacher's localhost is, from a student's machine, the board's host.
     let host = reqwest::Url::parse(&class.board)?
         .host_str()
         .unwrap_or_default()

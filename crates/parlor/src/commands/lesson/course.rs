@@ -1,4 +1,4 @@
-//! The lessons that the program holds: `docs/teaching`, with `lessons.toml` as its table of contents.
+//! The lessons built into the program: `docs/teaching`, with `lessons.toml` as its table of contents.
 
 use super::goal::Goal;
 use anyhow::bail;
@@ -8,7 +8,7 @@ use serde::Deserialize;
 use std::sync::LazyLock;
 
 static TEACHING: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../docs/teaching");
-/// Files from elsewhere that a lesson may bring.
+/// Files from outside that folder that a lesson may include.
 const BORROWED: [(&str, &str); 3] = [
     (
         "alerts.yaml",
@@ -23,7 +23,7 @@ const BORROWED: [(&str, &str); 3] = [
         include_str!("../../../../../docs/runbooks/store-away.md"),
     ),
 ];
-/// What is typed in the place of a number, for the hint.
+/// The subcommands that may be typed instead of a number, for suggestions.
 const ACTIONS: [&str; 8] = [
     "list", "check", "show", "end", "run", "join", "leave", "board",
 ];
@@ -44,15 +44,15 @@ pub(super) struct Lesson {
     file: String,
     #[serde(default)]
     pub(super) servers: Vec<NeededServer>,
-    /// Of each topic, on Kafka.
+    /// Partitions per topic, on Kafka.
     pub(super) partitions: Option<u32>,
-    /// What must be installed.
+    /// The programs that must be installed.
     #[serde(default)]
     pub(super) programs: Vec<String>,
-    /// What lies in its folder from the start.
+    /// The files that the lesson's folder starts with.
     #[serde(default)]
     pub(super) files: Vec<String>,
-    /// What is to be done, in this order.
+    /// The goals to reach, in order.
     #[serde(default)]
     pub(super) goals: Vec<Goal>,
     pub(super) question: String,
@@ -74,7 +74,7 @@ pub(super) struct LessonAnswer {
     pub(super) text: String,
     #[serde(default)]
     pub(super) right: bool,
-    /// What is said to who chooses it: why it is right, or a hint.
+    /// Shown to a student who chooses this answer: why it is right, or a hint.
     pub(super) reply: String,
 }
 
@@ -104,10 +104,10 @@ pub(super) fn all() -> &'static [Lesson] {
     &COURSE.lessons
 }
 
-/// The lesson of this number.
+/// The lesson with this number.
 ///
 /// # Errors
-/// There is none.
+/// Fails if there is no such lesson.
 pub(super) fn find(number: &str) -> anyhow::Result<&'static Lesson> {
     let Ok(wanted) = number.trim_end_matches('.').parse::<u32>() else {
         let hint = suggest(number, "the commands", ACTIONS).unwrap_or_default();
@@ -122,7 +122,7 @@ pub(super) fn find(number: &str) -> anyhow::Result<&'static Lesson> {
     }
 }
 
-/// A file of the lessons; empty where there is none.
+/// The contents of a lesson file; empty if it doesn't exist.
 pub(super) fn file(name: &str) -> &'static str {
     let borrowed = BORROWED
         .iter()

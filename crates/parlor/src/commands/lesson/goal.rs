@@ -1,24 +1,24 @@
-//! Something that a lesson wants done, and how that is seen.
+//! A goal of a lesson, and how to detect that it is reached.
 
 use serde::Deserialize;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Goal {
-    /// What has happened when it is reached.
+    /// Describes what has happened when the goal is reached.
     pub(super) what: String,
     pub(super) hint: String,
     /// Where to look: a route of the lesson's server (with a slash in front), or a file in its folder.
     pub(super) look: String,
-    /// Texts that stand there one after the other.
+    /// Texts that must appear there, in this order.
     find: Vec<String>,
-    /// Bounds of the number that comes next.
+    /// Bounds on the number that follows those texts.
     at_least: Option<f64>,
     at_most: Option<f64>,
 }
 
 impl Goal {
-    /// Whether it is reached, by what was seen where it looks.
+    /// Whether the goal is reached, given the text `seen` at its `look` location.
     pub(super) fn is_met_by(&self, seen: &str) -> bool {
         let Some((first, others)) = self.find.split_first() else {
             return true;

@@ -1,8 +1,8 @@
-//! `parlor lesson`: the lessons of `docs/teaching`, each in a place of its own.
+//! `parlor lesson`: the lessons of `docs/teaching`, each in its own environment.
 //!
-//! An *attempt* is a folder with names, ports and a schema that nobody else has, and a shell whose variables say so
-//! (`attempt`, `shell`). Servers that are started there end with it, and note which *goals* they have seen reached
-//! (`attendance`); `check` reads those notes. A student who has joined a class tells its `board`.
+//! An *attempt* is a folder with unique names, ports and a schema, and a shell whose variables point to them
+//! (`attempt`, `shell`). Servers started there end with the attempt, and record which *goals* they have seen reached
+//! (`attendance`); `check` reads those records. A student who has joined a class reports to its `board`.
 
 mod attempt;
 mod attendance;

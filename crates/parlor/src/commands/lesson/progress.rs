@@ -5,12 +5,12 @@ use parlor_ports::private;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Which goals are reached, and whether the question is answered: an empty file for each, so that several processes can
-/// take notes.
+/// Which goals are reached, and whether the question is answered. Each is an empty file, so that several processes
+/// can record progress.
 pub(super) struct LessonProgress(pub(super) PathBuf);
 
 impl LessonProgress {
-    /// Of the latest attempt at a lesson that has ended.
+    /// The progress of the latest finished attempt at a lesson.
     pub(super) fn past(home: &Path, lesson: &Lesson) -> Self {
         Self(home.join(format!("past-{}", lesson.number)))
     }

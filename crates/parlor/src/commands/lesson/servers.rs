@@ -16,19 +16,19 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// For a server that was started a moment ago.
+/// How long to wait for a server that has only just been started.
 const WAIT: Duration = Duration::from_secs(10);
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct LessonServers {
-    /// The attempt's: of its folder, its schema, and before its queues.
+    /// The attempt's name, used for its folder, its schema and the prefix of its queues.
     pub(super) name: String,
     bus: Option<String>,
     postgres: Option<String>,
 }
 
 impl LessonServers {
-    /// Those of the settings where they are of the right kind, else the class's, else this machine's.
+    /// Chooses the servers: from the settings if they are of the right kind, else the class's, else this machine's.
     pub(super) fn choose(settings: &Settings, class: &ClassServers, lesson: &Lesson) -> Self {
         let choose = |server: NeededServer| {
             let (set, scheme, of_class, usual) = match server {
@@ -68,7 +68,8 @@ impl LessonServers {
         }
     }
 
-    /// Variables that lead a server there. A class has many processes, and PostgreSQL few connections.
+    /// The variables that point Parlor at these servers. Connections are limited: a class has many processes, and
+    /// PostgreSQL allows few.
     pub(super) fn variables(&self) -> Vec<(&'static str, String)> {
         let in_schema =
             |url: &String| with_query(url, &format!("options[search_path]={}", self.name));
@@ -104,10 +105,10 @@ impl LessonServers {
             .unwrap_or_default()
     }
 
-    /// Sees that they answer.
+    /// Checks that the servers answer.
     ///
     /// # Errors
-    /// One does not; says what can be done.
+    /// Fails with a remedy if one does not.
     pub(super) async fn reach(&self) -> anyhow::Result<()> {
         let remedy = |url: &str, flag| {
             format!(
@@ -141,13 +142,13 @@ impl LessonServers {
         Ok(())
     }
 
-    /// Takes away the schema, and all that the worlds in `folder` have on the broker.
+    /// Deletes the schema, and everything that the worlds in `folder` have on the broker.
     pub(super) async fn clear(&self, folder: &Path) -> anyhow::Result<()> {
         if let Some(url) = &self.bus {
             let bus = connect_bus(url).await?;
             let prefix = BusPrefix::try_from(self.prefix()).map_err(anyhow::Error::msg)?;
             for world in prefix.on(worlds_in(folder)) {
-                // Bots are in no file. Those of lessons share an inbox, so any name leads there.
+                // Bots are not listed in any file. In lessons they share an inbox, so any name finds it.
                 let mut topology = world.topology();
                 if world.has_bots() {
                     topology.inboxes.extend(

@@ -20,7 +20,7 @@ use tokio::signal::unix::{SignalKind, signal};
 /// Below the ports that systems hand out for outgoing connections.
 const PORTS: std::ops::Range<u16> = 20_000..30_000;
 const REPORT_EVERY: Duration = Duration::from_secs(5);
-/// Settings of the student's own, with which a lesson would show something else.
+/// The student's own settings that would make a lesson behave differently.
 const UNSET: [&str; 11] = [
     "PARLOR_URL",
     "PARLOR_CONFIG",
@@ -35,7 +35,7 @@ const UNSET: [&str; 11] = [
     "PARLOR_STORE_PASSWORD_FILE",
 ];
 
-/// Sets a lesson up and prints it. At a terminal it opens a shell there, and cleans up when that ends.
+/// Sets up a lesson and prints it. On a terminal it opens a shell in the lesson, and cleans up when the shell exits.
 pub(super) async fn begin(
     config: &Config,
     home: &Path,
@@ -117,7 +117,7 @@ async fn run_shell(
     lesson: &Lesson,
     variables: Vec<(&'static str, String)>,
 ) -> anyhow::Result<()> {
-    // Also when the window is closed there is cleaning up to do.
+    // Cleanup must also run when the window is closed.
     let (mut hangup, mut terminate) = (
         signal(SignalKind::hangup())?,
         signal(SignalKind::terminate())?,
@@ -134,7 +134,7 @@ async fn run_shell(
         .envs(variables)
         .kill_on_drop(true);
     if program.ends_with("zsh") {
-        // Or it would refuse the first `exit`, for the sake of servers that end with the lesson anyway.
+        // Otherwise zsh refuses the first `exit` because of running servers, which end with the lesson anyway.
         shell.args(["-o", "no_check_jobs"]);
     }
     for name in UNSET {
@@ -159,7 +159,7 @@ async fn report(attempt: &LessonAttempt, lesson: &Lesson) {
     }
 }
 
-/// Cleans up the attempt that this shell is in; outside of one, all at which nobody sits.
+/// Cleans up the attempt that this shell is in or, outside of one, all attempts that are not in use.
 pub(super) async fn end(home: &Path) -> anyhow::Result<()> {
     let left = || {
         LessonAttempt::all(home)
@@ -225,7 +225,7 @@ fn free_ports() -> anyhow::Result<[u16; 3]> {
         .context("no port is free")
 }
 
-/// What another shell reads to be in the lesson.
+/// The script that another shell sources to enter the lesson.
 fn script_of(folder: &Path, variables: &[(&str, String)]) -> String {
     let mut script = format!(
         "unset {}\ncd {}\n",

@@ -1,11 +1,11 @@
-//! A lesson's Markdown, for a terminal. What is to be typed stands at the left edge, so that it can be copied as it is.
+//! Renders a lesson's Markdown for a terminal. Commands are not indented, so that they can be copied as they are.
 
 use crate::render::Terminal;
 
 pub(super) fn for_terminal(markdown: &str) -> String {
     let terminal = Terminal::stdout();
     let mut text = String::new();
-    // Between the fences are the boxes; each begins with its kind.
+    // Every second part is a fenced code block, which begins with its kind.
     for (at, part) in markdown.split("\n```").enumerate() {
         let (kind, lines) = part.split_once('\n').unwrap_or((part, ""));
         if at % 2 == 0 {
@@ -29,14 +29,14 @@ pub(super) fn for_terminal(markdown: &str) -> String {
     text
 }
 
-/// True for the command that has printed all this.
+/// Whether this is the command that started the lesson and printed this text.
 fn is_start(commands: &str) -> bool {
     commands
         .strip_prefix("parlor lesson ")
         .is_some_and(|number| number.parse::<u32>().is_ok())
 }
 
-/// A line without the addresses of its links.
+/// Renders a line of prose, without the URLs of its links.
 fn prose(terminal: Terminal, line: &str) -> String {
     let (mut plain, mut rest) = (String::new(), line);
     while let Some((before, link)) = rest.split_once("](")

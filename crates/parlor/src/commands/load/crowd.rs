@@ -1,4 +1,4 @@
-//! The readers of live events who watch while an installation is loaded.
+//! The readers that follow live events during a load test.
 
 use super::LoadArgs;
 use crate::commands::watch::SseParser;
@@ -13,14 +13,14 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-/// What they saw.
+/// What the readers saw.
 #[derive(Debug, Default, Clone)]
 pub(super) struct ReaderTotals {
     /// Messages that the first reader saw of the whole world.
     pub(super) messages: u64,
-    /// Events that all of them saw together.
+    /// Events seen by all readers combined.
     pub(super) events: u64,
-    /// Readers whose stream ended before its time.
+    /// Readers whose stream ended early.
     pub(super) lost: u64,
 }
 
@@ -42,7 +42,7 @@ pub(super) struct ReaderPool {
 }
 
 impl ReaderPool {
-    /// Connects them all; they see what happens from now on.
+    /// Connects all readers; they see the events from now on.
     pub(super) async fn gather(base: &Url, args: &LoadArgs) -> anyhow::Result<Self> {
         let client = Client::builder().build()?;
         let shared = Arc::new(ReaderCounters::default());
@@ -73,12 +73,12 @@ impl ReaderPool {
         })
     }
 
-    /// Remembers a conversation that was started, whose end is waited for.
+    /// Registers a started conversation whose end will be waited for.
     pub(super) fn expect(&self, conversation: String) {
         lock(&self.ours).insert(conversation);
     }
 
-    /// Waits until the conversations that were started are over; how many are.
+    /// Waits until the started conversations are over, or `patience` runs out. Returns how many are over.
     pub(super) async fn until_over(&self, started: u64, patience: Duration) -> u64 {
         let mut changed = self.changed.clone();
         let all = async {
@@ -111,7 +111,7 @@ impl ReaderPool {
     }
 }
 
-/// Reads one stream to its end. The first reader looks at what it says, the others only count.
+/// Reads one stream to its end. The first reader inspects the events; the others only count them.
 async fn read(
     answer: reqwest::Response,
     shared: Arc<ReaderCounters>,

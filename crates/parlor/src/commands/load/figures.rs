@@ -1,4 +1,4 @@
-//! What a load came to.
+//! The results of a load test.
 
 use super::crowd::{ReaderPool, ReaderTotals};
 use crate::output::say;
@@ -19,7 +19,7 @@ pub(super) struct LoadCounters {
 pub(super) struct LoadReport {
     /// Conversations that were started.
     started: u64,
-    /// Of these, this many ended.
+    /// How many of those ended.
     ended: u64,
     /// Requests that failed, by reason.
     failures: BTreeMap<String, u64>,
@@ -28,11 +28,11 @@ pub(super) struct LoadReport {
     /// Messages said in the world meanwhile.
     messages: u64,
     messages_per_second: f64,
-    /// Live events that all readers together were given.
+    /// Live events received by all readers combined.
     events: u64,
     /// Readers whose stream broke off.
     readers_lost: u64,
-    /// Milliseconds to the answer of a request that starts a conversation.
+    /// Response times of the requests that start a conversation, in milliseconds.
     answer_ms: Quantiles,
 }
 
@@ -116,7 +116,7 @@ impl LoadReport {
     }
 }
 
-/// The value that `percent` of them do not exceed (nearest rank), in milliseconds.
+/// The value that `percent` of the durations do not exceed (nearest rank), in milliseconds.
 fn quantile(sorted: &[Duration], percent: usize) -> f64 {
     let rank = (sorted.len() * percent).div_ceil(100).max(1);
     sorted

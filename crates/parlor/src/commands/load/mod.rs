@@ -1,5 +1,5 @@
-//! `parlor load`: how much one's own installation carries. Starts conversations at a rate over HTTP, as
-//! clients do, watches what becomes of them, and says what was reached.
+//! `parlor load`: measures how much load your own installation can handle. Starts conversations over HTTP at a given
+//! rate, as clients do, follows them, and reports the results.
 
 mod crowd;
 mod figures;
@@ -19,7 +19,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
-/// One request.
+/// The timeout of one request.
 const ANSWER_WITHIN: Duration = Duration::from_secs(30);
 
 /// What is asked of an installation.
@@ -61,7 +61,7 @@ pub(crate) struct LoadArgs {
     pub(crate) json: bool,
 }
 
-/// Loads it, and finds problems where a request failed or a conversation did not end.
+/// Runs the load test. The exit status shows problems if a request failed or a conversation did not end.
 pub(crate) async fn run(args: LoadArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let base: Url = url
         .parse()
@@ -95,7 +95,7 @@ pub(crate) async fn run(args: LoadArgs, url: &str) -> anyhow::Result<ExitStatus>
     })
 }
 
-/// Only what surely never leaves this machine.
+/// Accepts only hosts that are certain to be this machine.
 fn is_this_machine(url: &Url) -> bool {
     let host = url.host_str().unwrap_or_default();
     let bare = host.trim_start_matches('[').trim_end_matches(']');
@@ -115,7 +115,7 @@ async fn start_all(
     let at_once = Arc::new(Semaphore::new(args.at_once.into()));
     let mut pace = args.rate.map(|rate| {
         let mut pace = tokio::time::interval(Duration::from_secs(1) / rate);
-        // Late ones are made up for: the rate is what was asked, or as much as the server takes.
+        // Missed ticks are caught up, so the rate is the requested one, or as much as the server accepts.
         pace.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Burst);
         pace
     });
@@ -150,7 +150,7 @@ async fn start_all(
     Ok(figures)
 }
 
-/// The id of a conversation that was started; or why it was not.
+/// Starts a conversation. Returns its id, or the reason for the failure.
 async fn start_one(request: reqwest::RequestBuilder) -> Result<String, String> {
     let answer = request.send().await.map_err(|error| {
         let error = error.without_url();

@@ -1,4 +1,4 @@
-//! The state of the screen: what was told, what is looked at, and what keys change. Does no I/O.
+//! The state of the screen: the server's data, the current view, and how keys change it. Does no I/O.
 
 use super::facts::{MessageRow, PaneResult, Refused, ScreenData, WorldSnapshot};
 use super::panes::Tab;
@@ -9,9 +9,9 @@ use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// Depths of an inbox that are kept, one a second.
+/// How many samples of an inbox's depth are kept, one per second.
 const HISTORY: usize = 120;
-/// Rows that one key moves the selection by.
+/// Rows that Page Up and Page Down move the selection by.
 const PAGE: isize = 10;
 const FILTER_CHARS_MAX: usize = 80;
 
@@ -21,15 +21,15 @@ pub(super) struct BoardQuery {
     /// `None`: the first world.
     pub(super) world: Option<String>,
     pub(super) tab: Tab,
-    /// Only bots whose names begin so: where there are more than can be listed.
+    /// Only bots whose names start with this, for when there are too many to list.
     pub(super) named: String,
-    /// Only conversations of this one.
+    /// Only conversations with this participant.
     pub(super) with: Option<String>,
-    /// The conversation that is listened to.
+    /// The conversation being followed.
     pub(super) ear: Option<String>,
 }
 
-/// What is heard from the server.
+/// An update from the server.
 #[derive(Debug)]
 pub(super) enum ServerUpdate {
     Figures(Box<WorldSnapshot>),
@@ -37,18 +37,18 @@ pub(super) enum ServerUpdate {
     Said(String, Vec<MessageRow>),
     /// A conversation is over.
     Over(String),
-    /// A conversation can't be listened to for now, and why.
+    /// A conversation can't be followed for now, and why.
     Deaf(String, Refused),
     /// There are no new figures, and why.
     Away(Refused),
 }
 
-/// How one looks at a pane.
+/// A pane's filter, sort order and selection.
 #[derive(Debug, Clone, Default)]
 pub(super) struct PaneView {
     pub(super) filter: String,
     pub(super) sort: ColumnOrder,
-    /// The selected row, and what it shows.
+    /// The selected row's index, and its key.
     selected: usize,
     key: Option<String>,
 }
@@ -57,9 +57,9 @@ pub(super) struct PaneView {
 #[derive(Debug)]
 pub(super) struct Board {
     latest: ScreenData,
-    /// What is shown instead while the screen is held.
+    /// The snapshot shown instead while the screen is frozen.
     held: Option<ScreenData>,
-    /// Since when there are no new figures, and why.
+    /// Since when there have been no new figures, and why.
     pub(super) away: Option<(DateTime<Utc>, Refused)>,
     pub(super) tab: Tab,
     looks: [PaneView; Tab::ALL.len()],
@@ -104,7 +104,7 @@ impl Board {
         &mut self.looks[self.tab as usize]
     }
 
-    /// What the server is to be asked for, as things stand.
+    /// The query for the current state of the screen.
     pub(super) fn wanted(&self) -> BoardQuery {
         let people = &self.looks[Tab::People as usize].filter;
         BoardQuery {
@@ -116,7 +116,7 @@ impl Board {
         }
     }
 
-    /// The rows of the pane as they are to be seen; `None`: not told yet.
+    /// The pane's rows, filtered and sorted; `None` if none have been received yet.
     pub(super) fn rows(&self) -> Option<Result<Vec<PaneRow>, &str>> {
         let rows = self.tab.rows(self.shown())?;
         Some(rows.map(|mut rows| {
@@ -126,7 +126,7 @@ impl Board {
         }))
     }
 
-    /// Which of these rows is selected: the one that was, wherever it is now.
+    /// The index of the selected row. The selection follows its row when that moves.
     pub(super) fn selected(&self, rows: &[PaneRow]) -> usize {
         let look = self.look();
         let key = look.key.as_ref();
@@ -134,7 +134,7 @@ impl Board {
         at.unwrap_or(look.selected.min(rows.len().saturating_sub(1)))
     }
 
-    /// Takes what the server told.
+    /// Applies an update from the server.
     pub(super) fn take(&mut self, news: ServerUpdate, now: DateTime<Utc>) {
         match news {
             ServerUpdate::Figures(figures) => {
@@ -182,7 +182,7 @@ impl Board {
             latest.depths = Arc::new(depths.collect());
         }
         let before = std::mem::replace(&mut latest.figures, figures);
-        // Panes that nobody looks at are not asked for: they keep what they had.
+        // Hidden panes are not requested, so they keep their previous data.
         let figures = &mut latest.figures;
         keep(&mut figures.inboxes, before.inboxes);
         keep(&mut figures.people, before.people);
@@ -191,7 +191,7 @@ impl Board {
         latest.at = now;
     }
 
-    /// Does what a key asks for.
+    /// Handles a key press.
     pub(super) fn press(&mut self, key: KeyEvent) {
         let control = key.modifiers.contains(KeyModifiers::CONTROL);
         if control && key.code == KeyCode::Char('c') {
@@ -208,7 +208,7 @@ impl Board {
         }
     }
 
-    /// Keys that mean the same everywhere; false: it is none of them.
+    /// Handles the keys that mean the same everywhere. Returns false for any other key.
     fn press_anywhere(&mut self, code: KeyCode) -> bool {
         match code {
             KeyCode::Char('q') => self.ended = true,
@@ -303,7 +303,7 @@ impl Board {
         (look.selected, look.key) = (at, key);
     }
 
-    /// Sorts by the next column, and after the last one as the server does. Figures begin with the largest.
+    /// Sorts by the next column; after the last, returns to the server's order. Numbers sort descending first.
     fn sort_by_next(&mut self) {
         let columns = self.tab.columns().len();
         let next = self.look().sort.map_or(0, |(column, _)| column + 1);
@@ -326,7 +326,7 @@ impl Board {
         self.with = None;
     }
 
-    /// Listens to the selected conversation, or shows those of the selected one.
+    /// Follows the selected conversation, or lists the conversations of the selected character.
     fn open(&mut self) {
         let Some(Ok(rows)) = self.rows() else { return };
         let Some(row) = rows.get(self.selected(&rows)) else {

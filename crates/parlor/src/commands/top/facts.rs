@@ -1,4 +1,4 @@
-//! What the server tells: the parts of its answers that are shown.
+//! The parts of the server's responses that are shown.
 
 use chrono::{DateTime, Utc};
 use serde::Deserialize;
@@ -8,7 +8,7 @@ use std::sync::Arc;
 /// Why something can't be shown, in the server's words.
 pub(super) type Refused = String;
 
-/// A part of a list.
+/// A page of a list.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RowList<T> {
@@ -29,7 +29,7 @@ pub(super) struct WorldRow {
 }
 
 impl WorldRow {
-    /// True where bots come and go, and the directory tells who is there.
+    /// Whether bots come and go in this world, so that the directory lists who is there.
     pub(super) fn has_bots(&self) -> bool {
         self.mechanics.iter().any(|name| name == "bots")
     }
@@ -47,7 +47,7 @@ pub(super) struct StatsRow {
     pub(super) conversations_closed: u64,
     pub(super) outbox_depth: u64,
     pub(super) live_viewers: u64,
-    /// Handed out by the broker and never acted upon, where a world acknowledges by itself.
+    /// Messages that the broker delivered but that were never handled, in a world that acknowledges automatically.
     pub(super) messages_lost: u64,
 }
 
@@ -136,15 +136,15 @@ pub(super) struct MessageRow {
 #[derive(Debug, Clone)]
 pub(super) struct PaneRows<T> {
     pub(super) items: Vec<T>,
-    /// How many there are in all; more than `items` where only the first are asked for.
+    /// The total count; more than `items` if only the first ones were requested.
     pub(super) count: usize,
-    /// That figure is a lower bound.
+    /// Whether `count` is only a lower bound.
     pub(super) more: bool,
 }
 
 pub(super) type PaneResult<T> = Option<Result<Arc<PaneRows<T>>, Refused>>;
 
-/// A world as it was told of at one moment; `None`: nobody asked.
+/// A world as the server reported it at one moment. A `None` field was not requested.
 #[derive(Debug, Clone, Default)]
 pub(super) struct WorldSnapshot {
     pub(super) world: WorldRow,
@@ -157,8 +157,8 @@ pub(super) struct WorldSnapshot {
     pub(super) roles: PaneResult<RoleRow>,
 }
 
-/// The cast of a world without bots as people who are there: since when a role acts for them, and in how
-/// many conversations they are.
+/// Lists the cast of a world without bots as residents: since when a role has acted for each, and how many
+/// conversations each is in.
 pub(super) fn cast(
     world: &str,
     characters: Vec<CharacterRow>,
@@ -195,13 +195,13 @@ pub(super) fn cast(
     characters.into_iter().map(person).collect()
 }
 
-/// What is on the screen, apart from the reader's own doing.
+/// The server's data on the screen, as opposed to the user's view state.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ScreenData {
     pub(super) figures: WorldSnapshot,
     /// Depth of each inbox, oldest first.
     pub(super) depths: Arc<HashMap<String, VecDeque<u64>>>,
-    /// Lines said a second, oldest first.
+    /// Lines said per second, oldest first.
     pub(super) rates: VecDeque<u64>,
     pub(super) at: DateTime<Utc>,
 }

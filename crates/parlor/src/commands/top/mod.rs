@@ -1,7 +1,7 @@
-//! `parlor top`: what goes on at a running server, on a terminal.
+//! `parlor top`: shows a running server's activity on a terminal.
 //!
-//! The screen is a [`Board`] that keys and [`ServerUpdate`] change; [`view`] draws it, and [`ApiClient`] asks for what
-//! is looked at.
+//! The screen is a [`Board`], changed by keys and by [`ServerUpdate`]; [`view`] draws it, and [`ApiClient`] fetches
+//! the data for the current view.
 
 mod board;
 mod facts;
@@ -31,9 +31,9 @@ use std::time::Duration;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, watch};
 
-/// How often the screen is drawn when nothing happens: it tells how long ago things were.
+/// How often an idle screen is redrawn, since it shows how long ago things happened.
 const TICK: Duration = Duration::from_secs(1);
-/// News that wait to be shown.
+/// Most updates waiting to be shown.
 const NEWS_MAX: usize = 64;
 
 #[derive(Debug, Args)]
@@ -58,7 +58,7 @@ impl TopArgs {
     }
 }
 
-/// Shows the server at `url` until somebody leaves.
+/// Shows the server at `url` until the user quits.
 pub(crate) async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> {
     if args.json || !is_drawn_on() {
         bail!(
@@ -74,7 +74,7 @@ pub(crate) async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> 
     let lifecycle = Lifecycle::new().context("signals can't be heard")?;
     let mut hang_up = signal(SignalKind::hangup()).context("signals can't be heard")?;
     let mut screen = Screen::open().context("the terminal can't be drawn on")?;
-    // All in one task: should one of them fail badly, the others end with it.
+    // All in one task, so that if one of them panics the others end with it.
     tokio::select! {
         () = show(&mut screen.0, board, &wishes, heard) => {}
         () = server.tell(wanted, news) => {}
@@ -84,13 +84,13 @@ pub(crate) async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> 
     Ok(ExitStatus::Well)
 }
 
-/// True when there is a terminal that can do more than print lines, and somebody before it.
+/// Whether standard input and output are an interactive terminal that can do more than print lines.
 fn is_drawn_on() -> bool {
     let dumb = std::env::var_os("TERM").is_some_and(|kind| kind == "dumb");
     !dumb && std::io::stdout().is_terminal() && std::io::stdin().is_terminal()
 }
 
-/// A terminal that is as it was before when this is dropped, or when somebody panics.
+/// A terminal that is restored on drop, or on a panic.
 struct Screen(ManuallyDrop<DefaultTerminal>);
 
 impl Screen {
@@ -102,15 +102,15 @@ impl Screen {
 }
 
 impl Drop for Screen {
-    /// Says nothing when the terminal is gone. ratatui's own way would complain to it, and panic as that can't
-    /// be written either; so its terminal is never dropped.
+    /// Stays silent if the terminal is gone. ratatui's own drop would write a complaint to it, and panic when that
+    /// write fails too, so its terminal is never dropped.
     fn drop(&mut self) {
         let _ = self.0.show_cursor();
         let _ = ratatui::try_restore();
     }
 }
 
-/// Draws, and does what keys ask for, until somebody leaves.
+/// Draws the screen and handles keys until the user quits.
 async fn show(
     terminal: &mut DefaultTerminal,
     mut board: Board,

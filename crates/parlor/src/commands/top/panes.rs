@@ -14,7 +14,7 @@ pub(super) enum Tab {
     Roles,
 }
 
-/// Names of a role's characters that are written out.
+/// Most names of a role's characters that are listed.
 const NAMES_MAX: usize = 4;
 
 const fn column(title: &'static str, width: Constraint, from_width: u16) -> PaneColumn {
@@ -79,7 +79,7 @@ impl Tab {
         }
     }
 
-    /// What there is instead of rows, when there are none.
+    /// The text shown when the pane has no rows.
     pub(super) fn nothing(self) -> &'static str {
         match self {
             Self::Inboxes => "The bus has no inboxes yet.",
@@ -89,7 +89,7 @@ impl Tab {
         }
     }
 
-    /// Its rows as the server has them; `None`: not asked yet, or why there are none.
+    /// The pane's rows in the server's order, or why there are none. `None` if they were not requested yet.
     pub(super) fn rows(self, shown: &ScreenData) -> Option<Result<Vec<PaneRow>, &str>> {
         let figures = &shown.figures;
         match self {
@@ -100,7 +100,7 @@ impl Tab {
         }
     }
 
-    /// How many there are (of conversations: that go on), and whether there are more than that.
+    /// The number of rows (for conversations, of active ones), and whether there are more than that.
     pub(super) fn count(self, shown: &ScreenData) -> Option<(u64, bool)> {
         fn of<T>(answer: &PaneResult<T>) -> Option<(u64, bool)> {
             let told = answer.as_ref()?.as_ref().ok()?;
@@ -226,7 +226,7 @@ fn role(role: &RoleRow) -> PaneRow {
     let pid = role
         .pid
         .map_or_else(|| "–".to_owned(), |pid| pid.to_string());
-    // A server elsewhere tells only who may operate it on which machine its roles are.
+    // A remote server only reveals its roles' hosts to those who may operate it.
     let process = match role.host.as_str() {
         "" => "–".to_owned(),
         host => format!("{pid} on {host}"),

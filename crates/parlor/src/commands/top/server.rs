@@ -1,4 +1,4 @@
-//! Asks a server, and listens to it; goes on by itself when it comes back.
+//! Polls a server and follows its events, reconnecting automatically when it comes back.
 
 use super::board::{BoardQuery, ServerUpdate};
 use super::facts::{
@@ -16,26 +16,26 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 
-/// How often figures are asked for.
+/// How often the figures are polled.
 const EVERY: Duration = Duration::from_secs(1);
 /// How long an answer may take.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(10);
-/// How long a server may say nothing on a live stream: it says something every 15 seconds.
+/// How long a live stream may be silent; the server sends something every 15 seconds.
 const SILENCE_MAX: Duration = Duration::from_secs(40);
-/// Items of one part of a list.
+/// Items per page of a list.
 const PART: usize = 200;
-/// Rows that are asked for at most while a pane is looked at.
+/// Most rows requested for the visible pane.
 const ROWS_MAX: usize = 1_000;
-/// Conversations that are over and shown below those that go on.
+/// How many closed conversations are shown below the active ones.
 const OVER: usize = 50;
-/// Lines that are asked for when one begins to listen.
+/// Earlier lines fetched on starting to follow a conversation.
 const EARLIER_LINES: u64 = 300;
 
 /// Why there is no answer.
 enum RequestError {
-    /// Nobody is there.
+    /// The server is unavailable.
     Away(String),
-    /// The server says no.
+    /// The server refused the request.
     Refused(Refused),
 }
 
@@ -49,7 +49,7 @@ pub(super) struct ApiClient {
 
 impl ApiClient {
     pub(super) fn new(url: &str) -> anyhow::Result<Self> {
-        // With a slash at its end it stays whole when a path is joined to it.
+        // The trailing slash keeps the whole base path when another path is joined to it.
         let base = Url::parse(&format!("{}/", url.trim_end_matches('/')))
             .ok()
             .filter(|base| matches!(base.scheme(), "http" | "https"))
@@ -61,10 +61,10 @@ impl ApiClient {
         Ok(Self { client, base })
     }
 
-    /// Sees whether somebody answers there, and has this world.
+    /// Checks that the server answers and has this world.
     ///
     /// # Errors
-    /// Nobody answers, or the server has no such world.
+    /// Fails if the server doesn't answer, or has no such world.
     pub(super) async fn reach(&self, world: Option<&str>) -> anyhow::Result<()> {
         let path = world.map_or_else(
             || "api/worlds".to_owned(),
@@ -80,7 +80,7 @@ impl ApiClient {
         }
     }
 
-    /// Tells what is wanted, without end.
+    /// Sends updates for the current query, indefinitely.
     pub(super) async fn tell(
         &self,
         wanted: watch::Receiver<BoardQuery>,
@@ -142,7 +142,7 @@ impl ApiClient {
         }
         let of_world = [("world", world.name.as_str())];
         figures.stats = Some(self.ask("api/stats", &of_world).await?);
-        // Depths are remembered while one looks elsewhere, too.
+        // Inbox depths are recorded even while another pane is shown.
         let most = |tab| if wish.tab == tab { ROWS_MAX } else { PART };
         let inboxes = self.part("api/bus/inboxes", &of_world, most(Tab::Inboxes));
         figures.inboxes = answer(inboxes.await)?;
@@ -152,7 +152,7 @@ impl ApiClient {
         Ok(figures)
     }
 
-    /// Conversations: first those that go on, which are counted, then the latest of the others.
+    /// Lists conversations: first the active ones, which are counted, then the latest closed ones.
     async fn talks(
         &self,
         world: &WorldRow,
@@ -167,7 +167,7 @@ impl ApiClient {
                 .collect::<Vec<_>>()
         };
         let mut talks: PaneRows<ConversationRow> = self.part(&path, &query("ACTIVE"), PART).await?;
-        // A feed never ends, and nobody talks there with anybody.
+        // A feed never ends, and is not a conversation between anyone.
         talks.items.retain(|talk| talk.kind != "feed");
         talks.count = talks.items.len();
         let over: PaneRows<ConversationRow> = self.part(&path, &query("CLOSED"), OVER).await?;
@@ -206,7 +206,7 @@ impl ApiClient {
         };
         let mut bots: PaneRows<ResidentRow> = self.part("api/directory", &[of_world], most).await?;
         if bots.count > bots.items.len() && !wish.named.is_empty() {
-            // Beyond the first ones the server finds them, by the beginning of their names.
+            // Bots beyond the first pages are found by the server, by name prefix.
             let query = [of_world, ("name", wish.named.trim())];
             let named: PaneRows<ResidentRow> = self.part("api/directory", &query, PART).await?;
             let known = bots.items.last().map(|bot| bot.name.clone());
@@ -231,11 +231,11 @@ impl ApiClient {
                 let Some(talk) = &talk else {
                     return std::future::pending().await;
                 };
-                // After a break the server is asked for what was said meanwhile.
+                // After a disconnection, the lines said in the meantime are fetched.
                 while let Err(RequestError::Away(why) | RequestError::Refused(why)) =
                     self.listen(talk, news).await
                 {
-                    // Who hears no news has left, and this ends with them.
+                    // If the receiver is gone the user has quit, and this task ends too.
                     let _ = news.send(ServerUpdate::Deaf(talk.clone(), why)).await;
                     tokio::time::sleep(EVERY).await;
                 }
@@ -248,9 +248,9 @@ impl ApiClient {
         }
     }
 
-    /// Tells the lines of a conversation until it is over.
+    /// Sends the lines of a conversation until it is over.
     async fn listen(&self, id: &str, news: &mpsc::Sender<ServerUpdate>) -> RequestResult<()> {
-        // First the ear, then what was said before: so nothing falls between.
+        // Subscribe first, then fetch the earlier lines, so that none is missed in between.
         let stream = self.get("api/events", &[("conversation", id)]).await?;
         let talk: ConversationRow = self.ask(&format!("api/conversations/{id}"), &[]).await?;
         let after = talk.exchanges.saturating_sub(EARLIER_LINES).to_string();
@@ -278,7 +278,7 @@ impl ApiClient {
         Err(RequestError::Away("the server ended the stream".to_owned()))
     }
 
-    /// Up to `most` items of a list, part by part.
+    /// Fetches up to `most` items of a list, page by page.
     async fn part<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -346,7 +346,7 @@ impl ApiClient {
     }
 }
 
-/// What an event tells of the conversation that is listened to.
+/// Converts an event of the followed conversation into an update.
 fn heard(id: &str, event: &SseEvent) -> Option<ServerUpdate> {
     match event.kind.as_str() {
         "message" => {
@@ -363,7 +363,7 @@ async fn tell(news: &mpsc::Sender<ServerUpdate>, what: ServerUpdate) -> RequestR
     news.send(what).await.map_err(gone)
 }
 
-/// A refusal is an answer; only silence is none.
+/// Treats a refusal as an answer to show; only an unavailable server is an error.
 fn answer<T>(asked: RequestResult<PaneRows<T>>) -> RequestResult<PaneResult<T>> {
     match asked {
         Ok(told) => Ok(Some(Ok(Arc::new(told)))),
@@ -379,7 +379,7 @@ fn items<T>(answer: &PaneResult<T>) -> &[T] {
     }
 }
 
-/// What is at the bottom of it: "connection refused" says more than "error sending request".
+/// Reports the root cause: "connection refused" says more than "error sending request".
 fn away(error: reqwest::Error) -> RequestError {
     let error = error.without_url();
     let mut cause: &dyn Error = &error;

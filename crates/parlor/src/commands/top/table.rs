@@ -8,7 +8,7 @@ use std::cmp::Ordering;
 /// Bars from low to high.
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
-/// What is in a cell, by which it is also sorted.
+/// A cell's value, which is also its sort key.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum PaneCell {
     Text(String),
@@ -20,16 +20,16 @@ pub(super) enum PaneCell {
     History(Vec<u64>),
 }
 
-/// What a cell wants to be noticed for.
+/// How a cell is highlighted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum Highlight {
     #[default]
     Plain,
     /// Of less interest.
     Faint,
-    /// Goes on.
+    /// Active.
     Good,
-    /// To be looked at.
+    /// Worth a look.
     Notable,
     /// Something is wrong.
     Bad,
@@ -40,27 +40,27 @@ pub(super) enum Highlight {
 pub(super) struct PaneColumn {
     pub(super) title: &'static str,
     pub(super) width: Constraint,
-    /// Left out on terminals that are narrower.
+    /// The column is hidden on terminals narrower than this.
     pub(super) from_width: u16,
 }
 
 #[derive(Debug, Clone)]
 pub(super) struct PaneRow {
-    /// Names what it shows, so that a selection stays with it.
+    /// Identifies the row, so that the selection can follow it.
     pub(super) key: String,
     pub(super) cells: Vec<(PaneCell, Highlight)>,
 }
 
-/// By which column; `down`: the largest first. `None` leaves the rows as the server has them.
+/// The column to sort by, and whether the order is descending. `None` keeps the server's order.
 pub(super) type ColumnOrder = Option<(usize, bool)>;
 
 impl PaneCell {
-    /// The largest are what one looks for first.
+    /// Whether to sort descending first: the largest numbers are the interesting ones.
     pub(super) fn sorts_down(&self) -> bool {
         matches!(self, Self::Count(_) | Self::Rate(_) | Self::History(_))
     }
 
-    /// As it is shown.
+    /// The cell's text.
     pub(super) fn show(&self, now: DateTime<Utc>) -> String {
         match self {
             Self::Text(text) => plain(text),
@@ -79,7 +79,7 @@ impl PaneCell {
             (Self::Text(a), Self::Text(b)) => a.to_lowercase().cmp(&b.to_lowercase()),
             (Self::Count(a), Self::Count(b)) => a.cmp(b),
             (Self::Rate(a), Self::Rate(b)) => a.total_cmp(b),
-            // What was long ago is large.
+            // An earlier time is a larger age.
             (Self::Ago(a), Self::Ago(b)) => b.cmp(a),
             (Self::History(a), Self::History(b)) => a.last().cmp(&b.last()),
             _ => Ordering::Equal,
@@ -87,7 +87,7 @@ impl PaneCell {
     }
 }
 
-/// Leaves the rows in which every word of `filter` is, and sorts them.
+/// Keeps the rows that contain every word of `filter`, and sorts them.
 pub(super) fn arrange(rows: &mut Vec<PaneRow>, filter: &str, sort: ColumnOrder) {
     let filter = filter.to_lowercase();
     let words: Vec<_> = filter.split_whitespace().collect();
@@ -131,7 +131,7 @@ pub(super) fn ago(span: TimeDelta) -> String {
     }
 }
 
-/// The latest figures as bars, the newest at the right end. The highest bar is the largest of them, or 4.
+/// The latest values as bars, newest on the right. A full bar is the largest of them, but at least 4.
 pub(super) fn bars(values: &[u64], width: usize) -> String {
     let shown = &values[values.len().saturating_sub(width)..];
     let top = shown.iter().copied().max().unwrap_or(0).max(4);

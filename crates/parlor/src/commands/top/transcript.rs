@@ -6,18 +6,18 @@ use std::collections::{HashSet, VecDeque};
 /// Lines that are kept; earlier ones are forgotten.
 const LINES_MAX: usize = 500;
 
-/// What is heard of a conversation.
+/// The lines received of a followed conversation.
 #[derive(Debug)]
 pub(super) struct LiveTranscript {
     pub(super) talk: ConversationRow,
     pub(super) over: bool,
-    /// Why nothing is heard for now.
+    /// Why no lines are arriving for now.
     pub(super) deaf: Option<Refused>,
-    /// Lines after the one at the end of the screen.
+    /// How many lines the view is scrolled back.
     back: usize,
     lines: VecDeque<MessageRow>,
     heard: HashSet<String>,
-    /// Lines at the end that came since the screen was held, and are not shown.
+    /// Lines that arrived since the screen was frozen, and are not shown.
     unseen: usize,
 }
 
@@ -34,7 +34,7 @@ impl LiveTranscript {
         }
     }
 
-    /// Takes lines in the order in which they were said; what was heard already is left out.
+    /// Adds lines in the order they were said, skipping duplicates.
     pub(super) fn hear(&mut self, lines: Vec<MessageRow>, held: bool) {
         self.deaf = None;
         for said in lines {
@@ -47,25 +47,25 @@ impl LiveTranscript {
             }
             self.lines.push_back(said);
             self.unseen += usize::from(held);
-            // Who reads what was said earlier is not carried along.
+            // If the user has scrolled back, keep the view in place.
             self.back += usize::from(self.back > 0 && !held);
         }
         self.unseen = self.unseen.min(self.lines.len());
         self.scroll(0);
     }
 
-    /// Goes back by this many lines; with a negative number, on.
+    /// Scrolls back by this many lines, or forward if negative.
     pub(super) fn scroll(&mut self, by: isize) {
         let last = self.shown().count().saturating_sub(1);
         self.back = self.back.saturating_add_signed(by).min(last);
     }
 
-    /// How many of the lines that are shown come after the one at the end of the screen.
+    /// How many lines the view is scrolled back.
     pub(super) fn back(&self) -> usize {
         self.back
     }
 
-    /// Shows what came while the screen was held.
+    /// Shows the lines that arrived while the screen was frozen.
     pub(super) fn catch_up(&mut self) {
         self.unseen = 0;
     }

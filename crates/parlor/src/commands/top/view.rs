@@ -19,12 +19,12 @@ use textwrap::core::display_width;
 const SMALLEST: (u16, u16) = (60, 10);
 /// From this width on, tabs say how many rows they have.
 const COUNTS_FROM: u16 = 76;
-/// Columns of the bars that show how much is said.
+/// The width of the bars that show the message rate.
 const RATE_WIDTH: usize = 12;
-/// Columns in which the sender of a line stands.
+/// The width of the column with a line's sender.
 const FROM_WIDTH_MAX: usize = 16;
 
-/// As many as fit on the smallest terminal.
+/// The help entries: only as many as fit on the smallest terminal.
 const KEYS: [(&str, &str); 10] = [
     ("1 2 3 4, Tab", "the panes"),
     ("Up, Down, PgUp, PgDn, Home, End", "move"),
@@ -56,7 +56,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
     };
     frame.render_widget(summary, figures);
     frame.render_widget(tab_line(board, area.width >= COUNTS_FROM), tabs);
-    // What is held is as old as it was then.
+    // While the screen is frozen, ages are shown as of that moment.
     let then = if board.is_held() {
         board.shown().at
     } else {
@@ -73,7 +73,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
     disarm(frame.buffer_mut());
 }
 
-/// Leaves nothing on the screen that a terminal would obey instead of showing it, whoever wrote it.
+/// Removes all terminal control characters from the screen, whatever their source.
 fn disarm(buffer: &mut Buffer) {
     for cell in &mut buffer.content {
         if cell.symbol().contains(steers) {
@@ -83,7 +83,7 @@ fn disarm(buffer: &mut Buffer) {
     }
 }
 
-/// Takes the colours away. What they tell is said in words or by bold letters, too.
+/// Removes the colours. Their meaning is also conveyed by words or bold text.
 pub(super) fn bleach(buffer: &mut Buffer) {
     for cell in &mut buffer.content {
         (cell.fg, cell.bg) = (Color::Reset, Color::Reset);
@@ -277,7 +277,7 @@ fn draw_ear(frame: &mut Frame<'_>, ear: &LiveTranscript, area: Rect) {
     let mut shown = rows(until);
     let height = usize::from(said.height);
     if shown.len() < height {
-        // At the beginning the screen is full, too.
+        // Fill the screen even when scrolled to the beginning.
         shown.extend(rows(after));
         shown.truncate(height);
     }
@@ -309,7 +309,7 @@ fn wrapped(said: &MessageRow, width: usize) -> Vec<Line<'static>> {
     rows.into_iter().enumerate().map(row).collect()
 }
 
-/// A name at the right end of this many columns of the terminal; its end is left out where it is longer.
+/// Right-aligns a name in this many terminal columns, truncating it if it is longer.
 fn right(name: &str, width: usize) -> String {
     let mut left = width;
     let mut shown = String::new();
@@ -363,7 +363,7 @@ fn foot(board: &Board) -> Line<'static> {
     Line::from(parts)
 }
 
-/// What one can press now. A narrow terminal leaves the last ones out.
+/// The keys available now. A narrow terminal cuts off the last ones.
 fn keys(board: &Board) -> Vec<(&'static str, &'static str)> {
     let mut keys = match (&board.ear, board.tab) {
         (Some(_), _) => vec![("Esc", "back"), ("Up", "earlier"), ("End", "latest")],

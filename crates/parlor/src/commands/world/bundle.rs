@@ -1,8 +1,8 @@
-//! The form of a packed world: a zip with `world.toml`, what that names under `files/`, and the
-//! characters of the catalogue under `catalogue/`, each as `SLUG.json` and perhaps `SLUG.picture`.
+//! The format of a packed world: a zip with `world.toml`, the files that it names under `files/`, and the
+//! catalogue's characters under `catalogue/`, each as `SLUG.json` and optionally `SLUG.picture`.
 //!
-//! A bundle may come from a stranger: every name is checked before it becomes a path, every file is
-//! unpacked under a limit, and nothing but what is listed here is looked at.
+//! A bundle may be untrusted: every name is validated before it becomes a path, every file is unpacked with a size
+//! limit, and only the entries listed here are read.
 
 use anyhow::{Context, bail};
 use parlor_model::Slug;
@@ -16,17 +16,17 @@ use zip::{CompressionMethod, ZipArchive, ZipWriter};
 
 /// Largest bundle, packed.
 pub(super) const BUNDLE_BYTES_MAX: u64 = 1 << 30;
-/// Most that a bundle may have in it, unpacked.
+/// Largest total size of a bundle, unpacked.
 const UNPACKED_BYTES_MAX: usize = 1 << 30;
 /// Largest world file or file that it names, unpacked.
 const FILE_BYTES_MAX: usize = 64 << 20;
-/// How many times larger than packed a file may be.
+/// Maximum compression ratio of a file.
 const RATIO_MAX: u64 = 1_000;
 /// Most files that a world names.
 const FILES_MAX: usize = 10_000;
 /// The world file.
 const WORLD: &str = "world.toml";
-/// The settings of this program, where it is started.
+/// The settings file that this program reads from its working directory.
 const SETTINGS: &str = "parlor.toml";
 const FILES: &str = "files/";
 const CATALOGUE: &str = "catalogue/";
@@ -38,7 +38,7 @@ const PICTURE: &str = ".picture";
 pub(super) struct WorldBundle {
     /// The world file.
     pub(super) text: String,
-    /// What it names, by the paths that it names them by.
+    /// The files that the world file names, keyed by the paths that it uses.
     pub(super) files: BTreeMap<String, Vec<u8>>,
     /// The catalogue.
     pub(super) catalogue: BTreeMap<Slug, BundledCharacter>,
@@ -54,10 +54,10 @@ pub(super) struct BundledCharacter {
 }
 
 impl WorldBundle {
-    /// Packs it. The same world gives the same bytes.
+    /// Packs the bundle. The same world always gives the same bytes.
     ///
     /// # Errors
-    /// It can't be written.
+    /// Fails if the bundle can't be written.
     pub(super) fn write(&self, to: impl Write + Seek) -> anyhow::Result<()> {
         let mut zip = ZipWriter::new(to);
         let mut put = |name: &str, bytes: &[u8]| -> anyhow::Result<()> {
@@ -81,10 +81,10 @@ impl WorldBundle {
         Ok(())
     }
 
-    /// Unpacks one.
+    /// Unpacks a bundle.
     ///
     /// # Errors
-    /// It is none, or asks for what no world needs.
+    /// Fails if the bytes are not a bundle, or hold entries or sizes that no world needs.
     pub(super) fn read(bytes: &[u8]) -> anyhow::Result<Self> {
         let mut zip = ZipArchive::new(Cursor::new(bytes)).context("it is no packed world")?;
         let most = 1 + FILES_MAX + 2 * usize::try_from(CATALOGUE_MAX).unwrap_or(usize::MAX);
@@ -181,8 +181,8 @@ impl BundleEntry {
     }
 }
 
-/// A path that leads to a file below the directory that it is taken from, on every system, and to
-/// none that programs look for by themselves, as `.env` and `.git`.
+/// Whether a path stays below its base directory on every system, and avoids files that programs read automatically,
+/// such as `.env` and `.git`.
 pub(super) fn is_plain(path: &str) -> bool {
     let plain = |part: Component<'_>| matches!(part, Component::Normal(_));
     !path.is_empty()

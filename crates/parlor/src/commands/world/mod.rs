@@ -1,4 +1,4 @@
-//! `parlor world`: a world with all that belongs to it as one file, to take along or to give away.
+//! `parlor world`: packs a world and everything that belongs to it into one file, to move or share it.
 
 mod bundle;
 mod pack;
@@ -60,10 +60,10 @@ pub(crate) struct WorldImportArgs {
     force: bool,
 }
 
-/// Does it.
+/// Runs a `world` subcommand.
 ///
 /// # Errors
-/// A world or a file that can't be read or written; a store that is away.
+/// Fails if a world or a file can't be read or written, or if the store is unavailable.
 pub(crate) async fn run(config: &Config, command: WorldCommand) -> anyhow::Result<ExitStatus> {
     match command {
         WorldCommand::Export(args) => pack::run(config, &args).await,

@@ -59,7 +59,7 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
     Ok(ExitStatus::Well)
 }
 
-/// What became of the characters that people made for themselves.
+/// How many of people's own characters were packed or left out.
 #[derive(Default)]
 struct PackedCharacters {
     peoples: usize,
@@ -96,7 +96,7 @@ async fn add_catalogue(
         store.catalogue(&world.name).await?,
         PackedCharacters::default(),
     );
-    // Whoever is known to everybody keeps the name; what people call theirs may be the same.
+    // Public characters come first and keep their names; people's own may have the same ones.
     listed.sort_by_key(|listed| (listed.owner.is_some(), listed.is_apart));
     let mut taken = world.taken_names();
     for listed in listed {
@@ -104,7 +104,7 @@ async fn add_catalogue(
             packed.left_out += 1;
             continue;
         }
-        // Taken out meanwhile: it is not of the catalogue any more.
+        // The character was removed from the catalogue in the meantime.
         let Some(kept) = store.kept_card(&world.name, &listed.slug).await? else {
             continue;
         };
@@ -113,7 +113,7 @@ async fn add_catalogue(
         let (character, card) = if listed.owner.is_none() {
             (own, kept.card)
         } else {
-            // What can't be read can't be freed of the owner's id.
+            // The owner's id can't be stripped from an unreadable card.
             let Ok(card) = Card::from_json(kept.card.as_bytes()) else {
                 packed.left_out += 1;
                 continue;

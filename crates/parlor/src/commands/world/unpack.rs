@@ -22,7 +22,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// Unpacks the world. Nothing is written before all of it has been looked at.
+/// Unpacks the world. Nothing is written until all of it has been validated.
 pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Result<ExitStatus> {
     let shown = args.file.display();
     let bytes = read_at_most(&args.file, BUNDLE_BYTES_MAX)?;
@@ -85,7 +85,7 @@ fn cards(catalogue: &BTreeMap<Slug, BundledCharacter>) -> anyhow::Result<Vec<(&S
         .collect()
 }
 
-/// True where one of those who are there is this character to the byte.
+/// Whether the catalogue already has a byte-identical copy of this character.
 async fn is_there(
     store: &dyn Store,
     world: &World,
@@ -104,7 +104,7 @@ async fn is_there(
     Ok(false)
 }
 
-/// Brings a character into the catalogue, by the slug that it had where it comes from.
+/// Imports a character into the catalogue, preferring its original slug.
 async fn keep(
     importer: &mut CardImporter<'_, dyn Store>,
     (slug, card): (&Slug, &Card),
@@ -136,7 +136,7 @@ async fn keep(
     Ok(())
 }
 
-/// Writes the world into a directory of its name; gives the world file.
+/// Writes the world into a directory named after it. Returns the world file's path.
 fn write(args: &WorldImportArgs, world: &World, bundle: &WorldBundle) -> anyhow::Result<PathBuf> {
     let dir = args.dir.join(world.name.as_str());
     let world_file = dir.join(format!("{}.toml", world.name));

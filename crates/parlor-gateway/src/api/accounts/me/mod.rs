@@ -129,7 +129,7 @@ async fn delete(person: Person, State(app): State<AppState>) -> Result<StatusCod
     app.auth.is_still(&person).await?;
     let account = person.account.0;
     if let Some(chat) = &app.options.chat {
-        // Who is in one of them is shown out.
+        // Anybody connected to one of these sessions is disconnected.
         chat.delete_all(account).await?;
     }
     if app.options.store.delete_account(person.account).await? {
@@ -141,7 +141,7 @@ async fn delete(person: Person, State(app): State<AppState>) -> Result<StatusCod
     }
 }
 
-/// The account of who asks; it may have been deleted a moment ago.
+/// Loads the caller's account, which may have just been deleted.
 pub(crate) async fn own(app: &AppState, person: &Person) -> Result<account::Account, Problem> {
     let account = app.options.store.account(person.account).await?;
     account.ok_or_else(signed_out)

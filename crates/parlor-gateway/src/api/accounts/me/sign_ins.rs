@@ -1,4 +1,4 @@
-//! Where a person is signed in.
+//! Listing and ending a person's sign-ins.
 
 use crate::api::accounts::json::{Grant, SignIn};
 use crate::auth::{Person, SignInWatch};
@@ -26,9 +26,9 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// Pages that are told when their person is signed out, at most. Others ask now and then.
+/// Maximum number of pages that are notified of a sign-out. Any others have to poll.
 const WATCHES_MAX: usize = 50_000;
-/// Bytes that such a connection sets aside for reading, and the largest frame: nothing is said over it.
+/// The read buffer size and maximum frame size of such a connection, which carries no messages.
 const FRAME_BYTES_MAX: usize = 128;
 
 pub(super) fn router() -> OpenApiRouter<AppState> {
@@ -37,7 +37,7 @@ pub(super) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(end_one))
 }
 
-/// `GET /me/watch`: a WebSocket over which nothing is said, and which ends when its person is signed out.
+/// `GET /me/watch`: a WebSocket that carries no messages and closes when the person is signed out.
 pub(crate) fn watch_router(app: AppState) -> Router {
     let places = Arc::new(Semaphore::new(WATCHES_MAX));
     Router::new()
@@ -139,7 +139,7 @@ async fn watch(
     Ok(upgrade.on_upgrade(move |mut socket| async move {
         let end = match &signed_in {
             Ok(signed_in) => stay(&mut socket, signed_in, limits, &shutdown).await,
-            // Scripts learn of a refusal only by a code.
+            // Browser scripts can only detect a refusal through the close code.
             Err(problem) => Some(CloseReason::refusing(problem)),
         };
         if let Some(end) = end {
@@ -149,7 +149,7 @@ async fn watch(
     }))
 }
 
-/// Returns when there is a reason to end the connection: `None` where the other side is gone.
+/// Waits for a reason to close the connection. Returns `None` if the client is gone.
 async fn stay(
     socket: &mut WebSocket,
     signed_in: &SignInWatch,

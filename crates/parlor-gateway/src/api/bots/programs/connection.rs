@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::MissedTickBehavior;
 
-/// Longest time that a frame may take to be sent.
+/// The timeout for sending a frame.
 const SEND_TIME_MAX: Duration = Duration::from_secs(10);
 
 /// A bot's connection.
@@ -27,7 +27,7 @@ pub(super) struct BotConnection {
     pub(super) unanswered: UnansweredLines,
 }
 
-/// The other side is gone.
+/// The client has disconnected.
 struct Disconnect;
 
 impl BotConnection {
@@ -36,7 +36,7 @@ impl BotConnection {
         frames: SplitStream<WebSocket>,
         subscription: Box<dyn Subscription>,
     ) {
-        // However it ends: the bot's lease does, too, unless it connects again.
+        // However the connection ends, the bot's lease expires too unless it reconnects.
         let _ = self.talk(frames, subscription).await;
         let _ = self.sink.close().await;
     }
@@ -89,12 +89,12 @@ impl BotConnection {
                 self.send(&error_frame(&error)).await?;
                 Err(Disconnect)
             }
-            // A store that is away for a moment is no reason to hang up.
+            // A brief store outage is no reason to disconnect.
             Ok(_) | Err(_) => Ok(()),
         }
     }
 
-    /// Tells the bot what was said to it.
+    /// Sends the bot what was said to it.
     async fn hand_over(&mut self, delivery: Delivery) -> Result<(), Disconnect> {
         let event = match &delivery.content {
             Ok(envelope) => envelope.event(),
@@ -146,7 +146,7 @@ impl BotConnection {
             }
             Err(error) => Err(BotError::refused("invalid_request", error.to_string())),
         };
-        // A line of a paused world is back in the outbox.
+        // In a paused world, the line has been put back in the outbox.
         let is_stored = reply
             .as_ref()
             .err()
@@ -179,7 +179,7 @@ impl BotConnection {
     }
 }
 
-/// An event, as a bot is told of it; `None` for one that bots are not told of.
+/// Converts an event to a frame for the bot; `None` for events that bots don't receive.
 fn event_frame(event: &Envelope) -> Option<Value> {
     match &event.body {
         EventBody::Opening(opening) => Some(json!({

@@ -1,4 +1,4 @@
-//! What a person writes of a character of their own, checked and made into a card.
+//! Validates a person's draft of their own character and turns it into a card.
 
 use crate::extract::KnownFields;
 use crate::problem::Problem;
@@ -20,12 +20,12 @@ const PROMPT_CHARS_MAX: usize = 20_000;
 
 const GREETING_CHARS_MAX: usize = 20_000;
 
-/// Things that somebody likes, and their length.
+/// Maximum number of likes, and the maximum length of each.
 const LIKES_MAX: usize = 20;
 
 const LIKE_CHARS_MAX: usize = 80;
 
-/// What is taken of a card that somebody brings: none of it says whose the character is, or which model speaks.
+/// The fields copied from an uploaded card. None of them can set the character's owner or its model.
 const CARD_FIELDS: [&str; 7] = [
     "personality",
     "scenario",
@@ -81,7 +81,7 @@ impl KnownFields for Wanted {
 }
 
 impl Wanted {
-    /// True where it changes what a model reads before any talk.
+    /// True if this changes the persona that a model reads before every talk.
     pub(super) fn changes_persona(&self) -> bool {
         self.system_prompt.is_some() || self.card.is_some()
     }
@@ -117,7 +117,7 @@ impl Wanted {
         }
     }
 
-    /// Writes what is wanted into the JSON of a card; what is left out stays as it is there.
+    /// Writes the requested fields into a card's JSON, leaving omitted fields unchanged.
     pub(super) fn write(&self, card: &mut Value) {
         let data = &mut card["data"];
         let texts = [
@@ -165,7 +165,7 @@ pub(super) fn read(card: &Value) -> Result<Arc<Card>, Problem> {
         .map_err(|error| Problem::refused("invalid_character", error.to_string()))
 }
 
-/// Refuses a persona that would leave the world's model no room for a talk.
+/// Refuses a persona that would leave no room for a talk in the context of the world's model.
 pub(super) async fn check_fit(
     app: &AppState,
     world: &World,

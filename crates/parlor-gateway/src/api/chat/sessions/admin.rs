@@ -1,5 +1,5 @@
-//! An administrator looks at what somebody talked about with characters. Each look is in the log: who looked at
-//! whose, by the ids of their accounts, never what was said.
+//! Lets an administrator read somebody's chats with characters. Every access is logged with both account ids, but
+//! never with the content.
 
 use super::{LineList, LinesQuery, ListQuery, SessionList, listed, said};
 use crate::auth::Admin;

@@ -78,7 +78,7 @@ async fn my_sessions(
     Ok(Json(list))
 }
 
-/// Sessions of this account.
+/// Lists an account's sessions.
 async fn listed(app: &AppState, owner: Uuid, query: &ListQuery) -> Result<SessionList, Problem> {
     let worlds = app.options.worlds.all();
     let with = query.character_id.map(|id| {
@@ -88,7 +88,7 @@ async fn listed(app: &AppState, owner: Uuid, query: &ListQuery) -> Result<Sessio
         })
     });
     let filter = match with {
-        // Nobody here has this id.
+        // No character here has this id.
         Some(None) => {
             return Ok(SessionList {
                 items: Vec::new(),
@@ -150,11 +150,11 @@ async fn session_messages(
     said(&app, &session, &query).await.map(Json)
 }
 
-/// What was said in a session.
+/// Reads a page of a session's lines.
 async fn said(app: &AppState, session: &Session, query: &LinesQuery) -> Result<LineList, Problem> {
     let limit = limit(query.limit)?;
     let before = query.before.map(|before| before.min(session.lines + 1));
-    // Orders have no gaps.
+    // `order` has no gaps, so the start of the page can be computed.
     let after = query
         .after
         .or(before.map(|before| before.saturating_sub(limit + 1)));
@@ -245,7 +245,7 @@ async fn delete_session(
     }
 }
 
-/// A session of this person's. Another's is as one that is not there.
+/// Loads one of the person's sessions. Somebody else's session is reported as unknown.
 async fn owned(app: &AppState, person: &Person, id: ConversationId) -> Result<Session, Problem> {
     let session = app.options.store.session(id).await?;
     session

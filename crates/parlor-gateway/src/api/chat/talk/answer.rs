@@ -13,7 +13,7 @@ use serde::Serialize;
 use std::time::Duration;
 use utoipa::ToSchema;
 
-/// Less than the deadline of a request, and than what proxies bear of silence.
+/// Shorter than the request deadline and than proxies' idle timeouts.
 const WAIT_MAX: Duration = Duration::from_secs(25);
 
 /// A line, and what the character made of it.
@@ -34,7 +34,7 @@ pub(super) struct AnsweredLine {
     message: Option<&'static str>,
 }
 
-/// Waits for the answer, or tells of it while it is written.
+/// Waits for the answer, or streams it as it is written.
 pub(super) async fn respond(mut seat: Seat, mut awaited: Awaited, is_streamed: bool) -> Response {
     if is_streamed {
         return stream::respond(seat, Some(awaited));
@@ -46,7 +46,7 @@ pub(super) async fn respond(mut seat: Seat, mut awaited: Awaited, is_streamed: b
             awaited.hear(&update);
         }
     };
-    // What has not come by then is told as that.
+    // On timeout, the answer is reported as still pending.
     let _ = tokio::time::timeout(WAIT_MAX, waiting).await;
     let (status, state) = if awaited.is_over {
         (StatusCode::OK, awaited.state)

@@ -1,28 +1,29 @@
-//! Which of all that happens in a session is the answer that a request waits for.
+//! Picks out the answer that a request is waiting for among a session's updates.
 
 use super::seat::Seat;
 use parlor_model::{AnswerState, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::chat::{SessionNotice, SessionUpdate};
 
-/// Lines before one whose answers may still come after it, and lines after it among which its own is looked for.
+/// How many lines are read on each side of the line: earlier ones, whose answers may still arrive after it, and
+/// later ones, which may include its own answer.
 const AROUND: u32 = 16;
 
 /// What a request waits for.
 pub(super) struct Awaited {
     /// The line that is answered, or rewritten.
     pub(super) line: SessionLine,
-    /// The answers to the lines before it.
+    /// The ids of the answers to earlier lines.
     others: Vec<MessageId>,
     pub(super) answer: Option<SessionLine>,
-    /// What was last told of it.
+    /// The last reported state of the answer.
     pub(super) state: Option<AnswerState>,
-    /// It is there, or will not come.
+    /// The answer has arrived, or will not come.
     pub(super) is_over: bool,
 }
 
 impl Awaited {
-    /// The next revision of a line of the character's.
+    /// Waits for the next revision of one of the character's lines.
     pub(super) fn change_of(line: SessionLine) -> Self {
         Self {
             line,
@@ -33,7 +34,7 @@ impl Awaited {
         }
     }
 
-    /// The answer to a line of the person's, which may have been said and answered before.
+    /// Waits for the answer to one of the person's lines, which may already have been sent and answered.
     pub(super) async fn answer_to(line: SessionLine, seat: &Seat) -> PortResult<Self> {
         let (session, store) = (&seat.joined.session, &seat.chat.auth.store);
         let near = store
@@ -44,7 +45,7 @@ impl Awaited {
             others: before.map(|near| SessionLine::answer_id(near.id)).collect(),
             ..Self::change_of(line)
         };
-        // Later ones are told to the seat.
+        // Later lines arrive through the seat.
         for known in near.into_iter().filter(|near| near.order <= session.lines) {
             awaited.hear(&SessionUpdate::Line(known));
         }

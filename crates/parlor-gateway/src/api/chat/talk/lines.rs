@@ -1,4 +1,4 @@
-//! What is done with one line of a talk.
+//! Operations on a single line of a talk.
 
 use super::answer::{self, AnsweredLine};
 use super::awaited::Awaited;
@@ -30,7 +30,7 @@ pub(super) fn router() -> OpenApiRouter<ChatEndpoint> {
         .routes(routes!(branch_session))
 }
 
-/// The talk and the line of a path.
+/// The talk id and line id from a request path.
 pub(crate) struct LinePath(pub(crate) ConversationId, pub(crate) MessageId);
 
 impl<S: Send + Sync> FromRequestParts<S> for LinePath {
@@ -228,7 +228,7 @@ async fn continue_line(
     .await
 }
 
-/// Has the character write, and waits for it.
+/// Asks the character to write, and waits for the result.
 async fn ask(
     chat: &ChatEndpoint,
     person: &Person,

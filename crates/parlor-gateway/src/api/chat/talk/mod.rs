@@ -1,4 +1,4 @@
-//! Talking over HTTP: all that the WebSocket does. Served by the process that serves the WebSocket.
+//! Chat over HTTP, with the same features as the WebSocket and served by the same process.
 
 mod answer;
 mod awaited;
@@ -41,12 +41,12 @@ pub(crate) fn router() -> OpenApiRouter<ChatEndpoint> {
         .merge(lines::router())
 }
 
-/// The same operations, handed on to a `chat-ws`.
+/// The same operations, proxied to a `chat-ws`.
 pub(crate) fn forwarded(to: HttpProxy) -> Router {
     each_operation(forward).with_state(to)
 }
 
-/// The same operations, in a process where nobody talks.
+/// The same operations, refused because this process has no chat.
 pub(crate) fn refused(app: AppState) -> Router {
     let refuse = |_: Person| async {
         let detail = "nobody talks with characters at this address: serve a world for that ('parlor up companions'), \
@@ -56,7 +56,7 @@ pub(crate) fn refused(app: AppState) -> Router {
     each_operation(refuse).with_state(app)
 }
 
-/// By method, because other methods of the same paths are the gateway's.
+/// Routes each method separately, because the gateway serves other methods on the same paths.
 fn each_operation<T: 'static, S: Clone + Send + Sync + 'static>(
     handler: impl Handler<T, S>,
 ) -> Router<S> {

@@ -1,4 +1,4 @@
-//! A place in a session for the time of one request.
+//! A seat in a session for the duration of one request.
 
 use crate::auth::{Person, SignInWatch};
 use crate::problem::Problem;
@@ -8,7 +8,7 @@ use parlor_ports::chat::{
     ChatError, JoinRequest, JoinResult, SessionChoice, SessionUpdate, Visitor,
 };
 
-/// It is given up when it is dropped, however the request ends.
+/// The seat is released on drop, however the request ends.
 pub(super) struct Seat {
     pub(super) chat: ChatEndpoint,
     pub(super) visitor: Visitor,
@@ -34,7 +34,7 @@ impl Seat {
         .await
     }
 
-    /// In a session of the person's own, of which they have the lines up to `after`.
+    /// Takes a seat in one of the person's own sessions. They already have the lines up to `after`.
     pub(super) async fn take(
         chat: &ChatEndpoint,
         person: &Person,
@@ -72,7 +72,7 @@ impl Seat {
             pieces,
         };
         let (chat, signed_in) = (chat.clone(), chat.auth.ended.watch(person.sign_in));
-        // A task of its own, so that a request that ends halfway leaves no seat taken.
+        // Join in a separate task, so that a request cancelled halfway doesn't leak a seat.
         let joining = tokio::spawn(async move {
             let joined = chat.chat.join(request).await?;
             Ok(Self {
@@ -85,7 +85,7 @@ impl Seat {
         joining.await.map_err(|_| Problem::internal())?
     }
 
-    /// What happens next; `None` when the session, the signing in or the server has ended.
+    /// The next update; `None` once the session or the sign-in has ended, or the server shuts down.
     pub(super) async fn next(&mut self) -> Option<SessionUpdate> {
         tokio::select! {
             () = self.chat.shutdown.cancelled() => None,

@@ -14,11 +14,11 @@ use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
 const EVENT_STREAM: &str = "text/event-stream";
-/// Silence after which a comment says that the stream is still there.
+/// After this much silence, a comment is sent to keep the stream alive.
 const KEEP_ALIVE: Duration = Duration::from_secs(10);
 const COMMENT: &str = ":\n\n";
 
-/// True where a request asks for events, by its field or else by its header.
+/// True if a request asks for events, in its `stream` field or else in its `Accept` header.
 pub(super) fn is_wanted(field: Option<bool>, headers: &HeaderMap) -> bool {
     let accepted = headers
         .get(header::ACCEPT)
@@ -29,12 +29,12 @@ pub(super) fn is_wanted(field: Option<bool>, headers: &HeaderMap) -> bool {
 struct SessionStream {
     seat: Seat,
     narrator: Narrator,
-    /// The stream ends with it.
+    /// The stream ends once this answer is complete.
     awaited: Option<Awaited>,
     heard_at: Instant,
 }
 
-/// What the seat has missed, and then all that it is told.
+/// Streams the lines that the seat missed, then its live updates.
 pub(super) fn respond(mut seat: Seat, awaited: Option<Awaited>) -> Response {
     let session = &seat.joined.session;
     let crisis = seat
@@ -72,7 +72,7 @@ pub(super) fn respond(mut seat: Seat, awaited: Option<Awaited>) -> Response {
     let headers = [
         (header::CONTENT_TYPE.as_str(), EVENT_STREAM),
         (header::CACHE_CONTROL.as_str(), "no-store"),
-        // Asks proxies like nginx not to gather events.
+        // Asks proxies like nginx not to buffer events.
         ("x-accel-buffering", "no"),
     ];
     (headers, Body::from_stream(body)).into_response()
@@ -96,7 +96,7 @@ impl SessionStream {
     }
 }
 
-/// One event for each frame. That of a line has its id, by which a reader goes on.
+/// One event per frame. A line's event carries the line's id, which a client uses to resume.
 fn events(narrator: &mut Narrator, update: &SessionUpdate) -> String {
     let id = match update {
         SessionUpdate::Line(line) => format!("id: {}\n", line.id),

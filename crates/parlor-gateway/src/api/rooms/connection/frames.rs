@@ -1,4 +1,4 @@
-//! The frames of a room, both ways: those of a chat, with who they are from.
+//! A room's frames in both directions: those of a chat, plus who they are from.
 
 use crate::api::rooms::json::{RoomLineShape, RoomMemberShape};
 use crate::problem::Problem;
@@ -53,7 +53,7 @@ impl RoomFrame<'_> {
         }
     }
 
-    /// As it is sent in this room.
+    /// Serializes the frame with this room's id.
     pub(super) fn text(&self, session_id: ConversationId) -> Utf8Bytes {
         #[derive(Serialize)]
         struct InRoom<'a> {
@@ -69,7 +69,7 @@ impl RoomFrame<'_> {
     }
 }
 
-/// Tells what was not done.
+/// The error frame for a request that failed.
 pub(super) fn failure(error: RoomError) -> Utf8Bytes {
     if let RoomError::Chat(error) = &error {
         return ServerFrame::failure(error).text();
@@ -78,7 +78,7 @@ pub(super) fn failure(error: RoomError) -> Utf8Bytes {
     ServerFrame::from(FrameMistake(problem.code(), problem.detail().to_owned())).text()
 }
 
-/// What a person sends.
+/// A frame that a person sends.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum RoomClientFrame {
     Line(SentRoomLine),
@@ -86,7 +86,7 @@ pub(super) enum RoomClientFrame {
     LineCommand(MessageId, RoomLineCommand),
 }
 
-/// Reads a frame. `new_id` is for a line without one.
+/// Parses a frame. `new_id` provides the id for a line without one.
 pub(super) fn read(
     text: &str,
     bytes_max: usize,
@@ -105,7 +105,7 @@ pub(super) fn read(
             let whispered_to = sent
                 .get("whisper")
                 .filter(|to| !matches!(to, Value::Null | Value::Bool(false)));
-            // `true` whispers to those of `to`.
+            // `true` whispers to the members in `to`.
             let to = whispered_to
                 .filter(|to| !to.is_boolean())
                 .or(sent.get("to"));

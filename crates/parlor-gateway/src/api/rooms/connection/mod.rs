@@ -35,7 +35,7 @@ pub(crate) fn router(app: AppState) -> Router {
     Router::new().route(ROUTE, get(enter)).with_state(app)
 }
 
-/// What may be asked for in the query.
+/// The query parameters.
 #[derive(Debug, Deserialize)]
 struct RoomQuery {
     token: Option<String>,
@@ -45,7 +45,7 @@ struct RoomQuery {
 }
 
 impl KnownFields for RoomQuery {
-    /// With `frames`, which clients of a chat send; a room has one set of them.
+    /// `frames` is accepted because chat clients send it, but a room has only one set of frames.
     const NAMES: &'static [&'static str] = &["token", "after", "stream", "invite", "frames"];
 }
 
@@ -131,7 +131,7 @@ async fn welcome(
     wire.socket.end(ended).await;
 }
 
-/// What is neither an order nor an id is no line of the room.
+/// Parses `after` as an id or an order. Anything else matches no line of the room.
 fn last_line(after: &str) -> LastLine {
     after.parse().map_or_else(
         |_| LastLine::Order(after.parse().unwrap_or(0)),
@@ -150,7 +150,7 @@ fn refusal(error: RoomError) -> CloseReason {
     }
 }
 
-/// A socket, and what its reader has been told.
+/// A socket, and a record of what has been sent on it.
 struct RoomWire {
     app: AppState,
     rooms: Arc<dyn RoomApi>,
@@ -160,12 +160,12 @@ struct RoomWire {
     world: Slug,
     has_pieces: bool,
     help_shown: HelpShown,
-    /// The order of the latest line that was sent, or is not going to be.
+    /// The order of the latest line that was sent or skipped.
     last: u32,
 }
 
 impl RoomWire {
-    /// Goes on until there is a reason to end.
+    /// Runs until there is a reason to close the connection.
     async fn talk(
         &mut self,
         connection: RoomConnection,
@@ -202,7 +202,8 @@ impl RoomWire {
                 update = updates.recv() => self.tell(update.ok_or(CloseReason::SLOW)?).await?,
                 incoming = self.socket.next() => match incoming? {
                     Incoming::Text(text) => {
-                        // What waits goes first, so that somebody who sends much is not taken for a slow reader.
+                        // Flush pending updates first, so that a client that sends a lot isn't mistaken for a slow
+                        // reader.
                         while let Ok(update) = updates.try_recv() {
                             self.tell(update).await?;
                         }
@@ -246,7 +247,7 @@ impl RoomWire {
             }
         };
         match done {
-            // It was said before, and its sender waits for an echo.
+            // A resent line: its sender is still waiting for an echo.
             Ok(Some(known)) if known.line.order <= self.last => {
                 self.send(&RoomFrame::line(known)).await
             }
@@ -340,14 +341,14 @@ impl RoomWire {
         }
     }
 
-    /// Tells a line; and where help is to be had, to whoever has spoken of a crisis.
+    /// Sends a line, followed by crisis help if this person's own line speaks of a crisis.
     async fn tell_line(
         &mut self,
         named: NamedRoomLine,
         frame: fn(NamedRoomLine) -> RoomFrame<'static>,
     ) -> Result<(), Ending> {
         let (options, line) = (self.app.options.clone(), &named.line);
-        // Whoever only listens is in the talk, too.
+        // Somebody who only listens is not idle.
         self.socket.keep_open();
         let is_new = line.order > self.last;
         self.last = self.last.max(line.order);

@@ -1,4 +1,4 @@
-//! The documented shapes of a response: whole, and as events.
+//! The documented formats of a response: whole, and as events.
 
 use crate::api::v1::cut::FinishReason;
 use crate::api::v1::format::{AnswerFormat, AnswerHeader, FinalAnswer};
@@ -7,7 +7,7 @@ use axum::http::StatusCode;
 use bytes::Bytes;
 use serde_json::{Map, Value, json};
 
-/// What a response repeats of its request.
+/// The request fields that a response echoes.
 #[derive(Debug)]
 pub(super) struct RequestEcho {
     pub(super) instructions: Option<String>,
@@ -16,7 +16,7 @@ pub(super) struct RequestEcho {
     pub(super) tokens_max: Option<usize>,
 }
 
-/// A response, and how many of its events there were.
+/// Formats a response, and counts the events sent for it.
 #[derive(Debug)]
 pub(super) struct ResponseEvents {
     heading: AnswerHeader,
@@ -61,7 +61,7 @@ impl ResponseEvents {
         })
     }
 
-    /// The response at its end.
+    /// The finished response.
     fn ended(&self, end: &FinalAnswer<'_>) -> Value {
         let status = status(end.finish);
         let mut response = self.response(status, json!([self.message(status, Some(end.text))]));
@@ -86,7 +86,7 @@ impl ResponseEvents {
         format!("msg_{}", self.heading.id.simple())
     }
 
-    /// The one thing in its output.
+    /// The message, which is the only item in the response's output.
     fn message(&self, status: &str, text: Option<&str>) -> Value {
         let content: Vec<_> = text.into_iter().map(part).collect();
         json!({
@@ -175,7 +175,7 @@ fn status(finish: FinishReason) -> &'static str {
     }
 }
 
-/// Words, as a part of a message.
+/// Wraps text as a content part of a message.
 fn part(text: &str) -> Value {
     json!({ "type": "output_text", "text": text, "annotations": [], "logprobs": [] })
 }

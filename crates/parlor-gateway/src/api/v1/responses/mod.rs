@@ -1,5 +1,5 @@
-//! `POST /v1/responses`: the newer way in which clients of that API ask for the next line of a talk. Nothing is stored,
-//! so whoever asks brings what was said, earlier answers as they came.
+//! `POST /v1/responses`: that API's newer way to ask for the next line of a talk. Nothing is stored, so the caller
+//! sends the history, including earlier answers as they were returned.
 
 mod events;
 mod request;

@@ -1,4 +1,4 @@
-//! Reading a request for a response: as much of the documented one as a character can heed.
+//! Parses the parts of the documented response request that apply to a character.
 
 use super::events::RequestEcho;
 use crate::api::v1::invalid;
@@ -9,7 +9,7 @@ use crate::problem::Problem;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-/// As it comes.
+/// The request body as the client sends it.
 #[derive(Deserialize)]
 struct ResponsesBody {
     model: Option<String>,
@@ -28,17 +28,17 @@ struct ResponsesBody {
     text: Option<Value>,
 }
 
-/// What comes in the input, as far as it is not what somebody says.
+/// Just the type of an input item, to recognise items that aren't messages.
 #[derive(Deserialize)]
 struct InputItem {
     #[serde(rename = "type")]
     kind: Option<String>,
 }
 
-/// Reads a body.
+/// Parses a request body.
 ///
 /// # Errors
-/// It is no JSON, lacks something, or wants what no character can give.
+/// Fails if the body is not JSON, lacks a required field, or asks for something unsupported.
 pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
     let sent: ResponsesBody = request::read(body)?;
     let model = request::model(sent.model.clone())?;
@@ -67,7 +67,7 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
     Ok((talk, echo))
 }
 
-/// Turns away what would need something that is not there.
+/// Rejects requests that need unsupported features.
 fn check(sent: &ResponsesBody) -> Result<(), Problem> {
     let is_set = |field: &Option<Value>| field.as_ref().is_some_and(|value| !value.is_null());
     if sent.previous_response_id.is_some() || is_set(&sent.conversation) {
@@ -100,7 +100,7 @@ fn check(sent: &ResponsesBody) -> Result<(), Problem> {
     Ok(())
 }
 
-/// The messages of the input: a text, or a list of what was said, answers of this API among it.
+/// Extracts the messages from the input: a string, or a list that may include this API's earlier answers.
 fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
     let items = match input {
         None | Some(Value::Null) => {
@@ -119,7 +119,7 @@ fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
                 let message = serde_json::from_value(item);
                 messages.push(message.map_err(|e| invalid(&param, format!("'{param}': {e}")))?);
             }
-            // What another model thought is not for a character to know.
+            // Another model's reasoning is not passed on to the character.
             Some("reasoning") => {}
             Some("item_reference") => {
                 let detail = "nothing of a talk is stored: send the item itself";

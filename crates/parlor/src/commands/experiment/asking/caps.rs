@@ -1,4 +1,4 @@
-//! What calls come to, and how much they may.
+//! What model calls cost, and the caps on that.
 
 use clap::Args;
 use parlor_experiments::Study;
@@ -27,7 +27,7 @@ fn money(text: &str) -> Result<f64, &'static str> {
 }
 
 impl CapArgs {
-    /// These, and where a flag is not given the lowest that the file has.
+    /// These caps, with any missing flag defaulting to the lowest value in the file.
     pub(super) fn or_those_of(self, study: &Study) -> Self {
         let all = || study.conditions.iter().map(|one| &one.experiment.thinking);
         Self {
@@ -43,7 +43,7 @@ impl CapArgs {
         }
     }
 
-    /// Which cap so much would pass, and how it is raised.
+    /// Describes the cap that `whole` exceeds, if any, and how to raise it.
     pub(crate) fn broken_by(&self, whole: ModelSpending) -> Option<String> {
         let calls = self.max_calls.filter(|max| whole.calls > *max);
         let tokens = self
@@ -59,7 +59,7 @@ impl CapArgs {
     }
 }
 
-/// What some calls come to.
+/// The totals of some model calls.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(crate) struct ModelSpending {
     pub(crate) calls: u64,

@@ -20,9 +20,9 @@ const NO_MODEL: &str = "this experiment asks a language model, and none is named
 
 /// The model of a condition.
 pub(crate) struct ChosenModel {
-    /// Without its address; empty where there is none.
+    /// The model's name without its address; empty if there is no model.
     pub(super) name: String,
-    /// Or why it can't be asked, which matters only once a reply is missing.
+    /// The client, or why there is none, which only matters once a reply is missing.
     pub(super) client: Result<Arc<dyn Model>, String>,
     pub(super) temperature: Option<f64>,
     is_asked: bool,
@@ -42,7 +42,7 @@ impl ChosenModel {
         }
     }
 
-    /// What one call comes to.
+    /// What one call costs.
     pub(crate) fn spending(&self, tokens_in: u64, tokens_out: u64) -> ModelSpending {
         priced(
             ModelSpending {
@@ -71,14 +71,14 @@ fn priced(spending: ModelSpending, price: Option<&ThinkingPrice>) -> ModelSpendi
 pub(crate) struct StudyModels {
     /// One for each condition.
     models: Vec<ChosenModel>,
-    /// Those of the settings.
+    /// The prices from the settings.
     prices: BTreeMap<String, ThinkingPrice>,
     pub(crate) caps: CapArgs,
     pub(super) concurrency_max: usize,
 }
 
 impl StudyModels {
-    /// `--llm` goes before the file, and that before the settings, which are read only where a model is asked.
+    /// `--llm` overrides the file, which overrides the settings. The settings are only read if a model is asked.
     pub(crate) fn of(study: &Study, flags: &SettingsArgs, caps: CapArgs) -> anyhow::Result<Self> {
         let plans = study.conditions.iter().map(|one| &one.experiment);
         let mut choice = Self {
@@ -129,7 +129,8 @@ impl StudyModels {
         self.models.iter().filter(|model| model.is_asked)
     }
 
-    /// Sees that there is a model, that a cap in money can hold, and if `will_ask` that the model can be asked.
+    /// Checks that there is a model, that a cost cap can be enforced and, with `will_ask`, that the model can be
+    /// called.
     pub(crate) fn check(&self, will_ask: bool) -> anyhow::Result<()> {
         for model in self.asked() {
             if let Some(why) = model
@@ -149,7 +150,7 @@ impl StudyModels {
         Ok(())
     }
 
-    /// The models that are asked, each once.
+    /// The distinct names of the models that are asked.
     pub(crate) fn names(&self) -> Vec<String> {
         let names: std::collections::BTreeSet<_> =
             self.asked().map(|model| model.name.clone()).collect();
@@ -160,7 +161,7 @@ impl StudyModels {
         self.asked().all(|model| model.price.is_some())
     }
 
-    /// What the replies among the results came to.
+    /// What the replies already in the results cost.
     pub(crate) fn spent(&self, journal: &ReplyJournal) -> ModelSpending {
         let mut whole = ModelSpending::default();
         for (name, spending) in &journal.spent {
@@ -173,7 +174,7 @@ impl StudyModels {
         whole
     }
 
-    /// A question in words, for whom they are, and by which key the reply is kept.
+    /// Returns the model for a question, its prompt, and the key under which the reply is stored.
     pub(crate) fn put(
         &self,
         condition: usize,
@@ -189,7 +190,7 @@ impl StudyModels {
     }
 }
 
-/// A key is sent only to an address that whoever runs the experiment has named, not to one that a file names.
+/// An API key is only sent to an address that the user has named, never to one that only the file names.
 fn client(clients: &Models, own: Option<&str>, spec: &ModelSpec) -> Result<Arc<dyn Model>, String> {
     if let Some(Err(ModelRefusal::Endpoint(address))) = own.map(|own| clients.named(own)) {
         return Err(format!(

@@ -1,5 +1,5 @@
-//! Replies, kept by what was asked: `replies.jsonl` among the results. Each is written as it comes, so a process that
-//! is killed loses only those that are under way.
+//! Replies keyed by their question, stored in `replies.jsonl` in the results. Each is written as it arrives, so a
+//! killed process only loses those in flight.
 
 use super::caps::ModelSpending;
 use super::prompt::CrowdPrompt;
@@ -14,9 +14,9 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 pub(crate) const REPLIES: &str = "replies.jsonl";
-/// Where `--force` puts the replies that were there: they were paid for.
+/// Where `--force` moves the existing replies, since they were paid for.
 const SET_ASIDE: &str = "replies.before.jsonl";
-/// What stands for the model where a person replied.
+/// The model name recorded for a person's reply.
 pub(super) const PERSON: &str = "person";
 
 /// The first half of the SHA-256 of all that a reply depends on.
@@ -84,7 +84,7 @@ struct JournalEntry {
     length: usize,
 }
 
-/// A file of replies, as far as it has whole lines.
+/// A file of replies, up to its last complete line.
 struct JournalFile {
     path: PathBuf,
     file: File,
@@ -93,7 +93,7 @@ struct JournalFile {
 }
 
 impl JournalFile {
-    /// Gives each line to `count`, too. One that can't be read is passed over, and so is asked again.
+    /// Reads the file, passing each line to `count`. An unreadable line is skipped, so its question is asked again.
     fn read(
         path: PathBuf,
         file: File,
@@ -171,12 +171,13 @@ impl JournalFile {
 pub(crate) struct ReplyJournal {
     own: Option<JournalFile>,
     borrowed: Option<JournalFile>,
-    /// By model, what the results' replies came to when they were read; without money.
+    /// Calls and tokens per model of the results' replies at the time they were read; cost is not included.
     pub(super) spent: BTreeMap<String, ModelSpending>,
 }
 
 impl ReplyJournal {
-    /// From now on replies are kept in this directory, by this process alone. With `anew` those that are there are set aside.
+    /// Stores replies in this directory from now on, locked for this process. With `anew`, existing replies are set
+    /// aside.
     pub(crate) fn keep_in(&mut self, dir: &Path, anew: bool) -> anyhow::Result<()> {
         let path = dir.join(REPLIES);
         let mut file = locked(&path)?;
@@ -185,14 +186,14 @@ impl ReplyJournal {
             file = locked(&path)?;
         }
         self.read_own(path, file)?;
-        // Half a line, of a process that was killed.
+        // Truncate any partial line left by a killed process.
         self.own
             .iter()
             .try_for_each(|own| own.file.set_len(own.end))?;
         Ok(())
     }
 
-    /// Reads the replies of a directory, if it has any, and leaves them as they are.
+    /// Reads a directory's replies, if it has any, without changing them.
     pub(crate) fn look_into(&mut self, dir: &Path) -> anyhow::Result<()> {
         let path = dir.join(REPLIES);
         File::open(&path).map_or(Ok(()), |file| self.read_own(path, file))
@@ -214,7 +215,7 @@ impl ReplyJournal {
         Ok(())
     }
 
-    /// Reads the replies of other results: their file, or their directory.
+    /// Reads the replies of other results, given their file or their directory.
     pub(crate) fn borrow(&mut self, path: &Path) -> anyhow::Result<()> {
         let path = if path.is_dir() {
             path.join(REPLIES)
@@ -234,7 +235,7 @@ impl ReplyJournal {
             .map(|entry| entry.reply.as_str())
     }
 
-    /// A reply for use: one that is borrowed is kept with the results from now on.
+    /// Returns a reply for use. A borrowed one is copied into these results.
     pub(super) fn take(&mut self, key: &ReplyKey) -> anyhow::Result<Option<String>> {
         if let (Some(own), Some(other)) = (&mut self.own, &self.borrowed)
             && let Some(entry) = other.entries.get(key)
@@ -254,8 +255,8 @@ impl ReplyJournal {
             .append(key, &kept.reply, &line)
     }
 
-    /// Writes the file anew in the order of its keys, so that it is the same in whichever order the replies came.
-    /// Nothing is kept after this.
+    /// Rewrites the file sorted by key, so that it doesn't depend on the order in which replies arrived. No replies
+    /// can be added after this.
     pub(super) fn sort(&mut self) -> anyhow::Result<()> {
         let Some(own) = self.own.take() else {
             return Ok(());

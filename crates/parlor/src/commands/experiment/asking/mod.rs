@@ -33,19 +33,19 @@ use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, Semaphore};
 
-/// How often a call waits for a provider that asks for fewer, beyond the client's own attempts.
+/// How many times a call waits out a provider's rate limit, beyond the client's own retries.
 const PATIENCE: u32 = 10;
-/// How long, where the provider doesn't say, and at most.
+/// The wait when the provider doesn't specify one, and the longest wait.
 const PAUSE: Duration = Duration::from_secs(15);
 const PAUSE_MAX: Duration = Duration::from_secs(120);
 
-/// What is known of calls; under one lock, so that nothing is asked twice and no cap is passed.
+/// The bookkeeping of calls, under one lock so that nothing is asked twice and no cap is exceeded.
 struct CallBooks {
     journal: ReplyJournal,
     under_way: HashSet<ReplyKey>,
-    /// What the calls that are under way may come to.
+    /// The most that the calls in flight may cost.
     reserved: ModelSpending,
-    /// By this process.
+    /// What this process has spent.
     asked: ModelSpending,
     reused: u64,
 }
@@ -54,17 +54,17 @@ struct CallBooks {
 enum CallVerdict {
     Kept(String),
     Ask,
-    /// Until another call has ended.
+    /// Wait until another call has ended.
     Wait,
     Stop,
 }
 
-/// Answers by kept replies, language models and people.
+/// Answers questions from stored replies, language models and people.
 pub(super) struct Answering {
     pub(super) choice: StudyModels,
     pub(super) stop: StopSignal,
     page: Option<Arc<ParticipantPage>>,
-    /// What the replies cost that were there at the start.
+    /// The cost of the replies that existed at the start.
     earlier: ModelSpending,
     books: Mutex<CallBooks>,
     call_ended: Notify,
@@ -83,7 +83,7 @@ impl StudyRespondents for Answering {
                 .map(move |(place, one)| async move { (place, self.reply(condition, one).await) });
             asked.buffer_unordered(at_once)
         };
-        // Every call is waited for, also after a stop: it is paid, and is to be kept.
+        // Wait for every call, even after a stop: its reply is paid for and must be stored.
         let both = stream::select(
             some(false, self.choice.concurrency_max),
             some(true, questions.len().max(1)),
@@ -125,7 +125,7 @@ impl Answering {
         }
     }
 
-    /// The answer that a kept reply gives.
+    /// The answer from a stored reply, if there is one.
     pub(super) fn kept(&self, condition: usize, question: &CrowdQuestion) -> Option<CrowdAnswer> {
         let (_, _, key) = self.choice.put(condition, question);
         self.books
@@ -139,7 +139,7 @@ impl Answering {
     async fn reply(&self, condition: usize, question: &CrowdQuestion) -> Option<String> {
         let (model, prompt, key) = self.choice.put(condition, question);
         if question.seat.is_some() && self.page.is_none() {
-            // Nobody speaks for a person.
+            // A model never answers for a person.
             return Some(
                 self.books
                     .lock()
@@ -205,7 +205,7 @@ impl Answering {
         }
         match self.choice.caps.broken_by(whole).filter(|_| most.calls > 0) {
             _ if books.under_way.contains(&key) => CallVerdict::Wait,
-            // They will mostly cost less than is reserved for them.
+            // Calls in flight usually cost less than was reserved for them.
             Some(_) if books.reserved.calls > 0 => CallVerdict::Wait,
             Some(cap) => {
                 self.stop.give(StopReason::Cap(cap));
@@ -219,7 +219,8 @@ impl Answering {
         }
     }
 
-    /// A reply, and what it cost. One that is withheld or empty is an empty reply; any other failure stops everything.
+    /// Returns a reply and its cost. A withheld or empty one counts as an empty reply; any other failure stops
+    /// everything.
     async fn call(
         &self,
         model: &ChosenModel,
@@ -258,7 +259,7 @@ impl Answering {
         None
     }
 
-    /// Tells the participants that it is over, and puts the replies in order.
+    /// Tells the participants that the experiment is over, and sorts the replies.
     pub(super) async fn close(&self) -> anyhow::Result<()> {
         if let Some(page) = &self.page {
             page.close().await;
@@ -266,14 +267,14 @@ impl Answering {
         self.books.lock().journal.sort()
     }
 
-    /// What this process asked for, as JSON.
+    /// This process's model usage, as JSON.
     pub(super) fn asked(&self) -> Value {
         let CallBooks { asked, reused, .. } = *self.books.lock();
         let cost = self.choice.is_priced().then_some(asked.cost);
         json!({ "calls": asked.calls, "tokens_in": asked.tokens_in, "tokens_out": asked.tokens_out, "cost": cost, "kept": reused })
     }
 
-    /// The same in a line, where a model takes part.
+    /// This process's model usage as one line, if a model takes part.
     pub(super) fn in_words(&self) -> Option<String> {
         let CallBooks { asked, reused, .. } = *self.books.lock();
         let names = Some(self.choice.names().join(", ")).filter(|names| !names.is_empty())?;

@@ -1,5 +1,5 @@
-//! A question of the crowd in words. Whatever comes from a file, a person or a model is quoted as data, and is cut so
-//! that the whole stays within [`TOKENS_IN_MAX`].
+//! Turns a question of the crowd into a prompt. Anything from a file, a person or a model is quoted as data, and is
+//! truncated so that the prompt stays within [`TOKENS_IN_MAX`].
 
 use parlor_dialect::llm::model::{ModelRequest, PromptTurn, Schema, TurnRole};
 use parlor_dialect::llm::prompt::data::line;
@@ -8,9 +8,9 @@ use parlor_experiments::questions::{
     AccountPortrait, AnswerForm, CrowdQuestion, CrowdTask, ReaderDeed, ShownPost,
 };
 
-/// Most tokens of a prompt with its schema, by an estimate that is too high rather than too low.
+/// Most tokens in a prompt and its schema, by an estimate that errs on the high side.
 const TOKENS_IN_MAX: usize = 800;
-/// Tokens that one quoted text may have; they are tried in this order until the prompt fits.
+/// Token budgets for one quoted text, tried in this order until the prompt fits.
 const ROOMS: [usize; 12] = [400, 120, 80, 60, 48, 38, 30, 24, 18, 12, 6, 1];
 
 /// What a model is asked.
@@ -78,7 +78,7 @@ impl CrowdPrompt {
     }
 }
 
-/// `day 2, 14:05:09`. It also keeps two occasions of one account from being one question.
+/// Formats a time as `day 2, 14:05:09`. It also keeps an account's questions at different times distinct.
 pub(crate) fn clock(at_ms: u64) -> String {
     let seconds = at_ms / 1_000;
     format!(
@@ -90,7 +90,7 @@ pub(crate) fn clock(at_ms: u64) -> String {
     )
 }
 
-/// A number from -1 to 1 in words: a small change then leaves a prompt as it was.
+/// Describes a number from -1 to 1 in words, so that a small change leaves the prompt the same.
 fn grade(value: f64, words: [&str; 5]) -> &str {
     words[[-0.6, -0.2, 0.2, 0.6]
         .into_iter()
@@ -111,7 +111,7 @@ pub(crate) fn stance(opinion: f64) -> &'static str {
     )
 }
 
-/// Every key is required and no other allowed, as the strictest providers want it.
+/// The reply's schema. Every key is required and no others are allowed, as the strictest providers demand.
 fn schema(task: &CrowdTask) -> String {
     let object = |keys: &[(&str, &str)]| {
         let properties: Vec<_> = keys
@@ -167,12 +167,12 @@ fn schema(task: &CrowdTask) -> String {
     }
 }
 
-/// Writes with so many tokens for a post, and in proportion for everything else.
+/// Writes a prompt with a budget of `room` tokens per post, and proportional budgets for everything else.
 struct PromptWriter {
     room: usize,
 }
 
-/// One line without double quotes, of so many tokens at most.
+/// Reduces a text to one line without double quotes, of at most `tokens_max` tokens.
 fn cut(text: &str, tokens_max: usize) -> String {
     let end = text
         .char_indices()

@@ -1,5 +1,5 @@
-//! The answer that a reply holds. Models wrap and vary the form that they are asked for; what is beyond doubt is
-//! taken, and nothing is guessed.
+//! Parses the answer out of a reply. Models wrap and vary the requested format; anything unambiguous is accepted,
+//! and nothing is guessed.
 
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
@@ -9,12 +9,12 @@ use serde_json::{Value, json};
 
 /// Longest post, reply or answer, in characters.
 pub(crate) const TEXT_CHARS_MAX: usize = 1_000;
-/// Places at which JSON is looked for in a reply.
+/// Most positions in a reply at which parsing JSON is attempted.
 const STARTS_MAX: usize = 8;
-/// What models call doing nothing.
+/// The words that models use for doing nothing.
 const NOTHING: [&str; 6] = ["ignore", "nothing", "none", "skip", "do_nothing", "scroll"];
 
-/// The reply of whoever does this with the posts at these places.
+/// Builds the reply for these actions on the posts at these indexes.
 pub(crate) fn of_actions<'t>(
     actions: impl Iterator<Item = (usize, ReaderDeed, &'t str)>,
 ) -> String {
@@ -23,7 +23,7 @@ pub(crate) fn of_actions<'t>(
     json!({ "actions": actions.collect::<Vec<_>>() }).to_string()
 }
 
-/// The reply of whoever posts or answers this.
+/// Builds the reply that posts or answers `text`.
 pub(crate) fn of_words(task: &CrowdTask, text: &str) -> String {
     let key = if matches!(task, CrowdTask::Write(_)) {
         "text"
@@ -33,7 +33,7 @@ pub(crate) fn of_words(task: &CrowdTask, text: &str) -> String {
     json!({ key: text }).to_string()
 }
 
-/// An empty reply of a person is none.
+/// Parses a reply. A person's empty reply counts as absent.
 pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
     if reply.is_empty() && question.seat.is_some() {
         return CrowdAnswer::Absent;
@@ -71,7 +71,7 @@ fn field<'v>(object: &'v Value, names: &[&str]) -> Option<&'v Value> {
 }
 
 fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<Vec<ReaderAction>> {
-    // An action by itself is not taken out of a list that breaks off: the others would be lost without a word.
+    // Don't accept a single action from a truncated list: the others would be lost silently.
     let fits = |value: &Value| match value.as_array() {
         Some(list) => list.iter().all(Value::is_object),
         None => value.get("actions").is_some() || reply.matches('{').count() == 1,
@@ -123,7 +123,7 @@ fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<Vec<ReaderActi
     (meant.is_empty() || !actions.is_empty()).then_some(actions)
 }
 
-/// The words of a reply: out of its JSON, or all of it where it is prose.
+/// The text of a reply: taken from its JSON, or the whole reply if it is prose.
 fn words(reply: &str) -> Option<String> {
     let Some(object) = json_in(reply, &['{'], |_| true) else {
         let is_prose = !reply.is_empty()
@@ -140,9 +140,9 @@ fn words(reply: &str) -> Option<String> {
     }
 }
 
-/// An answer as its form has it: an option as it is spelt, a whole number within the scale.
+/// Normalises an answer to its form: an option in its original spelling, or a whole number within the scale.
 fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
-    // "Yes, I do" and "4 (rather so)" say it before their first sign.
+    // In "Yes, I do" and "4 (rather so)" the answer comes before the first punctuation mark.
     let plain = |text: &str| {
         text.trim_matches(|c: char| !c.is_alphanumeric())
             .to_lowercase()
@@ -180,7 +180,7 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
     }
 }
 
-/// One line, without what a terminal would obey.
+/// Reduces a text to one line without control characters.
 fn tidy(text: &str) -> String {
     let words = text.split(|c: char| c.is_whitespace() || c.is_control() || is_invisible(c));
     shorten(

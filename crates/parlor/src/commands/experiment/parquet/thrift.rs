@@ -6,7 +6,7 @@ const BINARY: u8 = 8;
 const LIST: u8 = 9;
 const STRUCT: u8 = 12;
 
-/// A struct; its fields are added by their numbers, in rising order.
+/// A struct whose fields are added by number, in ascending order.
 #[derive(Debug)]
 pub(super) struct Struct {
     bytes: Vec<u8>,
@@ -21,7 +21,7 @@ impl Struct {
         }
     }
 
-    /// A field's number, as its distance from the one before, and its type.
+    /// Writes a field's header: its number as a delta from the previous one, and its type.
     fn field(mut self, number: i16, kind: u8) -> Self {
         let step = u8::try_from(number - self.last).unwrap_or(0);
         debug_assert!((1..16).contains(&step), "fields rise by less than 16");
@@ -30,7 +30,7 @@ impl Struct {
         self
     }
 
-    /// A 32-bit number, or one of an enumeration.
+    /// A 32-bit number, or an enum value.
     pub(super) fn int(self, number: i16, value: i64) -> Self {
         let mut this = self.field(number, I32);
         zigzag(&mut this.bytes, value);
@@ -92,7 +92,7 @@ impl Struct {
         this
     }
 
-    /// The struct with its end.
+    /// The struct's bytes, including the stop byte.
     pub(super) fn into_bytes(mut self) -> Vec<u8> {
         self.bytes.push(0);
         self.bytes
@@ -104,7 +104,7 @@ fn binary(out: &mut Vec<u8>, text: &str) {
     out.extend(text.as_bytes());
 }
 
-/// Small numbers of either sign in few bytes.
+/// Encodes small numbers of either sign in few bytes.
 fn zigzag(out: &mut Vec<u8>, value: i64) {
     varint(
         out,

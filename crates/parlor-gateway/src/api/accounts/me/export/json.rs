@@ -1,4 +1,4 @@
-//! What an export looks like.
+//! JSON types for the export.
 
 use crate::api::accounts::json::{Account, Coins, Grant};
 use crate::api::chat::characters;
@@ -23,7 +23,7 @@ use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// All that is kept of a person.
-// Only its shape: it is written piece by piece, and never there as a whole.
+// Only used for the schema: the export is streamed and never held in memory as a whole.
 #[derive(Debug, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct PersonExport {
@@ -314,7 +314,7 @@ pub(crate) struct ExportedLine {
 }
 
 impl ExportedSession {
-    /// Without its lines, which follow.
+    /// The session without its lines, which are written afterwards.
     pub(super) fn head(session: &Session) -> Self {
         Self {
             id: session.id.0,

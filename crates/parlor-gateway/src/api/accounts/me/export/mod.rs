@@ -1,4 +1,4 @@
-//! All that is kept of a person, written piece by piece: there may be much of it.
+//! Exports everything stored about a person, streamed in chunks because it can be large.
 
 mod json;
 
@@ -31,18 +31,18 @@ use uuid::Uuid;
 
 pub(crate) use json::PersonExport;
 
-/// What is read of a list at once. Conversations come with all their lines.
+/// Page sizes for reading lists. Conversations are loaded with all their lines.
 const READ_AT_ONCE: u32 = 200;
 const TALKS_AT_ONCE: u32 = 50;
-/// From this size on what is written is sent.
+/// Buffered output is sent once it reaches this size.
 const PIECE_BYTES: usize = 64 << 10;
-/// Pieces that wait for a slow reader.
+/// Maximum number of chunks queued for a slow client.
 const PIECES_MAX: usize = 4;
 
-/// The export as a body. What goes wrong on the way breaks it off: half an export never looks whole.
+/// The export as a response body. An error midway aborts the body, so a partial export never looks complete.
 ///
 /// # Errors
-/// The store is away before it begins.
+/// Fails if the store is unavailable before streaming starts.
 pub(crate) async fn body(store: Arc<dyn Store>, account: OwnAccount) -> PortResult<Body> {
     let grants = store.grants(account.id).await?;
     let homes = store.homes(account.id).await?;
@@ -57,7 +57,7 @@ pub(crate) async fn body(store: Arc<dyn Store>, account: OwnAccount) -> PortResu
         let grants = grants.into_iter().map(Grant::of).collect();
         if let Err(ExportError::Away(error)) = writer.write(account, grants, homes).await {
             tracing::warn!(%error, "an export was broken off");
-            // The reader may be gone, too.
+            // The client may have disconnected too.
             let _ = pieces.send(Err(io::Error::other("broken off"))).await;
         }
     });
@@ -69,9 +69,9 @@ pub(crate) async fn body(store: Arc<dyn Store>, account: OwnAccount) -> PortResu
 
 /// Why an export ends early.
 enum ExportError {
-    /// The store is away.
+    /// The store is unavailable.
     Away(PortError),
-    /// The reader is gone.
+    /// The client disconnected.
     Unread,
 }
 
@@ -84,9 +84,9 @@ impl From<PortError> for ExportError {
 struct ExportWriter {
     store: Arc<dyn Store>,
     pieces: mpsc::Sender<io::Result<Bytes>>,
-    /// What is not sent yet.
+    /// Output that has not been sent yet.
     text: String,
-    /// Nothing is in the list that is being written.
+    /// The list being written is still empty.
     is_first: bool,
 }
 
@@ -151,7 +151,7 @@ impl ExportWriter {
         self.flush().await
     }
 
-    /// Households, companions, how these stand to each other, and who ran away: a few hundred at most.
+    /// Writes households, companions, their friendships, and runaways: a few hundred items at most.
     async fn companions(&mut self, owner: AccountId, homes: &[Home]) -> Result<(), ExportError> {
         let store = self.store.clone();
         let (mut households, mut companions) = (Vec::new(), Vec::new());
@@ -180,7 +180,7 @@ impl ExportWriter {
         self.send().await
     }
 
-    /// Also those in which they have no seat any more.
+    /// Writes the person's rooms, including those in which they no longer have a seat.
     async fn rooms(&mut self, account: Uuid) -> Result<(), ExportError> {
         for room in self.store.rooms_of(account, u32::MAX).await? {
             let shape = RoomShape::of(&room, account);
@@ -218,7 +218,7 @@ impl ExportWriter {
         Ok(())
     }
 
-    /// Writes an item whose last field is an empty list, and goes on in that list.
+    /// Writes an item whose last field is an empty list, and leaves that list open for further items.
     fn open_last_list(&mut self, head: &impl Serialize) {
         self.item(head);
         self.text.truncate(self.text.len() - "]}".len());
@@ -302,7 +302,7 @@ impl ExportWriter {
         self.text.push_str(&json(value));
     }
 
-    /// Sends what is written, if it is worth it.
+    /// Sends the buffered output once it is large enough.
     async fn send(&mut self) -> Result<(), ExportError> {
         if self.text.len() < PIECE_BYTES {
             return Ok(());

@@ -1,4 +1,4 @@
-//! A question as a form without any script, and the reply that a filled-in form is.
+//! Renders a question as an HTML form without scripts, and turns a submitted form into a reply.
 
 use crate::commands::experiment::asking::prompt::{clock, stance};
 use crate::commands::experiment::asking::reply::{self, TEXT_CHARS_MAX};
@@ -8,7 +8,7 @@ use parlor_experiments::questions::{
 use quick_xml::escape::escape;
 use std::collections::HashMap;
 
-/// A longer scale is a field for a number.
+/// A scale with more points is shown as a number field.
 const BUTTONS_MAX: i64 = 11;
 const STYLE: &str = "body{font:17px/1.5 system-ui,sans-serif;max-width:36rem;margin:1.5rem auto;padding:0 1rem;overflow-wrap:anywhere}\
 fieldset{border:1px solid #bbb;border-radius:.5rem;margin:1rem 0;min-width:0}label{display:inline-block;margin:.2rem 1rem .2rem 0}\
@@ -21,7 +21,7 @@ fn document(head: &str, body: &str) -> String {
     )
 }
 
-/// A page with nothing to do.
+/// A page that only shows a message.
 pub(super) fn notice(text: &str, refreshes: bool) -> String {
     let head = if refreshes {
         "<meta http-equiv=\"refresh\" content=\"1\">"
@@ -135,7 +135,7 @@ fn post(place: usize, post: &ShownPost, may_follow: bool) -> String {
     )
 }
 
-/// What a filled-in form says, as a model would reply it; `None` where it is no answer to the question.
+/// Converts a submitted form into a reply like a model's, or `None` if it doesn't answer the question.
 pub(super) fn reply(question: &CrowdQuestion, fields: &HashMap<String, String>) -> Option<String> {
     let filled = |name: &str| {
         fields

@@ -21,12 +21,12 @@ use tokio::sync::{Notify, oneshot};
 
 /// How long a request waits for the next question before the page says that there is none.
 const HELD: Duration = Duration::from_secs(10);
-/// How long the page stays after the end, for those who are there to learn of it.
+/// How long the page stays up after the end, so that participants who are present see that it is over.
 const FAREWELL: Duration = Duration::from_secs(3);
 const FORM_BYTES_MAX: usize = 256 * 1024;
 
 struct OpenQuestion {
-    /// Tells a form of this question from one that was sent late or twice.
+    /// Distinguishes this question's form from one submitted late or twice.
     number: u64,
     question: CrowdQuestion,
     answered: oneshot::Sender<String>,
@@ -36,9 +36,9 @@ struct OpenQuestion {
 struct SeatState {
     open: Option<OpenQuestion>,
     asked: u64,
-    /// They have had the page, and have not let a question pass since.
+    /// The participant has loaded the page and has not missed a question since.
     is_present: bool,
-    /// They let a question pass; nobody waits for them until they ask for the page again.
+    /// The participant missed a question, and is not waited for until they load the page again.
     is_away: bool,
     is_over: bool,
 }
@@ -47,13 +47,13 @@ struct SeatState {
 struct ParticipantSeat {
     state: Mutex<SeatState>,
     changed: Notify,
-    /// Questions take turns, in the order in which they were asked.
+    /// Serialises the questions, in the order they were asked.
     turn: tokio::sync::Mutex<()>,
 }
 
 pub(crate) struct ParticipantPage {
     address: SocketAddr,
-    /// Each with the secret part of its link.
+    /// The seats, each with the secret part of its link.
     seats: Vec<(String, ParticipantSeat)>,
     wait: Duration,
 }
@@ -99,7 +99,7 @@ impl ParticipantPage {
         let (_, seat) = self.seats.get(question.seat?)?;
         let _turn = seat.turn.lock().await;
         if stop.reason().is_some() {
-            // Not an absence: that would be kept, and never asked again.
+            // Don't report an absence: that would be stored, and the question never asked again.
             return None;
         }
         let (answered, answer) = oneshot::channel();
@@ -128,7 +128,7 @@ impl ParticipantPage {
         reply
     }
 
-    /// Tells those who are there that it is over.
+    /// Tells the participants who are present that the experiment is over.
     pub(crate) async fn close(&self) {
         let mut is_watched = false;
         for (_, seat) in &self.seats {
@@ -218,6 +218,6 @@ async fn take(
         };
         let _ = open.answered.send(reply);
     }
-    // Relative, so that it holds behind a proxy.
+    // Relative, so that it works behind a proxy.
     Redirect::to(&secret).into_response()
 }
