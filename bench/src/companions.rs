@@ -20,6 +20,7 @@ use parlor_sandbox::{Samples, Scenario, ServerProcess};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
@@ -48,7 +49,14 @@ const COMMITS: usize = 300;
 /// Messages of the bare two hops.
 const BARE: usize = 30_000;
 const BESIDE: &str = ", all processors busy";
-const SAID: &str = "I have been thinking about the weather on the mountain.";
+
+/// A person's line. No two are the same, as the server remembers what it has checked.
+fn line() -> String {
+    static COUNT: AtomicU64 = AtomicU64::new(0);
+    let n = COUNT.fetch_add(1, Ordering::Relaxed);
+    json!({ "content": format!("I have been thinking about the weather on mountain {n}.") })
+        .to_string()
+}
 
 /// Percentiles of each round, in milliseconds.
 #[derive(Default)]
@@ -259,7 +267,7 @@ async fn bare(sessions: usize) -> anyhow::Result<(f64, Vec<Duration>)> {
     let (_, times) = at_a_rate(open, RATE, |socket| {
         async move {
             let sent = Instant::now();
-            socket.send(json!({ "content": SAID }).to_string()).await?;
+            socket.send(line()).await?;
             socket.next().await?;
             Ok(sent.elapsed())
         }
@@ -349,7 +357,7 @@ impl House {
             let (still_open, times) = at_a_rate(open, rate, |socket| {
                 async move {
                     let sent = Instant::now();
-                    socket.send(json!({ "content": SAID }).to_string()).await?;
+                    socket.send(line()).await?;
                     socket.until("echo").await?;
                     let echoed = sent.elapsed();
                     socket.until("ai_response").await?;
@@ -374,7 +382,7 @@ impl House {
             people.spawn(async move {
                 let mut answered = 0.0;
                 while started.elapsed() < TALK {
-                    socket.send(json!({ "content": SAID }).to_string()).await?;
+                    socket.send(line()).await?;
                     socket.until("ai_response").await?;
                     answered += 1.0;
                 }
@@ -393,7 +401,7 @@ impl House {
 async fn all_answered(open: Vec<Socket>) -> anyhow::Result<Vec<Socket>> {
     stream::iter(open)
         .map(|mut socket| async move {
-            socket.send(json!({ "content": SAID }).to_string()).await?;
+            socket.send(line()).await?;
             socket.until("ai_response").await?;
             anyhow::Ok(socket)
         })

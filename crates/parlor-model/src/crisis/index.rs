@@ -3,7 +3,7 @@
 use super::language::CrisisLanguage;
 use super::letters::Letters;
 use super::phrase::{Key, key};
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -43,20 +43,27 @@ impl LanguageIndex {
 
     /// The candidate phrases for a text, by language index.
     fn phrases_in(&self, text: &Letters) -> BTreeMap<usize, Vec<usize>> {
-        let mut found: Vec<_> = if text.has_hidden() {
-            self.by_key.values().flatten().copied().collect()
-        } else {
-            let keys = (0..text.len()).flat_map(|at| {
-                let rest = &text.letters[at..];
-                (1..=3.min(rest.len())).map(|letters| key(&rest[..letters]))
-            });
-            keys.filter_map(|key| self.by_key.get(&key))
-                .flatten()
-                .copied()
-                .collect()
+        if self.languages.is_empty() {
+            return BTreeMap::new();
+        }
+        let keys = (0..text.len()).flat_map(|at| {
+            let rest = &text.letters[at..];
+            (1..=3.min(rest.len())).map(|letters| key(&rest[..letters]))
+        });
+        // A masked letter may be any, so no key is ruled out.
+        let keys: Option<HashSet<Key>> = (!text.has_hidden()).then(|| keys.collect());
+        let mut found: Vec<_> = match &keys {
+            None => self.by_key.values().flatten().copied().collect(),
+            Some(keys) => {
+                let lists = keys.iter().filter_map(|key| self.by_key.get(key));
+                lists.flatten().copied().collect()
+            }
         };
         found.sort_unstable();
         found.dedup();
+        if let Some(keys) = &keys {
+            found.retain(|(place, phrase)| self.languages[*place].may_match(*phrase, keys));
+        }
         let mut phrases: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (place, phrase) in found {
             phrases.entry(place).or_default().push(phrase);

@@ -2,6 +2,7 @@
 
 use super::letters::Letters;
 use super::phrase::{CrisisPhrase, Key, NamedChoices, PhraseSearch, alternatives};
+use foldhash::HashSet;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -132,6 +133,11 @@ impl CrisisLanguage {
     /// Each phrase's index, with the keys of which a matching text must contain one.
     pub(super) fn keys(&self) -> impl Iterator<Item = (usize, Vec<Key>)> {
         self.phrases.iter().map(CrisisPhrase::keys).enumerate()
+    }
+
+    /// False if a text that has just these keys can't match the phrase with this index.
+    pub(super) fn may_match(&self, phrase: usize, keys: &HashSet<Key>) -> bool {
+        self.phrases.get(phrase).is_some_and(|p| p.may_match(keys))
     }
 
     /// Scores how clearly `text` mentions suicide or self-harm in this language: the length of the longest match in

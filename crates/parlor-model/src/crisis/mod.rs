@@ -4,6 +4,7 @@
 //! Each language is a file in `languages/`, in the format of [`LanguageFile`]; a world may add its own files.
 //! Showing help to somebody who does not need it is better than missing somebody who does.
 
+mod harmless;
 mod index;
 mod language;
 mod letters;
@@ -14,6 +15,7 @@ pub use language::{CrisisLanguage, LanguageFile};
 use crate::conversation::SpeakerRole;
 use crate::dice::Dice;
 use crate::session::SessionLine;
+use harmless::HarmlessTexts;
 use include_dir::{Dir, include_dir};
 use index::{Found, LanguageIndex};
 use letters::Letters;
@@ -56,6 +58,7 @@ impl BundledLanguages {
 #[derive(Clone, Default)]
 pub struct CrisisHelp {
     own: LanguageIndex,
+    harmless: Arc<HarmlessTexts>,
 }
 
 impl fmt::Debug for CrisisHelp {
@@ -85,6 +88,7 @@ impl CrisisHelp {
             .filter(|known| known.tag != language.tag);
         let languages = others.cloned().chain([language.clone()]);
         self.own = LanguageIndex::new(languages.collect());
+        self.harmless = Arc::default();
         Ok(())
     }
 
@@ -103,6 +107,10 @@ impl CrisisHelp {
     /// does not.
     #[must_use]
     pub fn recognise(&self, text: &str) -> Option<&Arc<CrisisLanguage>> {
+        self.harmless.or_find(text, || self.search(text))
+    }
+
+    fn search(&self, text: &str) -> Option<&Arc<CrisisLanguage>> {
         let letters = Letters::of(text);
         let mut best: Option<Found<'_>> = None;
         let bundled = BUNDLED.index.find(&letters);

@@ -13,7 +13,7 @@
 //! Blanks don't count within a phrase (`killmyself`, `k i l l`), only at its ends.
 
 use super::letters::{Gap, Letter, Letters};
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use std::cell::RefCell;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -86,6 +86,8 @@ pub(super) struct CrisisPhrase {
     pieces: Vec<PhrasePiece>,
     /// Its possible first letters.
     first: Vec<char>,
+    /// For each piece that can't be left out, the keys of which a matching text has at least one.
+    needs: Vec<Vec<Key>>,
 }
 
 impl CrisisPhrase {
@@ -101,7 +103,18 @@ impl CrisisPhrase {
         }
         first.sort_unstable();
         first.dedup();
-        Ok(Self { pieces, first })
+        let exact = pieces.iter().filter(|piece| !may_be_misspelt(piece));
+        Ok(Self {
+            needs: exact.filter_map(keys_of).collect(),
+            pieces,
+            first,
+        })
+    }
+
+    /// False if a text that has just these keys can't match. Far cheaper than searching.
+    pub(super) fn may_match(&self, keys: &HashSet<Key>) -> bool {
+        let has_one = |some: &Vec<Key>| some.iter().any(|key| keys.contains(key));
+        self.needs.iter().all(has_one)
     }
 
     /// A text that contains none of these keys cannot match the phrase.
@@ -137,6 +150,16 @@ fn keys(pieces: &[PhrasePiece]) -> Option<Vec<Key>> {
     };
     let each = pieces.iter().filter_map(keys_of);
     each.max_by_key(|keys| (shortest(keys), Reverse(keys.len())))
+}
+
+fn may_be_misspelt(piece: &PhrasePiece) -> bool {
+    match piece {
+        PhrasePiece::Misspelt(_) => true,
+        PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => {
+            some.iter().flat_map(|one| &one.pieces).any(may_be_misspelt)
+        }
+        _ => false,
+    }
 }
 
 fn keys_of(piece: &PhrasePiece) -> Option<Vec<Key>> {
