@@ -2,11 +2,12 @@
 //! analyzing it takes longer than everything else that the rules do with it.
 
 use super::Treatment;
+use foldhash::quality::RandomState;
 use std::cell::RefCell;
-use std::hash::{BuildHasher, RandomState};
+use std::hash::BuildHasher;
 
 /// Maximum number of lines cached per thread.
-const PLACES: usize = 4_096;
+const PLACES: usize = 16_384;
 
 thread_local! {
     static KNOWN: RefCell<TreatmentCache> = RefCell::default();

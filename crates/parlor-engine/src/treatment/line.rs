@@ -41,7 +41,11 @@ impl TokenizedLine {
         let mut reader = Tokenizer {
             vocabulary,
             names,
-            line: Self::default(),
+            line: Self {
+                words: Vec::with_capacity(text.len() / 4),
+                clauses: Vec::new(),
+            },
+            lowered: String::with_capacity(32),
             begins_at: 0,
             sentence: 0,
             capitals: 0,
@@ -57,6 +61,8 @@ struct Tokenizer<'a> {
     /// The words of the listener's name.
     names: Vec<String>,
     line: TokenizedLine,
+    /// The latest word in lower case, kept for its memory.
+    lowered: String,
     begins_at: usize,
     sentence: usize,
     /// The number of capitalized words in the current clause.
@@ -71,9 +77,14 @@ impl Tokenizer<'_> {
                 let has_capital = letters.next().is_some_and(char::is_uppercase)
                     && letters.next().is_some_and(char::is_lowercase);
                 self.capitals += usize::from(has_capital);
-                let word = word.to_lowercase();
-                let known = self.vocabulary.word(&word);
-                let is_name = known.is_none() && self.names.contains(&word);
+                if word.is_ascii() {
+                    (*word).clone_into(&mut self.lowered);
+                    self.lowered.make_ascii_lowercase();
+                } else {
+                    self.lowered = word.to_lowercase();
+                }
+                let known = self.vocabulary.word(&self.lowered);
+                let is_name = known.is_none() && self.names.contains(&self.lowered);
                 let number = if is_name { Some(LISTENER) } else { known };
                 self.line.words.push(number.unwrap_or_default());
             }

@@ -75,7 +75,12 @@ type Phrase = Box<[WordId]>;
 
 /// The alternative phrases for one position.
 #[derive(Debug, Default)]
-pub(super) struct PhraseSet(Vec<Phrase>);
+pub(super) struct PhraseSet {
+    /// Sorted.
+    phrases: Vec<Phrase>,
+    /// The first word of each, side by side so that a search stays within a few lines of memory.
+    first_words: Vec<WordId>,
+}
 
 impl PhraseSet {
     /// # Errors
@@ -94,15 +99,23 @@ impl PhraseSet {
         }
         read.sort_unstable();
         read.dedup();
-        Ok(Self(read))
+        Ok(Self {
+            first_words: read.iter().map(|phrase| phrase[0]).collect(),
+            phrases: read,
+        })
     }
 
     /// The lengths of the phrases that `words` starts with.
     fn lengths(&self, words: &[WordId]) -> impl Iterator<Item = usize> {
         let first = words.first().copied().unwrap_or_default();
-        let from = self.0.partition_point(|phrase| phrase[0] < first);
-        let alike = self.0[from..].iter().take_while(move |p| p[0] == first);
-        alike
+        // Most words of a line are in no file.
+        let from = match first {
+            0 => self.first_words.len(),
+            _ => self.first_words.partition_point(|word| *word < first),
+        };
+        let alike = self.first_words[from..].iter().take_while(|w| **w == first);
+        self.phrases[from..from + alike.count()]
+            .iter()
             .filter(|phrase| words.starts_with(phrase))
             .map(|phrase| phrase.len())
     }
@@ -118,7 +131,7 @@ impl PhraseSet {
     }
 
     pub(super) fn first_words(&self) -> impl Iterator<Item = WordId> {
-        self.0.iter().map(|phrase| phrase[0])
+        self.first_words.iter().copied()
     }
 }
 

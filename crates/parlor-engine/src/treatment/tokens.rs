@@ -1,5 +1,6 @@
 //! Cuts a text into words, and folds the ways to write one.
 
+use std::borrow::Cow;
 use unicode_normalization::UnicodeNormalization;
 
 /// A piece of a text.
@@ -19,10 +20,10 @@ pub(super) fn cut(text: &str, mut found: impl FnMut(LineToken<'_>)) {
     let mut rest = text;
     let mut before = ' ';
     while let Some(first) = rest.chars().next() {
-        let is_alike = |c: &char| is_letter(*c) && is_dense(*c) == is_dense(first);
         let length: usize = if is_letter(first) {
-            let letters = rest.chars().take_while(is_alike);
-            letters.map(char::len_utf8).sum()
+            let dense = is_dense(first);
+            let is_other = |c: char| !is_letter(c) || dense != (!c.is_ascii() && is_dense(c));
+            rest.find(is_other).unwrap_or(rest.len())
         } else {
             first.len_utf8()
         };
@@ -41,6 +42,7 @@ pub(super) fn cut(text: &str, mut found: impl FnMut(LineToken<'_>)) {
     }
 }
 
+#[inline]
 fn is_letter(c: char) -> bool {
     // The sign that joins Hindi letters counts as a letter.
     c.is_alphanumeric() || c == '\u{94d}'
@@ -52,9 +54,9 @@ fn is_dense(c: char) -> bool {
 }
 
 /// Normalizes away what people omit when typing: accents, vowel points, variants of a letter.
-pub(super) fn fold(text: &str) -> String {
+pub(super) fn fold(text: &str) -> Cow<'_, str> {
     if text.is_ascii() {
-        return text.to_owned();
+        return Cow::Borrowed(text);
     }
     let mut folded = String::with_capacity(text.len());
     for c in text.nfkd().filter(|c| !is_left_out(*c)).nfc() {
@@ -70,7 +72,7 @@ pub(super) fn fold(text: &str) -> String {
             _ => folded.push(c),
         }
     }
-    folded
+    Cow::Owned(folded)
 }
 
 /// Accents, Arabic vowel points, dots under Hindi letters, and invisible characters.
