@@ -186,6 +186,8 @@ pub struct CompanionChange {
     pub number: u8,
     /// The version that was read; if it has changed since, nothing of the batch is written.
     pub version: i64,
+    /// Its mood in that version, by which a store may find it.
+    pub mood_before: Mood,
     /// Its mood.
     pub mood: Mood,
     /// Its strikes.

@@ -32,8 +32,10 @@ const CHANGE_SQL: &str = "
 UPDATE companions c SET mood = u.mood, unhappy_count = u.unhappy_count, activity = u.activity,
     busy_until = u.busy_until, version = c.version + 1
 FROM unnest($2::uuid[], $3::smallint[], $4::bigint[], $5::text[], $6::bigint[], $7::text[],
-    $8::timestamptz[]) AS u (owner, number, version, mood, unhappy_count, activity, busy_until)
-WHERE c.world = $1 AND c.owner = u.owner AND c.number = u.number AND c.version = u.version";
+    $8::timestamptz[], $9::text[])
+    AS u (owner, number, version, mood, unhappy_count, activity, busy_until, mood_before)
+WHERE c.world = $1 AND c.owner = u.owner AND c.mood = u.mood_before AND c.number = u.number
+    AND c.version = u.version";
 const LEAVE_SQL: &str = "
 WITH gone AS (
     DELETE FROM companions c
@@ -181,6 +183,7 @@ async fn change(
         .bind(strikes)
         .bind(all().map(|c| c.activity.as_str()).collect::<Vec<_>>())
         .bind(all().map(|c| c.busy_until).collect::<Vec<_>>())
+        .bind(all().map(|c| c.mood_before.as_str()).collect::<Vec<_>>())
         .execute(connection)
         .await?;
     Ok(done.rows_affected() == changes.len() as u64)

@@ -129,6 +129,7 @@ fn result(run: &GenerationRun, household: &Household) -> HouseholdResult {
             id: companions[0].id,
             number: companions[0].number,
             version: companions[0].version,
+            mood_before: companions[0].mood,
             mood: Mood::Unhappy,
             unhappy_count: 2,
             activity: Activity::Available,

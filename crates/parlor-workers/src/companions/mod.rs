@@ -185,6 +185,7 @@ impl Producer {
             id: companions[changed.companion].id,
             number: companions[changed.companion].number,
             version: companions[changed.companion].version,
+            mood_before: companions[changed.companion].mood,
             mood: changed.mood,
             unhappy_count: changed.unhappy_count,
             activity: changed.activity,
