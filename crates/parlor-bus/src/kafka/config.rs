@@ -71,9 +71,9 @@ impl KafkaSettings {
             settings.log_in(user)?;
         }
         for pair in query.split('&').filter(|pair| !pair.is_empty()) {
-            let (name, value) = pair
-                .split_once('=')
-                .ok_or_else(|| refused(format_args!("setting '{pair}' has no value")))?;
+            let (name, value) = pair.split_once('=').ok_or_else(|| {
+                refused("a setting has no value (in a password, write ? as %3F and & as %26)")
+            })?;
             settings.set(&decoded(name)?, decoded(value)?)?;
         }
         Ok(settings)
@@ -264,6 +264,7 @@ mod tests {
     fn what_is_wrong_is_terminal_and_shows_no_value() {
         for url in [
             "amqp://u:hunter2@h",
+            "kafka://u:x?hunter2@h",
             "kafka://",
             "kafka://u:hunter2@",
             "kafka://a:1,,b:2",

@@ -5,7 +5,7 @@ pub(crate) mod feed;
 
 use crate::bundled;
 use crate::topics::feed::{TOPICS_MAX, tidy, topics_of};
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use async_trait::async_trait;
 use parlor_engine::settings::pool::Pool;
 use parlor_model::World;
@@ -174,6 +174,8 @@ impl NamedSource {
         };
         let topics = topics_of(&bytes, self.category.as_deref())?;
         if topics.is_empty() {
+            // An address may hold a secret.
+            ensure!(!is_url(&self.source), "the feed has no topics");
             bail!("'{}' has no topics", self.source);
         }
         Ok(topics)

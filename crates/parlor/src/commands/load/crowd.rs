@@ -4,7 +4,7 @@ use super::LoadArgs;
 use crate::commands::watch::SseParser;
 use anyhow::{Context, bail};
 use futures::StreamExt;
-use reqwest::{Client, Url};
+use reqwest::Url;
 use serde_json::Value;
 use std::collections::HashSet;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -44,7 +44,7 @@ pub(super) struct ReaderPool {
 impl ReaderPool {
     /// Connects all readers; they see the events from now on.
     pub(super) async fn gather(base: &Url, args: &LoadArgs) -> anyhow::Result<Self> {
-        let client = Client::builder().build()?;
+        let client = super::client_for(base).build()?;
         let shared = Arc::new(ReaderCounters::default());
         let (change, changed) = watch::channel(0);
         let mut readers = JoinSet::new();

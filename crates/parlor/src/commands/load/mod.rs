@@ -61,6 +61,16 @@ pub(crate) struct LoadArgs {
     pub(crate) json: bool,
 }
 
+/// Load for this machine must not leave it through a proxy that the environment names.
+fn client_for(base: &Url) -> reqwest::ClientBuilder {
+    let client = Client::builder();
+    if is_this_machine(base) {
+        client.no_proxy()
+    } else {
+        client
+    }
+}
+
 /// Runs the load test. The exit status shows problems if a request failed or a conversation did not end.
 pub(crate) async fn run(args: LoadArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let base: Url = url
@@ -72,7 +82,7 @@ pub(crate) async fn run(args: LoadArgs, url: &str) -> anyhow::Result<ExitStatus>
              you, say --yes-i-own-this"
         );
     }
-    let client = Client::builder()
+    let client = client_for(&base)
         .timeout(ANSWER_WITHIN)
         .pool_max_idle_per_host(args.at_once.into())
         .build()?;
