@@ -100,7 +100,7 @@ pub struct Post {
     /// Whose feed it is on.
     pub author: Slug,
     /// The message; a repost has the original's text, and its author in `heard_from`.
-    pub message: Message,
+    pub message: Arc<Message>,
     /// What sort it is.
     pub kind: PostKind,
     /// The post that it replies to or reposts.

@@ -292,7 +292,7 @@ pub struct ListedPost {
 
 impl From<Post> for ListedPost {
     fn from(post: Post) -> Self {
-        let said = post.message;
+        let said = std::sync::Arc::unwrap_or_clone(post.message);
         Self {
             id: said.id.0,
             author: post.author.to_string(),

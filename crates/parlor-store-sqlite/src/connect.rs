@@ -14,7 +14,7 @@ use std::time::Duration;
 /// How long a writer waits for another process's transaction before failing with a retryable error.
 pub(crate) const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
 /// Larger than the number of distinct statements, so that none is prepared twice.
-const STATEMENTS_MAX: usize = 96;
+const STATEMENTS_MAX: usize = 512;
 /// Maximum size of the log in pages (4 KiB): 256 MiB. Beyond it, a commit waits until the rest of the log is
 /// checkpointed; usually [`crate::checkpoints`] gets there first.
 pub(crate) const LOG_PAGES_MAX: u32 = 65_536;

@@ -1,27 +1,46 @@
 //! Lets a whole world live for hours of simulated time, as fast as the machine can: its characters open
 //! conversations, answer, gossip, post and read, by the same step and the same rules as on a server. The order
 //! depends on nothing but the seed.
+//!
+//! Talks and feeds do not affect each other, so the feeds live on a task, a store and a clock of their own, and
+//! their changes are merged in by time.
 
 use crate::bots::feeds::Habits;
 use crate::play::{DueQueue, PlayError, show_changes, wait_for};
 use crate::step::{StepResult, StepRunner, WorldRuntime};
+use chrono::{DateTime, Utc};
 use foldhash::HashMap;
 use parlor_engine::mechanics::bots::Bots;
 use parlor_engine::opening::OpeningRequest;
 use parlor_model::dice::Roll;
-use parlor_model::{Character, Clock, ConversationKind, Dice, ManualClock, Name, Origin, Slug};
+use parlor_model::{Character, Clock, ConversationKind, Dice, ManualClock, Name, Slug};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
+use parlor_ports::{PortError, PortResult};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio_util::task::AbortOnDropHandle;
 use uuid::Uuid;
 
 /// The clock moves by half a pace, which is when a remark is due, within these bounds.
 const TICK_MIN: Duration = Duration::from_millis(250);
 const TICK_MAX: Duration = Duration::from_secs(10);
+/// How far the clock of the feeds moves at a time.
+const FEED_TICK: Duration = Duration::from_secs(1);
 /// Events in one step, and so in one look at the log of changes, which keeps only the latest.
 const BATCH_MAX: usize = 256;
+/// Posts by which the feeds may be ahead. Few, since a language model may be paid for them.
+const POSTS_AHEAD_MAX: usize = 64;
+
+/// A runner with a new store, and its clock.
+pub struct SimulatedServer {
+    /// Has the world.
+    pub runner: Arc<StepRunner>,
+    /// The runner's clock.
+    pub clock: Arc<ManualClock>,
+}
 
 /// What a time lapse needs.
 pub struct TimeLapseOptions {
@@ -46,12 +65,14 @@ pub struct TimeLapseTotals {
     pub posts: u64,
 }
 
+type Keys = Arc<dyn Fn() -> Uuid + Send + Sync>;
+
 struct TimeLapse {
     runner: Arc<StepRunner>,
     runtime: Arc<WorldRuntime>,
     rules: Bots,
     cast: Vec<Arc<Character>>,
-    keys: Arc<dyn Fn() -> Uuid + Send + Sync>,
+    keys: Keys,
     roll: Roll,
     queue: DueQueue,
     /// How far the log of changes has been shown.
@@ -61,46 +82,85 @@ struct TimeLapse {
     totals: TimeLapseTotals,
 }
 
-/// Runs a world on `runner`, whose clock is `clock`. `show` is given every change as it happens.
+/// Runs a world: its conversations on `talks`, its posts on `feeds`. `show` is given every change in the order of
+/// time.
 ///
 /// # Errors
 /// [`PlayError`].
 pub async fn time_lapse(
-    runner: &Arc<StepRunner>,
-    clock: &ManualClock,
+    talks: SimulatedServer,
+    feeds: SimulatedServer,
     options: TimeLapseOptions,
     mut show: impl FnMut(&Change),
 ) -> Result<TimeLapseTotals, PlayError> {
-    let (name, span) = (options.world.clone(), options.span);
-    let mut lapse = TimeLapse::new(runner, options)?;
-    let habits = Habits::new(runner.clone(), name, lapse.keys.clone());
-    let bots = lapse.cast.iter().filter(|c| c.origin == Origin::Registered);
-    let bots: Vec<_> = bots.map(|bot| bot.slug.clone()).collect();
+    let (clock, key) = (talks.clock, options.key);
+    let end = clock.now() + options.span;
+    let mut lapse = TimeLapse::new(&talks.runner, options)?;
     let tick = (lapse.runtime.engine.pace() / 2).clamp(TICK_MIN, TICK_MAX);
-    let end = clock.now() + span;
+    let (posted, mut posts) = mpsc::channel(POSTS_AHEAD_MAX);
+    let feeds = live_on_feeds(feeds, lapse.runtime.clone(), key, end, posted);
+    let feeds = AbortOnDropHandle::new(tokio::spawn(feeds));
+    let mut next_post = posts.recv().await;
     while clock.now() < end {
         lapse.open_conversations(tick).await?;
         lapse.handle_due(&mut show).await?;
-        habits.act_in_order(&bots, tick, &mut lapse.roll).await;
-        lapse.show_changes(&mut show).await?;
         clock.advance(tick);
+        while let Some((_, post)) = next_post.take_if(|(at, _)| *at < clock.now()) {
+            count(&post.what, &mut lapse.busy, &mut lapse.totals);
+            show(&post);
+            next_post = posts.recv().await;
+        }
         // Nothing here has to wait, and the caller may want to stop.
         tokio::task::consume_budget().await;
     }
+    let ended = feeds.await;
+    ended.map_err(|error| PortError::terminal("the feeds have stopped", error))??;
     Ok(lapse.totals)
+}
+
+/// Lets the bots post and read until `end`, and sends each change with its time.
+async fn live_on_feeds(
+    SimulatedServer { runner, clock }: SimulatedServer,
+    runtime: Arc<WorldRuntime>,
+    key: Uuid,
+    end: DateTime<Utc>,
+    posted: mpsc::Sender<(DateTime<Utc>, Change)>,
+) -> PortResult<()> {
+    let (world, key) = (runtime.engine.world(), Uuid::new_v5(&key, b"feeds"));
+    let bots: Vec<_> = world.registered().map(|bot| bot.slug.clone()).collect();
+    let habits = Habits::new(runner.clone(), world.name.clone(), keys_from(key));
+    let mut roll = Dice::new(runtime.engine.seed(), key).roll("time lapse");
+    let (mut cursor, mut changes) = (Cursor::START, Vec::new());
+    while !bots.is_empty() && clock.now() < end {
+        habits.act_in_order(&bots, FEED_TICK, &mut roll).await;
+        let mut keep = |change: &Change| changes.push(change.clone());
+        cursor = show_changes(&runner, cursor, &mut keep).await?;
+        for change in changes.drain(..) {
+            // If nobody receives it, this task is being stopped.
+            let _ = posted.send((clock.now(), change)).await;
+        }
+        clock.advance(FEED_TICK);
+        tokio::task::consume_budget().await;
+    }
+    Ok(())
+}
+
+/// A series of keys that follows from one.
+fn keys_from(key: Uuid) -> Keys {
+    let drawn = AtomicU64::new(0);
+    Arc::new(move || Uuid::new_v5(&key, &drawn.fetch_add(1, Ordering::Relaxed).to_le_bytes()))
 }
 
 impl TimeLapse {
     fn new(runner: &Arc<StepRunner>, options: TimeLapseOptions) -> Result<Self, PlayError> {
         let runtime = runner.runtime(&options.world);
         let runtime = runtime.ok_or(PlayError::UnknownWorld(options.world))?;
-        let (key, drawn) = (options.key, AtomicU64::new(0));
-        let next = move || Uuid::new_v5(&key, &drawn.fetch_add(1, Ordering::Relaxed).to_le_bytes());
+        let key = options.key;
         Ok(Self {
             runner: runner.clone(),
             rules: options.rules,
             cast: runtime.engine.world().public_cast().cloned().collect(),
-            keys: Arc::new(next),
+            keys: keys_from(key),
             roll: Dice::new(runtime.engine.seed(), key).roll("time lapse"),
             queue: DueQueue::default(),
             cursor: Cursor::START,

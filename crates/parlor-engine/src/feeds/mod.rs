@@ -1,4 +1,5 @@
 //! Public posts: creating them, and finding trends.
 
 pub mod posting;
+pub mod tastes;
 pub mod trends;

@@ -7,7 +7,7 @@
 
 use super::MechanicSettings;
 pub use parlor_model::feed::By;
-use parlor_model::{Dice, EventId, words};
+use parlor_model::{Dice, EventId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -226,32 +226,15 @@ pub fn of_reading(seed: u64, reader: &str, post: Uuid) -> Dice {
     Dice::new(seed, EventId::derive(post, reader).0)
 }
 
-/// How much `reader` (a slug) likes a text, -1 to 1, when nothing else is known about their tastes. The world's dice
-/// give each reader a fixed like or dislike for every word. Fillers ("the", "you") are ignored.
-///
-/// The result is the sum over the text's words, each between -1 and 1, divided by the square root of their count.
-/// That keeps long posts from leaving everyone cold, since the sum of n independent tastes spreads as √n.
-#[must_use]
-pub fn interest(seed: u64, reader: &str, text: &str) -> f64 {
-    let tastes = Dice::new(seed, EventId::derive(Uuid::nil(), reader).0);
-    let (mut sum, mut count) = (0.0, 0.0_f64);
-    for word in words::query(text) {
-        if !words::is_filler(&word) {
-            sum += tastes.roll(&word).unit() * 2.0 - 1.0;
-            count += 1.0;
-        }
-    }
-    if count > 0.0 {
-        (sum / count.sqrt()).clamp(-1.0, 1.0)
-    } else {
-        0.0
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::feeds::tastes::ReaderTastes;
     use proptest::prelude::*;
+
+    fn interest(seed: u64, reader: &str, text: &str) -> f64 {
+        ReaderTastes::of(seed, reader).interest(text)
+    }
 
     fn share(feed: &Feed, interest: f64, wanted: Reaction) -> f64 {
         let readings = 20_000_u32;

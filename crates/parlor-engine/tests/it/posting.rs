@@ -21,7 +21,7 @@ fn named(engine: &Engine, name: &str) -> Arc<Character> {
 fn stored(post: NewPost) -> Post {
     Post {
         author: post.author,
-        message: post.message,
+        message: post.message.into(),
         kind: post.kind,
         about: post.about,
         likes: 0,

@@ -343,6 +343,6 @@ fn read(row: &PgRow) -> Result<Post, Error> {
         likes: count(row.try_get(4)?)?,
         replies: count(row.try_get(5)?)?,
         reposts: count(row.try_get(6)?)?,
-        message: message(row, POST_MESSAGE)?,
+        message: message(row, POST_MESSAGE)?.into(),
     })
 }

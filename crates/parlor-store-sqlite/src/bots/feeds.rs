@@ -321,7 +321,7 @@ fn post(row: &Row<'_>) -> rusqlite::Result<Post> {
     let place = MessageContext::read(row, MESSAGE_COLUMNS)?;
     let at = MESSAGE_COLUMNS + 3;
     Ok(Post {
-        message: codec::message(row, place)?,
+        message: codec::message(row, place)?.into(),
         author: codec::slug(row, at)?,
         kind: match row.get(at + 1)? {
             0 => PostKind::Post,

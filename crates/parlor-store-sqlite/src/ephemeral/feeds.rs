@@ -227,7 +227,7 @@ impl EphemeralState {
         let counted = original.unwrap_or(pinned);
         Post {
             author: pinned.author.clone(),
-            message: (*pinned.said.message).clone(),
+            message: pinned.said.message.clone(),
             kind: pinned.kind,
             about: pinned.about,
             likes: number(counted.likes.len()),

@@ -116,7 +116,7 @@ pub async fn a_post_is_a_message_on_its_authors_feed(store: Arc<dyn Store>) {
     assert_eq!(heard.collect::<Vec<_>>(), said);
     let expected = Post {
         author: slug("abc123"),
-        message: (*numbered(&two, 2)).clone(),
+        message: numbered(&two, 2),
         kind: PostKind::Post,
         about: None,
         likes: 0,

@@ -505,7 +505,7 @@ fn with_inboxes(world: &World) -> impl Iterator<Item = &Arc<Character>> {
 
 /// How many processes act for the whole cast of a world; `None` where each character has its own.
 fn workers_of(args: &UpArgs, world: &World) -> Option<u32> {
-    if chat::is_for_people(world) {
+    if world.has_chat() {
         return None;
     }
     let processors = std::thread::available_parallelism().map_or(1, usize::from);

@@ -79,9 +79,6 @@ impl Habits {
 
     /// As [`Habits::act`], but one bot after the other and all of them, so that the dice alone decide.
     pub(crate) async fn act_in_order(&self, bots: &[Slug], span: Duration, roll: &mut Roll) {
-        if bots.is_empty() {
-            return;
-        }
         let Ok(feeds) = FeedService::of(&self.runner, &self.world) else {
             return;
         };
@@ -156,7 +153,7 @@ impl FeedService {
         let mut followed = store.follows(self.world(), name, &authors).await?;
         for post in &new {
             let dice = of_reading(self.runtime.engine.seed(), name.as_str(), post.original().0);
-            let interest = self.interest(name, post);
+            let interest = self.tastes_of(name).interest(&post.message.text);
             match self.rules.react(dice, interest) {
                 Reaction::Ignore => {}
                 Reaction::Like => self.like(name, post).await?,

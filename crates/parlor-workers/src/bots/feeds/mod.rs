@@ -9,15 +9,16 @@ pub(crate) use self::habits::Habits;
 
 use crate::step::{StepRunner, WorldRuntime};
 use chrono::TimeDelta;
+use foldhash::{HashSet, HashSetExt};
+use parlor_engine::feeds::tastes::ReaderTastes;
 use parlor_engine::feeds::trends::{AuthoredText, Trend, trends};
-use parlor_engine::settings::feed::{By, CandidatePost, Feed, interest};
+use parlor_engine::settings::feed::{By, CandidatePost, Feed};
 use parlor_model::feed::{NewPost, Post, feed_of};
 use parlor_model::{Character, MessageId, Slug};
 use parlor_ports::bots::{BotError, BotProfile, TIES_MAX};
 use parlor_ports::feeds::{FOLLOWING_MAX, PostFilter, PostResult, Words};
 use parlor_ports::metric;
 use parlor_ports::page::{Cursor, Page};
-use std::collections::HashSet;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -233,18 +234,19 @@ impl FeedService {
             .posts(world, &PostFilter::All, None, CANDIDATES_MAX)
             .await?;
         // A post in `any` by a followed author is also in `near`, which comes first.
+        let most = near.items.len() + any.items.len();
         let near = near.items.into_iter().map(|post| (post, true));
         let any = any.items.into_iter().map(|post| (post, false));
-        let (mut seen, now) = (HashSet::new(), self.runner.clock().now());
-        let mut posts = Vec::new();
-        let mut candidates = Vec::new();
+        let (mut seen, now) = (HashSet::with_capacity(most), self.runner.clock().now());
+        let (mut posts, mut candidates) = (Vec::with_capacity(most), Vec::with_capacity(most));
+        let tastes = self.tastes_of(name);
         for (post, followed) in near.chain(any) {
             if post.author == *name || !seen.insert(post.original()) {
                 continue;
             }
             candidates.push(CandidatePost {
                 age_seconds: (now - post.message.created_at).as_seconds_f64(),
-                interest: self.interest(name, &post),
+                interest: tastes.interest(&post.message.text),
                 likes: post.likes,
                 replies: post.replies,
                 reposts: post.reposts,
@@ -259,10 +261,8 @@ impl FeedService {
             .collect())
     }
 
-    /// How interested a reader is in a post.
-    fn interest(&self, reader: &Slug, post: &Post) -> f64 {
-        let seed = self.runtime.engine.seed();
-        interest(seed, reader.as_str(), &post.message.text)
+    fn tastes_of(&self, reader: &Slug) -> ReaderTastes {
+        ReaderTastes::of(self.runtime.engine.seed(), reader.as_str())
     }
 
     /// The current trends, strongest first.

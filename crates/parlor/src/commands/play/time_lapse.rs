@@ -4,7 +4,7 @@ use super::{curtain_up, show};
 use crate::args::PlayArgs;
 use crate::config::Config;
 use crate::early_end::EarlyEnd;
-use crate::server::{chat, models, wiring};
+use crate::server::{models, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::{bail, ensure};
 use parlor_dialect::llm::UsageMeter;
@@ -14,7 +14,7 @@ use parlor_model::{Clock, Dice, ManualClock, SystemClock, World};
 use parlor_ports::store::{Change, Store, Upkeep};
 use parlor_store_sqlite::{LineRetention, SqliteOptions, SqliteStore};
 use parlor_workers::StepRunner;
-use parlor_workers::time_lapse::{TimeLapseOptions, time_lapse};
+use parlor_workers::time_lapse::{SimulatedServer, TimeLapseOptions, time_lapse};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -43,20 +43,17 @@ pub(super) async fn run(
         world.name
     );
 
-    let clock = Arc::new(ManualClock::new(curtain_up()));
-    let options = SqliteOptions {
-        lines: LineRetention::Passing,
-        ..SqliteOptions::memory()
-    };
-    let store = SqliteStore::open(options, clock.clone()).await?;
-    store.migrate().await?;
-    let store: Arc<dyn Store> = Arc::new(store);
+    let (talks, feeds) = (new_store().await?, new_store().await?);
     let now: Arc<dyn Clock> = Arc::new(SystemClock);
-    let meter = UsageMeter::new(store.clone(), now.clone());
+    let meter = UsageMeter::new(talks.0.clone(), now.clone());
     let end = EarlyEnd::new(args.calls);
     let models = models::for_play(config, &meter, &end, now)?;
-    let runtime = wiring::runtime(world.clone(), seed, pace, models)?;
-    let runner = Arc::new(StepRunner::new(vec![runtime], store, clock.clone(), false));
+    let server = |(store, clock): (Arc<dyn Store>, Arc<ManualClock>)| {
+        let runtime = wiring::runtime(world.clone(), seed, pace, models.clone())?;
+        let runner = Arc::new(StepRunner::new(vec![runtime], store, clock.clone(), false));
+        anyhow::Ok(SimulatedServer { runner, clock })
+    };
+    let (talks, feeds) = (server(talks)?, server(feeds)?);
 
     let options = TimeLapseOptions {
         world: world.name.clone(),
@@ -70,7 +67,7 @@ pub(super) async fn run(
         }
     };
     end.run(async {
-        let totals = time_lapse(&runner, &clock, options, print).await?;
+        let totals = time_lapse(talks, feeds, options, print).await?;
         eprintln!(
             "{} · seed {seed} · {characters} characters in {hours} h: {} conversations, {} lines, {} posts",
             world.title, totals.conversations, totals.lines, totals.posts
@@ -80,13 +77,25 @@ pub(super) async fn run(
     .await
 }
 
+/// A store that keeps only the latest lines, and its clock.
+async fn new_store() -> anyhow::Result<(Arc<dyn Store>, Arc<ManualClock>)> {
+    let clock = Arc::new(ManualClock::new(curtain_up()));
+    let options = SqliteOptions {
+        lines: LineRetention::Passing,
+        ..SqliteOptions::memory()
+    };
+    let store = SqliteStore::open(options, clock.clone()).await?;
+    store.migrate().await?;
+    Ok((Arc::new(store), clock))
+}
+
 /// Refuses worlds whose characters do not simply talk to each other.
 fn refuse_others(world: &World, args: &PlayArgs) -> anyhow::Result<()> {
     let name = &world.name;
     if world.mechanics.contains_key("group") {
         bail!("the companions of '{name}' talk in runs: use `parlor forecast` to see their days");
     }
-    if world.travels() || chat::is_for_people(world) {
+    if world.travels() || world.has_chat() {
         bail!(
             "'{name}' lives on travel or on people, which --hours does not play: use `parlor up`"
         );

@@ -1,0 +1,63 @@
+//! How much a reader likes a post, when nothing else is known about their tastes.
+
+use foldhash::HashMap;
+use parlor_model::{Dice, EventId, words};
+use std::cell::RefCell;
+use uuid::Uuid;
+
+/// Texts whose words a thread remembers; then it forgets all of them. Many readers weigh the same latest posts.
+const TEXTS_MAX: usize = 16_384;
+/// A longer text is not remembered.
+const TEXT_BYTES_MAX: usize = 500;
+
+thread_local! {
+    static WORDS: RefCell<HashMap<Box<str>, Vec<String>>> = RefCell::default();
+}
+
+/// The world's dice give each reader a fixed like or dislike for every word. Fillers ("the", "you") are ignored.
+#[derive(Debug, Clone, Copy)]
+pub struct ReaderTastes(Dice);
+
+impl ReaderTastes {
+    /// The tastes of `reader` (a slug) in a world with this seed.
+    #[must_use]
+    pub fn of(seed: u64, reader: &str) -> Self {
+        Self(Dice::new(seed, EventId::derive(Uuid::nil(), reader).0))
+    }
+
+    /// How much they like a text, -1 to 1.
+    ///
+    /// The result is the sum over the text's words, each between -1 and 1, divided by the square root of their count.
+    /// That keeps long posts from leaving everyone cold, since the sum of n independent tastes spreads as √n.
+    #[must_use]
+    pub fn interest(self, text: &str) -> f64 {
+        WORDS.with_borrow_mut(|known| {
+            if let Some(words) = known.get(text) {
+                return self.interest_in(words);
+            }
+            if known.len() >= TEXTS_MAX {
+                known.clear();
+            }
+            let mut words = words::query(text);
+            words.retain(|word| !words::is_filler(word));
+            let interest = self.interest_in(&words);
+            if text.len() <= TEXT_BYTES_MAX {
+                known.insert(text.into(), words);
+            }
+            interest
+        })
+    }
+
+    fn interest_in(self, words: &[String]) -> f64 {
+        let (mut sum, mut count) = (0.0, 0.0_f64);
+        for word in words {
+            sum += self.0.roll(word).unit() * 2.0 - 1.0;
+            count += 1.0;
+        }
+        if count > 0.0 {
+            (sum / count.sqrt()).clamp(-1.0, 1.0)
+        } else {
+            0.0
+        }
+    }
+}
