@@ -33,12 +33,15 @@
 //!   (`store`) ensure that the plans suit full tables.
 
 mod bots;
+mod bundle;
 mod chat;
 mod companions;
 mod connection;
 mod core;
 mod error;
+mod ledger;
 mod pooler;
+mod recent;
 mod row;
 mod schema;
 mod statement;

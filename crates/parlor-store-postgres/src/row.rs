@@ -2,12 +2,14 @@
 
 use chrono::{DateTime, Utc};
 use parlor_model::Name;
+use parlor_model::world::Pace;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, ConversationStatus, Message, MessageId,
-    MessageKind, Slug, SpeakerRole,
+    MessageKind, Move, Slug, SpeakerRole,
 };
 use sqlx::postgres::PgRow;
 use sqlx::{Decode, Error, Postgres, Row, Type};
+use std::time::Duration;
 
 /// The columns of a conversation in the order that [`conversation`] reads them; the table is `c`.
 macro_rules! conversation_columns {
@@ -34,6 +36,17 @@ where
     T: for<'r> Decode<'r, Postgres> + Type<Postgres>,
 {
     row.try_get(0)
+}
+
+/// Converts a stored pace from microseconds.
+pub(crate) fn pace_from_micros(micros: i64) -> Option<Pace> {
+    let micros = u64::try_from(micros).ok()?;
+    Some(Pace::new(Duration::from_micros(micros)))
+}
+
+/// A move as it is stored.
+pub(crate) fn move_json(made: &Move) -> String {
+    serde_json::to_string(made).expect("strings, numbers and lists of strings always serialise")
 }
 
 /// Reads a count, size or version, which are never negative.

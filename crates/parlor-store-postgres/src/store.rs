@@ -1,10 +1,10 @@
 //! The store itself: its options, its pool of connections, and how it recovers from a lost one.
 
+use crate::bundle::Bundles;
 use crate::connection::{PING_MAX, TimedConnection, Transaction, within};
-use crate::core::bundle::Bundles;
-use crate::core::recent::Recent;
 use crate::error::{is_disconnect, port_error};
 use crate::pooler::{self, Connector};
+use crate::recent::Recent;
 use parking_lot::Mutex;
 use parlor_model::Clock;
 use parlor_ports::faults::FaultSwitches;

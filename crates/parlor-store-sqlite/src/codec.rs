@@ -211,6 +211,11 @@ pub(crate) fn slug(row: &Row<'_>, column: usize) -> rusqlite::Result<Slug> {
         .map_err(|error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error)))
 }
 
+/// A UUID as SQLite stores it.
+pub(crate) fn bytes(id: &Uuid) -> &[u8] {
+    id.as_bytes()
+}
+
 /// A UUID.
 pub(crate) fn uuid(row: &Row<'_>, column: usize) -> rusqlite::Result<Uuid> {
     row.get(column).map(Uuid::from_bytes)

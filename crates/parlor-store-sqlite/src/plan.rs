@@ -40,7 +40,7 @@ fn the_guard_and_its_effects_touch_one_row() {
     assert_indexed(commit::ADVANCE, "INTEGER PRIMARY KEY (rowid=?)");
     assert_indexed(commit::CLOSE, "INTEGER PRIMARY KEY (rowid=?)");
     assert_indexed(commit::FIND_ASIDE, "messages_not_lines (id=?)");
-    assert_indexed(commit::CLEAR, "outbox_by_id (id=?)");
+    assert_indexed(outbox::CLEAR, "outbox_by_id (id=?)");
 }
 
 #[test]

@@ -6,7 +6,7 @@
 //! renewed together, which preserves their order. A process killed in between leaves duplicates; a copy names its
 //! original, so the next browse removes one of the two.
 
-use super::dead;
+use super::dead_headers;
 use super::fault::{self, NOT_FOUND};
 use super::link::{AmqpConnection, AmqpState};
 use super::publish::{self, OutgoingMessage, PublishResult};
@@ -45,7 +45,7 @@ pub(super) struct DeadLetterBrowser<'a> {
     held: Vec<UnackedLetter>,
     held_bytes: usize,
     /// The letters held or removed so far, and whether each is a copy.
-    met: HashMap<Name, bool>,
+    met: HashMap<LetterKey, bool>,
     renewing: bool,
 }
 
@@ -59,25 +59,25 @@ pub(super) struct UnackedLetter {
 }
 
 /// A letter's id, and the name that distinguishes it from others with that id.
-type Name = (String, String);
+type LetterKey = (String, String);
 
 impl UnackedLetter {
     fn new(parcel: AmqpMessage, tag: u64) -> Self {
         let content = wire::decode(&parcel);
         Self {
             id: dead_letter_id(&content).to_string(),
-            name: dead::name_of(&parcel, content.is_ok()),
+            name: dead_headers::name_of(&parcel, content.is_ok()),
             parcel,
             tag,
         }
     }
 
-    fn name(&self) -> Option<Name> {
+    fn name(&self) -> Option<LetterKey> {
         Some((self.id.clone(), self.name.clone()?))
     }
 
     fn is_copy(&self) -> bool {
-        dead::copied_from(&self.parcel).is_some()
+        dead_headers::copied_from(&self.parcel).is_some()
     }
 }
 
@@ -131,7 +131,7 @@ impl<'a> DeadLetterBrowser<'a> {
                 self.acknowledge(letter.tag, false).await?;
                 continue;
             }
-            self.renewing |= dead::returns(&letter.parcel) >= RETURNS_MAX;
+            self.renewing |= dead_headers::returns(&letter.parcel) >= RETURNS_MAX;
             self.held_bytes += letter.parcel.body.len();
             self.held.push(letter);
             return Ok(self.held.last());
@@ -213,7 +213,7 @@ impl<'a> DeadLetterBrowser<'a> {
         let Some(last) = self.held.last().map(|letter| letter.tag) else {
             return Ok(());
         };
-        let mut names: HashMap<Name, u32> = HashMap::new();
+        let mut names: HashMap<LetterKey, u32> = HashMap::new();
         for name in self.held.iter().filter_map(UnackedLetter::name) {
             *names.entry(name).or_default() += 1;
         }
@@ -223,7 +223,10 @@ impl<'a> DeadLetterBrowser<'a> {
             OutgoingMessage {
                 exchange: short(""),
                 key: self.queue.clone(),
-                parcel: dead::copy(&letter.parcel, name.as_ref().map(|(_, name)| name.as_str())),
+                parcel: dead_headers::copy(
+                    &letter.parcel,
+                    name.as_ref().map(|(_, name)| name.as_str()),
+                ),
             }
         };
         let copies: Vec<_> = self.held.iter().map(copy).collect();

@@ -16,6 +16,7 @@
 
 mod consume;
 mod dead;
+mod dead_headers;
 mod fault;
 mod link;
 mod look;

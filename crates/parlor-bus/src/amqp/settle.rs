@@ -1,6 +1,6 @@
 //! Settling deliveries: in few frames, in the right order, on the right channel.
 
-use super::dead::DeadMark;
+use super::dead_headers::DeadMark;
 use super::link::AmqpState;
 use super::publish::{self, OUTAGE_MAX, OutgoingMessage, PublishResult};
 use super::wire::{AmqpMessage, short};

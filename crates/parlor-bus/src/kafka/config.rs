@@ -2,6 +2,10 @@
 
 use parlor_ports::{PortError, PortResult};
 use rdkafka::ClientConfig;
+use std::time::Duration;
+
+/// Timeout for a request to the brokers.
+pub(super) const ANSWER_MAX: Duration = Duration::from_secs(5);
 
 /// What a record's key, and therefore its partition, is derived from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -144,7 +148,7 @@ impl KafkaSettings {
         config
     }
 
-    pub(super) fn producer(&self, timeout: std::time::Duration) -> ClientConfig {
+    pub(super) fn producer(&self, timeout: Duration) -> ClientConfig {
         let mut config = self.client();
         config
             .set("enable.idempotence", "true")
@@ -224,7 +228,7 @@ mod tests {
         for config in [
             settings.admin(),
             settings.consumer("g"),
-            settings.producer(std::time::Duration::from_secs(1)),
+            settings.producer(Duration::from_secs(1)),
         ] {
             assert_eq!(config.get("security.protocol"), Some("SASL_PLAINTEXT"));
             assert_eq!(config.get("client.rack"), Some("/a/1"));

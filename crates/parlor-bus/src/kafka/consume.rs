@@ -1,9 +1,12 @@
 //! Consuming: each group member runs on its own thread, because the client library must be polled continuously, even
 //! while nobody takes the received records.
 
-use super::core::{ANSWER_MAX, KafkaState};
-use super::lanes::{Commit, Lanes, Place};
-use super::settle::KafkaSettler;
+mod settle;
+
+use self::settle::KafkaSettler;
+use super::config::ANSWER_MAX;
+use super::core::KafkaState;
+use super::lanes::{Commit, Lanes, TopicPartition};
 use super::wire::KafkaRecord;
 use super::{fault, topics};
 use async_trait::async_trait;
@@ -40,13 +43,13 @@ const REVOKE_STEPS: usize = 20;
 
 /// State shared by the thread, the subscription and its settlers. Never hold `lanes` while calling the library,
 /// because it calls back.
-pub(super) struct ConsumerState {
-    pub(super) core: Arc<KafkaState>,
-    pub(super) lanes: Mutex<Lanes>,
+struct ConsumerState {
+    core: Arc<KafkaState>,
+    lanes: Mutex<Lanes>,
     /// Notified when there are records to hand out, or the thread has ended.
-    pub(super) came: Notify,
+    came: Notify,
     /// Notified when records are handed out or settled.
-    pub(super) moved: Condvar,
+    moved: Condvar,
     stop: CancellationToken,
     failed: Mutex<Option<PortError>>,
     /// The final offsets, saved when the subscription ends.
@@ -269,7 +272,7 @@ fn commit<C: ConsumerContext>(consumer: &BaseConsumer<C>, commits: &[Commit], mo
 /// Handles rebalances. Called on the polling thread, from inside `poll`.
 pub(super) struct RebalanceListener(Arc<ConsumerState>);
 
-fn places(list: &TopicPartitionList) -> Vec<Place> {
+fn places(list: &TopicPartitionList) -> Vec<TopicPartition> {
     let elements = list.elements();
     let place = elements
         .iter()

@@ -1,9 +1,9 @@
 //! State shared by all parts of the bus: the clients, the declared topics and the shutdown signal.
 
-use super::config::KafkaSettings;
+use super::config::{ANSWER_MAX, KafkaSettings};
 use super::fault;
-use super::topics::Topics;
-use super::watch::Observers;
+use super::observers::Observers;
+use super::routes::Topics;
 use parking_lot::Mutex;
 use parlor_model::Clock;
 use parlor_ports::{PortError, PortResult};
@@ -22,8 +22,6 @@ use tokio_util::task::TaskTracker;
 
 /// How long `connect` looks for a broker.
 const CONNECT_MAX: Duration = Duration::from_secs(10);
-/// Timeout for a request to the brokers.
-pub(super) const ANSWER_MAX: Duration = Duration::from_secs(5);
 /// How long a send waits through an outage before it fails.
 pub(super) const SEND_MAX: Duration = Duration::from_secs(10);
 

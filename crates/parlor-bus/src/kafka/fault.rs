@@ -1,6 +1,6 @@
 //! Turns the client library's errors into readable messages, classified as retryable or terminal.
 
-use super::core::ANSWER_MAX;
+use super::config::ANSWER_MAX;
 use parlor_ports::PortError;
 use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use std::thread;

@@ -7,7 +7,7 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
 /// A partition of a topic.
-pub(super) type Place = (Arc<str>, i32);
+pub(super) type TopicPartition = (Arc<str>, i32);
 
 /// A record that was received and not settled.
 #[derive(Debug)]
@@ -20,14 +20,14 @@ pub(super) struct UnsettledRecord {
 /// A partition from its assignment to its revocation. If it is assigned again, it gets a new lane.
 #[derive(Debug)]
 struct AssignedPartition {
-    place: Place,
+    place: TopicPartition,
     offsets: Offsets<UnsettledRecord>,
 }
 
 /// The offset and metadata to commit for a partition.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Commit {
-    pub(super) place: Place,
+    pub(super) place: TopicPartition,
     pub(super) offset: i64,
     pub(super) metadata: String,
 }
@@ -37,7 +37,7 @@ pub(super) struct Commit {
 pub(super) struct Lanes {
     epoch: u64,
     lanes: HashMap<u32, AssignedPartition>,
-    by_place: HashMap<Place, u32>,
+    by_place: HashMap<TopicPartition, u32>,
     next_lane: u32,
     /// Lane, offset, and whether the record was delivered before.
     waiting: VecDeque<(u32, i64, bool)>,
@@ -61,7 +61,7 @@ impl Lanes {
     }
 
     /// Adds a newly assigned partition. `metadata` comes from its last commit.
-    pub(super) fn assign(&mut self, place: Place, metadata: &str) {
+    pub(super) fn assign(&mut self, place: TopicPartition, metadata: &str) {
         self.revoke(&place);
         let lane = self.next_lane;
         self.next_lane = self.next_lane.wrapping_add(1);
@@ -72,7 +72,7 @@ impl Lanes {
     }
 
     /// Drops a revoked partition. Its unsettled records are redelivered to the next owner.
-    pub(super) fn revoke(&mut self, place: &Place) {
+    pub(super) fn revoke(&mut self, place: &TopicPartition) {
         let Some(number) = self.by_place.remove(place) else {
             return;
         };
@@ -95,7 +95,7 @@ impl Lanes {
         };
     }
 
-    pub(super) fn receive(&mut self, place: &Place, offset: i64, parcel: KafkaRecord) {
+    pub(super) fn receive(&mut self, place: &TopicPartition, offset: i64, parcel: KafkaRecord) {
         // A record for a revoked partition was already in flight. The new owner will receive it.
         let Some(&number) = self.by_place.get(place) else {
             return;
@@ -116,7 +116,7 @@ impl Lanes {
     }
 
     /// How many records of these partitions are handed out and unsettled.
-    pub(super) fn out_of(&self, places: &[Place]) -> usize {
+    pub(super) fn out_of(&self, places: &[TopicPartition]) -> usize {
         let lanes = places.iter().filter_map(|place| self.by_place.get(place));
         let lanes = lanes.filter_map(|number| self.lanes.get(number));
         lanes
@@ -190,7 +190,7 @@ impl Lanes {
     }
 
     /// Takes the pending commits, of all partitions or only the given ones.
-    pub(super) fn take_commits(&mut self, of: Option<&[Place]>) -> Vec<Commit> {
+    pub(super) fn take_commits(&mut self, of: Option<&[TopicPartition]>) -> Vec<Commit> {
         let lanes = self.lanes.values_mut();
         let lanes = lanes.filter(|lane| of.is_none_or(|places| places.contains(&lane.place)));
         lanes
@@ -215,7 +215,7 @@ impl Lanes {
     }
 
     /// Stops handing out records of these partitions. Those already handed out can still be settled.
-    pub(super) fn withhold(&mut self, places: &[Place]) {
+    pub(super) fn withhold(&mut self, places: &[TopicPartition]) {
         let numbers: Vec<u32> = places
             .iter()
             .filter_map(|place| self.by_place.get(place).copied())

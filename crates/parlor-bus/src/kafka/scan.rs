@@ -1,6 +1,6 @@
 //! Reading a single-partition topic from start to end.
 
-use super::core::ANSWER_MAX;
+use super::config::ANSWER_MAX;
 use super::fault;
 use super::wire::KafkaRecord;
 use rdkafka::consumer::{BaseConsumer, Consumer};

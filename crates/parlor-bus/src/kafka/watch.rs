@@ -1,12 +1,13 @@
 //! The depth and consumer count of inboxes: a group's lag and its members.
 
-use super::core::{ANSWER_MAX, KafkaState};
+use super::config::ANSWER_MAX;
+use super::core::KafkaState;
 use super::fault;
+use super::observers::OBSERVERS_MAX;
 use super::offsets::settled_above;
-use parking_lot::Mutex;
 use parlor_ports::PortResult;
 use parlor_ports::bus::InboxStatus;
-use rdkafka::consumer::{BaseConsumer, Consumer};
+use rdkafka::consumer::Consumer;
 use rdkafka::error::KafkaError;
 use rdkafka::metadata::MetadataTopic;
 use rdkafka::{Offset, TopicPartitionList};
@@ -15,28 +16,6 @@ use std::sync::Arc;
 
 /// Above this many names, one request for all topics is cheaper than one request per topic.
 const SINGLY_MAX: usize = 8;
-/// Maximum number of cached clients for querying group offsets. Each holds a connection.
-const OBSERVERS_MAX: usize = 64;
-
-/// One client per group: Kafka returns a group's offsets only to a client with that group id.
-#[derive(Default)]
-pub(super) struct Observers(Mutex<HashMap<String, Arc<BaseConsumer>>>);
-
-impl Observers {
-    fn of(&self, core: &KafkaState, group: &str) -> Result<Arc<BaseConsumer>, KafkaError> {
-        let mut all = self.0.lock();
-        if let Some(observer) = all.get(group) {
-            return Ok(Arc::clone(observer));
-        }
-        if all.len() >= OBSERVERS_MAX {
-            all.clear();
-        }
-        let observer: BaseConsumer = core.settings.consumer(group).create()?;
-        let observer = Arc::new(observer);
-        all.insert(group.to_owned(), Arc::clone(&observer));
-        Ok(observer)
-    }
-}
 
 /// [`parlor_ports::bus::Bus::inboxes`].
 pub(super) async fn inboxes(
@@ -175,7 +154,7 @@ fn behind<'a>(
     low: &HashMap<(String, i32), Offset>,
     high: &HashMap<(String, i32), Offset>,
 ) -> Result<HashMap<&'a str, u64>, KafkaError> {
-    let observer = core.observers.of(core, group)?;
+    let observer = core.observers.of(&core.settings, group)?;
     // Serves the client's pending events. It consumes no records.
     drop(observer.poll(std::time::Duration::ZERO));
     let asked = list(inboxes.iter().copied(), Offset::Invalid)?;

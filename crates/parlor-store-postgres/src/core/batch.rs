@@ -1,8 +1,8 @@
 //! Writes what a [`Ledger`] holds, with one statement.
 
+use crate::bundle::{ClearingRows, OutboxBundle};
 use crate::connection::TimedConnection;
-use crate::core::bundle::{ClearingRows, OutboxBundle};
-use crate::core::ledger::{Ledger, LedgerEntry, LedgerMessage, LoggedChange};
+use crate::ledger::{Ledger, LedgerEntry, LedgerMessage, LoggedChange};
 use crate::row::{
     array_text, conversation_kind_text, conversation_status_text, message_kind_text,
     speaker_role_text,

@@ -1,8 +1,7 @@
 //! The log of changes: messages and happenings in (xact, seq) order, up to the point where a running transaction
 //! could still add entries.
 
-use crate::core::pacing::from_micros;
-use crate::row::{count, message, message_columns, slug, strange};
+use crate::row::{count, message, message_columns, pace_from_micros, slug, strange};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::{Conversation, Move};
@@ -80,7 +79,8 @@ fn change(row: &PgRow) -> Result<Change, Error> {
         "resumed" => Happening::Paused(false),
         "paced" => {
             let micros: i64 = row.try_get(6)?;
-            let pace = from_micros(micros).ok_or_else(|| strange("pace", &micros.to_string()))?;
+            let pace =
+                pace_from_micros(micros).ok_or_else(|| strange("pace", &micros.to_string()))?;
             Happening::Paced(pace)
         }
         "moved" => {

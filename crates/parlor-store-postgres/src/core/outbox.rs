@@ -1,7 +1,7 @@
 //! The outbox and the dead letters.
 
+use crate::bundle::{ClearingRows, PackedRow};
 use crate::connection::TimedConnection;
-use crate::core::bundle::{ClearingRows, PackedRow};
 use crate::row::{message, message_columns, slug, strange};
 use crate::store::PostgresStore;
 use async_trait::async_trait;

@@ -2,7 +2,7 @@
 
 use crate::connection::TimedConnection;
 use crate::core::upkeep::lock_world;
-use crate::row::{bigint, first};
+use crate::row::{bigint, first, pace_from_micros};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -11,7 +11,6 @@ use parlor_model::world::Pace;
 use parlor_ports::PortResult;
 use parlor_ports::pacing::Pacing;
 use sqlx::Error;
-use std::time::Duration;
 
 /// Returns no row if nothing changes.
 const SET_SQL: &str = "
@@ -39,7 +38,7 @@ impl Pacing for PostgresStore {
     async fn pace(&self, world: &Slug) -> PortResult<Option<Pace>> {
         let find = sqlx::query("SELECT pace FROM worlds WHERE slug = $1").bind(world.as_str());
         let found = self.row("can't read a pace", find, first::<Option<i64>>);
-        Ok(found.await?.flatten().and_then(from_micros))
+        Ok(found.await?.flatten().and_then(pace_from_micros))
     }
 }
 
@@ -68,10 +67,4 @@ async fn write(
         .execute(connection)
         .await?;
     Ok(true)
-}
-
-/// Converts a stored pace from microseconds.
-pub(crate) fn from_micros(micros: i64) -> Option<Pace> {
-    let micros = u64::try_from(micros).ok()?;
-    Some(Pace::new(Duration::from_micros(micros)))
 }

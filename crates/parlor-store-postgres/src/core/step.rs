@@ -1,17 +1,16 @@
 //! The hot path: scenes and commits.
 
+use crate::bundle;
 use crate::connection::{TimedConnection, Transaction};
+use crate::core::arrivals::{self, Arrivals};
 use crate::core::batch::{self, CHANGES_MAX, OutboxPart, WriteResult};
-use crate::core::bundle;
-use crate::core::ledger::{Homeless, Ledger, LedgerEntry};
-use crate::core::pacing::from_micros;
 use crate::core::recall;
+use crate::ledger::{Homeless, Ledger, LedgerEntry};
 use crate::row::{
     CONVERSATION_COLUMNS, conversation, conversation_columns, conversation_status, count, message,
-    message_columns,
+    message_columns, pace_from_micros,
 };
 use crate::store::PostgresStore;
-use crate::travel::arrivals::{self, Arrivals};
 use async_trait::async_trait;
 use parlor_model::world::Pace;
 use parlor_model::{Conversation, ConversationId, Effects, EventId, Guard, MessageId};
@@ -554,7 +553,9 @@ async fn read_scenes(
 }
 
 fn pace(row: &PgRow, column: usize) -> Result<Option<Pace>, Error> {
-    Ok(row.try_get::<Option<i64>, _>(column)?.and_then(from_micros))
+    Ok(row
+        .try_get::<Option<i64>, _>(column)?
+        .and_then(pace_from_micros))
 }
 
 /// Assembles the rows of [`SCENES_SQL`] into one record per request.

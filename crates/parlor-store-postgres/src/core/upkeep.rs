@@ -2,8 +2,8 @@
 
 use crate::connection::TimedConnection;
 use crate::core::batch::{self, OutboxPart};
-use crate::core::ledger::Ledger;
 use crate::core::step::lock;
+use crate::ledger::Ledger;
 use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;

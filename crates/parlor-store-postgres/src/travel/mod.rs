@@ -1,12 +1,10 @@
 //! Travel: where each character is, and how they got there.
 
-pub(crate) mod arrivals;
 mod past;
 mod relief;
 
 use crate::connection::TimedConnection;
-use crate::core::pacing::from_micros;
-use crate::row::{slug, strange};
+use crate::row::{move_json, pace_from_micros, slug, strange};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::travel::{HERE_MAX, Occupant, PlaceRecord};
@@ -108,10 +106,6 @@ logged AS (
 INSERT INTO moves (id, world, run, from_place, to_place, state, made_by, scene, sent_at, data)
 SELECT u.id, $1, $2, NULL, u.data::json -> 'to' ->> 'slug', 'sent', 'start', '', $3, u.data
 FROM unnest($4::uuid[], $5::text[]) AS u (id, data)";
-
-pub(crate) fn text(made: &Move) -> String {
-    serde_json::to_string(made).expect("strings, numbers and lists of strings always serialise")
-}
 
 #[async_trait]
 impl Journeys for PostgresStore {
@@ -249,7 +243,7 @@ async fn read_places(
     for row in &rows {
         records.push(PlaceRecord {
             paused: row.try_get(0)?,
-            pace: row.try_get::<Option<i64>, _>(1)?.and_then(from_micros),
+            pace: row.try_get::<Option<i64>, _>(1)?.and_then(pace_from_micros),
             run: row.try_get::<Option<_>, _>(2)?.map(RunId),
             arrival: row
                 .try_get::<Option<&str>, _>(3)?
@@ -361,7 +355,7 @@ async fn begin(connection: &mut TimedConnection, run: &NewTravelRun) -> Result<b
             .bind(run.id.0)
             .bind(run.at)
             .bind(run.starts.iter().map(|made| made.id.0).bind_iter())
-            .bind(run.starts.iter().map(text).bind_iter())
+            .bind(run.starts.iter().map(move_json).bind_iter())
             .bind(&seen)
             .execute(&mut *connection)
             .await?;

@@ -1,7 +1,8 @@
 //! Lets groups that are waiting for an unavailable place continue from elsewhere.
 
-use super::{STARTS_SQL, read_move, text, this_run};
+use super::{STARTS_SQL, read_move, this_run};
 use crate::connection::TimedConnection;
+use crate::row::move_json;
 use parlor_model::{EventId, Move, Slug};
 use sqlx::Error;
 use sqlx::postgres::PgBindIterExt;
@@ -87,7 +88,7 @@ pub(super) async fn relieve(
         .bind(start.run.0)
         .bind(start.sent_at)
         .bind(vec![start.id.0])
-        .bind(vec![text(start)])
+        .bind(vec![move_json(start)])
         .bind("0")
         .execute(connection)
         .await?;

@@ -1,7 +1,6 @@
 //! The directory of bots, which join and leave at run time.
 
-use crate::codec;
-use crate::core::commit::bytes;
+use crate::codec::{self, bytes};
 use crate::fault::Result;
 use crate::statements::Statements;
 use crate::store::SqliteStore;

@@ -1,7 +1,7 @@
 //! Public posts, and who follows whom.
 
-use crate::codec::{self, MESSAGE, MESSAGE_COLUMNS, MessageContext, PLACE};
-use crate::core::commit::{self, EncodedStep, bytes};
+use crate::codec::{self, MESSAGE, MESSAGE_COLUMNS, MessageContext, PLACE, bytes};
+use crate::core::commit::{self, EncodedStep};
 use crate::core::library::{one_more, page};
 use crate::fault::Result;
 use crate::statements::Statements;

@@ -1,9 +1,8 @@
 //! Check-ins: which characters may write to which people first.
 
 use super::memories::acquaintance;
-use crate::codec;
+use crate::codec::{self, bytes};
 use crate::companions::rows::to_json;
-use crate::core::commit::bytes;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;

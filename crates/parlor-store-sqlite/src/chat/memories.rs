@@ -1,8 +1,7 @@
 //! What characters remember of people.
 
 use super::sessions::line;
-use crate::codec;
-use crate::core::commit::bytes;
+use crate::codec::{self, bytes};
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;

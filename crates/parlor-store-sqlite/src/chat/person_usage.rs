@@ -1,7 +1,6 @@
 //! Each person's language model usage.
 
-use crate::codec;
-use crate::core::commit::bytes;
+use crate::codec::{self, bytes};
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;

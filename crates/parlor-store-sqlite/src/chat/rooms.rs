@@ -1,7 +1,6 @@
 //! Rooms.
 
-use crate::codec;
-use crate::core::commit::bytes;
+use crate::codec::{self, bytes};
 use crate::fault::{Fault, Result};
 use crate::statements::Statements;
 use crate::store::SqliteStore;

@@ -1,8 +1,8 @@
 //! Editing lines and stopping answers.
 
 use super::sessions::FORGET_SUMMARY;
+use crate::codec::bytes;
 use crate::companions::rows::to_json;
-use crate::core::commit::bytes;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;

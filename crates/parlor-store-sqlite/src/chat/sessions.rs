@@ -1,7 +1,7 @@
 //! Chat sessions between people and characters.
 
-use crate::codec;
-use crate::core::commit::{INSERT_SENDING, bytes, keep_row};
+use crate::codec::{self, bytes};
+use crate::core::commit::{INSERT_SENDING, keep_row};
 use crate::core::outbox::EncodedRow;
 use crate::fault::Result;
 use crate::statements::Statements;

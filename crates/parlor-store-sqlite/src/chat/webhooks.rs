@@ -1,7 +1,6 @@
 //! Webhooks and their pending deliveries. Triggers add the deliveries.
 
-use crate::codec;
-use crate::core::commit::bytes;
+use crate::codec::{self, bytes};
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;

@@ -3,7 +3,7 @@
 use crate::codec::{
     self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS, MessageContext, PLACE,
 };
-use crate::core::commit::{CLOSED, MOVED, OPENED, PAUSED};
+use crate::core::happenings::{CLOSED, MOVED, OPENED, PAUSED};
 use crate::core::pacing;
 use crate::fault::Result;
 use crate::statements::Statements;

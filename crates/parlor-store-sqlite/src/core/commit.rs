@@ -1,9 +1,10 @@
 //! The write side of the hot path: the effects of steps.
 
-use crate::codec;
-use crate::core::outbox::EncodedRow;
+use crate::codec::{self, bytes};
+use crate::core::arrivals::{self, EncodedMove};
+use crate::core::happenings::{CLOSED, INSERT_HAPPENING, OPENED};
+use crate::core::outbox::{CLEAR, EncodedRow};
 use crate::fault::{Fault, Result};
-use crate::travel::{self, EncodedMove};
 use crate::writer::{Tx, find_world};
 use chrono::{DateTime, Utc};
 use parlor_model::Name;
@@ -12,14 +13,6 @@ use parlor_ports::recent_messages::{CommittedMessage, RecentMessages};
 use parlor_ports::store::CommitOutcome;
 use rusqlite::{CachedStatement, Connection, OptionalExtension, params};
 use std::sync::Arc;
-
-/// Values of `happenings.kind`.
-pub(crate) const OPENED: i64 = 0;
-pub(crate) const CLOSED: i64 = 1;
-pub(crate) const RESUMED: i64 = 2;
-pub(crate) const PAUSED: i64 = 3;
-pub(crate) const PACED: i64 = 4;
-pub(crate) const MOVED: i64 = 5;
 
 pub(crate) const FIND: &str =
     "SELECT seq, world, status, exchanges, carried, asides FROM conversations WHERE id = ?1";
@@ -35,13 +28,9 @@ const INSERT_CONVERSATION: &str = "INSERT INTO conversations (id, world, kind, s
 const INSERT_MESSAGE: &str = "INSERT INTO messages (seq, conversation, world, id, kind, ord, role, \
      fallback, sentiment, created_at, speaker, addressees, audience, heard_from, text, legs) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16)";
-pub(crate) const INSERT_HAPPENING: &str = "INSERT INTO happenings (seq, kind, world, conversation, \
-     exchanges, at, pace) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)";
 pub(crate) const INSERT_SENDING: &str = "INSERT OR REPLACE INTO outbox (id, world, due_at, taken_at, inbox, \
      conversation, recipient, sent_at, traceparent, kind, data) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)";
-/// A row that was put back (parked) must survive its sender's clear.
-pub(crate) const CLEAR: &str = "DELETE FROM outbox WHERE id = ?1 AND taken_at IS NOT NULL";
 
 /// The effects of one step. The caller has already done all the work that needs no database.
 pub(crate) struct EncodedStep {
@@ -290,7 +279,7 @@ fn write_step(
     } = &step.guard
     {
         let world = tx.world(world.as_str())?;
-        travel::travel(
+        arrivals::write(
             tx,
             world,
             *run,
@@ -356,7 +345,7 @@ fn check(
             ..
         } => {
             let holds = match find_world(tx.conn, world.as_str())? {
-                Some(world) => travel::holds(tx.conn, world, run, arrives.as_ref(), &step.moves)?,
+                Some(world) => arrivals::holds(tx.conn, world, run, arrives.as_ref(), &step.moves)?,
                 None => false,
             };
             Ok(holds.then_some(Pass::Free))
@@ -544,9 +533,4 @@ pub(crate) fn keep_row(
         sending.data,
     ])?;
     Ok(())
-}
-
-/// A UUID as SQLite stores it.
-pub(crate) fn bytes(id: &uuid::Uuid) -> &[u8] {
-    id.as_bytes()
 }

@@ -1,9 +1,8 @@
 //! Queries for operators: one message with its timings, and overall counts.
 
 use crate::codec::{
-    self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, MessageContext, PLACE,
+    self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, MessageContext, PLACE, bytes,
 };
-use crate::core::commit::bytes;
 use crate::fault::Result;
 use crate::statements::Statements;
 use crate::store::SqliteStore;

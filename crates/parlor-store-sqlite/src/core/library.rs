@@ -2,9 +2,8 @@
 
 use crate::codec::{
     self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS, MESSAGE_SEQ,
-    MessageContext, PLACE,
+    MessageContext, PLACE, bytes,
 };
-use crate::core::commit::bytes;
 use crate::fault::Result;
 use crate::statements::Statements;
 use crate::store::SqliteStore;

@@ -1,8 +1,10 @@
 //! What every world needs: steps, conversations, the outbox, search and upkeep.
 
 pub(crate) mod archive;
+pub(crate) mod arrivals;
 pub(crate) mod changes;
 pub(crate) mod commit;
+mod happenings;
 pub(crate) mod inspect;
 pub(crate) mod library;
 pub(crate) mod outbox;

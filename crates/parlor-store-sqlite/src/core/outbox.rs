@@ -1,7 +1,6 @@
 //! The outbox and the dead letters.
 
-use crate::codec;
-use crate::core::commit::{CLEAR, bytes};
+use crate::codec::{self, bytes};
 use crate::fault::Result;
 use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
@@ -23,6 +22,9 @@ const ROW: &str = "o.seq, o.id, w.name, o.due_at, o.inbox, o.conversation, o.rec
 const INSERT_LETTER: &str = "INSERT OR REPLACE INTO dead_letters (world, id, inbox, reason, at, \
      headers, body, event, row_inbox, conversation, recipient, sent_at, traceparent, kind, data) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)";
+
+/// A row that was put back (parked) must survive its sender's clear.
+pub(crate) const CLEAR: &str = "DELETE FROM outbox WHERE id = ?1 AND taken_at IS NOT NULL";
 
 /// Selects the letters of world ?1 whose id is in the JSON list ?2, or all if the list is empty.
 const CHOSEN: &str =

@@ -1,7 +1,7 @@
 //! The pace of a world, as people set it.
 
 use crate::codec;
-use crate::core::commit::{INSERT_HAPPENING, PACED};
+use crate::core::happenings::{INSERT_HAPPENING, PACED};
 use crate::fault::Result;
 use crate::statements::Statements;
 use crate::store::SqliteStore;

@@ -1,7 +1,6 @@
 //! Status reports from roles: a handful of rows, each written once a second.
 
-use crate::codec;
-use crate::core::commit::bytes;
+use crate::codec::{self, bytes};
 use crate::fault::Result;
 use crate::statements::Statements;
 use crate::store::SqliteStore;

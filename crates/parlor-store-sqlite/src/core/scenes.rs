@@ -1,9 +1,10 @@
 //! The read side of the hot path: loads the scene for each event of a batch.
 
 use crate::codec::{
-    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_ID, MessageContext,
+    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_ID,
+    MessageContext, bytes,
 };
-use crate::core::commit::{self, EncodedStep, bytes};
+use crate::core::commit::{self, EncodedStep};
 use crate::core::pacing;
 use crate::core::recall;
 use crate::fault::Result;

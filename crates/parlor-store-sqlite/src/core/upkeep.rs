@@ -1,7 +1,8 @@
 //! Maintenance operations for operators and the gateway.
 
-use crate::codec;
-use crate::core::commit::{self, PAUSED, RESUMED, bytes};
+use crate::codec::{self, bytes};
+use crate::core::commit;
+use crate::core::happenings::{PAUSED, RESUMED};
 use crate::core::library;
 use crate::fault::Result;
 use crate::migrate;

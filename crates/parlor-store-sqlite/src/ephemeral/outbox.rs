@@ -12,7 +12,7 @@ use std::collections::{BTreeSet, VecDeque};
 const LETTERS_MAX: usize = 10_000;
 
 /// A row's sort key: its due time, then its order of arrival.
-type Place = (DateTime<Utc>, u64);
+type SortKey = (DateTime<Utc>, u64);
 
 struct EphemeralRow {
     row: OutboxRow,
@@ -23,7 +23,7 @@ struct EphemeralRow {
 }
 
 impl EphemeralRow {
-    fn place(&self) -> Place {
+    fn sort_key(&self) -> SortKey {
         (self.row.due_at, self.seq)
     }
 }
@@ -33,7 +33,7 @@ impl EphemeralRow {
 pub(super) struct Outbox {
     rows: HashMap<EventId, EphemeralRow>,
     /// The parked rows, in due order.
-    parked: BTreeSet<(Place, EventId)>,
+    parked: BTreeSet<(SortKey, EventId)>,
     count: u64,
     letters: VecDeque<(DeadLetter, Option<OutboxRow>)>,
 }
@@ -50,12 +50,12 @@ impl Outbox {
             seq: self.count,
         };
         if row.taken_at.is_none() {
-            self.parked.insert((row.place(), id));
+            self.parked.insert((row.sort_key(), id));
         }
         if let Some(before) = self.rows.insert(id, row)
             && before.taken_at.is_none()
         {
-            self.parked.remove(&(before.place(), id));
+            self.parked.remove(&(before.sort_key(), id));
         }
     }
 
@@ -75,7 +75,7 @@ impl Outbox {
                 continue;
             };
             if row.taken_at.replace(now).is_none() {
-                self.parked.remove(&(row.place(), id));
+                self.parked.remove(&(row.sort_key(), id));
             }
             row.row.parked = false;
             taken.push(row.row.clone());
@@ -194,7 +194,7 @@ impl EphemeralState {
                     && row.row.due_at < abandoned.due_before
                     && worlds.contains(&self.worlds[row.world].name)
             });
-            due.extend(gone.map(|(id, row)| (row.place(), *id)));
+            due.extend(gone.map(|(id, row)| (row.sort_key(), *id)));
             due.sort_unstable();
             due.truncate(limit);
         }

@@ -3,8 +3,9 @@
 mod past;
 mod relief;
 
-use crate::codec;
-use crate::core::commit::{MOVED, bytes, send_one};
+use crate::codec::{self, bytes};
+use crate::core::arrivals::{CROWD, current, insert, is_made, json, log};
+use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::core::pacing;
 use crate::fault::{Fault, Result};
@@ -13,7 +14,7 @@ use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
 use async_trait::async_trait;
 use parlor_model::travel::{HERE_MAX, Occupant, PlaceRecord};
-use parlor_model::{EventId, Move, MoveState, NewMove, NewTravelRun, OutboxRow, RunId, Slug};
+use parlor_model::{EventId, Move, MoveState, NewTravelRun, OutboxRow, RunId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::travel::{
@@ -21,20 +22,6 @@ use parlor_ports::travel::{
 };
 use rusqlite::{Connection, OptionalExtension, Row, params};
 
-const RUN: &str = "SELECT id, number, at FROM journey_runs WHERE world = ?1 \
-     ORDER BY number DESC LIMIT 1";
-pub(crate) const STATE: &str = "SELECT state, run FROM moves WHERE id = ?1";
-const IS_THERE: &str = "SELECT 1 FROM whereabouts WHERE world = ?1 AND character = ?2 AND run = ?3 \
-     AND place = ?4 AND (state = 1 OR move = ?5)";
-const ARRIVE: &str = "UPDATE moves SET state = 1, arrived_at = ?2 WHERE id = ?1 RETURNING data";
-const RECEIVE: &str = "UPDATE whereabouts SET state = 1, since = ?4 \
-     WHERE world = ?1 AND character = ?2 AND move = ?3 AND state = 0";
-const INSERT_MOVE: &str = "INSERT INTO moves (id, world, run, state, made_by, data) \
-     VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
-const LEAVE: &str = "UPDATE whereabouts SET place = ?3, state = 0, move = ?4, moves = moves + 1, \
-     tired = ?5, since = ?6 WHERE world = ?1 AND character = ?2 RETURNING moves";
-const INSERT_TRAVELLER: &str =
-    "INSERT INTO travellers (run, character, nth, move) VALUES (?1, ?2, ?3, ?4)";
 const PLACE_ALL: &str = "INSERT INTO whereabouts \
      (world, character, run, place, state, move, moves, tired, since) \
      VALUES (?1, ?2, ?3, ?4, 1, NULL, 0, 0, ?5) ON CONFLICT (world, character) DO UPDATE SET \
@@ -43,172 +30,12 @@ pub(crate) const HERE: &str = "SELECT character, tired, since FROM whereabouts \
      WHERE world = ?1 AND place = ?2 AND state = 1 AND run = ?3 ORDER BY since LIMIT ?4";
 const ARRIVING: &str = "SELECT character, tired, since FROM whereabouts \
      WHERE world = ?1 AND character = ?2 AND move = ?3 AND state = 0";
-const CROWD: &str = "SELECT count(*) FROM whereabouts WHERE world = ?1 AND place = ?2 AND run = ?3";
 /// Reads by primary key, so in name order. Numbering people within each place takes ten times as long.
 const CROWDS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts \
      WHERE world = ?1 AND run = ?2 ORDER BY character";
 const WHEREABOUTS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts";
 /// The columns that [`read_move`] reads.
 const MOVE: &str = "SELECT m.id, m.data, m.state, m.arrived_at";
-
-/// A move with its JSON.
-pub(crate) struct EncodedMove {
-    new: NewMove,
-    json: String,
-}
-
-impl EncodedMove {
-    pub(crate) fn encode(new: NewMove) -> Self {
-        Self {
-            json: json(&new.made),
-            new,
-        }
-    }
-}
-
-fn json(made: &Move) -> String {
-    serde_json::to_string(made).expect("strings, numbers and lists of strings always serialise")
-}
-
-/// True if the move is in transit in the world's current run, every departing character is at the place, and each
-/// destination has room.
-pub(crate) fn holds(
-    conn: &Connection,
-    world: i64,
-    run: RunId,
-    arrives: Option<&EventId>,
-    moves: &[EncodedMove],
-) -> Result<bool> {
-    if current(conn, world)?.is_none_or(|(now, ..)| now != run) {
-        return Ok(false);
-    }
-    if let Some(id) = arrives {
-        let found = conn.row(STATE, params![bytes(&id.0)], |row| {
-            Ok((codec::read_move_state(row, 0)?, codec::uuid(row, 1)?))
-        })?;
-        if found != Some((MoveState::Sent, run.0)) {
-            return Ok(false);
-        }
-    }
-    let mut is_there = conn.prepare_cached(IS_THERE)?;
-    for (n, EncodedMove { new, .. }) in moves.iter().enumerate() {
-        if is_made(conn, &new.made.id)? {
-            return Ok(false);
-        }
-        if !has_room(conn, (world, run), new, &moves[..n])? {
-            return Ok(false);
-        }
-        let from = new.made.from.as_ref().map(|from| from.slug.as_str());
-        for traveller in &new.travellers {
-            let who = traveller.slug.as_str();
-            let by = arrives.map(|id| bytes(&id.0));
-            if !is_there.exists(params![world, who, bytes(&run.0), from, by])? {
-                return Ok(false);
-            }
-        }
-    }
-    Ok(true)
-}
-
-/// True if a move with this id exists.
-fn is_made(conn: &Connection, id: &EventId) -> Result<bool> {
-    conn.exists(STATE, params![bytes(&id.0)])
-}
-
-/// True if the move's destination has room, counting the earlier moves of the same step.
-fn has_room(
-    conn: &Connection,
-    (world, run): (i64, RunId),
-    new: &NewMove,
-    before: &[EncodedMove],
-) -> Result<bool> {
-    let Some(room) = new.room else {
-        return Ok(true);
-    };
-    let to = &new.made.to.slug;
-    let there: u32 = conn.one_row(CROWD, params![world, to.as_str(), bytes(&run.0)], |row| {
-        row.get(0)
-    })?;
-    let before = before.iter().filter(|other| other.new.made.to.slug == *to);
-    let before: usize = before.map(|other| other.new.travellers.len()).sum();
-    let free = usize::try_from(room.saturating_sub(there)).unwrap_or(usize::MAX);
-    Ok(before + new.travellers.len() <= free)
-}
-
-/// Writes an arrival and the moves that it leads to; the guard has held.
-pub(crate) fn travel(
-    tx: &mut Tx<'_>,
-    world: i64,
-    run: RunId,
-    arrives: Option<&EventId>,
-    at: i64,
-    moves: &[EncodedMove],
-) -> Result<()> {
-    if let Some(id) = arrives {
-        let mut made: Move =
-            tx.one_row(ARRIVE, params![bytes(&id.0), at], |row| codec::json(row, 0))?;
-        let mut receive = tx.conn.prepare_cached(RECEIVE)?;
-        for character in &made.characters {
-            receive.execute(params![world, character.slug.as_str(), bytes(&id.0), at])?;
-        }
-        made.state = MoveState::Arrived;
-        made.arrived_at = chrono::DateTime::from_timestamp_micros(at);
-        log(tx, world, at, &json(&made))?;
-    }
-    for moving in moves {
-        set_out(tx, world, run, moving)?;
-    }
-    Ok(())
-}
-
-fn set_out(tx: &mut Tx<'_>, world: i64, run: RunId, moving: &EncodedMove) -> Result<()> {
-    let made = &moving.new.made;
-    let seq = insert(tx, world, made, &moving.json)?;
-    let at = codec::micros(made.sent_at);
-    for traveller in &moving.new.travellers {
-        let who = traveller.slug.as_str();
-        let values = params![
-            world,
-            who,
-            made.to.slug.as_str(),
-            bytes(&made.id.0),
-            traveller.tired,
-            at
-        ];
-        let nth: i64 = tx.one_row(LEAVE, values, |row| row.get(0))?;
-        tx.run(INSERT_TRAVELLER, params![bytes(&run.0), who, nth, seq])?;
-    }
-    log(tx, world, at, &moving.json)
-}
-
-fn insert(tx: &Tx<'_>, world: i64, made: &Move, json: &str) -> Result<i64> {
-    let values = params![
-        bytes(&made.id.0),
-        world,
-        bytes(&made.run.0),
-        codec::move_state(made.state),
-        codec::moved_by(made.by),
-        json,
-    ];
-    tx.run(INSERT_MOVE, values)?;
-    Ok(tx.conn.last_insert_rowid())
-}
-
-fn log(tx: &mut Tx<'_>, world: i64, at: i64, json: &str) -> Result<()> {
-    let change = tx.next_change()?;
-    tx.run(
-        "INSERT INTO happenings (seq, kind, world, at, moved) VALUES (?1, ?2, ?3, ?4, ?5)",
-        params![change, MOVED, world, at, json],
-    )?;
-    Ok(())
-}
-
-/// The world's current run: id, number and start time.
-fn current(conn: &Connection, world: i64) -> Result<Option<(RunId, i64, i64)>> {
-    conn.row(RUN, params![world], |row| {
-        Ok((RunId(codec::uuid(row, 0)?), row.get(1)?, row.get(2)?))
-    })
-}
 
 #[async_trait]
 impl Journeys for SqliteStore {

@@ -1,7 +1,8 @@
 //! Travel history: a character's journey, and the latest moves around a place.
 
-use super::{MOVE, current, read_move};
-use crate::core::commit::bytes;
+use super::{MOVE, read_move};
+use crate::codec::bytes;
+use crate::core::arrivals::current;
 use crate::fault::Result;
 use crate::statements::Statements;
 use parlor_model::{Move, RunId, Slug};

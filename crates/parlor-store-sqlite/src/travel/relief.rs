@@ -1,8 +1,9 @@
 //! Lets groups that are waiting for an unavailable place continue from elsewhere.
 
-use super::{MOVE, holds, insert, is_made, json, log, read_move};
-use crate::codec;
-use crate::core::commit::{bytes, send_one};
+use super::{MOVE, read_move};
+use crate::codec::{self, bytes};
+use crate::core::arrivals::{holds, insert, is_made, json, log};
+use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::fault::Result;
 use crate::writer::Tx;

@@ -21,7 +21,6 @@ use super::parts::ChatParts;
 use crate::chat::completion::CompletionService;
 use crate::step::PreparedStep;
 use crate::worker::character::{Concurrency, Lane};
-use crate::worker::slow::write;
 use futures::future::OptionFuture;
 use parlor_model::{ConversationId, OutboxRow, Slug, World};
 use parlor_ports::bus::{Bus, Delivery, SubscribeOptions, Verdict};
@@ -118,8 +117,7 @@ impl ResponderWorker {
             }
             None => (None, None),
         };
-        let writer = tokio::spawn(write(
-            lane.clone(),
+        let writer = tokio::spawn(lane.clone().write_spoken(
             written,
             load.batch_max.max(1),
             |_, _| {},

@@ -2,8 +2,8 @@
 //! lines are committed together. Only the envelopes that are left at the end go into the outbox and onto the bus
 //! (docs/decisions/the-step.md).
 
-use super::commit::{DecidedBatch, PendingResult};
-use super::{PreparedStep, Progress, RunningWorld, SpokenStep, StepRunner, speak};
+use super::commit::DecidedBatch;
+use super::{PendingResult, PreparedStep, Progress, RunningWorld, SpokenStep, StepRunner, speak};
 use parlor_engine::{Decision, Scene};
 use parlor_model::{
     Character, Conversation, ConversationStatus, Effects, Envelope, EventBody, Guard, Message, Name,

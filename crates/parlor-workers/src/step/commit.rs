@@ -1,31 +1,17 @@
 //! The end of a step: one transaction per batch, and a result for each event.
 
 use super::spans::CommitTiming;
-use super::travel::{self, ArrivalStep};
-use super::{BatchItem, PreparedStep, Progress, StepResult, StepRunner};
+use super::travel;
+use super::{BatchItem, PendingResult, PreparedStep, Progress, StepResult, StepRunner};
 use crate::retry::Backoff;
 use crate::traffic::Traffic;
-use parlor_model::{Effects, Guard, MessageKind, OutboxRow, World};
+use parlor_model::{Effects, Guard, MessageKind, World};
 use parlor_ports::store::CommitOutcome;
 use parlor_ports::{PortResult, exemplar, metric, trace};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 use uuid::Uuid;
-
-/// The result that a step will have once it is written.
-pub(super) enum PendingResult {
-    /// Determined by the step's effects.
-    Step,
-    /// [`StepResult::Parked`].
-    Parked,
-    /// [`StepResult::Waits`].
-    Waits(OutboxRow),
-    /// An arrival; the result is determined by the step's effects.
-    Arrived(Box<ArrivalStep>),
-    /// No result yet: a model has decided on an arrival.
-    Decided(Box<ArrivalStep>),
-}
 
 /// The events of a batch, decided one after the other.
 pub(super) struct DecidedBatch {

@@ -3,7 +3,8 @@
 use super::spans::StepSpans;
 use super::timing::BatchTimer;
 use super::{
-    DecidedStep, DeferredStep, DeferredWork, Progress, StepResult, StepRunner, SuppliedWords, speak,
+    DecidedStep, DeferredStep, DeferredWork, Progress, StepResult, StepRunner, SuppliedWords,
+    refuse, speak,
 };
 use parlor_engine::{Decision, Scene};
 use parlor_model::Envelope;
@@ -101,8 +102,4 @@ impl StepRunner {
         }
         Continue(lines)
     }
-}
-
-pub(super) fn refuse(reason: String) -> Progress {
-    Progress::Over(StepResult::Refused(reason))
 }

@@ -19,7 +19,7 @@ mod timing;
 mod travel;
 
 pub use self::casting::Casting;
-use self::commit::{DecidedBatch, PendingResult};
+use self::commit::DecidedBatch;
 pub use self::local_cast::LocalCast;
 use self::spans::StepSpans;
 use self::speak::DialectMeters;
@@ -138,6 +138,20 @@ pub struct PreparedStep {
     spans: Option<Box<StepSpans>>,
 }
 
+/// The result that a step will have once it is written.
+enum PendingResult {
+    /// Determined by the step's effects.
+    Step,
+    /// [`StepResult::Parked`].
+    Parked,
+    /// [`StepResult::Waits`].
+    Waits(OutboxRow),
+    /// An arrival; the result is determined by the step's effects.
+    Arrived(Box<ArrivalStep>),
+    /// No result yet: a model has decided on an arrival.
+    Decided(Box<ArrivalStep>),
+}
+
 impl PreparedStep {
     /// Attaches the spans to record for the step.
     pub(crate) fn tracked(self, spans: Option<Box<StepSpans>>) -> Self {
@@ -196,6 +210,11 @@ enum Progress {
     Over(StepResult),
     Commit(PreparedStep),
     Slow(Box<DeferredStep>),
+}
+
+/// Ends the step of an event that can never be handled.
+fn refuse(reason: String) -> Progress {
+    Progress::Over(StepResult::Refused(reason))
 }
 
 impl StepRunner {

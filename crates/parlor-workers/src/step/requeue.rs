@@ -1,7 +1,6 @@
 //! Steps in which nothing is said: the event is dropped, or goes back into the outbox.
 
-use super::commit::PendingResult;
-use super::{PreparedStep, StepRunner, speak};
+use super::{PendingResult, PreparedStep, StepRunner, speak};
 use parlor_engine::{Engine, Scene};
 use parlor_model::{Effects, Envelope, OutboxRow};
 use parlor_ports::{PortError, metric};

@@ -1,8 +1,7 @@
 //! From a plan to its effects: the words are generated, then the engine settles them.
 
-use super::commit::PendingResult;
 use super::spans::StepSpans;
-use super::{DecidedStep, PreparedStep, SpokenStep, StepRunner, speak};
+use super::{DecidedStep, PendingResult, PreparedStep, SpokenStep, StepRunner, speak};
 
 impl StepRunner {
     /// Generates the words of a plan.

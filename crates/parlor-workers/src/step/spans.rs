@@ -1,6 +1,6 @@
 //! The spans of a step, collected as it runs and recorded when it ends.
 
-use super::commit::PendingResult;
+use super::PendingResult;
 use super::timing::EventTimer;
 use crate::step::speak::LineSpans;
 use chrono::{DateTime, Utc};

@@ -1,13 +1,12 @@
 //! Arrivals at places: load the place, decide, narrate what happens, write. If another process or a person changed
 //! the place first, it is reloaded.
 
-use super::decide::refuse;
 use super::place_cache::{Arrival, CachedPlace};
 use super::reservations::{PlaceKey, Reservation};
 use super::spans::StepSpans;
 use super::{
     BatchItem, DeferredStep, DeferredWork, PendingResult, PreparedStep, Progress, RunningWorld,
-    StepResult, StepRunner,
+    StepResult, StepRunner, refuse,
 };
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::travel::Travel;

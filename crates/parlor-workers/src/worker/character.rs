@@ -2,7 +2,7 @@
 //! for one character or for a whole cast.
 
 use crate::relay::RelayHandle;
-use crate::step::{BatchItem, StepResult, StepRunner};
+use crate::step::{BatchItem, DeferredStep, PreparedStep, StepResult, StepRunner};
 use crate::worker::slow::SlowPath;
 use parlor_model::world::InboxKind;
 use parlor_model::{Envelope, EventId, World};
@@ -10,7 +10,7 @@ use parlor_ports::bus::{Bus, Delivery, Settler, SubscribeOptions, Subscription, 
 use parlor_ports::{PortError, PortResult, metric};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, mpsc};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -186,8 +186,15 @@ impl CharacterRole {
             chain: load.chain,
             ..lane
         };
-        let (slow, writer) = SlowPath::new(lane.clone(), slow_max.into(), load.batch_max);
-        let writer = tokio::spawn(writer);
+        let batch_max = load.batch_max.max(1);
+        let (slow, spoken) = SlowPath::new(lane.runner.clone(), slow_max.into(), batch_max);
+        let weak = slow.downgrade();
+        let again = move |delivery, deferred| {
+            if let Some(slow) = weak.upgrade() {
+                slow.start(delivery, deferred);
+            }
+        };
+        let writer = tokio::spawn(lane.clone().write_spoken(spoken, batch_max, again));
         let _given_up_with_this = slow.guard();
         let ended = consume(&mut *subscription, load, lane, &slow, &cancel).await;
         slow.end().await;
@@ -305,6 +312,29 @@ impl Lane {
             }
         }
         self.end(steps, ends).await;
+    }
+
+    /// Writes spoken steps, batching whatever is waiting. Steps that need to be spoken again go to `again`; any that it
+    /// drops stay unsettled and are redelivered.
+    pub(crate) async fn write_spoken(
+        self,
+        mut spoken: mpsc::Receiver<(Delivery, PreparedStep)>,
+        batch_max: usize,
+        again: impl Fn(Delivery, Box<DeferredStep>),
+    ) {
+        let mut batch = Vec::with_capacity(batch_max);
+        while spoken.recv_many(&mut batch, batch_max).await > 0 {
+            let (deliveries, settled): (Vec<_>, Vec<_>) = batch.drain(..).unzip();
+            let mut steps = Vec::with_capacity(deliveries.len());
+            let written = self.runner.write_spoken(settled).await;
+            for (delivery, taken) in deliveries.into_iter().zip(written) {
+                match taken {
+                    BatchItem::Over(step) => steps.push((delivery, step)),
+                    BatchItem::Slow(deferred) => again(delivery, deferred),
+                }
+            }
+            self.end(steps, Vec::new()).await;
+        }
     }
 
     /// Sends the steps' outbox rows, and settles their deliveries together with `ends`.

@@ -5,8 +5,7 @@
 //! Deliveries stay unsettled until their line is written, so the number of tasks is bounded by what the bus hands
 //! out. This module limits how many of them speak at once.
 
-use crate::step::{BatchItem, DeferredStep, PreparedStep};
-use crate::worker::character::Lane;
+use crate::step::{DeferredStep, PreparedStep, StepRunner};
 use parlor_ports::bus::Delivery;
 use parlor_ports::metric;
 use std::sync::Arc;
@@ -22,7 +21,7 @@ const GRACE: Duration = Duration::from_secs(3);
 /// Starts slow lines. Cheap to clone.
 #[derive(Clone)]
 pub(crate) struct SlowPath {
-    lane: Lane,
+    runner: Arc<StepRunner>,
     speaking: Arc<Semaphore>,
     spoken: mpsc::Sender<(Delivery, PreparedStep)>,
     tasks: TaskTracker,
@@ -30,42 +29,38 @@ pub(crate) struct SlowPath {
 }
 
 impl SlowPath {
-    /// Returns a path that speaks at most `speaking_max` lines at once and writes at most `batch_max` per batch,
-    /// along with its writer task, which ends after the last line.
+    /// Returns a path that speaks at most `speaking_max` lines at once, and the queue of spoken steps to write,
+    /// which holds at most `batch_max` and ends after the last line.
     pub(crate) fn new(
-        lane: Lane,
+        runner: Arc<StepRunner>,
         speaking_max: usize,
         batch_max: usize,
-    ) -> (Self, impl Future<Output = ()> + Send) {
-        let (spoken, written) = mpsc::channel(batch_max.max(1));
+    ) -> (Self, mpsc::Receiver<(Delivery, PreparedStep)>) {
+        let (spoken, to_write) = mpsc::channel(batch_max.max(1));
         let path = Self {
-            lane: lane.clone(),
+            runner,
             speaking: Arc::new(Semaphore::new(speaking_max.max(1))),
-            spoken: spoken.clone(),
+            spoken,
             tasks: TaskTracker::new(),
             give_up: CancellationToken::new(),
         };
-        let again = WeakSlowPath {
-            lane: path.lane.clone(),
-            speaking: path.speaking.clone(),
-            spoken: spoken.downgrade(),
-            tasks: path.tasks.clone(),
-            give_up: path.give_up.clone(),
-        };
-        let writer = async move {
-            write(lane, written, batch_max.max(1), |delivery, deferred| {
-                if let Some(path) = again.path() {
-                    path.start(delivery, deferred);
-                }
-            })
-            .await;
-        };
-        (path, writer)
+        (path, to_write)
+    }
+
+    /// A handle that does not keep the queue of spoken steps open.
+    pub(crate) fn downgrade(&self) -> WeakSlowPath {
+        WeakSlowPath {
+            runner: self.runner.clone(),
+            speaking: self.speaking.clone(),
+            spoken: self.spoken.downgrade(),
+            tasks: self.tasks.clone(),
+            give_up: self.give_up.clone(),
+        }
     }
 
     /// Speaks a line on its own task, then has it written and its delivery settled.
     pub(crate) fn start(&self, delivery: Delivery, deferred: Box<DeferredStep>) {
-        let (runner, spoken) = (self.lane.runner.clone(), self.spoken.clone());
+        let (runner, spoken) = (self.runner.clone(), self.spoken.clone());
         let (speaking, give_up) = (self.speaking.clone(), self.give_up.clone());
         self.tasks.spawn(async move {
             let speak = async {
@@ -105,8 +100,8 @@ impl SlowPath {
 }
 
 /// A weak handle to the path, held by the writer so that it does not keep itself alive.
-struct WeakSlowPath {
-    lane: Lane,
+pub(crate) struct WeakSlowPath {
+    runner: Arc<StepRunner>,
     speaking: Arc<Semaphore>,
     spoken: mpsc::WeakSender<(Delivery, PreparedStep)>,
     tasks: TaskTracker,
@@ -115,40 +110,17 @@ struct WeakSlowPath {
 
 impl WeakSlowPath {
     /// The path, or `None` once it is shutting down.
-    fn path(&self) -> Option<SlowPath> {
+    pub(crate) fn upgrade(&self) -> Option<SlowPath> {
         if self.tasks.is_closed() {
             return None;
         }
         Some(SlowPath {
-            lane: self.lane.clone(),
+            runner: self.runner.clone(),
             speaking: self.speaking.clone(),
             spoken: self.spoken.upgrade()?,
             tasks: self.tasks.clone(),
             give_up: self.give_up.clone(),
         })
-    }
-}
-
-/// Writes spoken steps, batching whatever is waiting. Steps that need to be spoken again go to `again`; any that it
-/// drops stay unsettled and are redelivered.
-pub(crate) async fn write(
-    lane: Lane,
-    mut spoken: mpsc::Receiver<(Delivery, PreparedStep)>,
-    batch_max: usize,
-    again: impl Fn(Delivery, Box<DeferredStep>),
-) {
-    let mut batch = Vec::with_capacity(batch_max);
-    while spoken.recv_many(&mut batch, batch_max).await > 0 {
-        let (deliveries, settled): (Vec<_>, Vec<_>) = batch.drain(..).unzip();
-        let mut steps = Vec::with_capacity(deliveries.len());
-        let written = lane.runner.write_spoken(settled).await;
-        for (delivery, taken) in deliveries.into_iter().zip(written) {
-            match taken {
-                BatchItem::Over(step) => steps.push((delivery, step)),
-                BatchItem::Slow(deferred) => again(delivery, deferred),
-            }
-        }
-        lane.end(steps, Vec::new()).await;
     }
 }
 

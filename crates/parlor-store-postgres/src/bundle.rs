@@ -2,7 +2,7 @@
 //! `outbox_bundles`, written and deleted as a unit. The rows are read back individually only if their process is
 //! gone (`outbox`); until then, this process tracks which of them are done.
 
-use crate::core::ledger::Ledger;
+use crate::ledger::Ledger;
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::{ConversationId, EventBody, EventId, Message, MessageId, OutboxRow, Slug};

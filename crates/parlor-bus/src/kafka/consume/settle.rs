@@ -1,7 +1,7 @@
 //! Settling deliveries. The consumer's thread commits their offsets shortly afterwards.
 
-use super::consume::ConsumerState;
-use super::dead;
+use super::ConsumerState;
+use crate::kafka::dead;
 use async_trait::async_trait;
 use parlor_ports::PortResult;
 use parlor_ports::bus::{Delivery, DeliveryToken, Settler, Verdict};
@@ -30,7 +30,7 @@ impl Settler for KafkaSettler {
                 }
             }
         }
-        self.tell();
+        self.notify();
         if doomed.is_empty() {
             return Ok(());
         }
@@ -49,13 +49,13 @@ impl Settler for KafkaSettler {
                 }
             }
         }
-        self.tell();
+        self.notify();
         outcome
     }
 }
 
 impl KafkaSettler {
-    fn tell(&self) {
+    fn notify(&self) {
         self.shared.came.notify_one();
         self.shared.moved.notify_all();
     }

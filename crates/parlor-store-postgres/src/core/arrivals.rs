@@ -3,8 +3,7 @@
 
 use crate::connection::TimedConnection;
 use crate::core::batch::OutboxPart;
-use crate::row::array_text;
-use crate::travel::text;
+use crate::row::{array_text, move_json};
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::{Effects, EventId, Guard, NewMove, RunId, Slug};
 use sqlx::Error;
@@ -156,7 +155,7 @@ impl<'a> Arrivals<'a> {
             .bind(made().map(|m| m.incident.text.as_str()).bind_iter())
             .bind(made().map(|m| m.sent_at).bind_iter())
             .bind(whos.bind_iter())
-            .bind(made().map(text).bind_iter())
+            .bind(made().map(move_json).bind_iter())
             .bind(self.made.iter().map(|(_, place)| *place).bind_iter())
             .bind(self.goers.iter().map(|goer| goer.slug.as_str()).bind_iter())
             .bind(self.goers.iter().map(|goer| goer.nth).bind_iter())

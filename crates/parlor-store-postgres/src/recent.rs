@@ -1,7 +1,7 @@
 //! A cache of this process's recent messages ([`RecentMessages`]), and of the conversations whose scenes are being
 //! answered.
 
-use crate::core::ledger::Ledger;
+use crate::ledger::Ledger;
 use parlor_model::{Conversation, ConversationId, ConversationStatus};
 use parlor_ports::recent_messages::{CachedScene, CommittedMessage, RecentMessages};
 use parlor_ports::store::SceneRequest;

@@ -1,0 +1,118 @@
+//! The topics that were declared, and the world and consumer group of each.
+
+use super::fault;
+use parlor_model::Slug;
+use parlor_model::world::Topology;
+use parlor_ports::PortResult;
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::sync::Arc;
+
+/// Where an inbox belongs.
+#[derive(Debug, Clone)]
+pub(super) struct TopicRoute {
+    pub(super) world: Slug,
+    pub(super) dead_letters: Arc<str>,
+    cast_group: Arc<str>,
+    /// The consumer group with which this bus consumes the inbox, if any.
+    group: Option<String>,
+}
+
+/// The topics declared through this bus.
+#[derive(Debug, Default)]
+pub(super) struct Topics {
+    routes: HashMap<String, TopicRoute>,
+    worlds: BTreeMap<Slug, Topology>,
+}
+
+impl Topics {
+    pub(super) fn remember(&mut self, topology: &Topology) {
+        let dead_letters: Arc<str> = topology.dead_letters.as_str().into();
+        let cast_group: Arc<str> = topology.cast_group.as_str().into();
+        for binding in &topology.inboxes {
+            let before = self.routes.remove(&binding.inbox);
+            let route = TopicRoute {
+                world: topology.world.clone(),
+                dead_letters: Arc::clone(&dead_letters),
+                cast_group: Arc::clone(&cast_group),
+                group: before.and_then(|route| route.group),
+            };
+            self.routes.insert(binding.inbox.clone(), route);
+        }
+        match self.worlds.get_mut(&topology.world) {
+            Some(known) => {
+                let had: HashSet<&str> = known.inboxes.iter().map(|b| b.inbox.as_str()).collect();
+                let new = topology.inboxes.iter();
+                let new: Vec<_> = new
+                    .filter(|b| !had.contains(b.inbox.as_str()))
+                    .cloned()
+                    .collect();
+                known.inboxes.extend(new);
+            }
+            None => {
+                self.worlds.insert(topology.world.clone(), topology.clone());
+            }
+        }
+    }
+
+    /// Forgets inboxes of a world.
+    pub(super) fn forget(&mut self, world: &Slug, inboxes: &[String]) {
+        for inbox in inboxes {
+            self.routes.remove(inbox);
+        }
+        let gone: HashSet<&String> = inboxes.iter().collect();
+        if let Some(known) = self.worlds.get_mut(world) {
+            known.inboxes.retain(|b| !gone.contains(&b.inbox));
+        }
+    }
+
+    pub(super) fn route(&self, inbox: &str) -> Option<&TopicRoute> {
+        self.routes.get(inbox)
+    }
+
+    /// The topology of the world that an inbox belongs to.
+    pub(super) fn topology_of(&self, inbox: &str) -> Option<&Topology> {
+        self.worlds.get(&self.route(inbox)?.world)
+    }
+
+    /// Records which group consumes these inboxes.
+    pub(super) fn consumed_by(&mut self, inboxes: &[String], group: &str) -> PortResult<()> {
+        if let Some(unknown) = inboxes.iter().find(|i| !self.routes.contains_key(*i)) {
+            return Err(fault::undeclared(unknown));
+        }
+        for inbox in inboxes {
+            if let Some(route) = self.routes.get_mut(inbox) {
+                route.group = Some(group.to_owned());
+            }
+        }
+        Ok(())
+    }
+
+    /// The topologies of the worlds in which this group consumes an inbox.
+    pub(super) fn consumed(&self, group: &str) -> Vec<Topology> {
+        let ours = |world: &Slug| {
+            let mut routes = self.routes.values();
+            routes.any(|r| r.world == *world && r.group.as_deref() == Some(group))
+        };
+        let worlds = self.worlds.iter().filter(|(world, _)| ours(world));
+        worlds.map(|(_, topology)| topology.clone()).collect()
+    }
+
+    /// The group that consumes an inbox: ours, or else the one that other processes use by convention.
+    pub(super) fn groups_of(&self, inbox: &str) -> Vec<String> {
+        let route = self.routes.get(inbox);
+        if let Some(group) = route.and_then(|route| route.group.clone()) {
+            return vec![group];
+        }
+        let place = inbox.strip_suffix("-messages");
+        let place = place.map(|place| format!("{place}-group"));
+        let cast = route.map(|route| route.cast_group.to_string());
+        place.or(cast).into_iter().collect()
+    }
+
+    pub(super) fn dead_letters_of(&self, world: &Slug) -> String {
+        self.worlds.get(world).map_or_else(
+            || format!("{world}.dead-letters"),
+            |topology| topology.dead_letters.clone(),
+        )
+    }
+}

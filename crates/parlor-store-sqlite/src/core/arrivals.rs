@@ -1,0 +1,185 @@
+//! The part of a commit that writes travel: an arrival, the moves that it leads to, and their guard.
+
+use crate::codec::{self, bytes};
+use crate::core::happenings::MOVED;
+use crate::fault::Result;
+use crate::statements::Statements;
+use crate::writer::Tx;
+use parlor_model::{EventId, Move, MoveState, NewMove, RunId};
+use rusqlite::{Connection, params};
+
+const RUN: &str = "SELECT id, number, at FROM journey_runs WHERE world = ?1 \
+     ORDER BY number DESC LIMIT 1";
+const STATE: &str = "SELECT state, run FROM moves WHERE id = ?1";
+const IS_THERE: &str = "SELECT 1 FROM whereabouts WHERE world = ?1 AND character = ?2 AND run = ?3 \
+     AND place = ?4 AND (state = 1 OR move = ?5)";
+const ARRIVE: &str = "UPDATE moves SET state = 1, arrived_at = ?2 WHERE id = ?1 RETURNING data";
+const RECEIVE: &str = "UPDATE whereabouts SET state = 1, since = ?4 \
+     WHERE world = ?1 AND character = ?2 AND move = ?3 AND state = 0";
+const INSERT_MOVE: &str = "INSERT INTO moves (id, world, run, state, made_by, data) \
+     VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
+const LEAVE: &str = "UPDATE whereabouts SET place = ?3, state = 0, move = ?4, moves = moves + 1, \
+     tired = ?5, since = ?6 WHERE world = ?1 AND character = ?2 RETURNING moves";
+const INSERT_TRAVELLER: &str =
+    "INSERT INTO travellers (run, character, nth, move) VALUES (?1, ?2, ?3, ?4)";
+pub(crate) const CROWD: &str =
+    "SELECT count(*) FROM whereabouts WHERE world = ?1 AND place = ?2 AND run = ?3";
+
+/// A move with its JSON.
+pub(crate) struct EncodedMove {
+    new: NewMove,
+    json: String,
+}
+
+impl EncodedMove {
+    pub(crate) fn encode(new: NewMove) -> Self {
+        Self {
+            json: json(&new.made),
+            new,
+        }
+    }
+}
+
+pub(crate) fn json(made: &Move) -> String {
+    serde_json::to_string(made).expect("strings, numbers and lists of strings always serialise")
+}
+
+/// True if the move is in transit in the world's current run, every departing character is at the place, and each
+/// destination has room.
+pub(crate) fn holds(
+    conn: &Connection,
+    world: i64,
+    run: RunId,
+    arrives: Option<&EventId>,
+    moves: &[EncodedMove],
+) -> Result<bool> {
+    if current(conn, world)?.is_none_or(|(now, ..)| now != run) {
+        return Ok(false);
+    }
+    if let Some(id) = arrives {
+        let found = conn.row(STATE, params![bytes(&id.0)], |row| {
+            Ok((codec::read_move_state(row, 0)?, codec::uuid(row, 1)?))
+        })?;
+        if found != Some((MoveState::Sent, run.0)) {
+            return Ok(false);
+        }
+    }
+    let mut is_there = conn.prepare_cached(IS_THERE)?;
+    for (n, EncodedMove { new, .. }) in moves.iter().enumerate() {
+        if is_made(conn, &new.made.id)? {
+            return Ok(false);
+        }
+        if !has_room(conn, (world, run), new, &moves[..n])? {
+            return Ok(false);
+        }
+        let from = new.made.from.as_ref().map(|from| from.slug.as_str());
+        for traveller in &new.travellers {
+            let who = traveller.slug.as_str();
+            let by = arrives.map(|id| bytes(&id.0));
+            if !is_there.exists(params![world, who, bytes(&run.0), from, by])? {
+                return Ok(false);
+            }
+        }
+    }
+    Ok(true)
+}
+
+/// True if a move with this id exists.
+pub(crate) fn is_made(conn: &Connection, id: &EventId) -> Result<bool> {
+    conn.exists(STATE, params![bytes(&id.0)])
+}
+
+/// True if the move's destination has room, counting the earlier moves of the same step.
+fn has_room(
+    conn: &Connection,
+    (world, run): (i64, RunId),
+    new: &NewMove,
+    before: &[EncodedMove],
+) -> Result<bool> {
+    let Some(room) = new.room else {
+        return Ok(true);
+    };
+    let to = &new.made.to.slug;
+    let there: u32 = conn.one_row(CROWD, params![world, to.as_str(), bytes(&run.0)], |row| {
+        row.get(0)
+    })?;
+    let before = before.iter().filter(|other| other.new.made.to.slug == *to);
+    let before: usize = before.map(|other| other.new.travellers.len()).sum();
+    let free = usize::try_from(room.saturating_sub(there)).unwrap_or(usize::MAX);
+    Ok(before + new.travellers.len() <= free)
+}
+
+/// Writes an arrival and the moves that it leads to; the guard has held.
+pub(crate) fn write(
+    tx: &mut Tx<'_>,
+    world: i64,
+    run: RunId,
+    arrives: Option<&EventId>,
+    at: i64,
+    moves: &[EncodedMove],
+) -> Result<()> {
+    if let Some(id) = arrives {
+        let mut made: Move =
+            tx.one_row(ARRIVE, params![bytes(&id.0), at], |row| codec::json(row, 0))?;
+        let mut receive = tx.conn.prepare_cached(RECEIVE)?;
+        for character in &made.characters {
+            receive.execute(params![world, character.slug.as_str(), bytes(&id.0), at])?;
+        }
+        made.state = MoveState::Arrived;
+        made.arrived_at = chrono::DateTime::from_timestamp_micros(at);
+        log(tx, world, at, &json(&made))?;
+    }
+    for moving in moves {
+        set_out(tx, world, run, moving)?;
+    }
+    Ok(())
+}
+
+fn set_out(tx: &mut Tx<'_>, world: i64, run: RunId, moving: &EncodedMove) -> Result<()> {
+    let made = &moving.new.made;
+    let seq = insert(tx, world, made, &moving.json)?;
+    let at = codec::micros(made.sent_at);
+    for traveller in &moving.new.travellers {
+        let who = traveller.slug.as_str();
+        let values = params![
+            world,
+            who,
+            made.to.slug.as_str(),
+            bytes(&made.id.0),
+            traveller.tired,
+            at
+        ];
+        let nth: i64 = tx.one_row(LEAVE, values, |row| row.get(0))?;
+        tx.run(INSERT_TRAVELLER, params![bytes(&run.0), who, nth, seq])?;
+    }
+    log(tx, world, at, &moving.json)
+}
+
+pub(crate) fn insert(tx: &Tx<'_>, world: i64, made: &Move, json: &str) -> Result<i64> {
+    let values = params![
+        bytes(&made.id.0),
+        world,
+        bytes(&made.run.0),
+        codec::move_state(made.state),
+        codec::moved_by(made.by),
+        json,
+    ];
+    tx.run(INSERT_MOVE, values)?;
+    Ok(tx.conn.last_insert_rowid())
+}
+
+pub(crate) fn log(tx: &mut Tx<'_>, world: i64, at: i64, json: &str) -> Result<()> {
+    let change = tx.next_change()?;
+    tx.run(
+        "INSERT INTO happenings (seq, kind, world, at, moved) VALUES (?1, ?2, ?3, ?4, ?5)",
+        params![change, MOVED, world, at, json],
+    )?;
+    Ok(())
+}
+
+/// The world's current run: id, number and start time.
+pub(crate) fn current(conn: &Connection, world: i64) -> Result<Option<(RunId, i64, i64)>> {
+    conn.row(RUN, params![world], |row| {
+        Ok((RunId(codec::uuid(row, 0)?), row.get(1)?, row.get(2)?))
+    })
+}
