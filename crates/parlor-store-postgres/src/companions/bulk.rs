@@ -92,37 +92,24 @@ impl PostgresStore {
     ) -> PortResult<BulkOutcome> {
         const WHAT: &str = "can't write a part of a run";
         self.renew_partitions().await;
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
         let numbers: Vec<i64> = batches
             .iter()
             .map(|batch| i64::from(batch.number))
             .collect();
-        let left: Vec<i64> = sqlx::query_scalar(LEFT_SQL)
-            .bind(run.id)
-            .bind(&numbers)
-            .fetch_all(&mut *transaction)
-            .await
-            .map_err(failed)?;
-        batches.retain(|batch| left.contains(&i64::from(batch.number)));
-        if !within(WRITE_MAX, write(&mut transaction, run, &batches))
-            .await
-            .map_err(failed)?
-        {
-            self.give_up(WHAT, transaction).await?;
-            let mut connection = self.connection(WHAT).await?;
-            sqlx::query(RELEASE_SQL)
-                .bind(run.id)
-                .bind(&numbers)
-                .execute(&mut *connection)
-                .await
-                .map_err(failed)?;
-            return Ok(BulkOutcome::Stale);
+        let find_left = sqlx::query_scalar(LEFT_SQL).bind(run.id).bind(&numbers);
+        let written = self.with_transaction(WHAT, |mut transaction| async move {
+            let left: Vec<i64> = find_left.fetch_all(&mut *transaction).await?;
+            batches.retain(|batch| left.contains(&i64::from(batch.number)));
+            let is_current = within(WRITE_MAX, write(&mut transaction, run, &batches)).await?;
+            transaction.commit_if(is_current).await?;
+            Ok(is_current.then(|| batches.iter().map(|batch| batch.number).collect()))
+        });
+        if let Some(written) = written.await? {
+            return Ok(BulkOutcome::Applied(written));
         }
-        transaction.commit().await.map_err(failed)?;
-        Ok(BulkOutcome::Applied(
-            batches.iter().map(|batch| batch.number).collect(),
-        ))
+        let release = sqlx::query(RELEASE_SQL).bind(run.id).bind(&numbers);
+        self.execute(WHAT, release).await?;
+        Ok(BulkOutcome::Stale)
     }
 }
 

@@ -3,7 +3,7 @@
 use super::households::households;
 use super::rows::named;
 use crate::connection::TimedConnection;
-use crate::row::count;
+use crate::row::{count, first};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -95,51 +95,49 @@ RETURNING true";
 impl Generation for PostgresStore {
     async fn begin_run(&self, run: &NewCompanionRun) -> PortResult<GenerationRun> {
         const WHAT: &str = "can't begin a run";
-        let mut transaction = self.begin(WHAT).await?;
-        let id = begin(&mut transaction, run)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        transaction
-            .commit()
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let mut connection = self.connection(WHAT).await?;
-        let found = one(&mut connection, id)
-            .await
-            .and_then(|run| run.ok_or(Error::RowNotFound));
-        found.map_err(|error| self.failed(WHAT, &error))
+        let id = self
+            .with_transaction(WHAT, |mut transaction| async move {
+                let id = begin(&mut transaction, run).await?;
+                transaction.commit().await?;
+                Ok(id)
+            })
+            .await?;
+        self.with_connection(WHAT, |mut connection| async move {
+            one(&mut connection, id).await?.ok_or(Error::RowNotFound)
+        })
+        .await
     }
 
     async fn runs(&self, world: &Slug, limit: u32) -> PortResult<Vec<GenerationRun>> {
         const WHAT: &str = "can't list runs";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(RUNS_SQL)
-            .bind(world.as_str())
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let mut runs = Vec::with_capacity(rows.len());
-        for row in &rows {
-            let found = read(&mut connection, row).await;
-            runs.push(found.map_err(|error| self.failed(WHAT, &error))?);
-        }
-        Ok(runs)
+        self.with_connection(WHAT, |mut connection| async move {
+            let rows = sqlx::query(RUNS_SQL)
+                .bind(world.as_str())
+                .bind(i64::from(limit))
+                .fetch_all(&mut *connection)
+                .await?;
+            let mut runs = Vec::with_capacity(rows.len());
+            for row in &rows {
+                runs.push(read(&mut connection, row).await?);
+            }
+            Ok(runs)
+        })
+        .await
     }
 
     async fn unfinished_run(&self, world: &Slug) -> PortResult<Option<GenerationRun>> {
         const WHAT: &str = "can't look for an unfinished run";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let row = sqlx::query(UNFINISHED_SQL)
-            .bind(world.as_str())
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(failed)?;
-        match row {
-            Some(row) => read(&mut connection, &row).await.map(Some).map_err(failed),
-            None => Ok(None),
-        }
+        self.with_connection(WHAT, |mut connection| async move {
+            let row = sqlx::query(UNFINISHED_SQL)
+                .bind(world.as_str())
+                .fetch_optional(&mut *connection)
+                .await?;
+            match row {
+                Some(row) => read(&mut connection, &row).await.map(Some),
+                None => Ok(None),
+            }
+        })
+        .await
     }
 
     async fn claim_batches(
@@ -150,31 +148,30 @@ impl Generation for PostgresStore {
         limit: u32,
     ) -> PortResult<Vec<ClaimedBatch>> {
         const WHAT: &str = "can't claim a batch";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let mut claimed: Vec<(i64, Uuid, Uuid)> = sqlx::query_as(CLAIM_SQL)
-            .bind(run.id)
-            .bind(now)
-            .bind(until)
-            .bind(i64::from(limit))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(failed)?;
-        claimed.sort_unstable_by_key(|(number, ..)| *number);
-        let ranges: Vec<(Uuid, Uuid)> = claimed.iter().map(|(_, from, to)| (*from, *to)).collect();
-        let people = households(&mut connection, &run.world, &ranges)
-            .await
-            .map_err(failed)?;
-        // Batches are cut in owner order, so each takes the next households.
-        let mut people = people.into_iter().peekable();
-        let batches = claimed.into_iter().map(|(number, _, last)| {
-            let next = || people.next_if(|household| household.owner.0 <= last);
-            Ok(ClaimedBatch {
-                number: count(number)?,
-                households: std::iter::from_fn(next).collect(),
-            })
-        });
-        batches.collect::<Result<_, Error>>().map_err(failed)
+        self.with_connection(WHAT, |mut connection| async move {
+            let mut claimed: Vec<(i64, Uuid, Uuid)> = sqlx::query_as(CLAIM_SQL)
+                .bind(run.id)
+                .bind(now)
+                .bind(until)
+                .bind(i64::from(limit))
+                .fetch_all(&mut *connection)
+                .await?;
+            claimed.sort_unstable_by_key(|(number, ..)| *number);
+            let ranges: Vec<(Uuid, Uuid)> =
+                claimed.iter().map(|(_, from, to)| (*from, *to)).collect();
+            let people = households(&mut connection, &run.world, &ranges).await?;
+            // Batches are cut in owner order, so each takes the next households.
+            let mut people = people.into_iter().peekable();
+            let batches = claimed.into_iter().map(|(number, _, last)| {
+                let next = || people.next_if(|household| household.owner.0 <= last);
+                Ok(ClaimedBatch {
+                    number: count(number)?,
+                    households: std::iter::from_fn(next).collect(),
+                })
+            });
+            batches.collect()
+        })
+        .await
     }
 
     async fn commit_batches(
@@ -187,15 +184,15 @@ impl Generation for PostgresStore {
 
     async fn finish_run(&self, run: Uuid, now: DateTime<Utc>) -> PortResult<Option<GenerationRun>> {
         const WHAT: &str = "can't finish a run";
-        let mut connection = self.connection(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        sqlx::query(FINISH_SQL)
-            .bind(run)
-            .bind(now)
-            .execute(&mut *connection)
-            .await
-            .map_err(failed)?;
-        one(&mut connection, run).await.map_err(failed)
+        self.with_connection(WHAT, |mut connection| async move {
+            sqlx::query(FINISH_SQL)
+                .bind(run)
+                .bind(now)
+                .execute(&mut *connection)
+                .await?;
+            one(&mut connection, run).await
+        })
+        .await
     }
 
     async fn pooled_topics(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<Vec<Topic>> {
@@ -236,17 +233,15 @@ impl Generation for PostgresStore {
         now: DateTime<Utc>,
         until: DateTime<Utc>,
     ) -> PortResult<bool> {
-        const WHAT: &str = "can't take a lease";
-        let mut connection = self.connection(WHAT).await?;
-        let taken: Option<bool> = sqlx::query_scalar(LEASE_SQL)
+        let take = sqlx::query(LEASE_SQL)
             .bind(name)
             .bind(holder)
             .bind(now)
-            .bind(until)
-            .fetch_optional(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(taken.is_some())
+            .bind(until);
+        Ok(self
+            .row("can't take a lease", take, first::<bool>)
+            .await?
+            .is_some())
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::bundle::{ClearingRows, PackedRow};
 use crate::connection::TimedConnection;
-use crate::row::{message, message_columns, slug, strange};
+use crate::row::{first, message, message_columns, slug, strange};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -127,18 +127,13 @@ impl OutboxStore for PostgresStore {
         if let Some(abandoned) = abandoned {
             self.unpack(worlds, abandoned).await?;
         }
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(TAKE_SQL)
+        let take = sqlx::query(TAKE_SQL)
             .bind(worlds.iter().map(Slug::as_str).bind_iter())
             .bind(now)
             .bind(abandoned.map(|rows| rows.taken_before))
             .bind(i64::from(limit))
-            .bind(abandoned.map(|rows| rows.due_before))
-            .fetch_all(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        let taken: Result<Vec<_>, Error> = rows.iter().map(outbox_row).collect();
-        let mut taken = taken.map_err(|error| self.failed(WHAT, &error))?;
+            .bind(abandoned.map(|rows| rows.due_before));
+        let mut taken = self.rows(WHAT, take, outbox_row).await?;
         taken.sort_by_key(|row| (row.due_at, row.envelope.id));
         Ok(taken)
     }
@@ -165,23 +160,16 @@ impl OutboxStore for PostgresStore {
     }
 
     async fn outbox_depth(&self, worlds: &[Slug]) -> PortResult<u64> {
-        const WHAT: &str = "can't count the outbox";
-        let mut connection = self.connection(WHAT).await?;
-        let count: i64 = sqlx::query_scalar(DEPTH_SQL)
-            .bind(worlds.iter().map(Slug::as_str).bind_iter())
-            .fetch_one(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
+        let depth = sqlx::query(DEPTH_SQL).bind(worlds.iter().map(Slug::as_str).bind_iter());
+        let count: i64 = self.one_row("can't count the outbox", depth, first).await?;
         let done_with = self.bundles.done_with(worlds);
         Ok(count.unsigned_abs().saturating_sub(done_with))
     }
 
     async fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()> {
-        const WHAT: &str = "can't keep a dead letter";
-        let mut connection = self.connection(WHAT).await?;
         let id = row.as_ref().map(|row| row.envelope.id);
         let taken = self.bundles.take(std::iter::empty(), id.into_iter());
-        let kept = sqlx::query(KEEP_LETTER_SQL)
+        let keep = sqlx::query(KEEP_LETTER_SQL)
             .bind(letter.world.as_str())
             .bind(&letter.id)
             .bind(&letter.inbox)
@@ -192,12 +180,10 @@ impl OutboxStore for PostgresStore {
             .bind(letter.body.replace('\0', "\u{fffd}"))
             .bind(row.as_ref().map(|row| Json(sendable(row))))
             .bind(id.map(|id| id.0))
-            .bind(&taken.emptied)
-            .execute(&mut *connection)
-            .await;
-        if let Err(error) = kept {
+            .bind(&taken.emptied);
+        if let Err(error) = self.execute("can't keep a dead letter", keep).await {
             self.bundles.restore(taken);
-            return Err(self.failed(WHAT, &error));
+            return Err(error);
         }
         let left_over = self.bundles.confirm(taken);
         if left_over.is_empty() {
@@ -207,19 +193,14 @@ impl OutboxStore for PostgresStore {
     }
 
     async fn dead_letters(&self, world: &Slug, limit: u32) -> PortResult<Vec<DeadLetter>> {
-        const WHAT: &str = "can't list dead letters";
-        let mut connection = self.connection(WHAT).await?;
-        let rows = sqlx::query(
+        let list = sqlx::query(
             "SELECT id, world, inbox, reason, put_at, headers, body FROM dead_letters
              WHERE world = $1 ORDER BY put_at, id LIMIT $2",
         )
         .bind(world.as_str())
-        .bind(i64::from(limit))
-        .fetch_all(&mut *connection)
-        .await
-        .map_err(|error| self.failed(WHAT, &error))?;
-        let letters: Result<Vec<_>, Error> = rows.iter().map(dead_letter).collect();
-        letters.map_err(|error| self.failed(WHAT, &error))
+        .bind(i64::from(limit));
+        self.rows("can't list dead letters", list, dead_letter)
+            .await
     }
 
     async fn take_dead_letters(
@@ -229,87 +210,73 @@ impl OutboxStore for PostgresStore {
         replay: bool,
         now: DateTime<Utc>,
     ) -> PortResult<u64> {
-        const WHAT: &str = "can't take out dead letters";
-        let mut transaction = self.begin(WHAT).await?;
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let taken: Vec<Option<Json<Sendable>>> = sqlx::query_scalar(TAKE_LETTERS_SQL)
-            .bind(world.as_str())
-            .bind(ids)
-            .bind(replay)
-            .fetch_all(&mut *transaction)
-            .await
-            .map_err(failed)?;
-        if replay {
-            for Json(sendable) in taken.iter().flatten() {
-                park(&mut transaction, sendable, now)
-                    .await
-                    .map_err(failed)?;
-            }
-        }
-        transaction.commit().await.map_err(failed)?;
-        Ok(taken.len() as u64)
+        self.with_transaction(
+            "can't take out dead letters",
+            |mut transaction| async move {
+                let taken: Vec<Option<Json<Sendable>>> = sqlx::query_scalar(TAKE_LETTERS_SQL)
+                    .bind(world.as_str())
+                    .bind(ids)
+                    .bind(replay)
+                    .fetch_all(&mut *transaction)
+                    .await?;
+                if replay {
+                    for Json(sendable) in taken.iter().flatten() {
+                        park(&mut transaction, sendable, now).await?;
+                    }
+                }
+                transaction.commit().await?;
+                Ok(taken.len() as u64)
+            },
+        )
+        .await
     }
 }
 
 impl PostgresStore {
     async fn clear(&self, taken: &ClearingRows) -> PortResult<()> {
-        const WHAT: &str = "can't clear the outbox";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query(CLEAR_SQL)
+        let clear = sqlx::query(CLEAR_SQL)
             .bind(taken.others.iter().map(|id| id.0).bind_iter())
-            .bind(&taken.emptied)
-            .execute(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(())
+            .bind(&taken.emptied);
+        self.execute("can't clear the outbox", clear).await
     }
 
     /// Deletes bundles that are empty.
     pub(crate) async fn delete_bundles(&self, ids: &[i64]) -> PortResult<()> {
-        const WHAT: &str = "can't delete what was sent";
-        let mut connection = self.connection(WHAT).await?;
-        sqlx::query(DELETE_BUNDLES_SQL)
-            .bind(ids)
-            .execute(&mut *connection)
-            .await
-            .map_err(|error| self.failed(WHAT, &error))?;
-        Ok(())
+        let delete = sqlx::query(DELETE_BUNDLES_SQL).bind(ids);
+        self.execute("can't delete what was sent", delete).await
     }
 
     /// Moves the rows of bundles whose process is gone into the outbox, still marked as taken.
     async fn unpack(&self, worlds: &[Slug], abandoned: AbandonedFilter) -> PortResult<()> {
         const WHAT: &str = "can't unpack what another process had in hand";
-        let failed = |error: Error| self.failed(WHAT, &error);
-        let mut transaction = self.begin(WHAT).await?;
-        let bundles: Vec<(i64, String, DateTime<Utc>, String)> =
-            sqlx::query_as(ABANDONED_BUNDLES_SQL)
-                .bind(worlds.iter().map(Slug::as_str).bind_iter())
-                .bind(abandoned.taken_before)
-                .bind(abandoned.due_before)
-                .bind(BUNDLES_MAX)
-                .fetch_all(&mut *transaction)
-                .await
-                .map_err(failed)?;
-        if bundles.is_empty() {
-            return self.give_up(WHAT, transaction).await;
-        }
-        let ids: Vec<_> = bundles.iter().map(|(id, ..)| *id).collect();
-        for (id, world, taken_at, rows) in &bundles {
-            let mut packed: Vec<PackedRow> = serde_json::from_str(rows)
-                .map_err(|error| failed(strange("bundle", &error.to_string())))?;
-            packed.retain(|row| !self.bundles.is_done(*id, row.id));
-            put_in_outbox(&mut transaction, world, *taken_at, &packed)
-                .await
-                .map_err(failed)?;
-        }
-        sqlx::query(DELETE_BUNDLES_SQL)
-            .bind(&ids)
-            .execute(&mut *transaction)
-            .await
-            .map_err(failed)?;
-        transaction.commit().await.map_err(failed)?;
-        self.bundles.forget(&ids);
-        Ok(())
+        self.with_transaction(WHAT, |mut transaction| async move {
+            let bundles: Vec<(i64, String, DateTime<Utc>, String)> =
+                sqlx::query_as(ABANDONED_BUNDLES_SQL)
+                    .bind(worlds.iter().map(Slug::as_str).bind_iter())
+                    .bind(abandoned.taken_before)
+                    .bind(abandoned.due_before)
+                    .bind(BUNDLES_MAX)
+                    .fetch_all(&mut *transaction)
+                    .await?;
+            if bundles.is_empty() {
+                return transaction.rollback().await;
+            }
+            let ids: Vec<_> = bundles.iter().map(|(id, ..)| *id).collect();
+            for (id, world, taken_at, rows) in &bundles {
+                let mut packed: Vec<PackedRow> = serde_json::from_str(rows)
+                    .map_err(|error| strange("bundle", &error.to_string()))?;
+                packed.retain(|row| !self.bundles.is_done(*id, row.id));
+                put_in_outbox(&mut transaction, world, *taken_at, &packed).await?;
+            }
+            sqlx::query(DELETE_BUNDLES_SQL)
+                .bind(&ids)
+                .execute(&mut *transaction)
+                .await?;
+            transaction.commit().await?;
+            self.bundles.forget(&ids);
+            Ok(())
+        })
+        .await
     }
 }
 

@@ -87,29 +87,25 @@ impl StepStore for PostgresStore {
         if requests.is_empty() {
             return Ok(Vec::new());
         }
-        let mut connection = self.connection(SCENES).await?;
-        let mut records = self
-            .remembered(&mut connection, requests)
-            .await
-            .map_err(|error| self.failed(SCENES, &error))?;
-        let missing: Vec<_> = (0..requests.len())
-            .filter(|n| records[*n].is_none())
-            .collect();
-        if missing.is_empty() {
-            self.remind(&mut connection, requests, &mut records).await?;
-            self.put_on_stage(&records);
-            return Ok(records);
-        }
-        let asked: Vec<_> = missing.iter().map(|n| requests[*n].clone()).collect();
-        let read = read_scenes(&mut connection, &asked)
-            .await
-            .map_err(|error| self.failed(SCENES, &error))?;
-        for (n, record) in missing.into_iter().zip(read) {
-            records[n] = record;
-        }
-        self.remind(&mut connection, requests, &mut records).await?;
-        self.put_on_stage(&records);
-        Ok(records)
+        self.with_connection(SCENES, |mut connection| async move {
+            let mut records = self.remembered(&mut connection, requests).await?;
+            let missing: Vec<_> = (0..requests.len())
+                .filter(|n| records[*n].is_none())
+                .collect();
+            if !missing.is_empty() {
+                let uncached: Vec<_> = missing.iter().map(|n| requests[*n].clone()).collect();
+                let read = read_scenes(&mut connection, &uncached).await?;
+                for (n, record) in missing.into_iter().zip(read) {
+                    records[n] = record;
+                }
+            }
+            recall::recall(&mut connection, requests, &mut records).await?;
+            let scenes = records.iter().flatten();
+            self.recent
+                .put_on_stage(scenes.map(|scene| &*scene.conversation));
+            Ok(records)
+        })
+        .await
     }
 
     async fn commit(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
@@ -141,18 +137,6 @@ impl StepStore for PostgresStore {
 }
 
 impl PostgresStore {
-    /// Adds recalled lines to the scenes.
-    async fn remind(
-        &self,
-        connection: &mut TimedConnection,
-        requests: &[SceneRequest],
-        records: &mut [Option<SceneRecord>],
-    ) -> PortResult<()> {
-        recall::recall(connection, requests, records)
-            .await
-            .map_err(|error| self.failed(SCENES, &error))
-    }
-
     /// Builds scenes from the cache where this process wrote all their messages; `None` for those that must be read.
     async fn remembered(
         &self,
@@ -196,12 +180,6 @@ impl PostgresStore {
             }
         }
         Ok(records)
-    }
-
-    fn put_on_stage(&self, records: &[Option<SceneRecord>]) {
-        let scenes = records.iter().flatten();
-        self.recent
-            .put_on_stage(scenes.map(|scene| &*scene.conversation));
     }
 
     /// Commits steps whose scenes were just loaded, with one statement. Returns `None` and writes nothing if the
