@@ -218,7 +218,7 @@ impl Engine {
         effects.messages.push(NewMessage {
             message,
             audience: audience.into(),
-            legs: None,
+            latency: None,
         });
         if line.opens {
             let exchanges = line.exchange();

@@ -58,7 +58,7 @@ pub struct NewMessage {
     /// Everybody who said, heard or overheard it (display names). Nobody else's memory holds it.
     pub audience: Arc<[Name]>,
     /// Its latency, if measured. The store keeps it for operators; nothing depends on it.
-    pub legs: Option<LatencyBreakdown>,
+    pub latency: Option<LatencyBreakdown>,
 }
 
 /// An envelope to be sent: a row of the outbox. Its key is the envelope's id, and writing a row with an existing id

@@ -86,7 +86,7 @@ impl NewPost {
             messages: vec![NewMessage {
                 audience: [message.from.clone()].into(),
                 message: Arc::new(message),
-                legs: None,
+                latency: None,
             }],
             ..Effects::none(event)
         });

@@ -76,13 +76,13 @@ mod tests {
 
     #[test]
     fn short_legs_are_kept_to_the_microsecond_and_endless_ones_are_cut() {
-        let legs = LatencyBreakdown {
+        let latency = LatencyBreakdown {
             waited: 2_047,
             loaded: 0,
             decided: 1,
             spoke: u64::MAX,
         };
-        let kept = LatencyBreakdown::unpack(legs.pack());
+        let kept = LatencyBreakdown::unpack(latency.pack());
         assert_eq!((kept.waited, kept.loaded, kept.decided), (2_047, 0, 1));
         assert_eq!(kept.spoke, 2_047 << 31);
     }
@@ -90,8 +90,8 @@ mod tests {
     proptest! {
         #[test]
         fn a_long_leg_is_kept_to_a_thousandth(micros in 0u64..=2_047 << 31) {
-            let legs = LatencyBreakdown { waited: micros, spoke: micros, ..LatencyBreakdown::default() };
-            let kept = LatencyBreakdown::unpack(legs.pack());
+            let latency = LatencyBreakdown { waited: micros, spoke: micros, ..LatencyBreakdown::default() };
+            let kept = LatencyBreakdown::unpack(latency.pack());
             prop_assert_eq!(kept.waited, kept.spoke);
             prop_assert!(kept.waited <= micros);
             prop_assert!(micros - kept.waited <= micros / 1_000);

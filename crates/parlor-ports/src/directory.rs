@@ -152,13 +152,18 @@ pub trait Directory: Send + Sync {
     ///
     /// # Errors
     /// Retryable if the store is unavailable.
-    async fn take_in_hand(&self, world: &Slug, host: Uuid, events: &[EventId]) -> PortResult<()>;
+    async fn record_in_flight(
+        &self,
+        world: &Slug,
+        host: Uuid,
+        events: &[EventId],
+    ) -> PortResult<()>;
 
     /// Records that these messages are done and no host is processing them.
     ///
     /// # Errors
     /// Retryable if the store is unavailable.
-    async fn put_down(&self, events: &[EventId]) -> PortResult<()>;
+    async fn clear_in_flight(&self, events: &[EventId]) -> PortResult<()>;
 
     /// Counts, by world, the messages that were being processed by hosts whose lease has ended. Each is counted once
     /// across all callers.

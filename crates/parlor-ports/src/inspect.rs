@@ -20,25 +20,25 @@ pub struct InspectionResult {
     /// Everybody who said, heard or overheard it (display names).
     pub audience: Vec<Name>,
     /// How long each leg took; `None` where it was not measured.
-    pub legs: Option<LatencyBreakdown>,
+    pub latency: Option<LatencyBreakdown>,
     /// The line that came next in the conversation, which answers this one.
     pub next: Option<AnswerTiming>,
 }
 
-/// When a line was said, and its legs.
+/// When a line was said, and its latency.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AnswerTiming {
     /// When.
     pub created_at: DateTime<Utc>,
-    /// Its legs; `None` where they were not measured.
-    pub legs: Option<LatencyBreakdown>,
+    /// Its latency; `None` where it was not measured.
+    pub latency: Option<LatencyBreakdown>,
 }
 
 impl AnswerTiming {
     /// When a role received the event that this line answers.
     #[must_use]
     pub fn received_at(&self) -> Option<DateTime<Utc>> {
-        let in_hand = TimeDelta::from_std(self.legs?.in_hand()).ok()?;
+        let in_hand = TimeDelta::from_std(self.latency?.in_hand()).ok()?;
         self.created_at.checked_sub_signed(in_hand)
     }
 }

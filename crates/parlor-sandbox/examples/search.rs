@@ -172,7 +172,7 @@ fn say(talk: &Conversation, order: u32, roll: &mut Roll) -> Effects {
         messages: vec![NewMessage {
             message: Arc::new(message),
             audience: talk.participants.clone().into(),
-            legs: None,
+            latency: None,
         }],
         ..Effects::none(EventId::derive(talk.id.0, &format!("say {order}")))
     }

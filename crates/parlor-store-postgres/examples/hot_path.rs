@@ -315,7 +315,7 @@ fn effects(talk: &Conversation, line: u32, now: DateTime<Utc>) -> AnyResult<Effe
         messages: vec![NewMessage {
             message,
             audience: talk.participants.clone().into(),
-            legs: None,
+            latency: None,
         }],
         sends: vec![OutboxRow {
             inbox: format!("q-{to}"),

@@ -118,7 +118,7 @@ pub(crate) struct Ledger<'a> {
 
 /// A message whose conversation was never opened: (message, conversation).
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Homeless(pub(crate) MessageId, pub(crate) ConversationId);
+pub(crate) struct OrphanMessage(pub(crate) MessageId, pub(crate) ConversationId);
 
 impl<'a> Ledger<'a> {
     /// Creates a ledger from the `known` conversations and the ids of messages that are already stored.
@@ -135,7 +135,7 @@ impl<'a> Ledger<'a> {
     }
 
     /// Applies one step to the ledger.
-    pub(crate) fn book(&mut self, step: &'a Effects) -> Result<CommitOutcome, Homeless> {
+    pub(crate) fn apply(&mut self, step: &'a Effects) -> Result<CommitOutcome, OrphanMessage> {
         for id in &step.clears {
             // A row that was put back must survive its sender's clear.
             if self.sends.get(id).is_none_or(|row| !row.parked) {
@@ -221,14 +221,14 @@ impl<'a> Ledger<'a> {
         true
     }
 
-    fn say(&mut self, new: &'a NewMessage, guard: &Guard) -> Result<(), Homeless> {
+    fn say(&mut self, new: &'a NewMessage, guard: &Guard) -> Result<(), OrphanMessage> {
         let message = &new.message;
         if !self.present.insert(message.id) {
             return Ok(());
         }
         let place = self.next_place();
         let home = self.entries.get_mut(&message.conversation_id);
-        let (entry, mark) = home.ok_or(Homeless(message.id, message.conversation_id))?;
+        let (entry, mark) = home.ok_or(OrphanMessage(message.id, message.conversation_id))?;
         touch(mark);
         entry.messages += 1;
         entry.asides += i64::from(message.kind == MessageKind::Aside);
@@ -238,7 +238,7 @@ impl<'a> Ledger<'a> {
         self.said.push(LedgerMessage {
             message,
             audience: &new.audience,
-            legs: new.legs,
+            legs: new.latency,
             order: if numbered_here {
                 entry.asides
             } else {

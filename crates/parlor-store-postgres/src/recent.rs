@@ -10,44 +10,44 @@ use std::sync::{Arc, Mutex};
 
 /// Maximum number of cached conversations whose scene was loaded but not yet committed. Beyond it the cache is
 /// cleared, and commits read what they need.
-const ON_STAGE_MAX: usize = 16_384;
+const LOADED_MAX: usize = 16_384;
 
 /// Cached state that saves database reads.
 #[derive(Debug, Default)]
 pub(crate) struct Recent {
-    tails: RecentMessages,
+    messages: RecentMessages,
     /// Conversations as loaded for the scenes being answered. A commit that finds them unchanged need not read them
     /// first.
-    on_stage: Mutex<HashMap<ConversationId, Conversation>>,
+    loaded: Mutex<HashMap<ConversationId, Conversation>>,
 }
 
 impl Recent {
     /// See [`RecentMessages::recall`].
     pub(crate) fn recall(&self, request: &SceneRequest) -> Option<CachedScene> {
-        self.tails.recall(request)
+        self.messages.recall(request)
     }
 
     /// Caches the conversations of loaded scenes.
-    pub(crate) fn put_on_stage<'a>(&self, scenes: impl Iterator<Item = &'a Conversation>) {
-        let Ok(mut on_stage) = self.on_stage.lock() else {
+    pub(crate) fn cache_loaded<'a>(&self, scenes: impl Iterator<Item = &'a Conversation>) {
+        let Ok(mut loaded) = self.loaded.lock() else {
             return;
         };
-        if on_stage.len() > ON_STAGE_MAX {
-            on_stage.clear();
+        if loaded.len() > LOADED_MAX {
+            loaded.clear();
         }
-        on_stage.extend(scenes.map(|conversation| (conversation.id, conversation.clone())));
+        loaded.extend(scenes.map(|conversation| (conversation.id, conversation.clone())));
     }
 
     /// Removes and returns the conversations of the scenes being committed; `None` unless all are cached.
-    pub(crate) fn leave_stage(&self, ids: &[ConversationId]) -> Option<Vec<Conversation>> {
-        let mut on_stage = self.on_stage.lock().ok()?;
-        let left: Vec<_> = ids.iter().filter_map(|id| on_stage.remove(id)).collect();
+    pub(crate) fn take_loaded(&self, ids: &[ConversationId]) -> Option<Vec<Conversation>> {
+        let mut loaded = self.loaded.lock().ok()?;
+        let left: Vec<_> = ids.iter().filter_map(|id| loaded.remove(id)).collect();
         (left.len() == ids.len()).then_some(left)
     }
 
     /// Caches the committed messages. `before` is each changed conversation's previous message count.
     pub(crate) fn note(&self, ledger: &Ledger<'_>, before: &HashMap<ConversationId, i64>) {
-        self.tails.note(ledger.said.iter().map(|said| {
+        self.messages.note(ledger.said.iter().map(|said| {
             let id = said.message.conversation_id;
             let conversation = ledger.conversation(&id);
             CommittedMessage {

@@ -228,7 +228,7 @@ fn step(conversation: &Conversation, order: u32, now: DateTime<Utc>) -> Effects 
         messages: vec![NewMessage {
             message,
             audience: conversation.participants.clone().into(),
-            legs: None,
+            latency: None,
         }],
         sends: vec![send],
         clears: vec![event_id(conversation, order - 1)],

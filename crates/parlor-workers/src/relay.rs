@@ -29,7 +29,7 @@ const BATCH_MAX: usize = 512;
 const BATCHES_MAX: usize = 64;
 /// How long a process may hold a due row before it is presumed dead. Sending a row twice is harmless, so this only
 /// has to be longer than a busy process usually takes.
-const IN_HAND_MAX: Duration = Duration::from_secs(5);
+const IN_FLIGHT_MAX: Duration = Duration::from_secs(5);
 /// How often the table is polled.
 const SWEEP_EVERY: Duration = Duration::from_millis(250);
 /// How often the table is searched for rows whose process is gone. If rows stay in the table while their deliveries
@@ -126,10 +126,10 @@ impl Relay {
                     // With a slow store the next sweep is due at once, and would win every time.
                     self.send_due(&mut waiting).await;
                 }
-                _ = tidy.tick() => told(runner.clear_left().await),
+                _ = tidy.tick() => warn_if_not_cleared(runner.clear_left().await),
             }
         }
-        told(runner.clear_sent().await);
+        warn_if_not_cleared(runner.clear_sent().await);
     }
 
     fn until_due(&self, waiting: &BinaryHeap<Reverse<ByDue>>) -> Duration {
@@ -210,12 +210,12 @@ impl Relay {
                 due_before: now,
             }
         } else {
-            AbandonedFilter::older_than(IN_HAND_MAX, now)
+            AbandonedFilter::older_than(IN_FLIGHT_MAX, now)
         }
     }
 }
 
-fn told(cleared: PortResult<()>) {
+fn warn_if_not_cleared(cleared: PortResult<()>) {
     if let Err(error) = cleared {
         tracing::warn!(%error, "rows that were sent can't be cleared yet");
     }
@@ -332,7 +332,7 @@ impl RelayState {
             metrics::histogram!(metric::PUBLISH_SECONDS).record(took);
         });
         if let Some((tracer, began)) = began {
-            self.tell(tracer, batch, &results, began, took);
+            self.record_send_spans(tracer, batch, &results, began, took);
         }
         let accepted = batch
             .iter()
@@ -417,7 +417,7 @@ impl RelayState {
     }
 
     /// Records a span for each envelope that was sent.
-    fn tell(
+    fn record_send_spans(
         &self,
         tracer: &dyn Tracer,
         batch: &[OutgoingEnvelope],

@@ -164,7 +164,7 @@ impl Inspection for House {
         });
         Ok(found.map(|message| InspectionResult {
             audience: vec!["Ross".into(), "Rachel".into(), "Joey".into()],
-            legs: Some(LatencyBreakdown {
+            latency: Some(LatencyBreakdown {
                 waited: 1_000_000,
                 loaded: 400,
                 decided: 10,
@@ -172,7 +172,7 @@ impl Inspection for House {
             }),
             next: Some(AnswerTiming {
                 created_at: message.created_at + TimeDelta::milliseconds(1_500),
-                legs: Some(LatencyBreakdown {
+                latency: Some(LatencyBreakdown {
                     waited: 1_499_000,
                     loaded: 900,
                     decided: 0,

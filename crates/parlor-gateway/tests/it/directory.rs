@@ -93,11 +93,11 @@ impl Directory for House {
         Ok(Vec::new())
     }
 
-    async fn take_in_hand(&self, _: &Slug, _: Uuid, _: &[EventId]) -> PortResult<()> {
+    async fn record_in_flight(&self, _: &Slug, _: Uuid, _: &[EventId]) -> PortResult<()> {
         self.ask()
     }
 
-    async fn put_down(&self, _: &[EventId]) -> PortResult<()> {
+    async fn clear_in_flight(&self, _: &[EventId]) -> PortResult<()> {
         self.ask()
     }
 

@@ -206,7 +206,12 @@ impl Directory for PostgresStore {
         self.rows("can't look for silence", list, id).await
     }
 
-    async fn take_in_hand(&self, world: &Slug, host: Uuid, events: &[EventId]) -> PortResult<()> {
+    async fn record_in_flight(
+        &self,
+        world: &Slug,
+        host: Uuid,
+        events: &[EventId],
+    ) -> PortResult<()> {
         let note = sqlx::query(TAKE_IN_HAND_SQL)
             .bind(world.as_str())
             .bind(host)
@@ -214,7 +219,7 @@ impl Directory for PostgresStore {
         self.execute("can't note what is in hand", note).await
     }
 
-    async fn put_down(&self, events: &[EventId]) -> PortResult<()> {
+    async fn clear_in_flight(&self, events: &[EventId]) -> PortResult<()> {
         let note = sqlx::query("DELETE FROM in_hand WHERE event = ANY ($1)")
             .bind(events.iter().map(|event| event.0).bind_iter());
         self.execute("can't note what is done", note).await

@@ -129,7 +129,7 @@ async fn look_into(
     Ok(Some(InspectionResult {
         message: message(&row, ONE_MESSAGE)?,
         audience: names(&row, 0)?,
-        legs: legs(&row, 1)?,
+        latency: latency(&row, 1)?,
         next: next.as_ref().map(answer).transpose()?,
     }))
 }
@@ -137,11 +137,11 @@ async fn look_into(
 fn answer(row: &PgRow) -> Result<AnswerTiming, Error> {
     Ok(AnswerTiming {
         created_at: row.try_get(0)?,
-        legs: legs(row, 1)?,
+        latency: latency(row, 1)?,
     })
 }
 
-fn legs(row: &PgRow, column: usize) -> Result<Option<LatencyBreakdown>, Error> {
+fn latency(row: &PgRow, column: usize) -> Result<Option<LatencyBreakdown>, Error> {
     Ok(row
         .try_get::<Option<i64>, _>(column)?
         .map(LatencyBreakdown::unpack))

@@ -5,7 +5,7 @@ use crate::connection::{TimedConnection, Transaction};
 use crate::core::arrivals::{self, Arrivals};
 use crate::core::batch::{self, CHANGES_MAX, OutboxPart, WriteResult};
 use crate::core::recall;
-use crate::ledger::{Homeless, Ledger, LedgerEntry};
+use crate::ledger::{Ledger, LedgerEntry, OrphanMessage};
 use crate::row::{
     CONVERSATION_COLUMNS, conversation, conversation_columns, conversation_status, count, message,
     message_columns, pace_from_micros,
@@ -56,7 +56,7 @@ const SCENES_SQL: &str = concat!(
 const SCENE_MESSAGE: usize = 4 + CONVERSATION_COLUMNS;
 
 /// The fields that may have changed in conversations whose messages are cached.
-const STANDING_SQL: &str = "
+const STATE_SQL: &str = "
 SELECT u.n, c.message_count, c.status, c.exchanges, c.ended_at, coalesce(w.paused, false),
     w.pace
 FROM unnest($1::uuid[]) WITH ORDINALITY AS u (id, n)
@@ -88,7 +88,7 @@ impl StepStore for PostgresStore {
             return Ok(Vec::new());
         }
         self.with_connection(SCENES, |mut connection| async move {
-            let mut records = self.remembered(&mut connection, requests).await?;
+            let mut records = self.cached_scenes(&mut connection, requests).await?;
             let missing: Vec<_> = (0..requests.len())
                 .filter(|n| records[*n].is_none())
                 .collect();
@@ -102,7 +102,7 @@ impl StepStore for PostgresStore {
             recall::recall(&mut connection, requests, &mut records).await?;
             let scenes = records.iter().flatten();
             self.recent
-                .put_on_stage(scenes.map(|scene| &*scene.conversation));
+                .cache_loaded(scenes.map(|scene| &*scene.conversation));
             Ok(records)
         })
         .await
@@ -138,7 +138,7 @@ impl StepStore for PostgresStore {
 
 impl PostgresStore {
     /// Builds scenes from the cache where this process wrote all their messages; `None` for those that must be read.
-    async fn remembered(
+    async fn cached_scenes(
         &self,
         connection: &mut TimedConnection,
         requests: &[SceneRequest],
@@ -151,28 +151,28 @@ impl PostgresStore {
         let ids = recalled
             .iter()
             .map(|r| r.as_ref().map(|r| r.conversation.id.0));
-        let rows = sqlx::query(STANDING_SQL)
+        let rows = sqlx::query(STATE_SQL)
             .bind(ids.bind_iter())
             .fetch_all(connection)
             .await?;
         for row in &rows {
             let n = usize::try_from(row.try_get::<i64, _>(0)? - 1).unwrap_or(usize::MAX);
-            let (Some(slot), Some(remembered)) = (
+            let (Some(slot), Some(cached)) = (
                 records.get_mut(n),
                 recalled.get_mut(n).and_then(Option::take),
             ) else {
                 continue;
             };
-            if row.try_get::<i64, _>(1)? == remembered.position {
+            if row.try_get::<i64, _>(1)? == cached.position {
                 *slot = Some(SceneRecord {
                     conversation: Arc::new(Conversation {
                         status: conversation_status(row.try_get(2)?)?,
                         exchanges: count(row.try_get(3)?)?,
                         ended_at: row.try_get(4)?,
-                        ..remembered.conversation
+                        ..cached.conversation
                     }),
-                    message: remembered.message,
-                    memory: remembered.memory,
+                    message: cached.message,
+                    memory: cached.memory,
                     recalled: Vec::new(),
                     paused: row.try_get(5)?,
                     pace: pace(row, 6)?,
@@ -188,12 +188,12 @@ impl PostgresStore {
         let Some(advanced) = advanced(steps) else {
             return Ok(None);
         };
-        let Some(scenes) = self.recent.leave_stage(&advanced) else {
+        let Some(scenes) = self.recent.take_loaded(&advanced) else {
             return Ok(None);
         };
         let known = scenes.into_iter().map(LedgerEntry::uncounted).collect();
         let mut ledger = Ledger::new(known, HashSet::new());
-        let outcomes = book(&mut ledger, steps)?;
+        let outcomes = apply_steps(&mut ledger, steps)?;
         if outcomes.contains(&CommitOutcome::Stale) {
             return Ok(None);
         }
@@ -230,7 +230,7 @@ impl PostgresStore {
         };
         let sent: Vec<_> = steps.iter().map(sent_with).collect();
         let mut ledger = Ledger::new(Vec::new(), HashSet::new());
-        book(&mut ledger, &sent)?;
+        apply_steps(&mut ledger, &sent)?;
         let mut connection = self.connection(COMMIT).await?;
         let part = self.outbox_part(&ledger, Vec::new());
         let written = arrivals.write(&mut connection, &part, self.clock.now());
@@ -299,7 +299,7 @@ impl PostgresStore {
         };
         let present = present(&mut transaction, steps).await.map_err(failed)?;
         let mut ledger = Ledger::new(known, present);
-        let outcomes = book(&mut ledger, steps)?;
+        let outcomes = apply_steps(&mut ledger, steps)?;
         if ledger.is_empty() && wrote {
             transaction.commit().await.map_err(failed)?;
             return Ok(Some(outcomes));
@@ -308,8 +308,8 @@ impl PostgresStore {
             self.give_up(COMMIT, transaction).await?;
             return Ok(Some(outcomes));
         }
-        let in_hand = ledger.sends.values().filter(|row| !row.parked);
-        let replaces = in_hand.map(|row| row.envelope.id).collect();
+        let unparked = ledger.sends.values().filter(|row| !row.parked);
+        let replaces = unparked.map(|row| row.envelope.id).collect();
         let part = self.outbox_part(&ledger, replaces);
         let opened = ledger.opened().len();
         let written = batch::write(&mut transaction, &ledger, &part, self.clock.now()).await;
@@ -389,8 +389,8 @@ fn advanced(steps: &[Effects]) -> Option<Vec<ConversationId>> {
         }
         let opened = |id| step.opened.iter().any(|conversation| conversation.id == id);
         let known = |id| advanced.last() == Some(&id) || opened(id);
-        let mut homes = step.messages.iter().map(|new| new.message.conversation_id);
-        if !homes.all(known) {
+        let mut conversations = step.messages.iter().map(|new| new.message.conversation_id);
+        if !conversations.all(known) {
             return None;
         }
     }
@@ -469,14 +469,14 @@ async fn present(
     ];
     for (sql, asked) in kinds {
         if !asked.is_empty() {
-            let found = ask_present(connection, sql, &asked).await?;
+            let found = find_present(connection, sql, &asked).await?;
             present.extend(found.into_iter().map(MessageId));
         }
     }
     Ok(present)
 }
 
-async fn ask_present(
+async fn find_present(
     connection: &mut TimedConnection,
     sql: &'static str,
     asked: &[(ConversationId, MessageId)],
@@ -493,9 +493,13 @@ async fn ask_present(
         .await
 }
 
-fn book<'a>(ledger: &mut Ledger<'a>, steps: &'a [Effects]) -> PortResult<Vec<CommitOutcome>> {
-    let outcomes: Result<Vec<_>, Homeless> = steps.iter().map(|step| ledger.book(step)).collect();
-    let outcomes = outcomes.map_err(|Homeless(message, conversation)| {
+fn apply_steps<'a>(
+    ledger: &mut Ledger<'a>,
+    steps: &'a [Effects],
+) -> PortResult<Vec<CommitOutcome>> {
+    let outcomes: Result<Vec<_>, OrphanMessage> =
+        steps.iter().map(|step| ledger.apply(step)).collect();
+    let outcomes = outcomes.map_err(|OrphanMessage(message, conversation)| {
         let cause = format!(
             "message {message} belongs to conversation {conversation}, which was never opened"
         );

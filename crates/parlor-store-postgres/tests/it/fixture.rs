@@ -76,7 +76,7 @@ pub(crate) fn say_at(talk: &Conversation, order: u32, created_at: DateTime<Utc>)
         messages: vec![NewMessage {
             message: Arc::new(message),
             audience: talk.participants.clone().into(),
-            legs: None,
+            latency: None,
         }],
         ..Effects::none(EventId::derive(talk.id.0, &format!("say {order}")))
     }

@@ -216,7 +216,12 @@ impl Directory for SqliteStore {
         .await
     }
 
-    async fn take_in_hand(&self, world: &Slug, host: Uuid, events: &[EventId]) -> PortResult<()> {
+    async fn record_in_flight(
+        &self,
+        world: &Slug,
+        host: Uuid,
+        events: &[EventId],
+    ) -> PortResult<()> {
         let (world, events) = (world.clone(), events.to_vec());
         self.write("note what is in hand", move |tx| {
             let mut take = tx.conn.prepare_cached(TAKE_IN_HAND)?;
@@ -228,14 +233,14 @@ impl Directory for SqliteStore {
         .await
     }
 
-    async fn put_down(&self, events: &[EventId]) -> PortResult<()> {
+    async fn clear_in_flight(&self, events: &[EventId]) -> PortResult<()> {
         let events = events.to_vec();
         self.write("note what is done", move |tx| {
-            let mut put_down = tx
+            let mut delete = tx
                 .conn
                 .prepare_cached("DELETE FROM in_hand WHERE event = ?1")?;
             for event in &events {
-                put_down.execute(params![bytes(&event.0)])?;
+                delete.execute(params![bytes(&event.0)])?;
             }
             Ok(())
         })

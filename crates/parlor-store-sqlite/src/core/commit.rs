@@ -50,7 +50,7 @@ struct EncodedMessage {
     audience: String,
     audience_names: Arc<[Name]>,
     heard_from: String,
-    legs: Option<i64>,
+    latency: Option<i64>,
 }
 
 impl EncodedStep {
@@ -66,7 +66,7 @@ impl EncodedStep {
                 audience: codec::join(&new.audience)?,
                 audience_names: Arc::clone(&new.audience),
                 heard_from: codec::join(&new.message.heard_from)?,
-                legs: new.legs.map(|legs| legs.pack()),
+                latency: new.latency.map(|latency| latency.pack()),
                 message: Arc::clone(&new.message),
             })
         };
@@ -492,7 +492,7 @@ fn say(
         said.audience,
         said.heard_from,
         message.text,
-        said.legs,
+        said.latency,
     ])?;
     Ok(Some((order, position)))
 }

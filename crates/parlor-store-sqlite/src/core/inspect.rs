@@ -21,7 +21,7 @@ pub(crate) fn one_query() -> String {
          JOIN conversations AS c ON c.seq = m.conversation WHERE m.seq = ?1"
     )
 }
-const LEGS: usize = MESSAGE_COLUMNS + 3;
+const LATENCY: usize = MESSAGE_COLUMNS + 3;
 
 /// Finds a message's `seq` by searching the newest messages.
 pub(crate) const AMONG_NEWEST: &str = "SELECT seq FROM
@@ -99,10 +99,10 @@ fn inspect(
         let inspected = InspectionResult {
             message: codec::message(row, MessageContext::read(row, MESSAGE_COLUMNS)?)?,
             audience: codec::names(row, MESSAGE_AUDIENCE)?,
-            legs: legs(row, LEGS)?,
+            latency: latency(row, LATENCY)?,
             next: None,
         };
-        let at: (i64, i64) = (row.get(LEGS + 1)?, row.get(MESSAGE_SEQ)?);
+        let at: (i64, i64) = (row.get(LATENCY + 1)?, row.get(MESSAGE_SEQ)?);
         Ok((inspected, at))
     })?;
     let Some((mut inspected, at)) = found else {
@@ -111,13 +111,13 @@ fn inspect(
     inspected.next = conn.row(NEXT, at, |row| {
         Ok(AnswerTiming {
             created_at: codec::time(row, 0)?,
-            legs: legs(row, 1)?,
+            latency: latency(row, 1)?,
         })
     })?;
     Ok(Some(inspected))
 }
 
-fn legs(row: &Row<'_>, column: usize) -> rusqlite::Result<Option<LatencyBreakdown>> {
+fn latency(row: &Row<'_>, column: usize) -> rusqlite::Result<Option<LatencyBreakdown>> {
     Ok(row
         .get::<_, Option<i64>>(column)?
         .map(LatencyBreakdown::unpack))

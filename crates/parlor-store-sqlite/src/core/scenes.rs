@@ -27,7 +27,7 @@ pub(crate) fn conversation_query() -> String {
 }
 
 /// How far one has come, by id.
-pub(crate) const STANDING: &str = "SELECT c.status, c.exchanges, c.carried, c.asides, c.ended_at, \
+pub(crate) const STATE: &str = "SELECT c.status, c.exchanges, c.carried, c.asides, c.ended_at, \
      w.paused, w.pace FROM conversations AS c JOIN worlds AS w ON w.id = c.world WHERE c.id = ?1";
 
 /// A conversation's messages, newest first; read only as far as needed.
@@ -78,7 +78,7 @@ fn scenes(
     recent: &RecentMessages,
     requests: &[SceneRequest],
 ) -> Result<Vec<Option<SceneRecord>>> {
-    let mut standing = conn.prepare_cached(STANDING)?;
+    let mut state = conn.prepare_cached(STATE)?;
     let mut conversation = conn.prepare_cached(&conversation_query())?;
     let mut newest = conn.prepare_cached(&newest_query())?;
     requests
@@ -86,7 +86,7 @@ fn scenes(
         .map(|request| {
             let remembered = recent.recall(request);
             let mut record = match remembered {
-                Some(remembered) => from_memory(&mut standing, remembered)?,
+                Some(remembered) => from_memory(&mut state, remembered)?,
                 None => None,
             };
             if record.is_none() {
@@ -104,17 +104,17 @@ fn scenes(
 
 /// Builds the scene from this process's cache, unless another process has added a message since.
 fn from_memory(
-    standing: &mut CachedStatement<'_>,
+    state: &mut CachedStatement<'_>,
     remembered: CachedScene,
 ) -> Result<Option<SceneRecord>> {
     let mut conversation = remembered.conversation;
-    let found = standing.query_row(params![bytes(&conversation.id.0)], |row| {
+    let found = state.query_row(params![bytes(&conversation.id.0)], |row| {
         let closed = row.get::<_, i64>(0)? == codec::CLOSED;
         let (exchanges, carried): (u32, u32) = (row.get(1)?, row.get(2)?);
         let messages = commit::position(exchanges, carried, row.get(3)?);
         let ended_at = codec::optional_time(row, 4)?;
-        let standing = (row.get(5)?, pacing::pace(row, 6)?);
-        Ok((closed, exchanges, messages, ended_at, standing))
+        let state = (row.get(5)?, pacing::pace(row, 6)?);
+        Ok((closed, exchanges, messages, ended_at, state))
     });
     let Some((closed, exchanges, messages, ended_at, (paused, pace))) = found.optional()? else {
         return Ok(None);
@@ -144,12 +144,8 @@ fn scene(
     let found = conversation.query_row(params![bytes(&request.conversation.0)], |row| {
         let paused: bool = row.get(CONVERSATION_COLUMNS)?;
         let pace = pacing::pace(row, CONVERSATION_COLUMNS + 1)?;
-        let standing = (paused, pace);
-        Ok((
-            row.get::<_, i64>(0)?,
-            codec::conversation(row, 0)?,
-            standing,
-        ))
+        let state = (paused, pace);
+        Ok((row.get::<_, i64>(0)?, codec::conversation(row, 0)?, state))
     });
     let Some((seq, conversation, (paused, pace))) = found.optional()? else {
         return Ok(None);

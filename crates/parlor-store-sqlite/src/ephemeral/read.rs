@@ -179,10 +179,10 @@ impl EphemeralStore {
         Some(InspectionResult {
             message: (*said.message).clone(),
             audience: said.audience.to_vec(),
-            legs: said.legs,
+            latency: said.latency,
             next: next.map(|answer| AnswerTiming {
                 created_at: answer.message.created_at,
-                legs: answer.legs,
+                latency: answer.latency,
             }),
         })
     }

@@ -32,7 +32,7 @@ pub(super) struct SharedLine {
     pub(super) message: Arc<Message>,
     /// Who said, heard or overheard it.
     pub(super) audience: Arc<[Name]>,
-    pub(super) legs: Option<LatencyBreakdown>,
+    pub(super) latency: Option<LatencyBreakdown>,
 }
 
 /// A conversation.
@@ -150,7 +150,7 @@ impl EphemeralConversations {
             seq,
             message,
             audience: Arc::clone(&new.audience),
-            legs: new.legs,
+            latency: new.latency,
         });
         talk.lines.push_back(Arc::clone(&said));
         self.lines += 1;

@@ -223,11 +223,11 @@ pub async fn what_was_in_hand_is_lost_with_its_host(store: Arc<dyn Store>) {
         (2, [event(4), event(5), event(6)]),
     ] {
         let taken = store
-            .take_in_hand(&world, Uuid::from_u128(host), &events)
+            .record_in_flight(&world, Uuid::from_u128(host), &events)
             .await;
         taken.expect("it can be noted");
     }
-    let down = store.put_down(&[event(2), event(4)]).await;
+    let down = store.clear_in_flight(&[event(2), event(4)]).await;
     down.expect("it can be noted");
     assert_eq!(store.count_lost(at(9 * 60)).await, Ok(Vec::new()));
     assert_eq!(store.lost(&both).await, Ok(0));

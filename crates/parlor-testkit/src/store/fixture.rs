@@ -81,7 +81,7 @@ pub(super) fn line(conversation: &Conversation, order: u32) -> NewMessage {
             created_at: at(i64::from(order) * 1_000),
         }),
         audience: conversation.participants.clone().into(),
-        legs: None,
+        latency: None,
     }
 }
 

@@ -7,7 +7,7 @@ use parlor_ports::inspect::{AnswerTiming, StoreCounts};
 use parlor_ports::store::Store;
 use std::sync::Arc;
 
-const LEGS: LatencyBreakdown = LatencyBreakdown {
+const LATENCY: LatencyBreakdown = LatencyBreakdown {
     waited: 1_500,
     loaded: 400,
     decided: 7,
@@ -18,7 +18,7 @@ const LEGS: LatencyBreakdown = LatencyBreakdown {
 pub async fn a_message_is_found_with_its_way(store: Arc<dyn Store>) {
     let chat = conversation(1);
     let mut second = say(&chat, 2);
-    second.messages[0].legs = Some(LEGS);
+    second.messages[0].latency = Some(LATENCY);
     apply(
         &store,
         vec![open(&chat), say(&chat, 1), comment(&chat, 1), second],
@@ -29,16 +29,16 @@ pub async fn a_message_is_found_with_its_way(store: Arc<dyn Store>) {
     for within in [None, Some(chat.id)] {
         let found = store.inspect(said(1).id, within).await;
         let first = found.expect("it can be asked for").expect("it was said");
-        assert_eq!((&first.message, first.legs), (&*said(1), None));
+        assert_eq!((&first.message, first.latency), (&*said(1), None));
         assert_eq!(first.audience, chat.participants);
         let answer = AnswerTiming {
             created_at: said(2).created_at,
-            legs: Some(LEGS),
+            latency: Some(LATENCY),
         };
         assert_eq!(first.next, Some(answer), "a comment is no answer");
         let found = store.inspect(said(2).id, within).await;
         let second = found.expect("it can be asked for").expect("it was said");
-        assert_eq!((second.legs, second.next), (Some(LEGS), None));
+        assert_eq!((second.latency, second.next), (Some(LATENCY), None));
     }
 }
 

@@ -168,7 +168,7 @@ impl DispatcherRole {
             match line_of(&delivery, &self.options.world) {
                 Ok((line, Some(task))) => {
                     runner
-                        .until_it_works("rewrite", || self.rewrite(&line, &task))
+                        .retry_forever("rewrite", || self.rewrite(&line, &task))
                         .await;
                     rows.extend(delivery.content.as_ref().ok().map(|event| event.id));
                     rewritten.push((delivery, Verdict::Ack));
@@ -186,7 +186,7 @@ impl DispatcherRole {
         let store = runner.store();
         let (began, started) = (runner.clock().now(), Instant::now());
         let appended = runner
-            .until_it_works("append", || store.append_lines(lines.clone()))
+            .retry_forever("append", || store.append_lines(lines.clone()))
             .await;
         let took = started.elapsed();
         tell_traces(&ends, &CommitTiming { began, took });

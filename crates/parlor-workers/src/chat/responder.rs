@@ -217,7 +217,7 @@ impl SessionQueue {
                 ResponseOutcome::Tell(row) => match (told, &delivery.content) {
                     (Some(told), _) => drop(told.send((delivery, row)).await),
                     (None, Ok(delivered)) => {
-                        let settled = lane.runner.settled_with(delivered, row);
+                        let settled = lane.runner.done_with_send(delivered, row);
                         drop(spoken.send((delivery, settled)).await);
                     }
                     (None, Err(_)) => lane.end([], vec![(delivery, Verdict::Release)]).await,
@@ -302,7 +302,7 @@ async fn publish(
             match (&delivery.content, taken) {
                 (Ok(_), Err(error)) if error.is_retryable() => refused.push((delivery, row)),
                 (Ok(delivered), Err(_)) => {
-                    let settled = parts.runner.settled_with(delivered, row);
+                    let settled = parts.runner.done_with_send(delivered, row);
                     // The writer outlives the last sender.
                     let _ = spoken.send((delivery, settled)).await;
                 }

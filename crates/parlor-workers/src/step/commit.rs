@@ -17,7 +17,7 @@ use uuid::Uuid;
 pub(super) struct DecidedBatch {
     taken: Vec<BatchItem>,
     /// The steps that need to be written, and their indexes in the batch.
-    settled: Vec<PreparedStep>,
+    prepared: Vec<PreparedStep>,
     places: Vec<usize>,
 }
 
@@ -25,7 +25,7 @@ impl DecidedBatch {
     pub(super) fn with_capacity(events: usize) -> Self {
         Self {
             taken: Vec::with_capacity(events),
-            settled: Vec::with_capacity(events),
+            prepared: Vec::with_capacity(events),
             places: Vec::with_capacity(events),
         }
     }
@@ -35,7 +35,7 @@ impl DecidedBatch {
             Progress::Over(step) => BatchItem::Over(step),
             Progress::Slow(deferred) => BatchItem::Slow(deferred),
             Progress::Commit(step) => {
-                self.settled.push(step);
+                self.prepared.push(step);
                 self.places.push(self.taken.len());
                 BatchItem::Over(StepResult::Nothing)
             }
@@ -47,7 +47,7 @@ impl DecidedBatch {
     pub(super) fn add(&mut self, step: PreparedStep) {
         match self.places.last() {
             Some(&place) if step.effects.follows => {
-                self.settled.push(step);
+                self.prepared.push(step);
                 self.places.push(place);
             }
             _ => self.push(Progress::Commit(step)),
@@ -58,22 +58,22 @@ impl DecidedBatch {
 impl StepRunner {
     /// Writes spoken steps and returns their results in order, waiting for the store as long as it takes. An arrival
     /// that a model decided too late for any of its choice to apply is returned as slow again.
-    pub async fn write_spoken(&self, mut settled: Vec<PreparedStep>) -> Vec<BatchItem> {
+    pub async fn write_spoken(&self, mut prepared: Vec<PreparedStep>) -> Vec<BatchItem> {
         let mut places = Vec::new();
-        for (n, step) in settled.iter().enumerate() {
+        for (n, step) in prepared.iter().enumerate() {
             if matches!(step.becomes, PendingResult::Decided(_)) {
                 places.push(n);
             }
         }
         let decided =
-            settled.extract_if(.., |step| matches!(step.becomes, PendingResult::Decided(_)));
+            prepared.extract_if(.., |step| matches!(step.becomes, PendingResult::Decided(_)));
         let arrivals: Vec<_> = decided
             .filter_map(|step| match step.becomes {
                 PendingResult::Decided(arrival) => Some(*arrival),
                 _ => None,
             })
             .collect();
-        let written = self.write_guarded(settled).await;
+        let written = self.write_guarded(prepared).await;
         let written = written.into_iter().map(|(step, _)| BatchItem::Over(step));
         let mut steps: Vec<_> = written.collect();
         if !arrivals.is_empty() {
@@ -88,21 +88,21 @@ impl StepRunner {
     /// Writes steps, and returns each one's result and whether its guard held.
     pub(super) async fn write_guarded(
         &self,
-        settled: Vec<PreparedStep>,
+        prepared: Vec<PreparedStep>,
     ) -> Vec<(StepResult, CommitOutcome)> {
-        if settled.is_empty() {
+        if prepared.is_empty() {
             return Vec::new();
         }
-        let mut batch = Vec::with_capacity(settled.len() + 1);
-        let mut ends = Vec::with_capacity(settled.len());
-        let first = settled.first().map(|first| first.trace);
+        let mut batch = Vec::with_capacity(prepared.len() + 1);
+        let mut ends = Vec::with_capacity(prepared.len());
+        let first = prepared.first().map(|first| first.trace);
         for PreparedStep {
             effects,
             becomes,
             world,
             spans,
             ..
-        } in settled
+        } in prepared
         {
             batch.push(effects);
             ends.push((becomes, world, spans));
@@ -113,13 +113,13 @@ impl StepRunner {
             began,
             took: started.elapsed(),
         });
-        let mut tally = BatchCounts::default();
-        let is_told = self.activity.is_wanted();
+        let mut counts = BatchCounts::default();
+        let logs_activity = self.activity.is_wanted();
         let mut steps = Vec::with_capacity(batch.len());
         let written = batch.into_iter().zip(ends).zip(outcomes);
         for ((effects, (becomes, world, spans)), outcome) in written {
-            tally.add(&effects, &outcome, world);
-            if is_told && outcome == CommitOutcome::Applied {
+            counts.add(&effects, &outcome, world);
+            if logs_activity && outcome == CommitOutcome::Applied {
                 self.activity.settled(&effects);
             }
             if let (Some(spans), Some(commit)) = (spans, &commit) {
@@ -127,17 +127,17 @@ impl StepRunner {
             }
             steps.push((step_of(effects, becomes, &outcome), outcome));
         }
-        tally.tell(&self.traffic);
+        counts.record(&self.traffic);
         steps
     }
 
     pub(super) async fn commit(&self, decided: DecidedBatch) -> Vec<BatchItem> {
         let DecidedBatch {
             mut taken,
-            settled,
+            prepared,
             places,
         } = decided;
-        for (place, written) in places.into_iter().zip(self.write_spoken(settled).await) {
+        for (place, written) in places.into_iter().zip(self.write_spoken(prepared).await) {
             match (taken.get_mut(place), written) {
                 // The later steps of a chain add what they send to the first one's.
                 (Some(BatchItem::Over(StepResult::Done(rows))), written) => {
@@ -160,12 +160,12 @@ impl StepRunner {
             let mut housekeeping = Effects::none(*first);
             housekeeping.clears = sent;
             batch.push(housekeeping);
-            self.takes_along.store(true, Ordering::Relaxed);
+            self.cleared_by_commit.store(true, Ordering::Relaxed);
         }
         let started = Instant::now();
         let mut calls = 0;
         let mut outcomes = self
-            .until_it_works("commit", || {
+            .retry_forever("commit", || {
                 calls += 1;
                 self.store.commit(batch)
             })
@@ -182,7 +182,7 @@ impl StepRunner {
 
     /// Retries a port call until it succeeds, logging each failure. Terminal errors are retried too: an operator can
     /// repair a store, but nobody can recover a lost event.
-    pub(crate) async fn until_it_works<T, F: Future<Output = PortResult<T>>>(
+    pub(crate) async fn retry_forever<T, F: Future<Output = PortResult<T>>>(
         &self,
         what: &'static str,
         mut call: impl FnMut() -> F,
@@ -281,7 +281,7 @@ impl BatchCounts {
         }
     }
 
-    fn tell(self, traffic: &Traffic) {
+    fn record(self, traffic: &Traffic) {
         let count = |name: &'static str, n: u64| {
             if n > 0 {
                 metrics::counter!(name).increment(n);

@@ -8,7 +8,7 @@ use std::sync::Arc;
 impl StepRunner {
     pub(super) async fn scenes(&self, events: &[Arc<Envelope>]) -> Vec<Option<SceneRecord>> {
         let requests: Vec<_> = events.iter().map(|event| self.request(event)).collect();
-        self.until_it_works("scenes", || self.store.scenes(&requests))
+        self.retry_forever("scenes", || self.store.scenes(&requests))
             .await
     }
 

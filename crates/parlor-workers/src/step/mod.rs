@@ -122,7 +122,7 @@ struct DecidedStep {
 struct SpokenStep {
     lines: DecidedStep,
     spoken: PortResult<Vec<SpokenLine>>,
-    legs: LatencyBreakdown,
+    latency: LatencyBreakdown,
     spans: Option<Box<StepSpans>>,
 }
 
@@ -192,7 +192,7 @@ pub struct StepRunner {
     /// Rows that were sent and whose removal can ride along with the next commit.
     sent: Mutex<Vec<EventId>>,
     /// Whether a commit has cleared some of those rows since the last check.
-    takes_along: AtomicBool,
+    cleared_by_commit: AtomicBool,
     traffic: Traffic,
     activity: ActivityLog,
     served: ServedInboxes,
@@ -252,7 +252,7 @@ impl StepRunner {
             clock,
             clears_own_row: !bus_is_durable,
             sent: Mutex::new(Vec::new()),
-            takes_along: AtomicBool::new(false),
+            cleared_by_commit: AtomicBool::new(false),
             sweeping: tokio::sync::Mutex::new(()),
             traffic: Traffic::default(),
             activity: ActivityLog::default(),
@@ -359,7 +359,7 @@ impl StepRunner {
     /// # Errors
     /// Fails if the store is unavailable; the rows are kept for the next try.
     pub async fn clear_left(&self) -> PortResult<()> {
-        if self.takes_along.swap(false, Ordering::Relaxed) {
+        if self.cleared_by_commit.swap(false, Ordering::Relaxed) {
             return Ok(());
         }
         self.clear_sent().await
@@ -417,7 +417,7 @@ impl StepRunner {
             .iter()
             .filter_map(|event| ArrivalStep::of(event, taken_at));
         let received = self.receive(arriving.collect()).await;
-        self.tell_of_refused(&arrivals, &received, taken_at);
+        self.record_refusal_spans(&arrivals, &received, taken_at);
         let mut received = received.into_iter();
         let mut heard = Vec::new();
         if !lines.is_empty() {
@@ -449,27 +449,27 @@ impl StepRunner {
         let chain = chain::steps_max(events.len(), chain);
         let mut decided = DecidedBatch::with_capacity(events.len());
         let mut records = records.into_iter();
-        let (mut next, mut worded) = (Vec::with_capacity(ABREAST), Vec::with_capacity(ABREAST));
+        let (mut next, mut spoken) = (Vec::with_capacity(ABREAST), Vec::with_capacity(ABREAST));
         for some in events.chunks(ABREAST) {
             // Sequential is fine: no dialect waits here, because slow ones are left to the caller.
             for (event, record) in some.iter().zip(&mut records) {
                 next.push(self.decide(event, record, &batch_timer, None).await);
             }
             for next in next.drain(..) {
-                worded.push(match next {
+                spoken.push(match next {
                     Continue(lines) => Continue(self.find_words(lines).await),
                     Break(over) => Break(over),
                 });
             }
-            for worded in worded.drain(..) {
-                match worded {
-                    Continue(worded) => self.settle_chain(worded, chain, &mut decided).await,
+            for step in spoken.drain(..) {
+                match step {
+                    Continue(step) => self.settle_chain(step, chain, &mut decided).await,
                     Break(over) => decided.push(over),
                 }
             }
         }
         let taken = self.commit(decided).await;
-        self.tell_of_refused(events, &taken, received_at);
+        self.record_refusal_spans(events, &taken, received_at);
         measured(events, started);
         taken
     }
@@ -505,9 +505,9 @@ impl StepRunner {
             DeferredWork::Lines(lines) => lines,
             DeferredWork::Arrival(pending) => {
                 let arrival = self.ask_model(pending).await;
-                let mut settled = self.done_with(&arrival.delivered);
-                settled.becomes = PendingResult::Decided(Box::new(arrival));
-                return settled;
+                let mut prepared = self.done_with(&arrival.delivered);
+                prepared.becomes = PendingResult::Decided(Box::new(arrival));
+                return prepared;
             }
         };
         let delivered = lines.delivered.clone();
@@ -515,12 +515,12 @@ impl StepRunner {
             return self.settle(self.find_words(lines).await);
         }
         tokio::select! {
-            worded = self.find_words(lines) => self.settle(worded),
+            spoken = self.find_words(lines) => self.settle(spoken),
             () = self.until_closed(delivered.conversation) => self.done_with(&delivered),
         }
     }
 
-    fn tell_of_refused(
+    fn record_refusal_spans(
         &self,
         events: &[Arc<Envelope>],
         taken: &[BatchItem],
@@ -559,7 +559,7 @@ impl SuppliedWords {
 
 impl RunningWorld {
     fn new(runtime: WorldRuntime) -> Self {
-        let is_slow = runtime.dialects.values().any(|voice| voice.is_slow());
+        let is_slow = runtime.dialects.values().any(|dialect| dialect.is_slow());
         Self {
             meters: Arc::new(DialectMeters::of(&runtime.dialects)),
             runtime: Arc::new(runtime),

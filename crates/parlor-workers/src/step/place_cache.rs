@@ -42,14 +42,14 @@ pub(super) struct Arrival {
 impl PlaceCache {
     /// Locks a place, waiting until no other task is deciding there.
     pub(super) async fn enter(&self, place_key: &PlaceKey) -> OwnedMutexGuard<CachedPlace> {
-        let room = self.0.lock().entry(place_key.clone()).or_default().clone();
-        room.lock_owned().await
+        let cached = self.0.lock().entry(place_key.clone()).or_default().clone();
+        cached.lock_owned().await
     }
 }
 
 impl Arrival {
     /// Builds the arrival from the move alone, or returns `None` if the move lacks information.
-    pub(super) fn told_by(made: &Move) -> Option<Self> {
+    pub(super) fn from_move(made: &Move) -> Option<Self> {
         let here = made.characters.iter().zip(&made.tired);
         let people = here.map(|(who, tired)| Occupant {
             slug: who.slug.clone(),
@@ -103,10 +103,10 @@ impl CachedPlace {
     }
 
     /// Adds an arrival that is about to be decided.
-    pub(super) fn receive(&mut self, visit: Arrival) {
-        self.record.arrival = visit.state;
-        self.record.relieved = visit.relieved;
-        for here in visit.people {
+    pub(super) fn receive(&mut self, arrival: Arrival) {
+        self.record.arrival = arrival.state;
+        self.record.relieved = arrival.relieved;
+        for here in arrival.people {
             self.record.here.retain(|known| known.slug != here.slug);
             self.record.here.push(here);
         }
@@ -217,8 +217,8 @@ mod tests {
 
     /// A hut with these people, in the run, as it was just read.
     fn hut(people: &[&str]) -> CachedPlace {
-        let visit = Arrival::told_by(&made("hall", "hut", people)).unwrap();
-        let people = visit.people.into_iter().map(|here| Occupant {
+        let arrival = Arrival::from_move(&made("hall", "hut", people)).unwrap();
+        let people = arrival.people.into_iter().map(|here| Occupant {
             arriving: false,
             ..here
         });
@@ -228,48 +228,48 @@ mod tests {
             crowds: vec![3, 1],
             ..PlaceRecord::default()
         };
-        let mut room = CachedPlace::default();
+        let mut cached = CachedPlace::default();
         let place_key = (slug("w"), slug("hut"));
-        room.see(
+        cached.see(
             &place_key,
             record,
             &Reservations::default(),
             DateTime::UNIX_EPOCH,
         );
-        room
+        cached
     }
 
     #[test]
     fn who_comes_is_here_for_the_batch_and_for_others_once_that_is_written() {
         let places = ["hut", "hall"].map(|name| Arc::new(Place::new(slug(name), name)));
-        let mut room = hut(&["a", "b"]);
-        room.receive(Arrival::told_by(&made("hall", "hut", &["c", "d"])).unwrap());
-        assert_eq!(names(&room.record().here), ["a", "b", "c", "d"]);
-        room.part(&leaving("hall", &["a", "c"]), &places);
-        assert_eq!(names(&room.record().here), ["b", "d"]);
-        assert_eq!(room.record().crowds, [1, 3]);
+        let mut cached = hut(&["a", "b"]);
+        cached.receive(Arrival::from_move(&made("hall", "hut", &["c", "d"])).unwrap());
+        assert_eq!(names(&cached.record().here), ["a", "b", "c", "d"]);
+        cached.part(&leaving("hall", &["a", "c"]), &places);
+        assert_eq!(names(&cached.record().here), ["b", "d"]);
+        assert_eq!(cached.record().crowds, [1, 3]);
 
-        room.receive(Arrival::told_by(&made("hall", "hut", &["e"])).unwrap());
-        room.turn_away();
-        let stay = room.leave();
+        cached.receive(Arrival::from_move(&made("hall", "hut", &["e"])).unwrap());
+        cached.turn_away();
+        let stay = cached.leave();
         assert_eq!(
-            (names(&room.record().here), names(&stay)),
+            (names(&cached.record().here), names(&stay)),
             (vec!["b"], vec!["d"])
         );
-        room.welcome(stay);
-        assert_eq!(names(&room.record().here), ["b", "d"]);
+        cached.welcome(stay);
+        assert_eq!(names(&cached.record().here), ["b", "d"]);
     }
 
     #[test]
     fn a_room_is_known_for_a_moment_and_not_while_the_world_is_paused() {
-        let mut room = hut(&["a"]);
+        let mut cached = hut(&["a"]);
         let soon = DateTime::UNIX_EPOCH + TRUSTED / 2;
-        assert!(room.is_known(soon) && !room.is_known(soon + TRUSTED));
-        room.record.paused = true;
-        assert!(!room.is_known(soon));
-        room.record.paused = false;
-        room.forget();
-        assert!(!room.is_known(soon));
+        assert!(cached.is_known(soon) && !cached.is_known(soon + TRUSTED));
+        cached.record.paused = true;
+        assert!(!cached.is_known(soon));
+        cached.record.paused = false;
+        cached.forget();
+        assert!(!cached.is_known(soon));
     }
 
     #[test]
@@ -279,22 +279,22 @@ mod tests {
             relieved,
             ..PlaceRecord::default()
         };
-        let mut room = CachedPlace::default();
+        let mut cached = CachedPlace::default();
         let (place_key, nobody) = ((slug("w"), slug("hut")), Reservations::default());
-        room.see(&place_key, record(true), &nobody, DateTime::UNIX_EPOCH);
+        cached.see(&place_key, record(true), &nobody, DateTime::UNIX_EPOCH);
 
         for relieved in [true, false, true] {
-            room.receive(Arrival::read(&record(relieved)));
-            assert_eq!(room.record().relieved, relieved);
+            cached.receive(Arrival::read(&record(relieved)));
+            assert_eq!(cached.record().relieved, relieved);
         }
-        room.receive(Arrival::told_by(&made("hall", "hut", &["a"])).unwrap());
-        assert!(!room.record().relieved);
+        cached.receive(Arrival::from_move(&made("hall", "hut", &["a"])).unwrap());
+        assert!(!cached.record().relieved);
     }
 
     #[test]
     fn a_move_that_does_not_tell_all_tells_nothing() {
         let mut old = made("hall", "hut", &["a"]);
         old.tired.clear();
-        assert!(Arrival::told_by(&old).is_none());
+        assert!(Arrival::from_move(&old).is_none());
     }
 }

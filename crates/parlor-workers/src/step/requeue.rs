@@ -90,7 +90,7 @@ impl StepRunner {
     }
 
     /// A step that only sends `row`.
-    pub(crate) fn settled_with(&self, delivered: &Envelope, row: OutboxRow) -> PreparedStep {
+    pub(crate) fn done_with_send(&self, delivered: &Envelope, row: OutboxRow) -> PreparedStep {
         self.put_back(delivered, row, PendingResult::Step)
     }
 
@@ -100,9 +100,9 @@ impl StepRunner {
         row: OutboxRow,
         becomes: PendingResult,
     ) -> PreparedStep {
-        let mut settled = self.done_with(delivered);
-        settled.effects.sends.push(row);
-        settled.becomes = becomes;
-        settled
+        let mut prepared = self.done_with(delivered);
+        prepared.effects.sends.push(row);
+        prepared.becomes = becomes;
+        prepared
     }
 }

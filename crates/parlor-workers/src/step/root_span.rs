@@ -24,8 +24,8 @@ impl RootSpan {
         if !self.wants(trace) {
             return;
         }
-        let asked = ActiveSpan::now().map(|here| (here.join(trace), here.place()));
-        let (parent, link) = match asked {
+        let current = ActiveSpan::now().map(|here| (here.join(trace), here.place()));
+        let (parent, link) = match current {
             Some((true, place)) => (place.span, None),
             Some((false, place)) => (0, Some((place.trace, place.span))),
             None => (0, None),
@@ -37,7 +37,7 @@ impl RootSpan {
         let id = trace::made_id(EventId(trace));
         let mut span = Span::new(place, id, SpanKind::Internal, name);
         span.link = link;
-        self.tell(span, world, sends);
+        self.record(span, world, sends);
     }
 
     /// Records that a person said a line in a session, and the event that announces it.
@@ -53,7 +53,7 @@ impl RootSpan {
             span: trace::made_id(EventId(session.0)),
         };
         let id = trace::handled_id(EventId(line.0));
-        self.tell(
+        self.record(
             Span::new(place, id, SpanKind::Internal, "say"),
             world,
             &[event],
@@ -65,7 +65,7 @@ impl RootSpan {
         self.0.is_some_and(|(tracer, ..)| tracer.wants(trace))
     }
 
-    fn tell(&self, span: Span, world: &Slug, sends: &[OutboxRow]) {
+    fn record(&self, span: Span, world: &Slug, sends: &[OutboxRow]) {
         let Some((tracer, began, started)) = self.0 else {
             return;
         };

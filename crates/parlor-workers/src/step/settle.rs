@@ -16,13 +16,13 @@ impl StepRunner {
         let world = running.runtime.engine.world();
         let inbox = || world.inbox_in(&scene.conversation, &scene.me);
         let mut spans = StepSpans::of(delivered, inbox, timer);
-        let telling = spans.as_ref().map(|spans| spans.telling());
-        let spoken = speak::speak(running, plan, delivered.traceparent, telling.as_ref()).await;
-        if let (Some(spans), Some(telling)) = (&mut spans, telling) {
-            spans.spoken(telling);
+        let line_spans = spans.as_ref().map(|spans| spans.line_spans());
+        let spoken = speak::speak(running, plan, delivered.traceparent, line_spans.as_ref()).await;
+        if let (Some(spans), Some(line_spans)) = (&mut spans, line_spans) {
+            spans.spoken(line_spans);
         }
         SpokenStep {
-            legs: timer.spoken(),
+            latency: timer.spoken(),
             spoken,
             spans,
             lines,
@@ -30,13 +30,13 @@ impl StepRunner {
     }
 
     /// Turns a spoken plan into effects. If no words were available, the event is retried later.
-    pub(super) fn settle(&self, worded: SpokenStep) -> PreparedStep {
+    pub(super) fn settle(&self, step: SpokenStep) -> PreparedStep {
         let SpokenStep {
             lines,
             spoken,
-            legs,
+            latency,
             spans,
-        } = worded;
+        } = step;
         let DecidedStep {
             delivered,
             running,
@@ -54,7 +54,7 @@ impl StepRunner {
         };
         let mut effects = engine.settle(&scene, plan, spoken, self.clock.now());
         for said in &mut effects.messages {
-            said.legs = Some(legs);
+            said.latency = Some(latency);
         }
         if self.clears_own_row {
             effects.clears.push(delivered.id);

@@ -105,13 +105,13 @@ impl StepSpans {
     }
 
     /// A collector for the spans of the step's lines.
-    pub(super) fn telling(&self) -> LineSpans {
+    pub(super) fn line_spans(&self) -> LineSpans {
         LineSpans::new(self.tracer, self.place())
     }
 
     /// Adds the spans of the step's lines, whether or not words were found.
-    pub(super) fn spoken(&mut self, telling: LineSpans) {
-        self.parts.extend(telling.spans());
+    pub(super) fn spoken(&mut self, line_spans: LineSpans) {
+        self.parts.extend(line_spans.spans());
     }
 
     /// Records the step once it is written.
@@ -141,7 +141,7 @@ impl StepSpans {
         };
         self.commit(written);
         let sends = if done { &effects.sends[..] } else { &[] };
-        self.tell(done, became, written, sends);
+        self.record(done, became, written, sends);
     }
 
     /// Adds the span of the commit.
@@ -157,17 +157,17 @@ impl StepSpans {
             began: self.tracer.now(),
             took: Duration::ZERO,
         };
-        self.tell(true, "done", &found, slice::from_ref(answer));
+        self.record(true, "done", &found, slice::from_ref(answer));
     }
 
     /// Records a line that was stored.
     pub(crate) fn stored(mut self, written: &CommitTiming) {
         self.commit(written);
-        self.tell(true, "done", written, &[]);
+        self.record(true, "done", written, &[]);
     }
 
     /// Records the step's span, its parts (ending with `last`), and the events that it created.
-    fn tell(self, done: bool, became: &str, last: &CommitTiming, sends: &[OutboxRow]) {
+    fn record(self, done: bool, became: &str, last: &CommitTiming, sends: &[OutboxRow]) {
         let id = if done {
             trace::handled_id(self.delivered.event().id)
         } else {

@@ -20,7 +20,7 @@ const WAIT_FIRST: Duration = Duration::from_millis(500);
 /// The upper limit of our own backoff.
 const WAIT_LONGEST: Duration = Duration::from_secs(60);
 /// The longest delay that the other side may request.
-const WAIT_ASKED_MAX: Duration = Duration::from_secs(3_600);
+const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
 
 /// What a character says when both its dialect and its fallback failed, so that the conversation continues.
 const SPEECHLESS: &str = "…";
@@ -43,9 +43,9 @@ pub(crate) async fn speak(
     running: &RunningWorld,
     plan: &Plan,
     place: SpanContext,
-    telling: Option<&LineSpans>,
+    line_spans: Option<&LineSpans>,
 ) -> PortResult<Vec<SpokenLine>> {
-    let Some(telling) = telling else {
+    let Some(line_spans) = line_spans else {
         if let [line] = plan.lines.as_slice() {
             let spoken = ActiveSpan::at(place)
                 .during(speak_line(running, line))
@@ -56,7 +56,7 @@ pub(crate) async fn speak(
         return ActiveSpan::at(place).during(try_join_all(lines)).await;
     };
     let lines = (0..).zip(&plan.lines);
-    try_join_all(lines.map(|(n, line)| telling.line(running, line, n))).await
+    try_join_all(lines.map(|(n, line)| line_spans.line(running, line, n))).await
 }
 
 /// Collects the spans of a plan's lines.
@@ -208,7 +208,12 @@ impl DialectMeter {
 /// How long an event waits after `tries` earlier failures to get words. The limit doubles each time, up to a minute,
 /// and the event's own dice pick between half and all of it, so that events that failed together don't retry
 /// together. Any delay that the other side asked for is added first.
-pub(crate) fn wait(seed: u64, event: EventId, tries: u32, asked: Option<Duration>) -> Duration {
+pub(crate) fn wait(
+    seed: u64,
+    event: EventId,
+    tries: u32,
+    retry_after: Option<Duration>,
+) -> Duration {
     let ceiling = WAIT_FIRST
         .saturating_mul(1_u32.checked_shl(tries).unwrap_or(u32::MAX))
         .min(WAIT_LONGEST);
@@ -216,8 +221,8 @@ pub(crate) fn wait(seed: u64, event: EventId, tries: u32, asked: Option<Duration
         .roll(&format!("wait {tries}"))
         .unit();
     let own = ceiling / 2 + (ceiling / 2).mul_f64(share);
-    match asked {
-        Some(asked) => asked.min(WAIT_ASKED_MAX) + own,
+    match retry_after {
+        Some(retry_after) => retry_after.min(RETRY_AFTER_MAX) + own,
         None => own,
     }
 }
@@ -247,8 +252,8 @@ mod tests {
 
     #[test]
     fn nobody_comes_back_before_the_other_side_asked_for() {
-        let asked = Duration::from_secs(90);
-        let wait = wait(7, EventId(Uuid::from_u128(1)), 0, Some(asked));
-        assert!(wait > asked && wait <= asked + WAIT_FIRST);
+        let retry_after = Duration::from_secs(90);
+        let wait = wait(7, EventId(Uuid::from_u128(1)), 0, Some(retry_after));
+        assert!(wait > retry_after && wait <= retry_after + WAIT_FIRST);
     }
 }

@@ -15,7 +15,7 @@ pub(super) struct BatchTimer {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct EventTimer {
     pub(super) received_at: DateTime<Utc>,
-    legs: LatencyBreakdown,
+    latency: LatencyBreakdown,
     decided_at: Instant,
 }
 
@@ -36,7 +36,7 @@ impl BatchTimer {
         let waited = received_at.saturating_sub(event.time.timestamp_micros());
         EventTimer {
             received_at: self.received_at,
-            legs: LatencyBreakdown {
+            latency: LatencyBreakdown {
                 // The clock of another machine may be ahead.
                 waited: u64::try_from(waited).unwrap_or(0),
                 loaded: micros(self.loaded),
@@ -53,7 +53,7 @@ impl EventTimer {
     pub(super) fn spoken(&self) -> LatencyBreakdown {
         LatencyBreakdown {
             spoke: micros(self.decided_at.elapsed()),
-            ..self.legs
+            ..self.latency
         }
     }
 }

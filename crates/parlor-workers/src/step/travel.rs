@@ -154,48 +154,50 @@ impl StepRunner {
         let world = self.worlds.get(&place_key.0);
         let places = world.as_ref().map_or(&[][..], |world| &world.places);
         let (began, started) = (self.clock.now(), Instant::now());
-        let mut room = self.place_cache.enter(place_key).await;
-        let (visits, is_sure) = self.visits(&mut room, place_key, arrivals, looks).await;
+        let mut cached = self.place_cache.enter(place_key).await;
+        let (incoming, is_sure) = self
+            .load_place(&mut cached, place_key, arrivals, looks)
+            .await;
         let took = started.elapsed();
         let mut taken: Vec<Option<BatchItem>> = Vec::with_capacity(arrivals.len());
-        let (mut settled, mut at, mut leaving) = (Vec::new(), Vec::new(), Vec::new());
-        for (n, ((_, arrival), visit)) in arrivals.iter().zip(visits).enumerate() {
-            room.receive(visit);
+        let (mut prepared, mut at, mut leaving) = (Vec::new(), Vec::new(), Vec::new());
+        for (n, ((_, arrival), group)) in arrivals.iter().zip(incoming).enumerate() {
+            cached.receive(group);
             let mut arrival = arrival.clone();
             if let Some(spans) = &mut arrival.spans {
                 spans.part("load", began, took);
             }
-            taken.push(match self.arrive(arrival, room.record()).await {
+            taken.push(match self.arrive(arrival, cached.record()).await {
                 Progress::Commit(step) if step.effects.is_journey() => {
                     let moves = step.effects.moves.iter();
                     let who = moves.flat_map(|new| &new.travellers).map(|who| &who.slug);
                     leaving.push(self.leaving.take(place_key, who));
-                    room.part(&step.effects, places);
-                    settled.push(step);
+                    cached.part(&step.effects, places);
+                    prepared.push(step);
                     at.push(n);
                     None
                 }
                 _ if !is_sure => None,
                 Progress::Commit(step) => {
-                    settled.push(step);
+                    prepared.push(step);
                     at.push(n);
                     None
                 }
                 Progress::Over(step) => Some(BatchItem::Over(step)),
                 Progress::Slow(deferred) => Some(BatchItem::Slow(deferred)),
             });
-            room.turn_away();
+            cached.turn_away();
         }
-        let stay = room.leave();
-        drop(room);
-        let written = self.write_moves(settled, looks > LOOKS_MAX).await;
-        let mut room = self.place_cache.enter(place_key).await;
+        let stay = cached.leave();
+        drop(cached);
+        let written = self.write_moves(prepared, looks > LOOKS_MAX).await;
+        let mut cached = self.place_cache.enter(place_key).await;
         if written.iter().all(Option::is_some) {
-            room.welcome(stay);
+            cached.welcome(stay);
         } else {
-            room.forget();
+            cached.forget();
         }
-        drop((room, leaving));
+        drop((cached, leaving));
         for (n, step) in at.into_iter().zip(written) {
             if let Some(slot) = taken.get_mut(n) {
                 *slot = step.map(BatchItem::Over);
@@ -206,39 +208,39 @@ impl StepRunner {
 
     /// The arrivals at a place, and whether they were read from the store. On the first attempt the moves' own data
     /// is enough, and the place is only reloaded occasionally.
-    async fn visits(
+    async fn load_place(
         &self,
-        room: &mut CachedPlace,
+        cached: &mut CachedPlace,
         place_key: &PlaceKey,
         arrivals: &[(usize, ArrivalStep)],
         looks: u32,
     ) -> (Vec<Arrival>, bool) {
         let now = self.clock.now();
-        let told = || -> Option<Vec<Arrival>> {
+        let from_moves = || -> Option<Vec<Arrival>> {
             let made = arrivals.iter().map(|(_, arrival)| arrival.made());
-            made.map(|made| Arrival::told_by(made?)).collect()
+            made.map(|made| Arrival::from_move(made?)).collect()
         };
         let is_enough = looks == 1 && self.decision_model(&place_key.0).is_none();
-        if let Some(visits) = is_enough.then(told).flatten() {
-            if !room.is_known(now) {
+        if let Some(incoming) = is_enough.then(from_moves).flatten() {
+            if !cached.is_known(now) {
                 let record = self
                     .places(place_key, &[None])
                     .await
                     .pop()
                     .unwrap_or_default();
-                room.see(place_key, record, &self.leaving, now);
+                cached.see(place_key, record, &self.leaving, now);
             }
-            if room.is_known(now) {
-                return (visits, false);
+            if cached.is_known(now) {
+                return (incoming, false);
             }
         }
         let ids = arrivals.iter().map(|(_, arrival)| Some(arrival.event.id));
         let ids: Vec<_> = ids.collect();
         let records = self.places(place_key, &ids).await;
-        let visits = records.iter().map(Arrival::read).collect();
+        let incoming = records.iter().map(Arrival::read).collect();
         let record = records.into_iter().next().unwrap_or_default();
-        room.see(place_key, record, &self.leaving, now);
-        (visits, true)
+        cached.see(place_key, record, &self.leaving, now);
+        (incoming, true)
     }
 
     /// Reads a place from the store for each of these arrivals. Crowds are only counted at places with a capacity.
@@ -255,7 +257,7 @@ impl StepRunner {
         };
         let requests: Vec<_> = arrivals.iter().map(request).collect();
         let mut records = self
-            .until_it_works("places", || self.store.places(&requests))
+            .retry_forever("places", || self.store.places(&requests))
             .await;
         for record in &mut records {
             let mut counted = std::mem::take(&mut record.crowds).into_iter();
@@ -409,20 +411,20 @@ impl StepRunner {
     /// such an arrival is put back into the outbox instead.
     async fn write_moves(
         &self,
-        settled: Vec<PreparedStep>,
+        prepared: Vec<PreparedStep>,
         is_last: bool,
     ) -> Vec<Option<StepResult>> {
-        if settled.is_empty() {
+        if prepared.is_empty() {
             return Vec::new();
         }
-        let arrivals: Vec<Option<ArrivalStep>> = settled
+        let arrivals: Vec<Option<ArrivalStep>> = prepared
             .iter()
             .map(|step| match &step.becomes {
                 PendingResult::Arrived(arrival) => Some(ArrivalStep::clone(arrival)),
                 _ => None,
             })
             .collect();
-        let steps = self.write_guarded(settled).await;
+        let steps = self.write_guarded(prepared).await;
         let mut written = Vec::with_capacity(steps.len());
         for ((step, outcome), arrival) in steps.into_iter().zip(arrivals) {
             written.push(match (outcome, arrival) {
@@ -444,8 +446,8 @@ impl StepRunner {
         let (Some(world), Some(place)) = (world, place) else {
             return StepResult::Nothing;
         };
-        let settled = self.wait_there(&world, &place, arrival, BUSY_WAIT);
-        let steps = self.write_guarded(vec![settled]).await;
+        let prepared = self.wait_there(&world, &place, arrival, BUSY_WAIT);
+        let steps = self.write_guarded(vec![prepared]).await;
         steps
             .into_iter()
             .next()
@@ -467,8 +469,8 @@ impl StepRunner {
             due_at: self.clock.now() + wait,
             parked: true,
         };
-        let settled = self.put_back(delivered, row.clone(), PendingResult::Waits(row));
-        settled.tracked(arrival.spans)
+        let prepared = self.put_back(delivered, row.clone(), PendingResult::Waits(row));
+        prepared.tracked(arrival.spans)
     }
 }
 
@@ -484,12 +486,12 @@ async fn onward(
     if let Some((departure, incident)) = chosen {
         return (departure, incident, MovedBy::Model);
     }
-    let incident = tell(running, stop, travel, &departure, arrival).await;
+    let incident = narrate(running, stop, travel, &departure, arrival).await;
     (departure, incident, MovedBy::Script)
 }
 
 /// What happens, in the words of the place's dialect.
-async fn tell(
+async fn narrate(
     running: &RunningWorld,
     stop: &Stop<'_>,
     travel: &Travel,
@@ -498,20 +500,20 @@ async fn tell(
 ) -> Incident {
     let place: &Place = stop.place;
     let name = place.dialect.as_ref().or(travel.scenes.as_ref());
-    let voice = name.and_then(|name| Some((name, running.runtime.dialects.get(name)?)));
-    let words = match voice {
+    let dialect = name.and_then(|name| Some((name, running.runtime.dialects.get(name)?)));
+    let words = match dialect {
         None => None,
-        Some((name, voice)) => {
+        Some((name, dialect)) => {
             let prompt = travel::prompt_of(stop.world, place, departure, name, stop.dice);
-            let speaks = speak(place, &**voice, &prompt);
+            let speaks = speak(place, &**dialect, &prompt);
             arrival.during(&format!("speak {name}"), speaks).await
         }
     };
     travel::incident_of(place, departure, words)
 }
 
-async fn speak(place: &Place, voice: &dyn Dialect, prompt: &Prompt) -> Option<String> {
-    match voice.speak(prompt).await {
+async fn speak(place: &Place, dialect: &dyn Dialect, prompt: &Prompt) -> Option<String> {
+    match dialect.speak(prompt).await {
         Ok(said) => Some(said.text),
         Err(error) => {
             tracing::warn!(place = %place.slug, %error, "no words for what happens here");

@@ -71,7 +71,7 @@ impl CastRole {
         let mut roles = JoinSet::new();
         let ended = loop {
             changes.borrow_and_update();
-            if let Some(role) = self.for_those_who_came(&mut served) {
+            if let Some(role) = self.role_for_newcomers(&mut served) {
                 roles.spawn(role.run(cancel.clone()));
             }
             tokio::select! {
@@ -91,7 +91,7 @@ impl CastRole {
     }
 
     /// A role for the inboxes that nobody serves yet, if there are any.
-    fn for_those_who_came(&self, served: &mut HashSet<String>) -> Option<CharacterRole> {
+    fn role_for_newcomers(&self, served: &mut HashSet<String>) -> Option<CharacterRole> {
         let world = self.runner.worlds().get(&self.options.world)?;
         let mut inboxes = inboxes(&world, self.options.whom);
         inboxes.retain(|inbox| !served.contains(inbox));

@@ -294,7 +294,7 @@ impl Lane {
             self.runner.sent(unheard.iter().map(|envelope| envelope.id));
         }
         if let AckMode::OnReceipt(host) = self.handling.ack {
-            self.take_in_hand(host, &handled).await;
+            self.ack_on_receipt(host, &handled).await;
         }
         if !self.handling.effort.is_zero() && !events.is_empty() {
             tokio::time::sleep(self.handling.effort).await;
@@ -324,9 +324,9 @@ impl Lane {
     ) {
         let mut batch = Vec::with_capacity(batch_max);
         while spoken.recv_many(&mut batch, batch_max).await > 0 {
-            let (deliveries, settled): (Vec<_>, Vec<_>) = batch.drain(..).unzip();
+            let (deliveries, prepared): (Vec<_>, Vec<_>) = batch.drain(..).unzip();
             let mut steps = Vec::with_capacity(deliveries.len());
-            let written = self.runner.write_spoken(settled).await;
+            let written = self.runner.write_spoken(prepared).await;
             for (delivery, taken) in deliveries.into_iter().zip(written) {
                 match taken {
                     BatchItem::Over(step) => steps.push((delivery, step)),
@@ -360,13 +360,13 @@ impl Lane {
     }
 
     /// Acknowledges these deliveries early: from now on they exist only in this process.
-    async fn take_in_hand(&self, host: Uuid, deliveries: &[Delivery]) {
+    async fn ack_on_receipt(&self, host: Uuid, deliveries: &[Delivery]) {
         let ids = ids(deliveries);
         if ids.is_empty() {
             return;
         }
         let store = self.runner.store();
-        if let Err(error) = store.take_in_hand(&self.world.name, host, &ids).await {
+        if let Err(error) = store.record_in_flight(&self.world.name, host, &ids).await {
             tracing::warn!(%error, "the bus keeps these messages until they are done");
             return;
         }
@@ -408,15 +408,15 @@ impl Lane {
                     "put aside as a dead letter");
             }
         }
-        let in_hand = match self.handling.ack {
+        let in_flight = match self.handling.ack {
             AckMode::OnReceipt(_) => ids(ends.iter().map(|(delivery, _)| delivery)),
             AckMode::AfterCommit => Vec::new(),
         };
         if let Err(error) = self.settler.settle(ends).await {
             tracing::warn!(%error, "some deliveries could not be ended and come again");
         }
-        if !in_hand.is_empty()
-            && let Err(error) = self.runner.store().put_down(&in_hand).await
+        if !in_flight.is_empty()
+            && let Err(error) = self.runner.store().clear_in_flight(&in_flight).await
         {
             tracing::warn!(%error, "messages that are done will count as lost");
         }

@@ -70,12 +70,12 @@ impl SlowPath {
                 let _count = InFlightGuard(gauge);
                 runner.speak(*deferred).await
             };
-            let settled = tokio::select! {
+            let prepared = tokio::select! {
                 () = give_up.cancelled() => return,
-                settled = speak => settled,
+                prepared = speak => prepared,
             };
             // The writer outlives the last sender.
-            let _ = spoken.send((delivery, settled)).await;
+            let _ = spoken.send((delivery, prepared)).await;
         });
     }
 

@@ -89,7 +89,7 @@ pub(crate) async fn run(
     }
     env.append(&mut found.env);
     let now = parts.clock.now();
-    let mut troupe = RoleSpawner {
+    let mut spawner = RoleSpawner {
         program,
         env,
         restart: !args.no_restart,
@@ -105,7 +105,7 @@ pub(crate) async fn run(
     }));
     let roles: Vec<_> = plans
         .into_iter()
-        .map(|plan| troupe.process(plan, now))
+        .map(|plan| spawner.process(plan, now))
         .collect();
     let lifecycle = Lifecycle::new()?;
     let terminal = Terminal::stdout();
@@ -141,7 +141,7 @@ pub(crate) async fn run(
         lifecycle.helper(follower.run(lifecycle.shutdown.clone()));
     }
     let (runner, clock) = (parts.runner.clone(), parts.clock.clone());
-    lifecycle.helper(async move { troupe.grow(&runner, &*clock, &args, newcomers).await });
+    lifecycle.helper(async move { spawner.grow(&runner, &*clock, &args, newcomers).await });
     lifecycle.until_stopped().await;
     parts.bus.close().await;
     parts.store.close().await;

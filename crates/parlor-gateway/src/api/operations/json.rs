@@ -307,7 +307,7 @@ impl Hop {
             loaded,
             decided,
             spoke,
-        } = inspected.legs?;
+        } = inspected.latency?;
         let spoken_at = inspected.message.created_at;
         let before = |at: DateTime<Utc>, micros: u64| {
             let leg = TimeDelta::microseconds(i64::try_from(micros).unwrap_or(i64::MAX));

@@ -194,7 +194,7 @@ impl Responder {
     async fn is_deleted(&self, said: &SessionEvent) -> bool {
         let runner = &self.parts.runner;
         let store = runner.store();
-        let session = runner.until_it_works("session", || store.session(said.session_id));
+        let session = runner.retry_forever("session", || store.session(said.session_id));
         session.await.is_none()
     }
 
@@ -209,7 +209,7 @@ impl Responder {
         let (runner, asked) = (&self.parts.runner, Instant::now());
         let store = runner.store();
         let paused = runner
-            .until_it_works("paused", || store.is_paused(&world.name))
+            .retry_forever("paused", || store.is_paused(&world.name))
             .await;
         *known = Some((paused, asked));
         paused

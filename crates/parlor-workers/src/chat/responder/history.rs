@@ -49,7 +49,7 @@ impl SessionHistory {
         let runner = &parts.runner;
         if !has_model && said.task.is_none() {
             return runner
-                .until_it_works("history", || Self::latest(parts, world, said))
+                .retry_forever("history", || Self::latest(parts, world, said))
                 .await;
         }
         if said.task.is_none() && said.content.chars().count() <= SHORT_CHARS_MAX {
@@ -57,7 +57,7 @@ impl SessionHistory {
         }
         let window = (!has_model).then_some(world.memory.window);
         runner
-            .until_it_works("history", || Self::current(parts, said, window))
+            .retry_forever("history", || Self::current(parts, said, window))
             .await
     }
 
