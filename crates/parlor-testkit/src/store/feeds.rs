@@ -75,7 +75,10 @@ async fn found(store: &Arc<dyn Store>, post: &NewPost) -> Post {
 async fn list(store: &Arc<dyn Store>, which: PostFilter) -> Vec<String> {
     let world = slug("chatter");
     let posts = walk(async |after| store.posts(&world, &which, after, 3).await).await;
-    posts.into_iter().map(|post| post.message.text).collect()
+    posts
+        .into_iter()
+        .map(|post| post.message.text.clone())
+        .collect()
 }
 
 async fn follow(store: &Arc<dyn Store>, who: &str, whom: &str, follows: bool) -> bool {

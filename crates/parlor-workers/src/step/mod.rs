@@ -3,6 +3,10 @@
 
 mod cancellation;
 mod casting;
+#[expect(
+    clippy::large_enum_variant,
+    reason = "a link is returned and taken apart at once"
+)]
 mod chain;
 mod commit;
 mod decide;
