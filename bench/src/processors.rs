@@ -19,7 +19,11 @@ pub(crate) fn other_work() -> anyhow::Result<Vec<Child>> {
 
 /// What such a process does. It can't outlive the benchmark, which holds its standard input.
 pub(crate) fn keep_busy() -> anyhow::Result<()> {
-    std::thread::spawn(|| (0_u64..).fold(0, |sum, n| std::hint::black_box(sum ^ n)));
+    std::thread::spawn(|| {
+        loop {
+            std::hint::black_box(0);
+        }
+    });
     std::io::copy(&mut std::io::stdin(), &mut std::io::sink())?;
     Ok(())
 }

@@ -57,7 +57,7 @@ async fn roles_killed_many_times_lose_and_repeat_nothing() {
     all_is_well("role kills", kills, &scratch, &started).await;
 }
 
-/// Workers say many lines in one commit, but only under load: so each kill follows a burst of conversations.
+/// Workers say many lines in one commit and are soon done, so each kill follows a burst of conversations.
 #[tokio::test]
 async fn workers_killed_under_load_lose_and_repeat_nothing() {
     let kills = repeats(6, 30);

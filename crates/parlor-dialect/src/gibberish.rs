@@ -134,4 +134,8 @@ impl Dialect for Gibberish {
     fn looks_back(&self) -> Option<u32> {
         Some(1)
     }
+
+    fn shows_feelings(&self) -> bool {
+        false
+    }
 }

@@ -131,7 +131,8 @@ async fn in_time(
     if !prompt.crisis.is_told() {
         return speaking.await;
     }
-    let said = timeout(CRISIS_PATIENCE, speaking).await;
+    // Boxed, or the timer would make the future of every line several times as large.
+    let said = Box::pin(timeout(CRISIS_PATIENCE, speaking)).await;
     said.unwrap_or_else(|_| {
         Err(PortError::terminal(
             "language model",
@@ -156,6 +157,11 @@ impl Dialect for ScriptedDialect {
 
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
         self.dialect().chat_model(speaker)
+    }
+
+    fn shows_feelings(&self) -> bool {
+        let fallback = self.fallback.as_ref();
+        self.dialect().shows_feelings() || fallback.is_some_and(|other| other.shows_feelings())
     }
 
     fn looks_back(&self) -> Option<u32> {

@@ -29,6 +29,9 @@ pub struct Scene {
     pub pace: Option<Duration>,
     /// True if an external program speaks for `me`. It decides for itself when it has had enough.
     pub speaks_itself: bool,
+    /// False if the dialect of `me` has no use for its mood, its bonds, or how lines treat it. Prompts leave them out
+    /// then, which saves reading the lines.
+    pub shows_feelings: bool,
 }
 
 impl Scene {
@@ -52,7 +55,7 @@ impl Scene {
     fn mood(&self) -> Option<f64> {
         let lines = self.memory.iter().map(|message| &**message);
         let is_among_people = self.conversation.kind == ConversationKind::Session;
-        (!is_among_people)
+        (self.shows_feelings && !is_among_people)
             .then(|| mood(&self.me.name, lines))
             .flatten()
     }
@@ -60,6 +63,9 @@ impl Scene {
     /// The bond of `me` with any of `others` (display names), based on the remembered and recalled lines.
     #[must_use]
     pub fn bond_with(&self, others: &[Name]) -> Option<f64> {
+        if !self.shows_feelings {
+            return None;
+        }
         bond(
             &self.me.name,
             others,
@@ -73,7 +79,10 @@ impl Scene {
     /// The memory as a dialect sees it.
     #[must_use]
     pub fn remembered(&self) -> Vec<PromptLine> {
-        self.memory.iter().map(|message| line(message)).collect()
+        self.memory
+            .iter()
+            .map(|message| self.line(message))
+            .collect()
     }
 
     /// The recalled lines, as a dialect sees them.
@@ -81,24 +90,24 @@ impl Scene {
         self.recalled
             .iter()
             .map(|message| Recollection {
-                line: line(message),
+                line: self.line(message),
                 at: message.created_at,
             })
             .collect()
     }
-}
 
-/// A prompt line whose sentiment is how it treats its addressee. Session lines already store that.
-fn line(message: &Message) -> PromptLine {
-    let is_known = message.conversation_kind == ConversationKind::Session;
-    PromptLine {
-        from: message.from.clone(),
-        text: message.text.clone(),
-        kind: message.kind,
-        sentiment: if is_known {
-            message.sentiment
-        } else {
-            Treatment::of_line(message).map_or(0.0, Treatment::sentiment)
-        },
+    /// A prompt line whose sentiment is how it treats its addressee. Session lines already store that.
+    fn line(&self, message: &Message) -> PromptLine {
+        let is_known = message.conversation_kind == ConversationKind::Session;
+        PromptLine {
+            from: message.from.clone(),
+            text: message.text.clone(),
+            kind: message.kind,
+            sentiment: if is_known || !self.shows_feelings {
+                message.sentiment
+            } else {
+                Treatment::of_line(message).map_or(0.0, Treatment::sentiment)
+            },
+        }
     }
 }

@@ -51,6 +51,12 @@ pub trait Dialect: Send + Sync {
         None
     }
 
+    /// False if its words depend neither on the speaker's mood and bond nor on the sentiment of lines. The caller
+    /// need not work them out then.
+    fn shows_feelings(&self) -> bool {
+        true
+    }
+
     /// The language model that speaks for this character, if one does.
     fn chat_model(&self, _speaker: &Character) -> Option<&dyn ChatModel> {
         None

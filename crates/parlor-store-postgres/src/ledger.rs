@@ -82,7 +82,7 @@ enum WriteKind {
 pub(crate) struct LedgerMessage<'a> {
     pub(crate) message: &'a Arc<Message>,
     pub(crate) audience: &'a Arc<[Name]>,
-    pub(crate) legs: Option<LatencyBreakdown>,
+    pub(crate) latency: Option<LatencyBreakdown>,
     /// The message's own order, or the one assigned here.
     pub(crate) order: i64,
     /// Its position among the messages the batch adds to the conversation, from 1.
@@ -238,7 +238,7 @@ impl<'a> Ledger<'a> {
         self.said.push(LedgerMessage {
             message,
             audience: &new.audience,
-            legs: new.latency,
+            latency: new.latency,
             order: if numbered_here {
                 entry.asides
             } else {

@@ -205,6 +205,7 @@ async fn scene(
         recalled: record.recalled,
         pace: record.pace.map(Pace::duration),
         speaks_itself: false,
+        shows_feelings: true,
     })
 }
 

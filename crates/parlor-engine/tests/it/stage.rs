@@ -208,6 +208,7 @@ impl Stage {
             recalled: Vec::new(),
             pace: None,
             speaks_itself: false,
+            shows_feelings: true,
         })
     }
 

@@ -298,7 +298,7 @@ fn bind_said<'q>(query: Query<'q>, ledger: &'q Ledger<'q>) -> Query<'q> {
         .bind(said.iter().map(|s| array_text(s.audience)).bind_iter())
         .bind(
             said.iter()
-                .map(|s| s.legs.map(|legs| legs.pack()))
+                .map(|s| s.latency.map(|latency| latency.pack()))
                 .bind_iter(),
         )
 }

@@ -127,6 +127,7 @@ impl CompletionService {
             memory,
             pace: None,
             speaks_itself: false,
+            shows_feelings: true,
         };
         let mut recalled = match reminder(runtime, &scene, talk) {
             Some(reminder) => self.runner.store().remind(&reminder).await?,

@@ -1,4 +1,4 @@
-//! Chains: under load, a conversation without pauses goes on in the process that acts for both sides, and its
+//! Chains: a conversation without pauses goes on in the process that acts for both sides, and its
 //! lines are committed together. Only the envelopes that are left at the end go into the outbox and onto the bus
 //! (docs/decisions/the-step.md).
 
@@ -11,18 +11,15 @@ use parlor_model::{
 use std::sync::Arc;
 use std::time::Duration;
 
-/// A smaller batch means that the process keeps up, and then every line takes the bus.
+/// On the embedded bus a smaller batch means that the process keeps up, and then every line takes the bus.
 const LOADED_FROM: usize = 8;
-/// Steps that the chains of one batch may add up to: other writers wait for its commit.
-const BATCH_STEPS_MAX: usize = 2_048;
-
-/// How many steps a chain may have in a batch of `events`, where the settings allow `wanted`.
-pub(super) fn steps_max(events: usize, wanted: u16) -> usize {
-    if events < LOADED_FROM {
-        return 1;
-    }
-    usize::from(wanted).min(BATCH_STEPS_MAX / events).max(1)
-}
+/// The longest chain, whatever the settings say.
+const LINES_MAX: u16 = 1_024;
+/// After this many steps the chains so far are committed: other writers wait for that transaction.
+const COMMIT_STEPS: usize = 2_048;
+/// After this many steps other tasks get their turn. A store that keeps nothing commits then too, while the steps
+/// are still in the processor's cache.
+const TURN_STEPS: usize = 192;
 
 /// A conversation as it will be once the steps so far are committed.
 struct Draft {
@@ -40,6 +37,10 @@ struct Draft {
 }
 
 /// What becomes of an envelope in a chain.
+#[expect(
+    clippy::large_enum_variant,
+    reason = "returned and taken apart at once"
+)]
 enum Link {
     /// It leads to these effects.
     Step(Effects),
@@ -50,6 +51,14 @@ enum Link {
 }
 
 impl StepRunner {
+    /// How many lines a chain may have in a batch of `events`, where the settings allow `wanted`.
+    pub(super) fn chain_length(&self, events: usize, wanted: u16) -> usize {
+        if self.outbox_is_the_durability() && events < LOADED_FROM {
+            return 1;
+        }
+        wanted.min(LINES_MAX).into()
+    }
+
     /// Settles a step, and as many as `steps_max` allows of those that follow from it at once.
     pub(super) async fn settle_chain(
         &self,
@@ -58,10 +67,27 @@ impl StepRunner {
         batch: &mut DecidedBatch,
     ) {
         let draft = (steps_max > 1).then(|| Draft::of(&first)).flatten();
-        let mut latest = self.settle(first);
-        let Some(mut draft) = draft else {
-            return batch.push(Progress::Commit(latest));
+        let first = self.settle(first);
+        let Some(draft) = draft else {
+            return batch.push(Progress::Commit(first));
         };
+        let before = batch.unwritten();
+        self.extend_chain(draft, first, steps_max, batch).await;
+        if batch.unwritten() / TURN_STEPS > before / TURN_STEPS {
+            if batch.unwritten() >= COMMIT_STEPS || !self.store.keeps_lines() {
+                self.commit_so_far(batch).await;
+            }
+            tokio::task::yield_now().await;
+        }
+    }
+
+    async fn extend_chain(
+        &self,
+        mut draft: Draft,
+        mut latest: PreparedStep,
+        steps_max: usize,
+        batch: &mut DecidedBatch,
+    ) {
         draft.add(&latest.effects);
         for _ in 1..steps_max {
             let aside = match self.follow(&mut draft, &mut latest, is_overheard).await {
@@ -150,6 +176,7 @@ impl StepRunner {
         };
         Some(Scene {
             memory: draft.memory(&me, heard)?,
+            shows_feelings: draft.running.runtime.shows_feelings(&me),
             envelope: envelope.clone(),
             me,
             conversation: draft.conversation.clone(),
@@ -230,7 +257,7 @@ fn follower(before: &PreparedStep, effects: Effects) -> PreparedStep {
             ..effects
         },
         becomes: PendingResult::Step,
-        world: before.world.clone(),
+        world: None,
         trace: before.trace,
         spans: None,
     }

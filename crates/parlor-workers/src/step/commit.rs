@@ -43,6 +43,11 @@ impl DecidedBatch {
         self.taken.push(taken);
     }
 
+    /// How many steps wait to be written.
+    pub(super) fn unwritten(&self) -> usize {
+        self.prepared.len()
+    }
+
     /// Adds a step of a chain: the first one as the next event's, the others to the same event.
     pub(super) fn add(&mut self, step: PreparedStep) {
         match self.places.last() {
@@ -131,14 +136,17 @@ impl StepRunner {
         steps
     }
 
-    pub(super) async fn commit(&self, decided: DecidedBatch) -> Vec<BatchItem> {
-        let DecidedBatch {
-            mut taken,
-            prepared,
-            places,
-        } = decided;
-        for (place, written) in places.into_iter().zip(self.write_spoken(prepared).await) {
-            match (taken.get_mut(place), written) {
+    pub(super) async fn commit(&self, mut decided: DecidedBatch) -> Vec<BatchItem> {
+        self.commit_so_far(&mut decided).await;
+        decided.taken
+    }
+
+    /// Writes the steps that a batch has so far. It must not end within a chain.
+    pub(super) async fn commit_so_far(&self, decided: &mut DecidedBatch) {
+        let prepared = std::mem::take(&mut decided.prepared);
+        let written = self.write_spoken(prepared).await;
+        for (place, written) in decided.places.drain(..).zip(written) {
+            match (decided.taken.get_mut(place), written) {
                 // The later steps of a chain add what they send to the first one's.
                 (Some(BatchItem::Over(StepResult::Done(rows))), written) => {
                     if let BatchItem::Over(StepResult::Done(more)) = written {
@@ -149,7 +157,6 @@ impl StepRunner {
                 (None, _) => {}
             }
         }
-        taken
     }
 
     /// Writes a batch. Rows sent earlier are cleared along with it, as one extra step. `trace` is the trace of the
@@ -272,12 +279,15 @@ impl BatchCounts {
         let closed = effects.opened.iter().filter(|c| !c.is_active()).count();
         self.closed += closed as u64 + u64::from(ends);
         let said = effects.messages.len() as u64;
-        let Some(world) = world.filter(|_| said > 0) else {
-            return;
-        };
-        match self.worlds.iter_mut().find(|(w, _)| Arc::ptr_eq(w, &world)) {
-            Some((_, messages)) => *messages += said,
-            None => self.worlds.push((world, said)),
+        // The later steps of a chain name no world: theirs is that of the step before.
+        match (world, self.worlds.last_mut()) {
+            _ if said == 0 => {}
+            (None, Some((_, messages))) if effects.follows => *messages += said,
+            (Some(world), Some((latest, messages))) if Arc::ptr_eq(latest, &world) => {
+                *messages += said;
+            }
+            (Some(world), _) => self.worlds.push((world, said)),
+            (None, _) => {}
         }
     }
 

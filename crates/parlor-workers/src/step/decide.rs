@@ -68,6 +68,7 @@ impl StepRunner {
             recalled,
             pace: record.pace.map(Pace::duration),
             speaks_itself: given.is_some(),
+            shows_feelings: runtime.shows_feelings(me),
         };
         let mut decision = runtime.engine.decide(&scene);
         if let Some(given) = given {

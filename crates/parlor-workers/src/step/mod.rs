@@ -3,10 +3,6 @@
 
 mod cancellation;
 mod casting;
-#[expect(
-    clippy::large_enum_variant,
-    reason = "a link is returned and taken apart at once"
-)]
 mod chain;
 mod commit;
 mod decide;
@@ -75,6 +71,12 @@ impl WorldRuntime {
         let looks_back = dialect.and_then(|dialect| dialect.looks_back());
         let window = self.engine.world().memory.window;
         window.min(looks_back.unwrap_or(u32::MAX))
+    }
+
+    /// Whether this character's words depend on its mood, its bonds, and how lines treat it.
+    fn shows_feelings(&self, character: &Character) -> bool {
+        let dialect = self.dialects.get(&character.dialect);
+        dialect.is_none_or(|dialect| dialect.shows_feelings())
     }
 }
 
@@ -450,7 +452,7 @@ impl StepRunner {
             metrics::histogram!(metric::LOAD_SECONDS).record(loaded);
         });
         let batch_timer = BatchTimer::new(received_at, loaded);
-        let chain = chain::steps_max(events.len(), chain);
+        let chain = self.chain_length(events.len(), chain);
         let mut decided = DecidedBatch::with_capacity(events.len());
         let mut records = records.into_iter();
         let (mut next, mut spoken) = (Vec::with_capacity(ABREAST), Vec::with_capacity(ABREAST));

@@ -32,7 +32,7 @@ pub struct Concurrency {
     /// Minimum time between the starts of two batches; deliveries that arrive meanwhile are handled together. Zero
     /// if batches have little overhead.
     pub apart: Duration,
-    /// Lines of a conversation that may be said in a row under load without the bus; 1 sends every line.
+    /// Lines of a conversation that may be said in a row without the bus; 1 sends every line.
     pub chain: u16,
 }
 
