@@ -214,7 +214,8 @@ impl Crowd<'_> {
             "--quiet",
         ];
         let mut args = words.map(str::to_owned).to_vec();
-        args.extend(["--data-dir".into(), play.dir.path().display().to_string()]);
+        let data = play.dir.path().join("data");
+        args.extend(["--data-dir".into(), data.display().to_string()]);
         args.extend(self.servers.iter().cloned());
         let started = Instant::now();
         let dir = play.dir.path();

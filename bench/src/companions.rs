@@ -36,8 +36,13 @@ const WARM_UP: usize = 200;
 /// Lines a second, by how many people, for how long; first half as many, which shows what of the time is
 /// waiting for processors.
 const RATE: usize = 500;
-/// Each rate, and whether other programs keep all processors busy meanwhile.
-const RATES: [(usize, bool); 3] = [(RATE / 2, false), (RATE, false), (RATE, true)];
+/// Each rate, and the `nice` value of other programs that keep all processors busy meanwhile.
+const RATES: [(usize, Option<u8>); 4] = [
+    (RATE / 2, None),
+    (RATE, None),
+    (RATE, Some(19)),
+    (RATE, Some(0)),
+];
 const TALKERS: usize = 1_000;
 const TALK: Duration = Duration::from_secs(10);
 /// People who say the next line as soon as they are answered.
@@ -48,7 +53,10 @@ const BODY_BYTES: usize = 450;
 const COMMITS: usize = 300;
 /// Messages of the bare two hops.
 const BARE: usize = 30_000;
-const BESIDE: &str = ", all processors busy";
+
+fn beside(nice: u8) -> String {
+    format!(", all processors busy at nice {nice}")
+}
 
 /// A person's line. No two are the same, as the server remembers what it has checked.
 fn line() -> String {
@@ -100,15 +108,15 @@ impl Talk {
         self.stolen.push(said.processors.stolen);
     }
 
-    fn tell(&self, report: &mut Report, (rate, is_busy): (usize, bool)) {
-        let beside = if is_busy { BESIDE } else { "" };
+    fn tell(&self, report: &mut Report, (rate, nice): (usize, Option<u8>)) {
+        let beside = nice.map(beside).unwrap_or_default();
         let at = format!("{rate} lines/s, {TALKERS} people{beside}");
         // What must be reached is reached at the full rate.
         let most = |ms: f64| (rate == RATE).then_some(ms);
         self.echo.tell(report, &format!("echo at {at}"), most(10.0));
         let name = format!("line to the character's answer at {at}");
         self.answer
-            .tell(report, &name, most(50.0).filter(|_| !is_busy));
+            .tell(report, &name, most(50.0).filter(|_| nice.is_none()));
         for (what, shares) in [("idle", &self.idle), ("stolen", &self.stolen)] {
             let name = format!("processors {what} at {at}");
             report.add(Figure::new(name, "%", spread(shares)));
@@ -129,6 +137,7 @@ struct Rounds {
     open_kb: Vec<f64>,
     answered_kb: Vec<f64>,
     bare_echo: Times,
+    bare_echo_busy: Times,
     bare_commit: Times,
     bare_commit_busy: Times,
     talks: [Talk; RATES.len()],
@@ -153,13 +162,14 @@ pub(crate) async fn measure(
         let bare = bare(sessions).await?;
         rounds.bare_kb.push(bare.0);
         rounds.bare_echo.add(bare.1);
+        rounds.bare_echo_busy.add(bare.2);
 
         // An echo says that a line is on disk, so it can't come sooner than the disk says so.
         let mut postgres = RawPostgres::open(&servers.postgres_url).await?;
         let commits = postgres.commits(COMMITS, BODY_BYTES).await?;
         rounds.bare_commit.add(commits);
-        let others = other_work()?;
-        let commits = postgres.commits(COMMITS * 10, BODY_BYTES).await?;
+        let others = other_work(0)?;
+        let commits = postgres.commits(COMMITS * 3, BODY_BYTES).await?;
         rounds.bare_commit_busy.add(commits);
         drop(others);
         postgres.close().await?;
@@ -210,10 +220,15 @@ impl Rounds {
         let at = format!("{RATE} lines/s, {TALKERS} people");
         self.bare_echo
             .tell(report, &format!("bare axum echo at {at}"), None);
+        let name = format!("bare axum echo at {at}{}", beside(0));
+        self.bare_echo_busy.tell(report, &name, None);
         self.bare_commit
             .tell(report, "bare PostgreSQL commit, alone", None);
-        self.bare_commit_busy
-            .tell(report, &format!("bare PostgreSQL commit{BESIDE}"), None);
+        self.bare_commit_busy.tell(
+            report,
+            &format!("bare PostgreSQL commit{}", beside(0)),
+            None,
+        );
         for (talk, rate) in self.talks.iter().zip(RATES) {
             talk.tell(report, rate);
         }
@@ -252,8 +267,8 @@ fn companions(setting: &Setting, part: &str) -> anyhow::Result<Stageplay> {
     })
 }
 
-/// Memory of each connection, in kB, and how soon a line came back.
-async fn bare(sessions: usize) -> anyhow::Result<(f64, Vec<Duration>)> {
+/// Memory of each connection, in kB, and how soon a line came back: on a quiet machine, and on a busy one.
+async fn bare(sessions: usize) -> anyhow::Result<(f64, Vec<Duration>, Vec<Duration>)> {
     let echo = Echo::start().await?;
     let request =
         || -> anyhow::Result<_> { Ok(format!("ws://{}/", echo.address).into_client_request()?) };
@@ -264,17 +279,19 @@ async fn bare(sessions: usize) -> anyhow::Result<(f64, Vec<Duration>)> {
     let kb = kb_each(before, rss_bytes(echo.pid()?)?, sessions);
     drop(warm);
     open.truncate(TALKERS);
-    let (_, times) = at_a_rate(open, RATE, |socket| {
-        async move {
-            let sent = Instant::now();
-            socket.send(line()).await?;
-            socket.next().await?;
-            Ok(sent.elapsed())
-        }
-        .boxed()
+    let (open, quiet) = at_a_rate(open, RATE, until_echoed).await?;
+    let _others = other_work(0)?;
+    let (_, busy) = at_a_rate(open, RATE, until_echoed).await?;
+    Ok((kb, quiet, busy))
+}
+
+fn until_echoed(socket: &mut Socket) -> futures::future::BoxFuture<'_, anyhow::Result<Duration>> {
+    Box::pin(async move {
+        let sent = Instant::now();
+        socket.send(line()).await?;
+        socket.next().await?;
+        Ok(sent.elapsed())
     })
-    .await?;
-    Ok((kb, times))
 }
 
 /// The running processes.
@@ -351,8 +368,8 @@ impl House {
         let open: Vec<_> = many(TALKERS, |n| self.sit_down(n)).await?;
         let mut open = all_answered(open).await?;
         let mut said = Vec::with_capacity(RATES.len());
-        for (rate, is_busy) in RATES {
-            let _others = is_busy.then(other_work).transpose()?;
+        for (rate, nice) in RATES {
+            let _others = nice.map(other_work).transpose()?;
             let before = Ticks::now()?;
             let (still_open, times) = at_a_rate(open, rate, |socket| {
                 async move {

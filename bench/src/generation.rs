@@ -348,7 +348,7 @@ impl House {
             "--data-dir",
         ];
         let mut args = words.map(str::to_owned).to_vec();
-        args.push(dir.path().display().to_string());
+        args.push(dir.path().join("data").display().to_string());
         let mut server = ServerProcess::start(&setting.program, &args, dir.path())?;
         let (line, _) = server.line(|line| address_in(line).is_some()).await?;
         let address = address_in(&line).context("an address")?;

@@ -4,11 +4,12 @@ use anyhow::Context;
 use std::process::Stdio;
 use tokio::process::{Child, Command};
 
-/// A process for each processor that computes without a pause, at the usual priority, until this is dropped.
-pub(crate) fn other_work() -> anyhow::Result<Vec<Child>> {
+/// A process for each processor that computes without a pause, with this `nice` value, until this is dropped.
+pub(crate) fn other_work(nice: u8) -> anyhow::Result<Vec<Child>> {
     let program = std::env::current_exe()?;
     let start = |_| {
-        let mut command = Command::new(&program);
+        let mut command = Command::new("nice");
+        command.args(["-n", &nice.to_string()]).arg(&program);
         command.arg("busy").stdin(Stdio::piped()).kill_on_drop(true);
         Ok(command.spawn()?)
     };

@@ -21,7 +21,7 @@ use uuid::Uuid;
 const WAITING_MAX: usize = 1_024;
 /// Minimum time between the starts of two transactions. A transaction with three lines costs PostgreSQL little more
 /// than one with a single line, and under load the CPU is what people wait for.
-const WRITES_APART: Duration = Duration::from_millis(4);
+const WRITES_APART: Duration = Duration::from_millis(2);
 /// Most concurrent transactions. One that waits long for the disk or the CPU does not hold up the next speaker, and
 /// the database can confirm several commits at once.
 const WRITING_MAX: usize = 3;

@@ -15,6 +15,7 @@ use parlor_model::account::Username;
 use parlor_model::world::{DEFAULT_BATCH, DialectKind};
 use parlor_model::{AccountId, Clock, Companion, SystemClock, World};
 use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTotals};
+use parlor_ports::presence::RoleStatus;
 use parlor_ports::store::Store;
 use parlor_workers::companions::{GenerationOptions, Producer, TopicSource, work};
 use serde::Serialize;
@@ -24,6 +25,11 @@ use std::sync::Arc;
 use std::time::Instant;
 use tokio::sync::mpsc;
 use uuid::Uuid;
+
+/// Workers of a run that has the store to itself.
+const WORKERS_ALONE: usize = 4;
+/// Roles among which a running one is looked for.
+const ROLES_MAX: u32 = 1_000;
 
 /// People read at a time in a dry run.
 const READ_AT_ONCE: u32 = 1_000;
@@ -53,9 +59,9 @@ pub(crate) struct GenerateArgs {
     /// Go on with the latest run; does nothing where it is finished
     #[arg(long, conflicts_with_all = ["users", "percent"])]
     resume: bool,
-    /// Workers that share the run
-    #[arg(long, value_name = "N", default_value_t = 4, value_parser = clap::value_parser!(u64).range(1..=64))]
-    workers: u64,
+    /// Workers that share the run [default: 4, or 2 while a server uses the store]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=64))]
+    workers: Option<u64>,
     /// Print no bar; the last line is the summary as JSON
     #[arg(long)]
     json: bool,
@@ -214,8 +220,12 @@ async fn generate(
     run: GenerationRun,
     args: &GenerateArgs,
 ) -> anyhow::Result<GenerationRun> {
+    let workers = match args.workers {
+        Some(workers) => usize::try_from(workers).unwrap_or(1),
+        None => usual_workers(&**store, &**clock).await?,
+    };
     let options = GenerationOptions {
-        workers: usize::try_from(args.workers).unwrap_or(1),
+        workers,
         ..GenerationOptions::default()
     };
     let (sender, receiver) = mpsc::channel(64);
@@ -223,6 +233,17 @@ async fn generate(
     let work = work(producer, store, clock, &run, options, sender);
     let (done, ()) = tokio::join!(work, async { bar.follow(receiver).await });
     Ok(done?)
+}
+
+/// Enough workers to keep the store busy; or, while a server's people read from it, few enough that they don't wait.
+async fn usual_workers(store: &dyn Store, clock: &dyn Clock) -> anyhow::Result<usize> {
+    let (roles, now) = (store.roles(ROLES_MAX).await?, clock.now());
+    let is_served = roles.iter().any(|role| role.status(now) == RoleStatus::Up);
+    Ok(if is_served {
+        GenerationOptions::default().workers
+    } else {
+        WORKERS_ALONE
+    })
 }
 
 /// A dry run: decides every batch without beginning the run.

@@ -126,6 +126,13 @@ pub(crate) async fn run(
         ))?;
     }
     say("  try        kill one by hand and watch the others go on")?;
+    let is_unpaced = |world: &Arc<World>| {
+        let has_cast = !world.has_chat() && with_inboxes(world).next().is_some();
+        has_cast && wiring::pace_of(settings, world).is_zero()
+    };
+    if !has_workers && parts.worlds.iter().any(is_unpaced) {
+        say("  quicker    --workers 2: several times as many lines a second")?;
+    }
     say("")?;
     if !args.quiet {
         let from = parts.store.latest_change().await?;
