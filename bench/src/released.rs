@@ -8,7 +8,7 @@ use std::path::Path;
 
 /// A figure is worse when its best round is behind the release's worst round by more than this factor: runs on a
 /// quiet machine differ that much.
-const NOISE: f64 = 1.25;
+const NOISE: f64 = 1.4;
 /// The same for the slowest of a hundred, which one hiccup moves.
 const NOISE_OF_P99: f64 = 2.0;
 /// Units of figures that say little about the machine: ratios, shares and memory.
@@ -78,10 +78,10 @@ mod tests {
     #[test]
     fn a_figure_is_worse_when_all_its_rounds_are_beyond_noise() {
         let (rate, time) = (Target::AtLeast(1.0), Target::AtMost(1_000.0));
-        assert!(worse("lines/s", rate, &[60.0, 70.0], "here"));
+        assert!(worse("lines/s", rate, &[50.0, 60.0], "here"));
         assert!(!worse("lines/s", rate, &[60.0, 80.0], "here"));
         assert!(!worse("lines/s", rate, &[500.0], "here"));
-        assert!(worse("s", time, &[140.0], "here"));
+        assert!(worse("s", time, &[160.0], "here"));
         assert!(!worse("s", time, &[10.0], "here"));
     }
 

@@ -109,6 +109,13 @@ impl Engine {
         self.rooms.as_ref()
     }
 
+    /// True if somebody outside may hear a line of this conversation and remark on it.
+    #[must_use]
+    pub fn may_be_overheard(&self, conversation: &Conversation) -> bool {
+        let mut mechanics = self.mechanics.iter();
+        mechanics.any(|mechanic| mechanic.may_overhear(&self.world, conversation))
+    }
+
     /// Decides what an event leads to.
     #[must_use]
     pub fn decide(&self, scene: &Scene) -> Decision {

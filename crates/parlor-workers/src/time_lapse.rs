@@ -31,6 +31,8 @@ const TICK_MAX: Duration = Duration::from_secs(10);
 const FEED_TICK: Duration = Duration::from_secs(1);
 /// Events in one step, and so in one look at the log of changes, which keeps only the latest.
 const BATCH_MAX: usize = 256;
+/// Tries to find somebody else to talk with.
+const PICKS_MAX: usize = 16;
 /// Posts by which the feeds may be ahead. Few, since a language model may be paid for them.
 const POSTS_AHEAD_MAX: usize = 64;
 
@@ -179,8 +181,10 @@ impl TimeLapse {
             if self.busy.get(&from.name).copied().unwrap_or(0) >= self.rules.talks_max {
                 continue;
             }
-            let to = self.rules.pick(&self.cast, &self.busy, &mut self.roll);
-            let Some(to) = to.filter(|to| to.slug != from.slug) else {
+            // In a small cast the dice often fall on the one who begins.
+            let pick = || self.rules.pick(&self.cast, &self.busy, &mut self.roll);
+            let mut picks = std::iter::from_fn(pick).take(PICKS_MAX);
+            let Some(to) = picks.find(|to| to.slug != from.slug) else {
                 continue;
             };
             for one in [from, to] {

@@ -11,7 +11,9 @@ use super::Mechanic;
 use crate::plan::{Plan, PlannedLine, SettledLine, WordSource};
 use crate::scene::Scene;
 use crate::settings::MechanicSettings;
-use parlor_model::{Envelope, EventBody, MessageKind, OutboxRow, Prompt, Purpose, Slug, World};
+use parlor_model::{
+    Conversation, Envelope, EventBody, MessageKind, OutboxRow, Prompt, Purpose, Slug, World,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -45,6 +47,12 @@ impl MechanicSettings for Aside {
 }
 
 impl Mechanic for Aside {
+    fn may_overhear(&self, world: &World, conversation: &Conversation) -> bool {
+        let commentator = Slug::new(&self.by).ok().and_then(|by| world.character(&by));
+        commentator.is_some_and(|commentator| !conversation.has(&commentator.name))
+            && (self.all || conversation.parent_id.is_none())
+    }
+
     fn said(&self, world: &World, said: &mut SettledLine<'_>) {
         let Some(commentator) = Slug::new(&self.by).ok().and_then(|by| world.character(&by)) else {
             return;

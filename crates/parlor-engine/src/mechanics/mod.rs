@@ -9,8 +9,8 @@ pub mod gossip;
 use crate::plan::{Plan, SettledLine};
 use crate::scene::Scene;
 use crate::settings::{self, MechanicSettings};
-use parlor_model::World;
 use parlor_model::world::check::MechanicEntry;
+use parlor_model::{Conversation, World};
 
 /// A rule. Both hooks do nothing by default.
 pub trait Mechanic: Send + Sync {
@@ -19,6 +19,11 @@ pub trait Mechanic: Send + Sync {
 
     /// Adds to a line's effects, once it has been put into words.
     fn said(&self, _world: &World, _said: &mut SettledLine<'_>) {}
+
+    /// True if it may let somebody outside hear a line of this conversation and remark on it.
+    fn may_overhear(&self, _world: &World, _conversation: &Conversation) -> bool {
+        false
+    }
 }
 
 /// A mechanic's entry in the registry.

@@ -194,13 +194,14 @@ impl Draft {
         let (running, scene) = (&first.lines.running, &first.lines.scene);
         let engine = &running.runtime.engine;
         // Among more than two, the bus decides who answers first. Recall needs the store, and a trace shows every
-        // envelope on its way.
+        // envelope on its way. A remark on the latest line may be on the bus, and the draft would miss it.
         let can_chain = scene.pace.unwrap_or(engine.pace()).is_zero()
             && scene.conversation.participants.len() == 2
             && scene.conversation.has(&scene.me.name)
             && engine.world().memory.recall == 0
             && first.spans.is_none()
-            && first.spoken.is_ok();
+            && first.spoken.is_ok()
+            && (scene.conversation.lines() == 0 || !engine.may_be_overheard(&scene.conversation));
         can_chain.then(|| Self {
             running: running.clone(),
             conversation: scene.conversation.clone(),
