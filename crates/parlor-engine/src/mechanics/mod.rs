@@ -12,7 +12,7 @@ use crate::settings::{self, MechanicSettings};
 use parlor_model::world::check::MechanicEntry;
 use parlor_model::{Conversation, World};
 
-/// A rule. Both hooks do nothing by default.
+/// A rule. Its hooks do nothing by default.
 pub trait Mechanic: Send + Sync {
     /// Extends or limits the plan for an event.
     fn decide(&self, _world: &World, _scene: &Scene, _plan: &mut Plan) {}
