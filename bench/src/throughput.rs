@@ -13,6 +13,7 @@ use parlor_model::World;
 use parlor_ports::bus::Bus;
 use parlor_sandbox::{Counts, Openings, Samples, load, scenario};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -145,7 +146,9 @@ pub(crate) async fn across_processes(
     house: House,
     conversations: usize,
 ) -> anyhow::Result<f64> {
-    let part = format!("across{conversations}");
+    // The broker remembers which store a world of this name belonged to.
+    static RUNS: AtomicU32 = AtomicU32::new(0);
+    let part = format!("across{}", RUNS.fetch_add(1, Ordering::Relaxed));
     let servers = setting.servers(&part).await?;
     let play = setting.friends(&part, true)?;
     let (per_s, counts) = run(setting, &servers, &play, house, conversations).await?;
