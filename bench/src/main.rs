@@ -82,7 +82,7 @@ struct Options {
     #[arg(long, value_delimiter = ',', value_name = "ITEM,..")]
     only: Vec<Item>,
     /// Baseline and measurement take turns this many times
-    #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=100))]
+    #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u32).range(1..=100))]
     rounds: u32,
     /// Conversations of one throughput run
     #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=10_000))]
