@@ -48,7 +48,6 @@ impl<T> List<T> {
 /// happens at a place, public posts, a person talks with a character.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
-#[expect(missing_docs, reason = "described together")]
 pub enum ConversationKind {
     Duet,
     Side,
@@ -61,7 +60,6 @@ pub enum ConversationKind {
 /// Whether more may be said.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "UPPERCASE")]
-#[expect(missing_docs, reason = "described together")]
 pub enum ConversationStatus {
     Active,
     Closed,
@@ -70,7 +68,6 @@ pub enum ConversationStatus {
 /// Said to the others, a comment from outside, or what happened at a place.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
-#[expect(missing_docs, reason = "described together")]
 pub enum MessageKind {
     Line,
     Aside,
@@ -80,7 +77,6 @@ pub enum MessageKind {
 /// A character or a person.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
-#[expect(missing_docs, reason = "described together")]
 pub enum SpeakerRole {
     Ai,
     User,
@@ -220,7 +216,6 @@ pub struct World {
 /// How the page draws a world: a table, a map, the nest of companions, a street of posts, a wall of portraits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
-#[expect(missing_docs, reason = "described together")]
 pub enum Stage {
     Table,
     Map,
@@ -252,7 +247,6 @@ impl Stage {
 /// How people talk with characters: `chat` (`/me/sessions`) or `room` (`/me/rooms`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
-#[expect(missing_docs, reason = "described together")]
 pub enum TalkKind {
     Chat,
     Room,
