@@ -35,13 +35,14 @@ const ASKED: [HeaderName; 11] = [
 const FORWARDED_FOR: &str = "x-forwarded-for";
 const FORWARDED_PROTO: &str = "x-forwarded-proto";
 /// The response headers that are passed back.
-const ANSWERED: [HeaderName; 10] = [
+const ANSWERED: [HeaderName; 11] = [
     HeaderName::from_static("x-accel-buffering"),
     header::ALLOW,
     header::CONTENT_TYPE,
     header::CONTENT_SECURITY_POLICY,
     header::ETAG,
     header::CACHE_CONTROL,
+    header::VARY,
     header::SET_COOKIE,
     header::WWW_AUTHENTICATE,
     header::RETRY_AFTER,

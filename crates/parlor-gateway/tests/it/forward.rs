@@ -3,9 +3,9 @@
 use crate::house::house;
 use axum::body::Body;
 use axum::extract::Request;
-use axum::http::StatusCode;
+use axum::http::{StatusCode, header};
 use axum::response::IntoResponse;
-use axum::routing::{Router, put};
+use axum::routing::{MethodRouter, Router, get, put};
 use bytes::Bytes;
 use futures::{StreamExt, stream};
 use http_body_util::BodyExt;
@@ -21,8 +21,22 @@ use tower::ServiceExt;
 const SOON: Duration = Duration::from_secs(20);
 const PART: Bytes = Bytes::from_static(&[7; 1 << 20]);
 
-/// A role that says when it has the beginning of a picture, and gives it back when it has the whole.
-async fn role(has_begun: Arc<Notify>) -> String {
+/// A gateway in front of a `characters` role that serves pictures with this handler.
+async fn gateway_before(picture: MethodRouter) -> Router {
+    // Clients want one where another crate of the workspace has them speak TLS.
+    let _ = rustls::crypto::ring::default_provider().install_default();
+    let role = Router::new().route("/api/characters/id/{id}/picture", picture);
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap().to_string();
+    tokio::spawn(serve(listener, role, CancellationToken::new()));
+    let (_, mut options) = house();
+    let characters = HttpProxy::new("characters", &address, Proxies::default());
+    options.upstreams.characters = Some(characters.unwrap());
+    Gateway::new(options).router()
+}
+
+/// A handler that says when it has the beginning of a picture, and gives it back when it has the whole.
+fn echo(has_begun: Arc<Notify>) -> MethodRouter {
     let echo = async move |request: Request| {
         let mut body = request.into_body().into_data_stream();
         let mut whole = Vec::new();
@@ -32,23 +46,25 @@ async fn role(has_begun: Arc<Notify>) -> String {
         }
         whole.into_response()
     };
-    let router = Router::new().route("/api/characters/id/{id}/picture", put(echo));
-    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let address = listener.local_addr().unwrap();
-    tokio::spawn(serve(listener, router, CancellationToken::new()));
-    address.to_string()
+    put(echo)
+}
+
+#[tokio::test]
+async fn a_proxied_response_says_which_headers_it_depends_on() {
+    let picture = async || ([(header::VARY, "authorization, cookie")], "a picture");
+    let app = gateway_before(get(picture)).await;
+
+    let request = Request::get("/api/characters/id/tony/picture").body(Body::empty());
+    let answer = app.oneshot(request.unwrap()).await.unwrap();
+
+    assert_eq!(answer.status(), StatusCode::OK);
+    assert_eq!(answer.headers()[header::VARY], "authorization, cookie");
 }
 
 #[tokio::test]
 async fn bodies_pass_a_gateway_as_they_come() {
-    // Clients want one where another crate of the workspace has them speak TLS.
-    let _ = rustls::crypto::ring::default_provider().install_default();
     let has_begun = Arc::new(Notify::new());
-    let address = role(has_begun.clone()).await;
-    let (_, mut options) = house();
-    let characters = HttpProxy::new("characters", &address, Proxies::default());
-    options.upstreams.characters = Some(characters.unwrap());
-    let app = Gateway::new(options).router();
+    let app = gateway_before(echo(has_begun.clone())).await;
 
     // The rest is sent when the beginning has come to its end.
     let rest = stream::once(async move {
