@@ -27,6 +27,7 @@ pub mod auth;
 mod delivery;
 mod docs;
 mod extract;
+mod hex;
 mod ids;
 mod inboxes;
 pub mod json;

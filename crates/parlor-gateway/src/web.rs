@@ -8,6 +8,7 @@
 
 mod preview;
 
+use crate::hex::hex;
 use crate::middleware::observe::{PAGE_ROUTE, RouteLabel};
 use crate::state::AppState;
 use axum::body::Body;
@@ -90,10 +91,7 @@ pub(crate) async fn page_beneath(
     let response = next.run(request).await;
     let taken = response.status() != StatusCode::NOT_FOUND
         || response.extensions().get::<RouteLabel>().is_some();
-    if taken {
-        return response;
-    }
-    let Some(wanted) = wanted else {
+    let Some(wanted) = wanted.filter(|_| !taken) else {
         return response;
     };
     let Some((mut found, route)) = wanted.answer(&app).await else {
@@ -121,10 +119,8 @@ impl AssetRequest {
     /// Returns `None` for methods other than GET and HEAD, and for API paths.
     fn of(request: &Request) -> Option<Self> {
         let is_head = request.method() == Method::HEAD;
-        if !is_head && request.method() != Method::GET {
-            return None;
-        }
-        if is_for_programs(request.uri()) {
+        let is_read = is_head || request.method() == Method::GET;
+        if !is_read || is_for_programs(request.uri()) {
             return None;
         }
         let headers = request.headers();
@@ -156,9 +152,8 @@ impl AssetRequest {
             self.if_none_match = None;
         }
         let page = std::str::from_utf8(&TABLE.get(PAGE)?.plain).ok()?;
-        let page = preview::of(app, &self.path)
-            .await
-            .written_into(page, &self.origin);
+        let preview = preview::of(app, &self.path).await.unwrap_or_default();
+        let page = preview.written_into(page, &self.origin);
         let mut response = self.file(&PageAsset::new(PAGE.to_owned(), page.into()));
         if !self.is_view {
             *response.status_mut() = StatusCode::NOT_FOUND;
@@ -172,33 +167,21 @@ impl AssetRequest {
         } else {
             ASKED_EACH_TIME
         };
-        let mut response = if self.if_none_match.as_ref() == Some(&entry.tag) {
-            StatusCode::NOT_MODIFIED.into_response()
-        } else {
-            let (bytes, encoding) = entry.encoded(self.accepts_gzip);
-            let length = HeaderValue::from(bytes.len());
-            let body = if self.is_head { Bytes::new() } else { bytes };
-            let mut response = Body::from(body).into_response();
-            let headers = response.headers_mut();
-            headers.insert(header::CONTENT_LENGTH, length);
-            headers.insert(
-                header::CONTENT_TYPE,
-                HeaderValue::from_static(content_type(&entry.path)),
-            );
-            if let Some(encoding) = encoding {
-                headers.insert(header::CONTENT_ENCODING, HeaderValue::from_static(encoding));
-            }
-            response
-        };
-        let headers = response.headers_mut();
-        headers.insert(header::CACHE_CONTROL, HeaderValue::from_static(caching));
-        headers.insert(header::VARY, HeaderValue::from_static(varies(&entry.path)));
-        headers.insert(header::ETAG, entry.tag.clone());
-        headers.insert(
-            header::CONTENT_SECURITY_POLICY,
-            HeaderValue::from_static(POLICY),
-        );
-        response
+        let headers = [
+            (header::CACHE_CONTROL, caching),
+            (header::VARY, varies(&entry.path)),
+            (header::CONTENT_SECURITY_POLICY, POLICY),
+        ];
+        let tag = [(header::ETAG, entry.tag.clone())];
+        if self.if_none_match.as_ref() == Some(&entry.tag) {
+            return (StatusCode::NOT_MODIFIED, tag, headers).into_response();
+        }
+        let (bytes, encoding) = entry.encoded(self.accepts_gzip);
+        let length = [(header::CONTENT_LENGTH, bytes.len())];
+        let kind = [(header::CONTENT_TYPE, content_type(&entry.path))];
+        let encoding = encoding.map(|encoding| [(header::CONTENT_ENCODING, encoding)]);
+        let body = if self.is_head { Bytes::new() } else { bytes };
+        (length, kind, encoding, tag, headers, Body::from(body)).into_response()
     }
 }
 
@@ -301,11 +284,7 @@ fn read_directory(root: &std::path::Path) -> std::io::Result<HashMap<String, Pag
 
 impl PageAsset {
     fn new(path: String, plain: Bytes) -> Self {
-        let digest = Sha256::digest(&plain);
-        let tag: String = digest[..8]
-            .iter()
-            .map(|byte| format!("{byte:02x}"))
-            .collect();
+        let tag = hex(&Sha256::digest(&plain)[..8]);
         let tag = HeaderValue::from_str(&format!("W/\"{tag}\""))
             .expect("hexadecimal digits and quotes are a header's value");
         Self {
@@ -318,13 +297,10 @@ impl PageAsset {
 
     /// The bytes to send, and their content encoding, if any.
     fn encoded(&self, accepts_gzip: bool) -> (Bytes, Option<&'static str>) {
-        let gzipped = accepts_gzip
-            .then(|| self.gzipped.get_or_init(|| gzip(&self.plain)).clone())
-            .flatten();
-        match gzipped {
-            Some(bytes) => (bytes, Some("gzip")),
-            None => (self.plain.clone(), None),
+        if accepts_gzip && let Some(bytes) = self.gzipped.get_or_init(|| gzip(&self.plain)) {
+            return (bytes.clone(), Some("gzip"));
         }
+        (self.plain.clone(), None)
     }
 }
 

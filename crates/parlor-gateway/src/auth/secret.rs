@@ -1,8 +1,9 @@
 //! The secret that keeps a person signed in: a refresh token, or the value of a cookie.
 
+use crate::hex::hex;
 use parlor_ports::accounts::KeyDigest;
 use sha2::{Digest, Sha256};
-use std::fmt::{self, Write};
+use std::fmt;
 use uuid::Uuid;
 
 /// The number of random bytes in a secret.
@@ -23,10 +24,7 @@ impl GrantToken {
     pub fn random(id: Uuid) -> Option<Self> {
         let mut bytes = [0; SECRET_BYTES];
         getrandom::fill(&mut bytes).ok()?;
-        let mut secret = String::with_capacity(2 * SECRET_BYTES);
-        for byte in bytes {
-            write!(secret, "{byte:02x}").expect("a string takes all that is written");
-        }
+        let secret = hex(&bytes);
         Some(Self { id, secret })
     }
 
@@ -64,11 +62,7 @@ impl GrantToken {
             .chain_update(b"csrf\0")
             .chain_update(self.secret.as_bytes())
             .finalize();
-        let mut text = String::with_capacity(2 * SECRET_BYTES);
-        for byte in digest {
-            write!(text, "{byte:02x}").expect("a string takes all that is written");
-        }
-        text
+        hex(&digest)
     }
 
     /// The full token, to give to its owner.

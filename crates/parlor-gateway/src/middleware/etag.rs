@@ -1,11 +1,11 @@
 //! Conditional responses: a client sends the `ETag` of its last response, to avoid downloading it again.
 
+use crate::hex::hex;
 use crate::problem::Problem;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 use sha2::{Digest, Sha256};
-use std::fmt::Write as _;
 
 /// The number of digest bytes in a tag.
 const TAG_BYTES: usize = 16;
@@ -16,20 +16,14 @@ pub(crate) fn answer(headers: &HeaderMap, media: &'static str, bytes: Vec<u8>) -
     let tag = tag_of(&bytes);
     let is_known = has(headers, &tag);
     let caching = [
-        (header::ETAG, tag),
-        (
-            header::CACHE_CONTROL,
-            HeaderValue::from_static("private, no-cache"),
-        ),
-        (
-            header::VARY,
-            HeaderValue::from_static("authorization, cookie"),
-        ),
+        (header::CACHE_CONTROL, "private, no-cache"),
+        (header::VARY, "authorization, cookie"),
     ];
+    let tag = [(header::ETAG, tag)];
     if is_known {
-        return (StatusCode::NOT_MODIFIED, caching).into_response();
+        return (StatusCode::NOT_MODIFIED, tag, caching).into_response();
     }
-    (caching, [(header::CONTENT_TYPE, media)], bytes).into_response()
+    (tag, caching, [(header::CONTENT_TYPE, media)], bytes).into_response()
 }
 
 /// Like `answer`, but for a JSON body.
@@ -51,12 +45,7 @@ fn has(headers: &HeaderMap, tag: &HeaderValue) -> bool {
 
 /// A tag that is unique to these bytes.
 fn tag_of(bytes: &[u8]) -> HeaderValue {
-    let mut tag = String::with_capacity(2 * TAG_BYTES + 2);
-    tag.push('"');
-    for byte in Sha256::digest(bytes).iter().take(TAG_BYTES) {
-        write!(tag, "{byte:02x}").expect("a string takes all that is written");
-    }
-    tag.push('"');
+    let tag = format!("\"{}\"", hex(&Sha256::digest(bytes)[..TAG_BYTES]));
     HeaderValue::from_str(&tag).expect("hexadecimal digits and quotes")
 }
 

@@ -30,12 +30,8 @@ pub(super) fn origin(headers: &HeaderMap) -> String {
     })
 }
 
-/// The preview for one of the page's paths.
-pub(super) async fn of(app: &AppState, path: &str) -> Preview {
-    find_preview(app, path).await.unwrap_or_default()
-}
-
-async fn find_preview(app: &AppState, path: &str) -> Option<Preview> {
+/// The preview for one of the page's paths; `None` if it has none of its own.
+pub(super) async fn of(app: &AppState, path: &str) -> Option<Preview> {
     let stranger = Viewer::from(None);
     let parts: Vec<_> = path.split('/').filter(|part| !part.is_empty()).collect();
     match parts[..] {
@@ -45,12 +41,11 @@ async fn find_preview(app: &AppState, path: &str) -> Option<Preview> {
                 ["people" | "feed", slug] => stranger.find(&world, slug),
                 _ => None,
             };
-            Some(
-                match character.filter(|one| one.is_public() || stranger.may_meet_cast(&world)) {
-                    Some(character) => of_character(&world, character),
-                    None => Preview::new(&world.title, &world.about),
-                },
-            )
+            let may_meet = stranger.may_meet_cast(&world);
+            Some(match character.filter(|one| one.is_public() || may_meet) {
+                Some(character) => of_character(&world, character),
+                None => Preview::new(&world.title, &world.about),
+            })
         }
         ["chat", id, ..] => {
             let (world, character) = find(&stranger, &app.options.worlds, None, id)?;
@@ -58,11 +53,8 @@ async fn find_preview(app: &AppState, path: &str) -> Option<Preview> {
         }
         ["conversations", id] => {
             let talk = app.conversation(&stranger, id.parse().ok()?).await.ok()?;
-            let title = format!(
-                "{} · {}",
-                talk.participants.join(" and "),
-                app.options.worlds.get(&talk.world)?.title
-            );
+            let world = app.options.worlds.get(&talk.world)?;
+            let title = format!("{} · {}", talk.participants.join(" and "), world.title);
             let topic = talk
                 .topic
                 .map(|topic| format!("A conversation about {topic}."));
@@ -148,17 +140,10 @@ fn replace(
 }
 
 fn escaped(text: &str) -> String {
-    let entities = [
-        ('&', "&amp;"),
-        ('<', "&lt;"),
-        ('>', "&gt;"),
-        ('"', "&quot;"),
-    ];
-    entities
-        .iter()
-        .fold(text.to_owned(), |text, (sign, entity)| {
-            text.replace(*sign, entity)
-        })
+    text.replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+        .replace('"', "&quot;")
 }
 
 #[cfg(test)]
