@@ -14,11 +14,10 @@ use crate::api::{
 use crate::auth::forget_silent_guests;
 use crate::docs;
 use crate::limits::RequestLimits;
-use crate::live::LiveView;
 use crate::middleware::cors::Origins;
-use crate::middleware::drain_body::hear_out;
+use crate::middleware::drain_body::drain_body;
 use crate::middleware::guard::{HostGuard, guard};
-use crate::middleware::observe::{PanicHandler, measure};
+use crate::middleware::observe::{measure, panicked};
 use crate::openapi;
 use crate::options::{AuthMode, GatewayOptions};
 use crate::state::AppState;
@@ -38,19 +37,16 @@ use utoipa_axum::router::OpenApiRouter;
 /// The HTTP side of a server.
 pub struct Gateway {
     router: Router,
-    document: OpenApi,
-    live: LiveView,
-    options: Arc<GatewayOptions>,
+    app: AppState,
 }
 
 impl Gateway {
     /// Builds a gateway on these ports. Does no I/O.
     #[must_use]
     pub fn new(options: GatewayOptions) -> Self {
-        let options = Arc::new(options);
-        let live = live_view(&options);
+        let app = AppState::new(options);
+        let options = app.options.clone();
         let worlds = options.worlds.all();
-        let app = AppState::new(options.clone(), live.clone());
         let triggers = Aliases::new(&worlds, None, options.director.clone(), options.ids.clone());
         let triggers = triggers.with(app.clone());
         let vitals = vitals("gateway", &options);
@@ -65,7 +61,7 @@ impl Gateway {
         let room_endpoint = rooms::connection::router(app.clone());
         let watch = me::watch_router(app.clone());
         let page = options.web.then(|| app.clone());
-        let router = Router::from(api().with_state(app).merge(health::router(vitals)));
+        let router = Router::from(api().with_state(app.clone()).merge(health::router(vitals)));
         // The prefix is the same for all worlds.
         let prefix = worlds.first().map(|world| world.routing.prefix.clone());
         let prefix = prefix.unwrap_or_default();
@@ -91,33 +87,18 @@ impl Gateway {
         };
         let router = layered(router, guard, options.limits)
             .merge(chats)
-            .layer(from_fn(v1::in_their_words));
-        Self {
-            router,
-            document,
-            live,
-            options,
-        }
-    }
-
-    /// The document served at `/openapi.json`.
-    #[must_use]
-    pub fn document(&self) -> &OpenApi {
-        &self.document
+            .layer(from_fn(v1::openai_errors));
+        Self { router, app }
     }
 
     /// Returns the router, and spawns the tasks for live events and guest cleanup, which stop with the options'
     /// shutdown. Must be called in a Tokio runtime.
     pub fn router(self) -> Router {
-        tokio::spawn(self.live.tail(self.options.shutdown.clone()));
-        let forgetting =
-            forget_silent_guests(self.options.store.clone(), self.options.clock.clone());
-        tokio::spawn(
-            self.options
-                .shutdown
-                .clone()
-                .run_until_cancelled_owned(forgetting),
-        );
+        let AppState { options, live, .. } = self.app;
+        let shutdown = options.shutdown.clone();
+        tokio::spawn(live.tail(shutdown.clone()));
+        let forgetting = forget_silent_guests(options.store.clone(), options.clock.clone());
+        tokio::spawn(shutdown.run_until_cancelled_owned(forgetting));
         self.router
     }
 }
@@ -125,9 +106,9 @@ impl Gateway {
 /// The router of the `characters` role: serves the characters that people chat with, and none of the gateway's other
 /// routes.
 pub fn characters_router(options: GatewayOptions) -> Router {
-    let options = Arc::new(options);
+    let app = AppState::new(options);
+    let options = app.options.clone();
     let guard = HostGuard::new(&options.allowed_hosts, HashSet::new());
-    let app = AppState::new(options.clone(), live_view(&options));
     let characters = Router::from(chat::characters::router().with_state(app));
     let router = characters.merge(Router::from(health::router(vitals("characters", &options))));
     layered(router, guard, options.limits)
@@ -175,19 +156,6 @@ fn chat_endpoint(app: &AppState) -> Router {
 /// The chat routes, over WebSocket and HTTP.
 pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
     Router::from(talk::router().with_state(chat.clone())).merge(endpoint::router(chat))
-}
-
-fn live_view(options: &GatewayOptions) -> LiveView {
-    let worlds = options.worlds.all();
-    let worlds = worlds
-        .iter()
-        .map(|world| (world.name.clone(), world.access));
-    LiveView::new(
-        options.store.clone(),
-        worlds.collect(),
-        options.limits.live_readers_max,
-        options.limits.live_keep_alive,
-    )
 }
 
 /// The OpenAPI document of a gateway that shows these worlds.
@@ -254,8 +222,8 @@ fn beneath(triggers: Aliases, page: Option<AppState>) -> Router {
 /// Wraps a router in the middleware that every request passes through; the last layer is the outermost.
 pub(crate) fn layered(router: Router, guarded: HostGuard, limits: RequestLimits) -> Router {
     router
-        .layer(CatchPanicLayer::custom(PanicHandler))
-        .layer(from_fn(hear_out))
+        .layer(CatchPanicLayer::custom(panicked))
+        .layer(from_fn(drain_body))
         .layer(TimeoutLayer::with_status_code(
             StatusCode::SERVICE_UNAVAILABLE,
             limits.request_time_max,

@@ -25,13 +25,8 @@ impl InboxAddress {
     }
 }
 
-/// The inboxes of these worlds, grouped by world.
-pub(crate) fn places(worlds: &[Arc<World>]) -> Vec<InboxAddress> {
-    worlds.iter().flat_map(|world| places_of(world)).collect()
-}
-
-fn places_of(world: &World) -> Vec<InboxAddress> {
-    let mut places: Vec<InboxAddress> = Vec::with_capacity(world.cast.len());
+pub(crate) fn of(world: &World) -> Vec<InboxAddress> {
+    let mut inboxes: Vec<InboxAddress> = Vec::with_capacity(world.cast.len());
     let mut known = HashMap::new();
     let own = |character: &&Arc<Character>| match world.routing.inbox {
         // If inboxes belong to places, a character with a home uses that place's inbox.
@@ -42,23 +37,23 @@ fn places_of(world: &World) -> Vec<InboxAddress> {
     };
     for character in world.cast.iter().filter(own) {
         let name = world.inbox_of(character);
-        if let Some(place) = known.get(&name).and_then(|at: &usize| places.get_mut(*at)) {
-            place.character = None;
+        if let Some(inbox) = known.get(&name).and_then(|at: &usize| inboxes.get_mut(*at)) {
+            inbox.character = None;
             continue;
         }
-        known.insert(name.clone(), places.len());
-        places.push(InboxAddress {
+        known.insert(name.clone(), inboxes.len());
+        inboxes.push(InboxAddress {
             name,
             world: world.name.clone(),
             character: Some(character.clone()),
             kind: world.routing.inbox,
         });
     }
-    places.extend(world.places.iter().map(|place| InboxAddress {
+    inboxes.extend(world.places.iter().map(|place| InboxAddress {
         name: world.inbox_of_place(place),
         world: world.name.clone(),
         character: None,
         kind: InboxKind::Place,
     }));
-    places
+    inboxes
 }

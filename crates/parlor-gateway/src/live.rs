@@ -10,8 +10,8 @@ mod frame;
 mod reader;
 
 pub(crate) use frame::EventFilter;
-pub(crate) use reader::EventReader;
 
+use crate::options::GatewayOptions;
 use crate::problem::Problem;
 use axum::http::{HeaderValue, StatusCode, header};
 use frame::FrameBatch;
@@ -56,19 +56,18 @@ struct LiveState {
 }
 
 impl LiveView {
-    pub(crate) fn new(
-        store: Arc<dyn Store>,
-        worlds: HashMap<Slug, Access>,
-        readers_max: usize,
-        keep_alive: Duration,
-    ) -> Self {
+    pub(crate) fn new(options: &GatewayOptions) -> Self {
+        let worlds = options.worlds.all();
+        let access = worlds
+            .iter()
+            .map(|world| (world.name.clone(), world.access));
         Self(Arc::new(LiveState {
-            store,
-            worlds,
+            store: options.store.clone(),
+            worlds: access.collect(),
             batches: broadcast::Sender::new(RING_BATCHES),
             readers: watch::Sender::new(0),
-            readers_max,
-            keep_alive,
+            readers_max: options.limits.live_readers_max,
+            keep_alive: options.limits.live_keep_alive,
         }))
     }
 
@@ -121,7 +120,7 @@ impl LiveView {
         let Some(at) = at else {
             let now = self.0.store.latest_change().await?;
             // Tells readers whose cursor is before this point that they must catch up from the store.
-            self.send(FrameBatch::empty(now));
+            self.send(FrameBatch::render(now, Vec::new(), &self.0.worlds));
             return Ok((now, 0));
         };
         let changes = self.0.store.changes(at, BATCH_MAX).await?;
@@ -143,26 +142,6 @@ impl LiveView {
     /// How many readers there are.
     pub(crate) fn readers(&self) -> usize {
         *self.0.readers.borrow()
-    }
-
-    /// Creates a reader for the changes after `after` (by default, from now on) that match `interest`.
-    pub(crate) async fn join(
-        &self,
-        interest: EventFilter,
-        after: Option<Cursor>,
-    ) -> Result<EventReader, Problem> {
-        let seat = self.take_seat()?;
-        let batches = self.0.batches.subscribe();
-        let now = self.0.store.latest_change().await?;
-        // A cursor beyond the end comes from another database, whose events will never arrive.
-        let cursor = after.filter(|after| *after <= now).unwrap_or(now);
-        Ok(EventReader::new(
-            self.clone(),
-            seat,
-            batches,
-            interest,
-            cursor,
-        ))
     }
 
     fn take_seat(&self) -> Result<ReaderSlot, Problem> {
@@ -187,7 +166,7 @@ impl LiveView {
 }
 
 /// A reader's slot under the limit; released on drop.
-pub(crate) struct ReaderSlot(LiveView);
+struct ReaderSlot(LiveView);
 
 impl Drop for ReaderSlot {
     fn drop(&mut self) {

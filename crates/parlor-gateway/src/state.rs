@@ -71,7 +71,7 @@ impl FromRequestParts<AppState> for Operator {
 }
 
 impl AppState {
-    pub(crate) fn new(options: Arc<GatewayOptions>, live: LiveView) -> Self {
+    pub(crate) fn new(options: GatewayOptions) -> Self {
         let clock = options.clock.clone();
         let auth = match &options.sign_in {
             // Share the service's state, so that a sign-out takes effect here at once.
@@ -82,8 +82,8 @@ impl AppState {
         };
         Self {
             auth,
-            options,
-            live,
+            live: LiveView::new(&options),
+            options: Arc::new(options),
             inboxes: Arc::default(),
             figures: Arc::default(),
         }
@@ -91,15 +91,9 @@ impl AppState {
 
     /// Identifies the caller from the request's head.
     pub(crate) async fn viewer(&self, parts: &mut Parts) -> Viewer {
-        let options = &self.options;
-        Viewer::of(
-            parts,
-            &self.auth,
-            &*options.store,
-            options.ops,
-            &options.allowed_hosts,
-        )
-        .await
+        let (options, store) = (&self.options, &*self.options.store);
+        let hosts = &options.allowed_hosts;
+        Viewer::of(parts, &self.auth, store, options.ops, hosts).await
     }
 
     /// The inboxes of all worlds; recomputed when a cast has changed.
@@ -107,11 +101,11 @@ impl AppState {
         let worlds = self.options.worlds.all();
         let mut listed = self.inboxes.lock();
         match &*listed {
-            Some((of, places)) if Arc::ptr_eq(of, &worlds) => places.clone(),
+            Some((of, addresses)) if Arc::ptr_eq(of, &worlds) => addresses.clone(),
             _ => {
-                let places: Arc<[InboxAddress]> = inboxes::places(&worlds).into();
-                *listed = Some((worlds, places.clone()));
-                places
+                let addresses: Arc<[_]> = worlds.iter().flat_map(|w| inboxes::of(w)).collect();
+                *listed = Some((worlds, addresses.clone()));
+                addresses
             }
         }
     }
@@ -129,21 +123,14 @@ impl AppState {
     /// The world with this name, without checking access.
     pub(crate) fn world(&self, name: &str) -> Result<Arc<World>, Problem> {
         let worlds = self.options.worlds.all();
-        worlds
-            .iter()
-            .find(|world| world.name.as_str() == name)
-            .cloned()
-            .ok_or_else(|| {
-                let names: Vec<_> = worlds.iter().map(|w| w.name.as_str()).collect();
-                let name: String = name.chars().take(80).collect();
-                Problem::not_found(
-                    "unknown_world",
-                    format!(
-                        "there is no world '{name}' on this server; it has: {}",
-                        names.join(", ")
-                    ),
-                )
-            })
+        if let Some(world) = worlds.iter().find(|world| world.name.as_str() == name) {
+            return Ok(world.clone());
+        }
+        let names: Vec<_> = worlds.iter().map(|world| world.name.as_str()).collect();
+        let names = names.join(", ");
+        let name: String = name.chars().take(80).collect();
+        let detail = format!("there is no world '{name}' on this server; it has: {names}");
+        Err(Problem::not_found("unknown_world", detail))
     }
 
     /// The world with this name, if the viewer may enter it.
@@ -200,14 +187,9 @@ impl AppState {
         let paused = store.is_paused(&world.name).await?;
         let pace = store.pace(&world.name).await?;
         let pace = pace.or_else(|| self.options.director.own_pace(&world.name));
+        let pace = pace.unwrap_or_default();
         let model = self.options.models.get(&world.name).cloned();
-        Ok(json::World::seen_by(
-            viewer,
-            world,
-            paused,
-            pace.unwrap_or_default(),
-            model,
-        ))
+        Ok(json::World::seen_by(viewer, world, paused, pace, model))
     }
 
     /// The conversation with this id, if the viewer may see it. Somebody else's conversation is reported as unknown.
@@ -217,10 +199,8 @@ impl AppState {
         id: ConversationId,
     ) -> Result<Conversation, Problem> {
         let unknown = || {
-            Problem::not_found(
-                "unknown_conversation",
-                format!("there is no conversation {id}"),
-            )
+            let detail = format!("there is no conversation {id}");
+            Problem::not_found("unknown_conversation", detail)
         };
         let store = &self.options.store;
         let conversation = store.conversation(id).await?.ok_or_else(unknown)?;
@@ -248,9 +228,8 @@ impl AppState {
     /// The room with this id, if the person has a seat in it.
     pub(crate) async fn room(&self, person: &Person, id: ConversationId) -> Result<Room, Problem> {
         let room = self.options.store.room(id).await?;
-        Ok(room
-            .filter(|room| room.seat_of(person.account.0).is_some())
-            .ok_or(RoomError::UnknownRoom)?)
+        let room = room.filter(|room| room.seat_of(person.account.0).is_some());
+        Ok(room.ok_or(RoomError::UnknownRoom)?)
     }
 
     /// A person, with the name that characters and other room members may call them.

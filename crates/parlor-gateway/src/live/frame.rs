@@ -7,6 +7,7 @@ use parlor_model::{ConversationId, Slug};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
 use std::collections::HashMap;
+use std::ops::Range;
 
 /// Selects the events that a reader wants.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -25,11 +26,9 @@ impl EventFilter {
     }
 
     fn holds(&self, frame: &EventFrame) -> bool {
+        let world = self.world.as_ref();
         (self.closed || frame.is_open)
-            && self
-                .world
-                .as_ref()
-                .is_none_or(|world| *world == frame.world)
+            && world.is_none_or(|world| *world == frame.world)
             && (self.conversation.is_none() || self.conversation == frame.conversation)
     }
 }
@@ -42,8 +41,8 @@ struct EventFrame {
     /// The world is open to everybody.
     is_open: bool,
     conversation: Option<ConversationId>,
-    /// A slice of [`FrameBatch::bytes`].
-    bytes: Bytes,
+    /// Where it is in [`FrameBatch::bytes`].
+    range: Range<usize>,
 }
 
 /// Consecutive changes, rendered as frames.
@@ -60,18 +59,8 @@ pub(crate) struct FrameBatch {
 }
 
 impl FrameBatch {
-    /// An empty batch that only reports the log's current position.
-    pub(crate) fn empty(at: Cursor) -> Self {
-        Self {
-            from: at,
-            to: at,
-            frames: Vec::new(),
-            is_open: true,
-            bytes: Bytes::new(),
-        }
-    }
-
-    /// Renders the changes after `from` that belong to one of `worlds`.
+    /// Renders the changes after `from` that belong to one of `worlds`. Without changes, the batch only reports the
+    /// log's position.
     pub(crate) fn render(
         from: Cursor,
         changes: Vec<Change>,
@@ -79,39 +68,28 @@ impl FrameBatch {
     ) -> Self {
         let to = changes.last().map_or(from, |change| change.cursor);
         let mut buffer = BytesMut::new();
-        let mut ends = Vec::with_capacity(changes.len());
+        let mut frames = Vec::with_capacity(changes.len());
         for change in changes {
             let Some(access) = worlds.get(&change.world) else {
                 continue;
             };
             let (cursor, world) = (change.cursor, change.world.clone());
-            let conversation = change.what.conversation();
+            let (conversation, begin) = (change.what.conversation(), buffer.len());
             write(&mut buffer, change);
-            let is_open = *access == Access::Open;
-            ends.push((cursor, world, is_open, conversation, buffer.len()));
+            frames.push(EventFrame {
+                cursor,
+                world,
+                is_open: *access == Access::Open,
+                conversation,
+                range: begin..buffer.len(),
+            });
         }
-        let bytes = buffer.freeze();
-        let mut begin = 0;
-        let frames: Vec<_> = ends
-            .into_iter()
-            .map(|(cursor, world, is_open, conversation, end)| {
-                let bytes = bytes.slice(begin..end);
-                begin = end;
-                EventFrame {
-                    cursor,
-                    world,
-                    is_open,
-                    conversation,
-                    bytes,
-                }
-            })
-            .collect();
         Self {
             from,
             to,
             is_open: frames.iter().all(|frame| frame.is_open),
             frames,
-            bytes,
+            bytes: buffer.freeze(),
         }
     }
 
@@ -121,16 +99,11 @@ impl FrameBatch {
         if is_whole && after <= self.from {
             return self.bytes.clone();
         }
-        let mut wanted = self
-            .frames
-            .iter()
-            .filter(|frame| frame.cursor > after && interest.holds(frame));
-        let Some(first) = wanted.next() else {
-            return Bytes::new();
-        };
-        let mut buffer = BytesMut::from(&first.bytes[..]);
-        for frame in wanted {
-            buffer.extend_from_slice(&frame.bytes);
+        let mut buffer = BytesMut::new();
+        for frame in &self.frames {
+            if frame.cursor > after && interest.holds(frame) {
+                buffer.extend_from_slice(&self.bytes[frame.range.clone()]);
+            }
         }
         buffer.freeze()
     }
@@ -147,39 +120,24 @@ fn write(buffer: &mut BytesMut, change: Change) {
             "conversation.closed",
             to_json(&json::Conversation::from(conversation)),
         ),
-        Happening::Paced(pace) => (
-            "world.changed",
-            to_json(&json::WorldChanged {
-                world: change.world.to_string(),
-                pace: pace.to_string(),
-            }),
-        ),
+        Happening::Paced(pace) => {
+            let (world, pace) = (change.world.to_string(), pace.to_string());
+            let changed = json::WorldChanged { world, pace };
+            ("world.changed", to_json(&changed))
+        }
         Happening::Moved(made) => ("characters.moved", to_json(&json::Move::from(*made))),
         Happening::Paused(paused) => {
-            let event = if paused {
-                "world.paused"
-            } else {
-                "world.resumed"
+            let event = match paused {
+                true => "world.paused",
+                false => "world.resumed",
             };
-            (
-                event,
-                to_json(&json::WorldPaused {
-                    world: change.world.to_string(),
-                    paused,
-                }),
-            )
+            let world = change.world.to_string();
+            (event, to_json(&json::WorldPaused { world, paused }))
         }
     };
     // The JSON has no line breaks outside strings, and only escaped ones inside them.
-    for part in [
-        "id: ",
-        &change.cursor.to_string(),
-        "\nevent: ",
-        event,
-        "\ndata: ",
-        &data,
-        "\n\n",
-    ] {
+    let id = change.cursor.to_string();
+    for part in ["id: ", &id, "\nevent: ", event, "\ndata: ", &data, "\n\n"] {
         buffer.extend_from_slice(part.as_bytes());
     }
 }

@@ -2,6 +2,7 @@
 
 use super::frame::{EventFilter, FrameBatch};
 use super::{BATCH_MAX, LiveView, ReaderSlot, Retry};
+use crate::problem::Problem;
 use bytes::Bytes;
 use futures::Stream;
 use parlor_ports::page::Cursor;
@@ -23,26 +24,31 @@ pub(crate) struct EventReader {
     _seat: ReaderSlot,
 }
 
-impl EventReader {
-    pub(super) fn new(
-        view: LiveView,
-        seat: ReaderSlot,
-        batches: broadcast::Receiver<Arc<FrameBatch>>,
+impl LiveView {
+    /// Creates a reader for the changes after `after` (by default, from now on) that match `interest`.
+    pub(crate) async fn join(
+        &self,
         interest: EventFilter,
-        cursor: Cursor,
-    ) -> Self {
-        Self {
-            view,
+        after: Option<Cursor>,
+    ) -> Result<EventReader, Problem> {
+        let seat = self.take_seat()?;
+        let batches = self.0.batches.subscribe();
+        let now = self.0.store.latest_change().await?;
+        Ok(EventReader {
+            view: self.clone(),
             interest,
-            cursor,
+            // A cursor beyond the end comes from another database, whose events will never arrive.
+            cursor: after.filter(|after| *after <= now).unwrap_or(now),
             batches,
             caught_up: false,
             greeted: false,
             retry: Retry::default(),
             _seat: seat,
-        }
+        })
     }
+}
 
+impl EventReader {
     /// The endless stream of bytes to send. It only reads ahead when polled, so a slow connection holds just one
     /// piece.
     pub(crate) fn stream(self) -> impl Stream<Item = Bytes> + Send {

@@ -17,7 +17,7 @@ use tokio::sync::oneshot;
 /// Maximum number of bytes to discard.
 const BYTES_MAX: usize = 64 << 20;
 
-pub(crate) async fn hear_out(request: Request, next: Next) -> Response {
+pub(crate) async fn drain_body(request: Request, next: Next) -> Response {
     if request.body().is_end_stream() {
         return next.run(request).await;
     }

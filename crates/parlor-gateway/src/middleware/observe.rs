@@ -4,9 +4,8 @@ use crate::access_log;
 use crate::middleware::request_span::RequestSpan;
 use crate::problem::Problem;
 use axum::Json;
-use axum::body::Body;
 use axum::extract::{MatchedPath, Request};
-use axum::http::{Response as HttpResponse, StatusCode, header};
+use axum::http::{StatusCode, header};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use metrics::{counter, histogram};
@@ -14,7 +13,6 @@ use parlor_ports::exemplar;
 use parlor_ports::metric::{HTTP_REQUESTS, HTTP_SECONDS};
 use std::any::Any;
 use std::time::Instant;
-use tower_http::catch_panic::ResponseForPanic;
 
 /// The label for requests that match no route. Their paths are arbitrary, so they can't be labels.
 const UNMATCHED: &str = "unmatched";
@@ -30,30 +28,25 @@ pub(crate) struct RouteLabel(pub(crate) &'static str);
 pub(crate) async fn measure(request: Request, next: Next) -> Response {
     let begun = Instant::now();
     let method = request.method().clone();
-    let matched = request
-        .extensions()
-        .get::<MatchedPath>()
-        .map(|path| path.as_str().to_owned());
-    let visit = RequestSpan::of(&request);
+    let matched = request.extensions().get::<MatchedPath>().cloned();
+    let span = RequestSpan::of(&request);
     let answer = next.run(request);
-    let answer = match &visit {
-        Some(visit) => visit.here.clone().during(answer).await,
+    let answer = match &span {
+        Some(span) => span.here.clone().during(answer).await,
         None => answer.await,
     };
     let response = as_problem(answer);
-    let route = matched
-        .or_else(|| {
-            response
-                .extensions()
-                .get::<RouteLabel>()
-                .map(|route| route.0.to_owned())
-        })
-        .unwrap_or_else(|| UNMATCHED.to_owned());
+    let route = match (&matched, response.extensions().get::<RouteLabel>()) {
+        (Some(path), _) => path.as_str(),
+        (None, Some(label)) => label.0,
+        (None, None) => UNMATCHED,
+    };
+    let route = route.to_owned();
     let status = response.status();
     let took = begun.elapsed();
     let seconds = took.as_secs_f64();
     access_log::answered(&route, &response);
-    let trace = visit.map(|visit| visit.end(&route, status, took));
+    let trace = span.map(|span| span.end(&route, status, took));
     tracing::debug!(http.method = %method, http.route = route, http.status = status.as_u16(), seconds, "request");
     counter!(HTTP_REQUESTS, "route" => route.clone(), "status" => status.as_str().to_owned())
         .increment(1);
@@ -108,24 +101,14 @@ fn as_problem(response: Response) -> Response {
 }
 
 /// Turns a panic of a handler into a problem and a log line.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct PanicHandler;
-
-impl ResponseForPanic for PanicHandler {
-    type ResponseBody = Body;
-
-    fn response_for_panic(
-        &mut self,
-        panic: Box<dyn Any + Send + 'static>,
-    ) -> HttpResponse<Self::ResponseBody> {
-        let reason = panic
-            .downcast_ref::<String>()
-            .map(String::as_str)
-            .or_else(|| panic.downcast_ref::<&str>().copied())
-            .unwrap_or("no message");
-        tracing::error!(reason, "a handler panicked");
-        Problem::internal().into_response()
-    }
+pub(crate) fn panicked(panic: Box<dyn Any + Send>) -> Response {
+    let reason = panic
+        .downcast_ref::<String>()
+        .map(String::as_str)
+        .or_else(|| panic.downcast_ref::<&str>().copied())
+        .unwrap_or("no message");
+    tracing::error!(reason, "a handler panicked");
+    Problem::internal().into_response()
 }
 
 /// A JSON response with a status.

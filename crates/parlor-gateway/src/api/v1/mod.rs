@@ -1,7 +1,7 @@
 //! The OpenAI-compatible API: the list of models (characters), and the next line of a chat. It follows that API's
 //! documented formats, so these routes are not in our own API documents.
 //!
-//! Internally, errors are a [`Problem`] as everywhere else. [`in_their_words`] wraps all routes and converts them to
+//! Internally, errors are a [`Problem`] as everywhere else. [`openai_errors`] wraps all routes and converts them to
 //! the format that these clients expect.
 
 mod access;
@@ -64,7 +64,7 @@ pub(crate) struct OpenAiState {
 
 /// Converts every problem under `/v1/` to that API's error format, including problems from the surrounding
 /// middleware.
-pub(crate) async fn in_their_words(request: Request, next: Next) -> Response {
+pub(crate) async fn openai_errors(request: Request, next: Next) -> Response {
     let is_theirs = request.uri().path().starts_with(BENEATH);
     let mut response = next.run(request).await;
     if !is_theirs {
