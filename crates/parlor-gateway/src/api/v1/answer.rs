@@ -5,7 +5,7 @@ use super::failure::failed;
 use super::format::{AnswerFormat, AnswerHeader, FinalAnswer};
 use super::help::Help;
 use super::request::TalkRequest;
-use super::stream::{AnswerStream, PendingAnswer};
+use super::stream::AnswerStream;
 use super::{CHAT_TIME_MAX, OpenAiState, models};
 use crate::access::Viewer;
 use crate::problem::Problem;
@@ -13,15 +13,11 @@ use axum::Json;
 use axum::body::Body;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
-use futures::{FutureExt, StreamExt};
+use futures::StreamExt;
 use parlor_model::AccountId;
-use parlor_ports::completion::{CompletionListener, CompletionRequest};
+use parlor_ports::completion::CompletionRequest;
 use parlor_ports::usage::count_crisis_help;
-use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
-
-/// Maximum number of pieces queued for a slow client. Text that doesn't fit is sent with the next piece.
-const PIECES_MAX: usize = 64;
 
 /// Answers a talk in the format that `wording` provides.
 ///
@@ -69,40 +65,13 @@ pub(super) async fn answer<W: AnswerFormat>(
         payer: viewer.account(),
     };
     let wording = wording(heading);
-    if talk.stream {
-        streamed(talks, asked, wording, cutter, help, deadline).await
-    } else {
-        whole(talks, asked, wording, cutter, &help).await
+    if !talk.stream {
+        return whole(talks, asked, wording, cutter, &help).await;
     }
-}
-
-async fn streamed<W: AnswerFormat>(
-    talks: &OpenAiState,
-    asked: CompletionRequest,
-    wording: W,
-    cutter: StopFilter,
-    help: Help,
-    deadline: Instant,
-) -> Result<Response, Problem> {
-    let (sender, pieces) = mpsc::channel(PIECES_MAX);
-    let (tokens, tokens_in) = oneshot::channel();
-    let listener = CompletionListener {
-        pieces: Some(sender),
-        tokens_in: Some(tokens),
-    };
-    let options = &talks.app.options;
-    let (completion, id) = (options.completion.clone(), asked.id);
-    let after = help.paragraph().unwrap_or_default().to_owned();
-    let finding: PendingAnswer = async move {
-        let answer = completion.answer_to(asked, listener).await;
-        answer.or_else(|error| help.answer_for(&error, id).ok_or(error))
-    }
-    .boxed();
-    let told = AnswerStream::new(wording, cutter, finding, pieces, tokens_in, after);
-    let told = told.begin(deadline).await?;
-    let body = told
-        .body()
-        .take_until(options.shutdown.clone().cancelled_owned());
+    let completion = options.completion.clone();
+    let stream = AnswerStream::begin(completion, asked, wording, cutter, help, deadline).await?;
+    let shutdown = options.shutdown.clone().cancelled_owned();
+    let body = stream.body().take_until(shutdown);
     let headers = [
         (header::CONTENT_TYPE.as_str(), "text/event-stream"),
         (header::CACHE_CONTROL.as_str(), "no-store"),
@@ -115,7 +84,7 @@ async fn streamed<W: AnswerFormat>(
 async fn whole<W: AnswerFormat>(
     talks: &OpenAiState,
     asked: CompletionRequest,
-    mut wording: W,
+    wording: W,
     mut cutter: StopFilter,
     help: &Help,
 ) -> Result<Response, Problem> {

@@ -18,8 +18,9 @@ pub(super) async fn complete(
     let body = read_body(request, talks.app.options.limits).await?;
     let talk = TalkRequest::of_chat(&body)?;
     let with_usage = talk.usage_in_stream;
-    answer(&talks, &viewer, talk, |heading| {
-        Chunks::new(heading, with_usage)
-    })
-    .await
+    let chunks = |heading| Chunks {
+        heading,
+        with_usage,
+    };
+    answer(&talks, &viewer, talk, chunks).await
 }

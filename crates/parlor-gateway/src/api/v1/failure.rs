@@ -38,8 +38,3 @@ fn no_words(character: &str, cause: &PortError) -> Problem {
         Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "no_words", detail)
     }
 }
-
-/// The error for an answer that missed its deadline.
-pub(super) fn too_late() -> Problem {
-    Problem::unavailable("the answer took too long: try again in a moment")
-}

@@ -10,7 +10,7 @@ use uuid::Uuid;
 /// How an API formats an answer.
 pub(super) trait AnswerFormat: Send + 'static {
     /// The whole answer.
-    fn whole(&mut self, end: &FinalAnswer<'_>) -> Value;
+    fn whole(&self, end: &FinalAnswer<'_>) -> Value;
 
     /// The frames that precede the text of a stream.
     fn first(&mut self) -> Vec<Bytes>;

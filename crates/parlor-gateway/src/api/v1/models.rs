@@ -72,17 +72,15 @@ pub(super) fn find(
     id: &str,
 ) -> Result<(Arc<World>, Arc<Character>), Problem> {
     let (world, character) = id.split_once('/').ok_or_else(|| unknown(id))?;
-    let worlds = talks.app.options.worlds.all();
-    let world = worlds.iter().find(|known| known.name.as_str() == world);
-    let world = world.ok_or_else(|| unknown(id))?;
-    if !viewer.may_talk_in(world) {
+    let world = talks.app.world(world).map_err(|_| unknown(id))?;
+    if !viewer.may_talk_in(&world) {
         return Err(match viewer.bad_token() {
             Some(problem) => problem.clone(),
             None if viewer.has_key() => unknown(id),
-            None => key_required(world),
+            None => key_required(&world),
         });
     }
-    let character = viewer.find(world, character).ok_or_else(|| unknown(id))?;
+    let character = viewer.find(&world, character).ok_or_else(|| unknown(id))?;
     Ok((world.clone(), character.clone()))
 }
 

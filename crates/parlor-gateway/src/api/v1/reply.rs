@@ -13,19 +13,12 @@ const FINGERPRINT: &str = concat!("parlor-", env!("CARGO_PKG_VERSION"));
 /// Formats the chunks of one answer, with the fields they all share.
 #[derive(Debug, Clone)]
 pub(super) struct Chunks {
-    heading: AnswerHeader,
+    pub(super) heading: AnswerHeader,
     /// Every chunk has a `usage` field, which is null until the usage is known.
-    with_usage: bool,
+    pub(super) with_usage: bool,
 }
 
 impl Chunks {
-    pub(super) fn new(heading: AnswerHeader, with_usage: bool) -> Self {
-        Self {
-            heading,
-            with_usage,
-        }
-    }
-
     fn object(&self, object: &str, choices: Value) -> Value {
         json!({
             "id": format!("chatcmpl-{}", self.heading.id.simple()),
@@ -57,7 +50,7 @@ impl Chunks {
 
 impl AnswerFormat for Chunks {
     /// `fallback` is our own extension, present only when true.
-    fn whole(&mut self, end: &FinalAnswer<'_>) -> Value {
+    fn whole(&self, end: &FinalAnswer<'_>) -> Value {
         let choices = json!([{
             "index": 0,
             "message": { "role": "assistant", "content": end.text, "refusal": null },

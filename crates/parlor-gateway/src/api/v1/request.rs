@@ -84,10 +84,8 @@ impl TalkRequest {
         let sent: ChatBody = read(body)?;
         let model = model(sent.model)?;
         if sent.n.is_some_and(|n| n != 1) {
-            return Err(invalid(
-                "n",
-                "a character gives one answer: leave 'n' out, or set it to 1",
-            ));
+            let detail = "a character gives one answer: leave 'n' out, or set it to 1";
+            return Err(invalid("n", detail));
         }
         check_temperature(sent.temperature)?;
         let messages = sent.messages.filter(|messages| !messages.is_empty());
@@ -113,19 +111,13 @@ impl TalkRequest {
     }
 }
 
-/// The requested model, which names a character.
-///
-/// # Errors
-/// Fails if it is missing or empty.
+/// The requested model, which names a character and must not be empty.
 pub(super) fn model(sent: Option<String>) -> Result<String, Problem> {
     let model = sent.filter(|model| !model.is_empty());
     model.ok_or_else(|| missing("model", "name a character, as GET /v1/models lists them"))
 }
 
 /// Validates the temperature, which is accepted but has no effect.
-///
-/// # Errors
-/// Fails if it is not between 0 and 2.
 pub(super) fn check_temperature(temperature: Option<f64>) -> Result<(), Problem> {
     if temperature.is_some_and(|t| !(0.0..=2.0).contains(&t)) {
         return Err(invalid("temperature", "'temperature' goes from 0 to 2"));
@@ -133,10 +125,7 @@ pub(super) fn check_temperature(temperature: Option<f64>) -> Result<(), Problem>
     Ok(())
 }
 
-/// Parses a request body.
-///
-/// # Errors
-/// Fails if the body is not JSON or a field has the wrong type.
+/// Parses a request body. An error names the field that has the wrong type.
 pub(super) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     let value: Value = serde_json::from_slice(body)
         .map_err(|e| Problem::malformed("invalid_json", format!("the body is not JSON: {e}")))?;
@@ -179,10 +168,8 @@ pub(super) fn talk(
         };
         lines.extend(text.map(|text| HistoryLine { by, text }));
     }
-    Ok((
-        lines,
-        Some(notes.join("\n")).filter(|note| !note.is_empty()),
-    ))
+    let note = Some(notes.join("\n")).filter(|note| !note.is_empty());
+    Ok((lines, note))
 }
 
 /// The text of a message; `None` if it has none.
@@ -197,32 +184,27 @@ fn text(content: Option<Value>, place: &str) -> Result<Option<String>, Problem> 
             .collect::<Result<Vec<_>, _>>()?
             .join("\n"),
         Some(_) => {
-            return Err(invalid(
-                &param,
-                format!("'{param}' is a text or a list of parts"),
-            ));
+            let detail = format!("'{param}' is a text or a list of parts");
+            return Err(invalid(&param, detail));
         }
     };
     Ok(Some(text).filter(|text| !text.trim().is_empty()))
 }
 
 fn part_text<'a>(part: &'a Value, param: &str) -> Result<&'a str, Problem> {
-    match (part["type"].as_str(), part["text"].as_str()) {
-        (Some("text" | "input_text" | "output_text"), Some(text)) => Ok(text),
+    let detail = match (part["type"].as_str(), part["text"].as_str()) {
+        (Some("text" | "input_text" | "output_text"), Some(text)) => return Ok(text),
         // A model's refusal is not part of the talk.
-        (Some("refusal"), _) => Ok(""),
-        (Some("text" | "input_text" | "output_text") | None, _) => Err(invalid(
-            param,
-            format!("a part of '{param}' lacks its text: {{\"type\": \"text\", \"text\": \"..\"}}"),
-        )),
+        (Some("refusal"), _) => return Ok(""),
+        (Some("text" | "input_text" | "output_text") | None, _) => {
+            format!("a part of '{param}' lacks its text: {{\"type\": \"text\", \"text\": \"..\"}}")
+        }
         (Some(kind), _) => {
             let kind: String = kind.chars().take(40).collect();
-            Err(invalid(
-                param,
-                format!("characters read text only: leave the part of type '{kind}' out"),
-            ))
+            format!("characters read text only: leave the part of type '{kind}' out")
         }
-    }
+    };
+    Err(invalid(param, detail))
 }
 
 fn wrong_role(role: &str, place: &str) -> Problem {
@@ -250,10 +232,7 @@ pub(super) fn name(text: &str) -> Option<String> {
 /// True if `name` looks like an id: a number, a UUID, a hash, `user_123`.
 fn is_id(name: &str) -> bool {
     let is_sign = |c: char| "-_|:.=+/#@".contains(c);
-    if !name
-        .chars()
-        .all(|c| c.is_ascii_alphanumeric() || is_sign(c))
-    {
+    if name.contains(|c: char| !c.is_ascii_alphanumeric() && !is_sign(c)) {
         return false;
     }
     let digits = name.chars().filter(char::is_ascii_digit).count();
@@ -273,18 +252,12 @@ fn is_id(name: &str) -> bool {
 }
 
 /// Parses a token limit. -1 means no limit, as it does to clients of servers that can generate without end.
-///
-/// # Errors
-/// Fails if the limit is 0.
 pub(super) fn tokens_max(name: &str, wanted: Option<i64>) -> Result<Option<usize>, Problem> {
-    match wanted {
-        Some(0) => Err(invalid(
-            name,
-            format!("'{name}' is 0: ask for 1 or more, or leave it out"),
-        )),
-        Some(wanted) => Ok(usize::try_from(wanted).ok()),
-        None => Ok(None),
+    if wanted == Some(0) {
+        let detail = format!("'{name}' is 0: ask for 1 or more, or leave it out");
+        return Err(invalid(name, detail));
     }
+    Ok(wanted.and_then(|wanted| usize::try_from(wanted).ok()))
 }
 
 fn stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
@@ -295,10 +268,8 @@ fn stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
         Some(_) => return Err(invalid("stop", "'stop' is a text or a list of texts")),
     };
     if all.len() > STOPS_MAX {
-        return Err(invalid(
-            "stop",
-            format!("'stop' has at most {STOPS_MAX} texts"),
-        ));
+        let detail = format!("'stop' has at most {STOPS_MAX} texts");
+        return Err(invalid("stop", detail));
     }
     let mut stops = Vec::with_capacity(all.len());
     for stop in all {

@@ -2,21 +2,28 @@
 //! cancels the model call.
 
 use super::cut::{FinishReason, StopFilter};
-use super::failure::{failed, too_late};
+use super::failure::failed;
 use super::format::{AnswerFormat, FinalAnswer};
+use super::help::Help;
 use crate::problem::Problem;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use futures::{FutureExt, Stream, stream};
-use parlor_ports::completion::{CharacterAnswer, CompletionError};
+use parlor_ports::completion::{
+    CharacterAnswer, CharacterCompletion, CompletionError, CompletionListener, CompletionRequest,
+};
 use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
+/// Maximum number of pieces queued for a slow client. Text that doesn't fit is sent with the next piece.
+const PIECES_MAX: usize = 64;
+
 /// An answer that is being generated.
-pub(super) type PendingAnswer = BoxFuture<'static, Result<CharacterAnswer, CompletionError>>;
+type PendingAnswer = BoxFuture<'static, Result<CharacterAnswer, CompletionError>>;
 
 /// The next event of an answer.
 enum AnswerEvent {
@@ -37,44 +44,63 @@ pub(super) struct AnswerStream<W> {
     /// Text appended after the line, even if the line fails; may be empty.
     after: String,
     frames: VecDeque<Bytes>,
+    deadline: Instant,
 }
 
 impl<W: AnswerFormat> AnswerStream<W> {
-    pub(super) fn new(
+    /// Asks for the answer and waits for its first words, so that an earlier failure gets its own HTTP status.
+    pub(super) async fn begin(
+        completion: Arc<dyn CharacterCompletion>,
+        asked: CompletionRequest,
         mut wording: W,
         cutter: StopFilter,
-        finding: PendingAnswer,
-        pieces: mpsc::Receiver<String>,
-        tokens_in: oneshot::Receiver<usize>,
-        after: String,
-    ) -> Self {
-        Self {
+        help: Help,
+        deadline: Instant,
+    ) -> Result<Self, Problem> {
+        let (sender, pieces) = mpsc::channel(PIECES_MAX);
+        let (tokens, tokens_in) = oneshot::channel();
+        let listener = CompletionListener {
+            pieces: Some(sender),
+            tokens_in: Some(tokens),
+        };
+        let (id, after) = (asked.id, help.paragraph().unwrap_or_default().to_owned());
+        let finding = async move {
+            let answer = completion.answer_to(asked, listener).await;
+            answer.or_else(|error| help.answer_for(&error, id).ok_or(error))
+        };
+        let mut answer = Self {
             frames: wording.first().into(),
             wording,
             cutter,
             raw: String::new(),
             pieces,
             tokens_in,
-            finding: Some(finding),
+            finding: Some(finding.boxed()),
             after,
-        }
+            deadline,
+        };
+        answer.go_on().await?;
+        Ok(answer)
     }
 
-    /// Waits for the first words, so that an earlier failure gets its own HTTP status.
-    ///
-    /// # Errors
-    /// Fails if no answer can be produced.
-    pub(super) async fn begin(mut self, deadline: Instant) -> Result<StartedAnswer<W>, Problem> {
-        self.go_on(deadline).await?;
-        Ok(StartedAnswer {
-            told: self,
-            deadline,
+    /// The body of the response.
+    pub(super) fn body(self) -> impl Stream<Item = Result<Bytes, Infallible>> {
+        stream::unfold(self, |mut answer| async move {
+            loop {
+                if let Some(frame) = answer.frames.pop_front() {
+                    return Some((Ok(frame), answer));
+                }
+                answer.finding.as_ref()?;
+                if let Err(problem) = answer.go_on().await {
+                    answer.fail(&problem);
+                }
+            }
         })
     }
 
     /// Waits for the next event and turns it into frames.
-    async fn go_on(&mut self, deadline: Instant) -> Result<(), Problem> {
-        match self.hear(deadline).await? {
+    async fn go_on(&mut self) -> Result<(), Problem> {
+        match self.next_event().await? {
             AnswerEvent::Piece(piece) => {
                 self.raw.push_str(&piece);
                 self.show(&piece);
@@ -95,10 +121,8 @@ impl<W: AnswerFormat> AnswerStream<W> {
         Ok(())
     }
 
-    async fn hear(&mut self, deadline: Instant) -> Result<AnswerEvent, Problem> {
-        let Some(finding) = &mut self.finding else {
-            return Err(Problem::internal());
-        };
+    async fn next_event(&mut self) -> Result<AnswerEvent, Problem> {
+        let finding = self.finding.as_mut().ok_or_else(Problem::internal)?;
         // The layer that catches handlers' panics doesn't cover one in the middle of a stream.
         let finding = AssertUnwindSafe(finding).catch_unwind();
         let next = async {
@@ -111,9 +135,8 @@ impl<W: AnswerFormat> AnswerStream<W> {
                 },
             }
         };
-        timeout_at(deadline, next)
-            .await
-            .unwrap_or_else(|_| Err(too_late()))
+        let too_late = |_| Problem::unavailable("the answer took too long: try again in a moment");
+        timeout_at(self.deadline, next).await.map_err(too_late)?
     }
 
     fn show(&mut self, piece: &str) {
@@ -150,29 +173,6 @@ impl<W: AnswerFormat> AnswerStream<W> {
         self.finding = None;
         let shown = self.push_after();
         self.frames.extend(self.wording.failed(&shown, problem));
-    }
-}
-
-/// An answer whose first words have arrived.
-pub(super) struct StartedAnswer<W> {
-    told: AnswerStream<W>,
-    deadline: Instant,
-}
-
-impl<W: AnswerFormat> StartedAnswer<W> {
-    /// The body of the response.
-    pub(super) fn body(self) -> impl Stream<Item = Result<Bytes, Infallible>> {
-        stream::unfold(self, |mut begun| async move {
-            loop {
-                if let Some(frame) = begun.told.frames.pop_front() {
-                    return Some((Ok(frame), begun));
-                }
-                begun.told.finding.as_ref()?;
-                if let Err(problem) = begun.told.go_on(begun.deadline).await {
-                    begun.told.fail(&problem);
-                }
-            }
-        })
     }
 }
 

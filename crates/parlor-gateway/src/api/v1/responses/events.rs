@@ -61,27 +61,6 @@ impl ResponseEvents {
         })
     }
 
-    /// The finished response.
-    fn ended(&self, end: &FinalAnswer<'_>) -> Value {
-        let status = status(end.finish);
-        let mut response = self.response(status, json!([self.message(status, Some(end.text))]));
-        if end.finish == FinishReason::Length {
-            response["incomplete_details"] = json!({ "reason": "max_output_tokens" });
-        }
-        let tokens_out = end.tokens_out();
-        response["usage"] = json!({
-            "input_tokens": end.tokens_in,
-            "input_tokens_details": { "cached_tokens": 0 },
-            "output_tokens": tokens_out,
-            "output_tokens_details": { "reasoning_tokens": 0 },
-            "total_tokens": end.tokens_in + tokens_out,
-        });
-        if end.fallback {
-            response["fallback"] = json!(true);
-        }
-        response
-    }
-
     fn message_id(&self) -> String {
         format!("msg_{}", self.heading.id.simple())
     }
@@ -125,8 +104,24 @@ impl ResponseEvents {
 }
 
 impl AnswerFormat for ResponseEvents {
-    fn whole(&mut self, end: &FinalAnswer<'_>) -> Value {
-        self.ended(end)
+    fn whole(&self, end: &FinalAnswer<'_>) -> Value {
+        let status = status(end.finish);
+        let mut response = self.response(status, json!([self.message(status, Some(end.text))]));
+        if end.finish == FinishReason::Length {
+            response["incomplete_details"] = json!({ "reason": "max_output_tokens" });
+        }
+        let tokens_out = end.tokens_out();
+        response["usage"] = json!({
+            "input_tokens": end.tokens_in,
+            "input_tokens_details": { "cached_tokens": 0 },
+            "output_tokens": tokens_out,
+            "output_tokens_details": { "reasoning_tokens": 0 },
+            "total_tokens": end.tokens_in + tokens_out,
+        });
+        if end.fallback {
+            response["fallback"] = json!(true);
+        }
+        response
     }
 
     fn first(&mut self) -> Vec<Bytes> {
@@ -147,7 +142,7 @@ impl AnswerFormat for ResponseEvents {
     fn last(&mut self, end: &FinalAnswer<'_>) -> Vec<Bytes> {
         let status = status(end.finish);
         let message = self.message(status, Some(end.text));
-        let response = json!({ "response": self.ended(end) });
+        let response = json!({ "response": self.whole(end) });
         vec![
             self.of_part("response.output_text.done", "text", json!(end.text)),
             self.of_part("response.content_part.done", "part", part(end.text)),

@@ -20,8 +20,6 @@ pub(super) async fn create(
 ) -> Result<Response, Problem> {
     let body = read_body(request, talks.app.options.limits).await?;
     let (talk, echo) = request::read(&body)?;
-    answer(&talks, &viewer, talk, |heading| {
-        ResponseEvents::new(heading, echo)
-    })
-    .await
+    let events = |heading| ResponseEvents::new(heading, echo);
+    answer(&talks, &viewer, talk, events).await
 }

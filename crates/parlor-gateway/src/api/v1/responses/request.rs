@@ -89,10 +89,8 @@ fn check(sent: &ResponsesBody) -> Result<(), Problem> {
         let detail = "an answer is given at once: leave 'background' out, or stream it";
         return Err(invalid("background", detail));
     }
-    let format = sent
-        .text
-        .as_ref()
-        .and_then(|text| text.pointer("/format/type"));
+    let text = sent.text.as_ref();
+    let format = text.and_then(|text| text.pointer("/format/type"));
     if format.is_some_and(|format| format != "text") {
         let detail = "a character speaks plain words: leave 'text.format' out";
         return Err(invalid("text.format", detail));
