@@ -48,6 +48,7 @@ struct SignInSet {
     is_followed: bool,
 }
 
+#[derive(Default)]
 struct SignInConnections {
     over: CancellationToken,
     count: usize,
@@ -105,13 +106,7 @@ impl EndedSignIns {
     /// Watches for the end of this sign-in until the result is dropped.
     pub(crate) fn watch(&self, sign_in: Uuid) -> SignInWatch {
         let mut known = self.0.known.lock();
-        let connected = known
-            .connected
-            .entry(sign_in)
-            .or_insert_with(|| SignInConnections {
-                over: CancellationToken::new(),
-                count: 0,
-            });
+        let connected = known.connected.entry(sign_in).or_default();
         connected.count += 1;
         let over = connected.over.clone();
         if known.ended.contains_key(&sign_in) {
@@ -160,10 +155,7 @@ impl EndedSignInsState {
 
 /// Polls the list until nobody is connected any more.
 async fn follow(shared: Weak<EndedSignInsState>) {
-    loop {
-        let Some(shared) = shared.upgrade() else {
-            return;
-        };
+    while let Some(shared) = shared.upgrade() {
         // On failure, the next iteration retries.
         let _ = shared.read(true).await;
         {

@@ -6,11 +6,11 @@
 use super::issuer::IssuedClaims;
 use super::secret::GrantToken;
 use super::token::VerifiedToken;
-use super::{Auth, Person, signed_out};
+use super::{Auth, Person, new_account, signed_out};
 use crate::problem::Problem;
 use chrono::TimeDelta;
 use parlor_model::AccountId;
-use parlor_model::account::{Account, AccountRole, Username, is_person_name};
+use parlor_model::account::{Account, Username, is_person_name};
 use parlor_ports::accounts::{Grant, GrantKind, PasswordHash};
 use uuid::Uuid;
 
@@ -29,10 +29,8 @@ impl Auth {
         subject: &str,
         name: Option<&str>,
     ) -> Result<Account, Problem> {
-        let id = AccountId(Uuid::new_v5(
-            &Uuid::NAMESPACE_URL,
-            format!("{source}\n{subject}").as_bytes(),
-        ));
+        let origin = format!("{source}\n{subject}");
+        let id = AccountId(Uuid::new_v5(&Uuid::NAMESPACE_URL, origin.as_bytes()));
         let name = name.map(str::trim).filter(|name| is_person_name(name));
         let mut account = match self.store.account(id).await? {
             Some(account) => account,
@@ -53,31 +51,19 @@ impl Auth {
         name: Option<&str>,
     ) -> Result<Account, Problem> {
         let username = username_of(subject).ok_or_else(Problem::internal)?;
-        let account = Account {
-            id,
-            name: name.unwrap_or(username.as_str()).to_owned(),
-            username,
-            role: AccountRole::User,
-            coins: 0,
-            created_at: self.clock.now(),
-            last_login_at: None,
-        };
+        let name = name.unwrap_or(username.as_str()).to_owned();
+        let account = new_account(id, username, name, self.clock.now());
+        let password = PasswordHash(NO_PASSWORD.to_owned());
         // If several first requests race, one creates the account and the other inserts fail.
-        let made = self
-            .store
-            .create_account(&account, &PasswordHash(NO_PASSWORD.to_owned()))
-            .await;
+        let made = self.store.create_account(&account, &password).await;
         let found = self.store.account(id).await?;
         found.ok_or_else(|| made.err().map_or_else(signed_out, Problem::from))
     }
 
     /// Resolves an issuer's token to a person. Each token is a separate sign-in, which can end like any other.
     pub(super) async fn admit(&self, claims: &IssuedClaims) -> Result<VerifiedToken, Problem> {
-        let account = match self
-            .store
-            .granted(claims.token_id, self.clock.now())
-            .await?
-        {
+        let now = self.clock.now();
+        let account = match self.store.granted(claims.token_id, now).await? {
             Some((_, _, account)) => account,
             None => self.sign_in_foreign(claims).await?,
         };
@@ -97,9 +83,7 @@ impl Auth {
     async fn sign_in_foreign(&self, claims: &IssuedClaims) -> Result<Account, Problem> {
         // A token for an account that was just deleted must not recreate it.
         self.ended.look().await;
-        if self.ended.has(claims.token_id).await? {
-            return Err(signed_out());
-        }
+        self.refuse_if_ended(claims.token_id).await?;
         let account = self
             .foreign_account(&claims.issuer, &claims.subject, claims.name.as_deref())
             .await?;
@@ -124,13 +108,8 @@ impl Auth {
 
 /// Builds a username from the subject's usable characters and a random suffix that nobody can claim in advance.
 fn username_of(subject: &str) -> Option<Username> {
-    let fitting = subject.chars().map(|c| {
-        if c.is_ascii_alphanumeric() || "._@".contains(c) {
-            c
-        } else {
-            '-'
-        }
-    });
+    let fits = |c: char| c.is_ascii_alphanumeric() || "._@".contains(c);
+    let fitting = subject.chars().map(|c| if fits(c) { c } else { '-' });
     let shown: String = fitting
         .skip_while(|c| !c.is_ascii_alphanumeric())
         .take(SHOWN_CHARS_MAX)

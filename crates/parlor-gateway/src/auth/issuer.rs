@@ -4,7 +4,6 @@
 //! determines where its key comes from.
 
 use super::jwk::{Jwk, decode};
-use super::person::unauthorized;
 use crate::problem::Problem;
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
@@ -111,34 +110,27 @@ impl Issuer {
         };
         let options = &self.0.options;
         let issuer = options.url.trim_end_matches('/');
-        if claims["iss"]
-            .as_str()
-            .map(|named| named.trim_end_matches('/'))
-            != Some(issuer)
-        {
+        let named_issuer = claims["iss"].as_str();
+        if named_issuer.is_none_or(|named| named.trim_end_matches('/') != issuer) {
             return Ok(None);
         }
-        let keys = self.keys(header.kid.as_deref()).await?;
-        let mut named = keys
-            .iter()
-            .filter(|key| key.is_named(header.kid.as_deref()));
+        let id = header.kid.as_deref();
+        let keys = self.keys(id).await?;
+        let mut named = keys.iter().filter(|key| key.is_named(id));
         if header.crit.is_some()
             || !named.any(|key| key.has_signed(&header.alg, signed.as_bytes(), &signature))
         {
-            return Err(refused(
-                "is not signed by a key of its issuer: sign in again",
-            ));
+            let why = "is not signed by a key of its issuer: sign in again";
+            return Err(refused(why));
         }
-        let audiences = claims["aud"]
-            .as_array()
-            .map_or(std::slice::from_ref(&claims["aud"]), Vec::as_slice);
-        if !audiences
-            .iter()
-            .any(|audience| *audience == options.audience)
-        {
-            return Err(refused(
-                "is for another audience than the setting 'issuer.audience' names",
-            ));
+        let is_ours = |audience: &Value| *audience == options.audience;
+        let is_for_us = match &claims["aud"] {
+            Value::Array(audiences) => audiences.iter().any(is_ours),
+            audience => is_ours(audience),
+        };
+        if !is_for_us {
+            let why = "is for another audience than the setting 'issuer.audience' names";
+            return Err(refused(why));
         }
         let ends_at =
             time(&claims["exp"]).ok_or_else(|| refused("has no 'exp': it must expire"))?;
@@ -146,22 +138,17 @@ impl Issuer {
             return Err(super::invalid_token(true));
         }
         if time(&claims["nbf"]).is_some_and(|begins_at| begins_at > now + CLOCKS_APART_MAX) {
-            return Err(refused(
-                "is not good yet: compare the clocks of issuer and server",
-            ));
+            let why = "is not good yet: compare the clocks of issuer and server";
+            return Err(refused(why));
         }
         let subject = claims["sub"].as_str().filter(|subject| !subject.is_empty());
+        let subject = subject.ok_or_else(|| refused("has no 'sub': it must say whose it is"))?;
         let nested = || options.name_claim.split('.').try_fold(&claims, Value::get);
-        let name = claims
-            .get(&options.name_claim)
-            .or_else(nested)
-            .and_then(Value::as_str);
+        let name = claims.get(&options.name_claim).or_else(nested);
         Ok(Some(IssuedClaims {
             issuer: issuer.to_owned(),
-            subject: subject
-                .ok_or_else(|| refused("has no 'sub': it must say whose it is"))?
-                .to_owned(),
-            name: name.map(str::to_owned),
+            subject: subject.to_owned(),
+            name: name.and_then(Value::as_str).map(str::to_owned),
             token_id: Uuid::new_v5(&Uuid::NAMESPACE_OID, signed.as_bytes()),
             ends_at,
         }))
@@ -188,12 +175,9 @@ impl Issuer {
             }
             *asked_at = Some(Instant::now());
         }
-        let away = || {
-            Problem::unavailable(
-                "the keys of the token's issuer can't be read; the server's log says why",
-            )
-        };
-        known().map(|(_, keys)| keys).ok_or_else(away)
+        let detail = "the keys of the token's issuer can't be read; the server's log says why";
+        let (_, keys) = known().ok_or_else(|| Problem::unavailable(detail))?;
+        Ok(keys)
     }
 
     async fn fetch_keys(&self) -> Result<Arc<[Jwk]>, String> {
@@ -201,33 +185,23 @@ impl Issuer {
         let url = if let Some(url) = &options.jwks_url {
             url.clone()
         } else {
-            let at = format!(
-                "{}/.well-known/openid-configuration",
-                options.url.trim_end_matches('/')
-            );
+            let base = options.url.trim_end_matches('/');
+            let at = format!("{base}/.well-known/openid-configuration");
             let url = self.fetch(&at).await?["jwks_uri"]
                 .as_str()
                 .map(str::to_owned);
             url.ok_or_else(|| format!("{at} names no 'jwks_uri'"))?
         };
         let set = self.fetch(&url).await?;
-        let keys = set["keys"]
-            .as_array()
-            .ok_or_else(|| format!("{url} has no 'keys'"))?;
-        Ok(keys
-            .iter()
-            .filter_map(|key| Jwk::deserialize(key).ok())
-            .collect())
+        let keys = set["keys"].as_array();
+        let keys = keys.ok_or_else(|| format!("{url} has no 'keys'"))?;
+        let usable = keys.iter().filter_map(|key| Jwk::deserialize(key).ok());
+        Ok(usable.collect())
     }
 
     async fn fetch(&self, url: &str) -> Result<Value, String> {
-        let mut answer = self
-            .0
-            .client
-            .get(url)
-            .send()
-            .await
-            .map_err(|error| error.to_string())?;
+        let answer = self.0.client.get(url).send().await;
+        let mut answer = answer.map_err(|error| error.to_string())?;
         if !answer.status().is_success() {
             return Err(format!("{url} answers {}", answer.status()));
         }
@@ -262,9 +236,5 @@ fn time(claim: &Value) -> Option<DateTime<Utc>> {
 }
 
 fn refused(why: &str) -> Problem {
-    unauthorized(
-        "invalid_token",
-        &format!("the access token {why}"),
-        "Bearer error=\"invalid_token\"",
-    )
+    super::refused_token(&format!("the access token {why}"))
 }

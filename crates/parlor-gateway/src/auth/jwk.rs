@@ -30,10 +30,7 @@ impl Jwk {
     /// True if this key made the signature. The key's type determines the allowed algorithms, which never include
     /// `none` or one that treats the public key as a shared secret.
     pub(super) fn has_signed(&self, algorithm: &str, signed: &[u8], signature: &[u8]) -> bool {
-        let is_meant = self
-            .purpose
-            .as_deref()
-            .is_none_or(|purpose| purpose == "sig")
+        let is_meant = matches!(self.purpose.as_deref(), None | Some("sig"))
             && (self.kty == "OKP" || self.alg.as_deref().is_none_or(|own| own == algorithm));
         is_meant && self.verify(algorithm, signed, signature).is_some()
     }
@@ -74,10 +71,6 @@ pub(super) fn decode(text: &str) -> Option<Vec<u8>> {
 
 /// Decodes a number, dropping the leading zero that some issuers add.
 fn number(text: &str) -> Option<Vec<u8>> {
-    Some(
-        decode(text)?
-            .into_iter()
-            .skip_while(|byte| *byte == 0)
-            .collect(),
-    )
+    let bytes = decode(text)?.into_iter();
+    Some(bytes.skip_while(|byte| *byte == 0).collect())
 }

@@ -36,14 +36,8 @@ fn smallest_limit(root: &Path, group: &str, file: &str) -> Option<u64> {
     let all = group
         .ancestors()
         .take_while(|above| above.starts_with(root));
-    all.filter_map(|group| {
-        fs::read_to_string(group.join(file))
-            .ok()?
-            .trim()
-            .parse()
-            .ok()
-    })
-    .min()
+    let limits = all.filter_map(|group| fs::read_to_string(group.join(file)).ok());
+    limits.filter_map(|text| text.trim().parse().ok()).min()
 }
 
 /// `MemTotal` of `/proc/meminfo`.

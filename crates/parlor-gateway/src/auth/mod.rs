@@ -50,13 +50,16 @@ pub(crate) use service::{Credentials, SignUpRequest, TokenPair, forget_silent_gu
 pub(crate) use submitted::{ClientAddress, FormOrJson};
 
 use crate::problem::Problem;
+use chrono::{DateTime, Utc};
 use ended::EndedSignIns;
 use parking_lot::Mutex;
-use parlor_model::Clock;
+use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::{AccountId, Clock};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+use uuid::Uuid;
 
 /// The minimum interval between store lookups for unknown keys.
 const KEYS_ASKED_EVERY: Duration = Duration::from_secs(1);
@@ -127,16 +130,18 @@ impl Auth {
     /// As [`Auth::person`].
     pub async fn checked(&self, token: &str) -> Result<VerifiedToken, Problem> {
         let checked = self.read(token).await?;
-        if self.ended.has(checked.person.sign_in).await? {
-            return Err(signed_out());
-        }
+        self.refuse_if_ended(checked.person.sign_in).await?;
         Ok(checked)
     }
 
     /// Rechecks with the store that a person is still signed in, before an irreversible action.
     pub(crate) async fn is_still(&self, person: &Person) -> Result<(), Problem> {
         self.ended.look().await;
-        if self.ended.has(person.sign_in).await? {
+        self.refuse_if_ended(person.sign_in).await
+    }
+
+    async fn refuse_if_ended(&self, sign_in: Uuid) -> Result<(), Problem> {
+        if self.ended.has(sign_in).await? {
             return Err(signed_out());
         }
         Ok(())
@@ -149,20 +154,16 @@ impl Auth {
         {
             return self.admit(&claims).await;
         }
-        let checked = self.verifier().read(token, self.clock.now());
-        let checked = match checked {
-            Err(TokenError::UnknownKey) => {
-                self.read_keys().await?;
-                self.verifier().read(token, self.clock.now())
-            }
-            other => other,
-        };
-        checked.map_err(|error| invalid_token(error.is_expired()))
+        let mut checked = self.verifier().read(token, self.clock.now());
+        if checked == Err(TokenError::UnknownKey) {
+            self.read_keys().await?;
+            checked = self.verifier().read(token, self.clock.now());
+        }
+        checked.map_err(|error| invalid_token(error == TokenError::Expired))
     }
 
     /// A verifier with the currently known keys.
-    #[must_use]
-    pub fn verifier(&self) -> Verifier {
+    fn verifier(&self) -> Verifier {
         let known = self.known.lock();
         let is_old = known.read_at.is_none_or(|at| at.elapsed() > KEYS_TRUSTED);
         if is_old {
@@ -192,18 +193,33 @@ impl Auth {
     }
 }
 
+/// An ordinary account that has never signed in.
+fn new_account(id: AccountId, username: Username, name: String, at: DateTime<Utc>) -> Account {
+    Account {
+        id,
+        username,
+        name,
+        role: AccountRole::User,
+        coins: 0,
+        created_at: at,
+        last_login_at: None,
+    }
+}
+
 /// The error for a token whose sign-in has ended.
 pub(crate) fn signed_out() -> Problem {
-    let detail = "you are signed out: sign in again";
-    person::unauthorized("invalid_token", detail, "Bearer error=\"invalid_token\"")
+    refused_token("you are signed out: sign in again")
 }
 
 /// The error for an invalid token. Expiry is reported separately, so that a client knows to renew.
 pub(crate) fn invalid_token(is_expired: bool) -> Problem {
-    let detail = if is_expired {
+    refused_token(if is_expired {
         "the access token has expired: renew it, or sign in again"
     } else {
         "the access token is not one of this server: sign in again"
-    };
+    })
+}
+
+fn refused_token(detail: &str) -> Problem {
     person::unauthorized("invalid_token", detail, "Bearer error=\"invalid_token\"")
 }

@@ -114,29 +114,16 @@ impl Passwords {
             let hash = argon2.hash_password_with_salt(password.as_bytes(), &salt);
             hash.ok().map(|hash| PasswordHash(hash.to_string()))
         };
-        self.hashing
-            .work_then(|| Ok(()), hashed)
-            .await?
-            .ok_or_else(Problem::internal)
+        let hash = self.hashing.work_then(|| Ok(()), hashed).await?;
+        hash.ok_or_else(Problem::internal)
     }
 
-    /// True if the password matches the hash. Without a hash it returns false, but takes just as long.
+    /// True if the password matches the hash. Without a hash it returns false, but takes just as long. Calls `may`
+    /// when the password reaches the front of the queue.
     ///
     /// # Errors
-    /// 503 `unavailable` if the queue is full.
+    /// Any error from `may`; 503 `unavailable` if the queue is full.
     pub async fn check(
-        &self,
-        password: String,
-        hash: Option<PasswordHash>,
-    ) -> Result<bool, Problem> {
-        self.check_then(password, hash, || Ok(())).await
-    }
-
-    /// Like `check`, but first calls `may` when the password reaches the front of the queue.
-    ///
-    /// # Errors
-    /// Any error from `may`, and as [`Passwords::check`].
-    pub async fn check_then(
         &self,
         password: String,
         hash: Option<PasswordHash>,
@@ -264,7 +251,7 @@ mod tests {
         let again = passwords.hash("correct horse".to_owned()).await.unwrap();
         assert_ne!(hash, again, "the salt is random");
         let check = async |text: &str, hash| {
-            let fits = passwords.check(text.to_owned(), hash).await;
+            let fits = passwords.check(text.to_owned(), hash, || Ok(())).await;
             fits.unwrap()
         };
         assert!(check("correct horse", Some(hash.clone())).await);
@@ -276,10 +263,18 @@ mod tests {
     async fn who_comes_when_too_many_wait_is_told_to_come_again() {
         let passwords = Passwords::new();
         let all = filled(&passwords.checking);
-        let refused = passwords.check("x".to_owned(), None).await.unwrap_err();
+        let refused = passwords
+            .check("x".to_owned(), None, || Ok(()))
+            .await
+            .unwrap_err();
         assert_eq!(refused.code(), "unavailable");
         drop(all);
-        assert!(!passwords.check("x".to_owned(), None).await.unwrap());
+        assert!(
+            !passwords
+                .check("x".to_owned(), None, || Ok(()))
+                .await
+                .unwrap()
+        );
     }
 
     #[tokio::test]
@@ -288,7 +283,12 @@ mod tests {
         let _all = filled(&passwords.hashing);
         let refused = passwords.hash("x".to_owned()).await.unwrap_err();
         assert_eq!(refused.code(), "unavailable");
-        assert!(!passwords.check("x".to_owned(), None).await.unwrap());
+        assert!(
+            !passwords
+                .check("x".to_owned(), None, || Ok(()))
+                .await
+                .unwrap()
+        );
     }
 
     /// Every place of the queue, taken.

@@ -105,10 +105,7 @@ where
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let person = <Person as FromRequestParts<S>>::from_request_parts(parts, state).await?;
-        if matches!(
-            PresentedCredential::in_headers(&parts.headers),
-            PresentedCredential::Cookie(_)
-        ) {
+        if let PresentedCredential::Cookie(_) = PresentedCredential::in_headers(&parts.headers) {
             return Ok(Self(person));
         }
         let account = Auth::from_ref(state).store.account(person.account).await?;
@@ -204,10 +201,8 @@ fn check_page(method: &Method, headers: &HeaderMap, cookie: &GrantToken) -> Resu
 pub(crate) fn bearer(headers: &HeaderMap) -> Option<&str> {
     let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
     let (scheme, token) = value.trim().split_once(' ')?;
-    let is_ours = scheme.eq_ignore_ascii_case("bearer");
-    is_ours
-        .then(|| token.trim())
-        .filter(|token| !token.is_empty())
+    let token = token.trim();
+    (scheme.eq_ignore_ascii_case("bearer") && !token.is_empty()).then_some(token)
 }
 
 fn cookie(headers: &HeaderMap) -> Option<GrantToken> {
@@ -231,8 +226,7 @@ pub(crate) fn sign_in_required() -> Problem {
 }
 
 pub(crate) fn unauthorized(code: &'static str, detail: &str, challenge: &'static str) -> Problem {
-    Problem::new(StatusCode::UNAUTHORIZED, code, detail).with_header(
-        header::WWW_AUTHENTICATE,
-        HeaderValue::from_static(challenge),
-    )
+    let challenge = HeaderValue::from_static(challenge);
+    Problem::new(StatusCode::UNAUTHORIZED, code, detail)
+        .with_header(header::WWW_AUTHENTICATE, challenge)
 }

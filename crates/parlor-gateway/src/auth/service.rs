@@ -10,7 +10,7 @@ use super::secret::GrantToken;
 use super::submitted::Proxies;
 use super::throttle::{SignInAttempt, Throttle};
 use super::token::{Signer, VerifiedToken};
-use super::{Auth, Person, SignUp, device, invalid_token, signed_out};
+use super::{Auth, Person, SignUp, device, invalid_token, new_account, signed_out};
 use crate::ids::Ids;
 use crate::problem::Problem;
 use axum::extract::FromRef;
@@ -18,11 +18,10 @@ use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use chrono::{DateTime, TimeDelta, Utc};
 use parking_lot::Mutex;
 use parlor_model::AccountId;
-use parlor_model::account::{Account, AccountRole, NAME_RULE, Username, is_person_name};
+use parlor_model::account::{Account, NAME_RULE, Username, is_person_name};
 use parlor_ports::accounts::{CreateResult, Grant, GrantKind, PasswordHash, RotateResult};
 use std::net::IpAddr;
 use std::sync::Arc;
-use uuid::Uuid;
 
 /// How long an access token is valid, unless its sign-in ends first.
 pub const ACCESS_LIFE: TimeDelta = TimeDelta::minutes(15);
@@ -141,30 +140,20 @@ impl AuthService {
 
     /// Creates an ordinary user account.
     pub(crate) async fn register(&self, newcomer: SignUpRequest) -> Result<Account, Problem> {
-        let SignUpRequest {
-            username,
-            name,
-            password,
-            address,
-            invitation,
-            is_here,
-            guest,
-        } = newcomer;
-        self.sign_up.check(&invitation)?;
-        let username = Username::new(username)
+        let (password, invitation) = (newcomer.password, &newcomer.invitation);
+        self.sign_up.check(invitation)?;
+        let username = Username::new(newcomer.username)
             .map_err(|error| Problem::refused("invalid_username", error.to_string()))?;
         if username.is_guest() {
-            return Err(Problem::refused(
-                "invalid_username",
-                "usernames of this form are for guests: choose another one",
-            ));
+            let detail = "usernames of this form are for guests: choose another one";
+            return Err(Problem::refused("invalid_username", detail));
         }
-        let name = name.trim().to_owned();
+        let name = newcomer.name.trim().to_owned();
         if !is_person_name(&name) {
             return Err(Problem::refused("invalid_name", NAME_RULE));
         }
         if let Some(why) = objection(&password, username.as_str()) {
-            if !(self.is_private && is_here && has_usual_length(&password)) {
+            if !(self.is_private && newcomer.is_here && has_usual_length(&password)) {
                 return Err(Problem::refused("weak_password", why));
             }
             tracing::warn!(
@@ -174,25 +163,19 @@ impl AuthService {
         }
         let now = self.auth.clock.now();
         // A caller on the server's own machine is its operator, and is not throttled.
-        let address = address.filter(|address| !address.is_loopback());
+        let address = newcomer.address.filter(|address| !address.is_loopback());
         if let Some(wait) = address.and_then(|address| self.throttle.newcomer(address, now)) {
             return Err(too_many("very many have signed up from your address", wait));
         }
         let hash = self.passwords.hash(password).await?;
-        let account = Account {
-            id: guest
-                .as_ref()
-                .map_or_else(|| AccountId((self.ids)()), |guest| guest.id),
-            username,
-            name,
-            role: AccountRole::User,
-            coins: 0,
-            created_at: guest.as_ref().map_or(now, |guest| guest.created_at),
-            last_login_at: None,
+        let account = match &newcomer.guest {
+            Some(guest) => new_account(guest.id, username, name, guest.created_at),
+            None => new_account(AccountId((self.ids)()), username, name, now),
         };
+        let who = (&account, newcomer.guest.is_some());
         match self
             .sign_up
-            .create(&self.auth, (&account, guest.is_some()), &hash, &invitation)
+            .create(&self.auth, who, &hash, invitation)
             .await?
         {
             CreateResult::Created => Ok(account),
@@ -213,7 +196,7 @@ impl AuthService {
         headers: &HeaderMap,
     ) -> Result<(Account, GrantToken), Problem> {
         let address = credentials.address;
-        let (account, hash) = self.known(credentials).await?;
+        let (mut account, hash) = self.known(credentials).await?;
         let now = self.auth.clock.now();
         let network = address.map(|address| digest(&account.username, address));
         let token = self
@@ -229,53 +212,42 @@ impl AuthService {
         store.signed_in(account.id, network.as_ref(), now).await?;
         self.networks.forget(&account.username);
         tracing::info!(account = %account.id, "somebody signed in");
-        let last_login_at = Some(now);
-        Ok((
-            Account {
-                last_login_at,
-                ..account
-            },
-            token,
-        ))
+        account.last_login_at = Some(now);
+        Ok((account, token))
     }
 
     /// Verifies credentials, and returns the account and the hash they were checked against.
     async fn known(&self, credentials: Credentials) -> Result<(Account, PasswordHash), Problem> {
-        let Credentials {
-            username: name,
-            password,
-            address,
-        } = credentials;
+        let (name, address) = (credentials.username, credentials.address);
         let username = Username::new(name.as_str()).ok();
         let is_known = match (&username, address) {
             (Some(username), Some(address)) => self.networks.has(username, address).await?,
             _ => false,
         };
-        let guest = SignInAttempt::new(&name, address, is_known);
-        self.throttled(&guest)?;
+        let attempt = SignInAttempt::new(&name, address, is_known);
+        self.throttled(&attempt)?;
         let found = match &username {
             Some(username) => self.auth.store.account_named(username).await?,
             None => None,
         };
         let hash = found.as_ref().map(|(_, hash)| hash.clone());
-        let password = if password.len() > PASSWORD_BYTES_MAX {
-            String::new()
-        } else {
-            password
-        };
+        let mut password = credentials.password;
+        if password.len() > PASSWORD_BYTES_MAX {
+            password.clear();
+        }
         // Check the throttle again at the front of the queue, so that parallel guesses can't bypass it.
-        let turn = || self.throttled(&guest);
-        let fits = self.passwords.check_then(password, hash, turn).await?;
+        let turn = || self.throttled(&attempt);
+        let fits = self.passwords.check(password, hash, turn).await?;
         if let Some(found) = found.filter(|_| fits) {
-            self.throttle.succeeded(&guest);
+            self.throttle.succeeded(&attempt);
             return Ok(found);
         }
-        self.throttle.failed(&guest, self.auth.clock.now());
+        self.throttle.failed(&attempt, self.auth.clock.now());
         Err(wrong_credentials())
     }
 
-    fn throttled(&self, guest: &SignInAttempt) -> Result<(), Problem> {
-        match self.throttle.wait(guest, self.auth.clock.now()) {
+    fn throttled(&self, attempt: &SignInAttempt) -> Result<(), Problem> {
+        match self.throttle.wait(attempt, self.auth.clock.now()) {
             Some(wait) => Err(too_many("too many tries failed", wait)),
             None => Ok(()),
         }
@@ -349,13 +321,15 @@ impl AuthService {
         }
     }
 
-    /// Issues the tokens for a signed-in person's program.
+    /// Issues the tokens for a signed-in person's program, after making sure that their key is published.
     pub(crate) async fn tokens(
         &self,
         account: &Account,
         refresh: GrantToken,
     ) -> Result<TokenPair, Problem> {
-        let access = self.access(account, refresh.id()).await?;
+        self.publish().await?;
+        let now = self.auth.clock.now();
+        let access = self.signer.sign(account, refresh.id(), (self.ids)(), now);
         Ok(TokenPair { access, refresh })
     }
 
@@ -367,10 +341,7 @@ impl AuthService {
         let (shown, next) = (old.digest(), new.digest());
         let store = &self.auth.store;
         match store.rotate(old.id(), &shown, &next, now).await? {
-            RotateResult::Rotated(account) => Ok(TokenPair {
-                access: self.access(&account, new.id()).await?,
-                refresh: new,
-            }),
+            RotateResult::Rotated(account) => self.tokens(&account, new).await,
             RotateResult::Reused(account) => {
                 tracing::warn!(%account, "a refresh token was used again: its signing in is ended");
                 self.auth.ended.look().await;
@@ -378,13 +349,6 @@ impl AuthService {
             }
             RotateResult::Unknown => Err(wrong_refresh()),
         }
-    }
-
-    /// Issues an access token, after making sure that its key is published.
-    async fn access(&self, account: &Account, grant: Uuid) -> Result<String, Problem> {
-        self.publish().await?;
-        let now = self.auth.clock.now();
-        Ok(self.signer.sign(account, grant, (self.ids)(), now))
     }
 
     /// Publishes the public key, unless that was done recently.
@@ -431,28 +395,21 @@ impl AuthService {
 
 fn too_many(why: &str, wait: TimeDelta) -> Problem {
     let seconds = wait.num_seconds().max(0) + 1;
-    Problem::new(
-        StatusCode::TOO_MANY_REQUESTS,
-        "too_many_tries",
-        format!("{why}: wait {seconds} s"),
-    )
-    .with_header(header::RETRY_AFTER, HeaderValue::from(seconds))
+    let detail = format!("{why}: wait {seconds} s");
+    Problem::new(StatusCode::TOO_MANY_REQUESTS, "too_many_tries", detail)
+        .with_header(header::RETRY_AFTER, HeaderValue::from(seconds))
 }
 
 fn wrong_credentials() -> Problem {
-    super::person::unauthorized(
-        "wrong_credentials",
-        "username or password is wrong",
-        "Bearer",
-    )
-    .with("error", "invalid_grant")
+    invalid_grant("wrong_credentials", "username or password is wrong")
 }
 
 fn wrong_refresh() -> Problem {
-    super::person::unauthorized(
-        "invalid_refresh_token",
-        "the refresh token was used already, has expired or is none: sign in again",
-        "Bearer",
-    )
-    .with("error", "invalid_grant")
+    let detail = "the refresh token was used already, has expired or is none: sign in again";
+    invalid_grant("invalid_refresh_token", detail)
+}
+
+/// A refusal that also names the error as OAuth clients expect it.
+fn invalid_grant(code: &'static str, detail: &str) -> Problem {
+    super::person::unauthorized(code, detail, "Bearer").with("error", "invalid_grant")
 }

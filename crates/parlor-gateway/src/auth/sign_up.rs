@@ -26,14 +26,11 @@ impl SignUp {
     /// Refuses early if sign-up is closed, or if a required invitation is missing.
     pub(super) fn check(self, invitation: &str) -> Result<(), Problem> {
         match self {
-            Self::Closed => {
-                let detail = "nobody can sign up here: ask who runs this server for an account";
-                Err(Problem::new(
-                    StatusCode::FORBIDDEN,
-                    "sign_up_closed",
-                    detail,
-                ))
-            }
+            Self::Closed => Err(Problem::new(
+                StatusCode::FORBIDDEN,
+                "sign_up_closed",
+                "nobody can sign up here: ask who runs this server for an account",
+            )),
             Self::Invitation if invitation.trim().is_empty() => Err(uninvited(
                 "signing up here takes an invitation: ask who runs this server for one",
             )),
@@ -58,10 +55,8 @@ impl SignUp {
             return Ok(create().await?);
         }
         let code = invitations::digest(invitation);
-        let expires_at = store
-            .take_invitation(&code)
-            .await?
-            .filter(|at| *at > account.created_at);
+        let expires_at = store.take_invitation(&code).await?;
+        let expires_at = expires_at.filter(|at| *at > account.created_at);
         let wrong = || uninvited("the invitation is wrong, used or expired: ask for a new one");
         let expires_at = expires_at.ok_or_else(wrong)?;
         let made = create().await?;

@@ -156,11 +156,11 @@ fn is_near(address: IpAddr) -> bool {
 mod tests {
     use super::*;
 
-    async fn origin(proxies: &[&str], peer: [u8; 4], told: &[&str]) -> Option<IpAddr> {
+    async fn origin(proxies: &[&str], peer: [u8; 4], forwarded: &[&str]) -> Option<IpAddr> {
         let proxies: Vec<_> = proxies.iter().map(|text| (*text).to_owned()).collect();
         let mut request = Request::get("/");
-        for told in told {
-            request = request.header("x-forwarded-for", *told);
+        for forwarded in forwarded {
+            request = request.header("x-forwarded-for", *forwarded);
         }
         let peer = ConnectInfo(SocketAddr::from((peer, 40_000)));
         request.extensions_mut().unwrap().insert(peer);
@@ -170,12 +170,12 @@ mod tests {
 
     #[tokio::test]
     async fn only_a_proxy_nearby_is_believed_and_only_what_it_saw_itself() {
-        let told = ["1.1.1.1, 203.0.113.7"];
+        let forwarded = ["1.1.1.1, 203.0.113.7"];
         let seen = Some(IpAddr::from([203, 0, 113, 7]));
-        assert_eq!(origin(&[], [127, 0, 0, 1], &told).await, seen);
-        assert_eq!(origin(&[], [10, 1, 2, 3], &told).await, seen);
+        assert_eq!(origin(&[], [127, 0, 0, 1], &forwarded).await, seen);
+        assert_eq!(origin(&[], [10, 1, 2, 3], &forwarded).await, seen);
         let far = [198, 51, 100, 1];
-        assert_eq!(origin(&[], far, &told).await, Some(IpAddr::from(far)));
+        assert_eq!(origin(&[], far, &forwarded).await, Some(IpAddr::from(far)));
         let near = [10, 1, 2, 3];
         for nothing in [&["nonsense"][..], &[]] {
             assert_eq!(origin(&[], near, nothing).await, Some(IpAddr::from(near)));
@@ -189,13 +189,16 @@ mod tests {
     async fn proxies_with_public_addresses_are_believed_once_they_are_named() {
         // As Google's load balancers do: the person's address, then the balancer's own.
         let (front, balancer) = ([35, 191, 4, 2], "198.51.100.9");
-        let told = ["1.1.1.1, 203.0.113.7, 198.51.100.9"];
+        let forwarded = ["1.1.1.1, 203.0.113.7, 198.51.100.9"];
         let named = ["35.191.0.0/16", "130.211.0.0/22", balancer];
         let person = Some(IpAddr::from([203, 0, 113, 7]));
-        assert_eq!(origin(&named, front, &told).await, person);
+        assert_eq!(origin(&named, front, &forwarded).await, person);
         let lines = ["1.1.1.1, 203.0.113.7", balancer];
         assert_eq!(origin(&named, front, &lines).await, person);
-        assert_eq!(origin(&[], front, &told).await, Some(IpAddr::from(front)));
+        assert_eq!(
+            origin(&[], front, &forwarded).await,
+            Some(IpAddr::from(front))
+        );
         let alone = Some(balancer.parse().unwrap());
         assert_eq!(origin(&named, front, &[balancer]).await, alone);
         let wrong = Proxies::new(&["35.191.0.0/33".to_owned()]).unwrap_err();

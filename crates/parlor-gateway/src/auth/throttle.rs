@@ -136,36 +136,36 @@ pub(crate) struct Throttle {
 
 impl Throttle {
     /// How long a sign-in attempt has to wait; `None` if it may proceed.
-    pub(crate) fn wait(&self, guest: &SignInAttempt, now: DateTime<Utc>) -> Option<TimeDelta> {
+    pub(crate) fn wait(&self, attempt: &SignInAttempt, now: DateTime<Utc>) -> Option<TimeDelta> {
         let mut tries = self.tries.lock();
         let left = |subject: &ThrottleKey, bound| tries.get(subject)?.left(bound, now);
-        if guest.is_known {
-            return left(&guest.guesser(), &HOUSEMATE);
+        if attempt.is_known {
+            return left(&attempt.guesser(), &HOUSEMATE);
         }
-        let own = left(&guest.guesser(), &GUESSER);
-        let network = guest.network.map(ThrottleKey::Network);
+        let own = left(&attempt.guesser(), &GUESSER);
+        let network = attempt.network.map(ThrottleKey::Network);
         let shared = network.and_then(|network| left(&network, &NETWORK));
         let wait = own.max(shared);
         if wait.is_some() {
             return wait;
         }
-        let crowd = tries.get(&guest.crowd())?;
+        let crowd = tries.get(&attempt.crowd())?;
         let wait = CROWD.wait_after(crowd.count);
         if wait.is_zero() || crowd.last_at + FORGOTTEN_AFTER <= now {
             return None;
         }
-        let waits_since = &mut entry(&mut tries, guest.guesser(), now).waits_since;
+        let waits_since = &mut entry(&mut tries, attempt.guesser(), now).waits_since;
         due(*waits_since.get_or_insert(now) + wait, now)
     }
 
     /// Records a failed attempt.
-    pub(crate) fn failed(&self, guest: &SignInAttempt, now: DateTime<Utc>) {
+    pub(crate) fn failed(&self, attempt: &SignInAttempt, now: DateTime<Utc>) {
         let mut tries = self.tries.lock();
-        count(&mut tries, guest.guesser(), now).waits_since = None;
-        if !guest.is_known {
-            count(&mut tries, guest.crowd(), now);
+        count(&mut tries, attempt.guesser(), now).waits_since = None;
+        if !attempt.is_known {
+            count(&mut tries, attempt.crowd(), now);
         }
-        if let Some(network) = guest.network {
+        if let Some(network) = attempt.network {
             count(&mut tries, ThrottleKey::Network(network), now);
         }
     }
@@ -196,8 +196,8 @@ impl Throttle {
 
     /// Records a successful sign-in. The network keeps its count; otherwise anybody with an account could guess
     /// other people's passwords indefinitely.
-    pub(crate) fn succeeded(&self, guest: &SignInAttempt) {
-        self.tries.lock().remove(&guest.guesser());
+    pub(crate) fn succeeded(&self, attempt: &SignInAttempt) {
+        self.tries.lock().remove(&attempt.guesser());
     }
 }
 

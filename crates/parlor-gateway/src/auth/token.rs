@@ -31,7 +31,6 @@ const CLOCKS_APART_MAX: TimeDelta = TimeDelta::seconds(60);
 /// Why a token is invalid. For the log and for tests; a caller only learns whether it has expired.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
-    /// The text is not a well-formed token.
     #[error("it is no token")]
     Malformed,
     /// It names an algorithm other than `EdDSA` or `Ed25519`, or none.
@@ -49,14 +48,6 @@ pub enum TokenError {
     /// Its expiry time has passed.
     #[error("it has expired")]
     Expired,
-}
-
-impl TokenError {
-    /// True if renewing the token would help.
-    #[must_use]
-    pub fn is_expired(self) -> bool {
-        self == Self::Expired
-    }
 }
 
 /// The contents of a valid token.
@@ -118,12 +109,6 @@ impl Signer {
         }
     }
 
-    /// How long its tokens live.
-    #[must_use]
-    pub fn life(&self) -> TimeDelta {
-        self.life
-    }
-
     /// The public key that verifies its tokens.
     #[must_use]
     pub fn public(&self) -> PublicKey {
@@ -179,8 +164,7 @@ impl Verifier {
     /// # Errors
     /// Returns the reason why the token is invalid.
     pub fn read(&self, token: &str, now: DateTime<Utc>) -> Result<VerifiedToken, TokenError> {
-        let signed_and_signature = token.rsplit_once('.').ok_or(TokenError::Malformed)?;
-        let (signed, signature) = signed_and_signature;
+        let (signed, signature) = token.rsplit_once('.').ok_or(TokenError::Malformed)?;
         let (head, claims) = signed.split_once('.').ok_or(TokenError::Malformed)?;
         if token.len() > TOKEN_BYTES_MAX || claims.contains('.') {
             return Err(TokenError::Malformed);

@@ -1,11 +1,11 @@
 //! Guests have no password and exist only through their cookie, until they sign up, sign in or are deleted.
 
 use super::{AuthService, too_many};
-use crate::auth::{GrantToken, PresentedCredential, SignUp, device};
+use crate::auth::{GrantToken, PresentedCredential, SignUp, device, new_account};
 use crate::problem::Problem;
 use axum::http::{HeaderMap, StatusCode};
 use chrono::TimeDelta;
-use parlor_model::account::{Account, AccountRole, Username};
+use parlor_model::account::{Account, Username};
 use parlor_model::{AccountId, Clock};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::GrantKind;
@@ -35,27 +35,16 @@ impl AuthService {
         let now = self.auth.clock.now();
         let address = address.filter(|address| !address.is_loopback());
         if let Some(wait) = address.and_then(|address| self.throttle.guest(address, now)) {
-            return Err(too_many(
-                "very many guests have come from your address",
-                wait,
-            ));
+            let why = "very many guests have come from your address";
+            return Err(too_many(why, wait));
         }
         let id = AccountId((self.ids)());
         let username = Username::of_guest(id);
-        let account = Account {
-            id,
-            name: username.to_string(),
-            username,
-            role: AccountRole::User,
-            coins: 0,
-            created_at: now,
-            last_login_at: None,
-        };
+        let name = username.to_string();
+        let account = new_account(id, username, name, now);
         if !self.auth.store.add_guest(&account, GUESTS_MAX).await? {
-            return Err(too_many(
-                "there are very many guests; make an account, or",
-                TimeDelta::hours(1),
-            ));
+            let why = "there are very many guests; make an account, or";
+            return Err(too_many(why, TimeDelta::hours(1)));
         }
         let token = self
             .grant(id, GrantKind::Cookie, device::of(headers), now)
@@ -100,11 +89,8 @@ impl AuthService {
 }
 
 pub(crate) fn no_guests() -> Problem {
-    Problem::new(
-        StatusCode::FORBIDDEN,
-        "no_guests",
-        "there are no guests here: sign in, or sign up",
-    )
+    let detail = "there are no guests here: sign in, or sign up";
+    Problem::new(StatusCode::FORBIDDEN, "no_guests", detail)
 }
 
 /// Periodically deletes guests who have not come back; never returns. Safe to run in several processes.
