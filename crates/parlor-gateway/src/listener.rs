@@ -1,7 +1,7 @@
 //! The small listener that every role has: health, readiness and metrics. A character's listener also serves its
 //! world's aliases, which start a conversation with that character speaking first.
 
-use crate::api::accounts::sign_in;
+use crate::api::accounts::{guests, sign_in};
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::{self, Vitals};
 use crate::app::{chat_router, layered};
@@ -63,11 +63,8 @@ pub fn role_router(options: RoleListener) -> Router {
     };
     let mut router = Router::from(health::router(vitals));
     if let Some(service) = options.sign_in {
-        router = router.merge(Router::from(
-            sign_in::router()
-                .merge(crate::api::accounts::guests::router())
-                .with_state(service),
-        ));
+        let routes = sign_in::router().merge(guests::router());
+        router = router.merge(Router::from(routes.with_state(service)));
     }
     if let Some(chat_endpoint) = options.chat_endpoint {
         router = router.merge(chat_router(chat_endpoint));
@@ -77,15 +74,9 @@ pub fn role_router(options: RoleListener) -> Router {
         let from = Some(trigger.from.as_str());
         let triggers = Aliases::new(&[trigger.world], from, trigger.director, trigger.ids);
         paths.extend(triggers.paths().cloned());
-        router = router.fallback_service(
-            Router::new()
-                .fallback(alias_or_nothing)
-                .with_state(triggers),
-        );
+        let aliases = Router::new().fallback(alias_or_nothing);
+        router = router.fallback_service(aliases.with_state(triggers));
     }
-    layered(
-        router,
-        HostGuard::new(&options.allowed_hosts, paths),
-        RequestLimits::default(),
-    )
+    let guard = HostGuard::new(&options.allowed_hosts, paths);
+    layered(router, guard, RequestLimits::default())
 }

@@ -80,11 +80,8 @@ pub async fn report(
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(new) => {
                 let account = store.account(AccountId(usage.account)).await?;
-                new.insert(
-                    account
-                        .map(|account| account.username.to_string())
-                        .unwrap_or_default(),
-                )
+                let username = account.map(|account| account.username.to_string());
+                new.insert(username.unwrap_or_default())
             }
         };
         items.push(PersonDayUsage::of(usage, username));

@@ -20,6 +20,9 @@ const CHANNELS_MAX: usize = 256;
 /// How long a process is skipped after a timeout, so that it doesn't hold up the others every time.
 const LEFT_ALONE: Duration = Duration::from_secs(2);
 
+/// How every error of a delivery begins.
+const UNDELIVERED: &str = "a process can't be told of lines";
+
 /// Delivers pushes to other processes. Connections are opened lazily and reconnect automatically.
 #[derive(Default)]
 pub struct GrpcCourier {
@@ -35,7 +38,7 @@ impl GrpcCourier {
             return Ok(channel.clone());
         }
         let endpoint = Endpoint::from_shared(format!("http://{address}"))
-            .map_err(|error| PortError::terminal("a process can't be told of lines", error))?;
+            .map_err(|error| PortError::terminal(UNDELIVERED, error))?;
         let channel = endpoint
             .connect_timeout(CALL_TIME_MAX)
             .timeout(CALL_TIME_MAX)
@@ -86,7 +89,7 @@ impl GrpcCourier {
         match tokio::time::timeout(CALL_TIME_MAX, asked).await {
             // The peer accepts pushes, but only from callers that know its instance id.
             Ok(Err(status)) if status.code() == Code::PermissionDenied => Ok(()),
-            Ok(told) => told.map_err(|status| failed(status.message())),
+            Ok(reply) => reply.map_err(|status| failed(status.message())),
             Err(_) => Err(failed("it does not answer")),
         }
     }
@@ -105,26 +108,22 @@ impl GrpcCourier {
                 instance: to.instance.to_string(),
                 news: news.by_ref().take(NEWS_MAX).collect(),
             };
-            let told = deliver(&mut client, request).await;
-            told.map_err(|status| failed(status.to_string()))?;
+            let delivered = deliver(&mut client, request).await;
+            delivered.map_err(|status| failed(status.to_string()))?;
         }
         Ok(())
     }
 }
 
 fn failed(cause: impl std::fmt::Display) -> PortError {
-    PortError::retryable("a process can't be told of lines", cause)
+    PortError::retryable(UNDELIVERED, cause)
 }
 
 async fn deliver(client: &mut Grpc<Channel>, request: DeliverRequest) -> Result<(), Status> {
-    client
-        .ready()
-        .await
-        .map_err(|error| Status::unavailable(error.to_string()))?;
+    let ready = client.ready().await;
+    ready.map_err(|error| Status::unavailable(error.to_string()))?;
     let codec: ProstCodec<DeliverRequest, DeliverReply> = ProstCodec::default();
     let path = PathAndQuery::from_static(DELIVER);
-    client
-        .unary(tonic::Request::new(request), path, codec)
-        .await?;
-    Ok(())
+    let request = tonic::Request::new(request);
+    client.unary(request, path, codec).await.map(drop)
 }

@@ -5,7 +5,6 @@ use super::{CALL_BYTES_MAX, DELIVER, NEWS_MAX, SERVICE};
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::Courier;
 use std::convert::Infallible;
-use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 use tokio::net::TcpListener;
@@ -61,10 +60,8 @@ impl DeliveryService {
         }
         let news: Option<Vec<_>> = request.news.into_iter().map(|news| news.news()).collect();
         let news = news.ok_or_else(|| Status::invalid_argument("news that say nothing"))?;
-        self.courier
-            .hand(&self.here, news)
-            .await
-            .map_err(|error| Status::unavailable(error.to_string()))?;
+        let handed = self.courier.hand(&self.here, news).await;
+        handed.map_err(|error| Status::unavailable(error.to_string()))?;
         Ok(DeliverReply {})
     }
 }
@@ -82,7 +79,7 @@ impl UnaryService<DeliverRequest> for DeliveryService {
 impl Service<HttpRequest<Body>> for DeliveryService {
     type Response = HttpResponse<Body>;
     type Error = Infallible;
-    type Future = Pin<Box<dyn Future<Output = Result<Self::Response, Infallible>> + Send>>;
+    type Future = BoxFuture<Self::Response, Infallible>;
 
     fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
         Poll::Ready(Ok(()))

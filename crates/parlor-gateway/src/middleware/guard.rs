@@ -39,12 +39,9 @@ pub(crate) struct HostGuard {
 
 impl HostGuard {
     pub(crate) fn new(allowed_hosts: &[String], triggers: HashSet<String>) -> Self {
-        let allowed_hosts = allowed_hosts
-            .iter()
-            .map(|host| host.to_ascii_lowercase())
-            .collect();
+        let hosts = allowed_hosts.iter().map(|host| host.to_ascii_lowercase());
         Self {
-            allowed_hosts: Arc::new(allowed_hosts),
+            allowed_hosts: Arc::new(hosts.collect()),
             origins: Origins::default(),
             triggers: Arc::new(triggers),
         }
@@ -60,38 +57,32 @@ impl HostGuard {
         if !OPEN_PATHS.contains(&path) {
             self.check_host(request.uri(), request.headers())?;
         }
-        let harmless = matches!(
-            *request.method(),
-            Method::GET | Method::HEAD | Method::OPTIONS
-        ) && !self.triggers.contains(path);
-        if harmless {
-            Ok(())
-        } else {
-            self.check_origin(request.headers())
+        let only_reads = [Method::GET, Method::HEAD, Method::OPTIONS].contains(request.method());
+        if only_reads && !self.triggers.contains(path) {
+            return Ok(());
         }
+        self.check_origin(request.headers())
     }
 
     fn check_host(&self, uri: &Uri, headers: &HeaderMap) -> Result<(), Problem> {
         let host = match (uri.host(), headers.get(header::HOST)) {
-            (Some(host), _) => Some(host),
-            (None, Some(value)) => Some(value.to_str().map_or("?", host_of)),
+            (Some(host), _) => host,
+            (None, Some(value)) => value.to_str().map_or("?", host_of),
             // Only an old or hand-written client sends none; no browser does.
-            (None, None) => None,
+            (None, None) => return Ok(()),
         };
-        match host {
-            Some(host) if !self.is_ours(host) => {
-                let host: String = host.chars().take(80).collect();
-                Err(Problem::new(
-                    StatusCode::MISDIRECTED_REQUEST,
-                    "unknown_host",
-                    format!(
-                        "this server is not known as '{host}': call it by localhost or its \
-                         address, or add the name to its allowed hosts"
-                    ),
-                ))
-            }
-            _ => Ok(()),
+        if self.is_ours(host) {
+            return Ok(());
         }
+        let host: String = host.chars().take(80).collect();
+        Err(Problem::new(
+            StatusCode::MISDIRECTED_REQUEST,
+            "unknown_host",
+            format!(
+                "this server is not known as '{host}': call it by localhost or its address, or add \
+                 the name to its allowed hosts"
+            ),
+        ))
     }
 
     fn check_origin(&self, headers: &HeaderMap) -> Result<(), Problem> {

@@ -23,7 +23,7 @@ pub(super) async fn of(
     let Some(session) = store.session(delivery.session).await? else {
         return Ok(None);
     };
-    let (kind, told) = match delivery.kind {
+    let (kind, data) = match delivery.kind {
         WebhookKind::Line => ("session.line", line(&latest(store, delivery, 1).await?)),
         WebhookKind::Mood => {
             let world = worlds.get(&session.world);
@@ -35,7 +35,7 @@ pub(super) async fn of(
         }
         WebhookKind::Ending => ("session.ended", Some(json!({ "lines": delivery.order }))),
     };
-    Ok(told.map(|mut data| {
+    Ok(data.map(|mut data| {
         data["session_id"] = json!(session.id);
         data["world"] = json!(session.world);
         data["character_id"] = json!(character_id(&session.world, &session.character));
@@ -69,28 +69,23 @@ fn new_mood(lines: &[SessionLine], name: &str) -> Option<Value> {
     let theirs = lines.iter().filter(|line| line.role == SpeakerRole::User);
     let treatments: Vec<_> = theirs.map(|line| Treatment::of(&line.text, name)).collect();
     let after = |treatments: &[Option<Treatment>]| {
-        let (mood, bond) = (
-            mood::treated(treatments.iter().copied()),
-            mood::bond_treated(treatments.iter().copied()),
-        );
+        let mood = mood::treated(treatments.iter().copied());
+        let bond = mood::bond_treated(treatments.iter().copied());
         (MOODS[step(mood)], BONDS[step(bond)])
     };
     let (mood, bond) = after(&treatments);
     let is_new = after(treatments.split_last()?.1) != (mood, bond);
-    is_new.then(
-        || json!({ "order": lines.last().map(|line| line.order), "mood": mood, "bond": bond }),
-    )
+    let order = lines.last().map(|line| line.order);
+    is_new.then(|| json!({ "order": order, "mood": mood, "bond": bond }))
 }
 
 fn step(feeling: Option<f64>) -> usize {
     let feeling = feeling.unwrap_or_default();
-    [
+    let reached = [
         feeling > -0.6,
         feeling > -0.25,
         feeling >= 0.25,
         feeling >= 0.6,
-    ]
-    .into_iter()
-    .filter(|is| *is)
-    .count()
+    ];
+    reached.into_iter().filter(|is| *is).count()
 }

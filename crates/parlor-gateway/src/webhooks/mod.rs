@@ -167,33 +167,25 @@ impl WebhookSender {
             return Ok(());
         };
         let cause = format!("{}/{}", delivery.session, delivery.number);
-        let id = format!(
-            "msg_{}",
-            Uuid::new_v5(&webhook.id, cause.as_bytes()).simple()
-        );
+        let id = Uuid::new_v5(&webhook.id, cause.as_bytes());
+        let id = format!("msg_{}", id.simple());
         let (time, body) = (self.clock.now().timestamp(), event.to_string());
         let key = hmac::Key::new(hmac::HMAC_SHA256, &webhook.secret);
         let signature = hmac::sign(&key, format!("{id}.{time}.{body}").as_bytes());
+        let signature = format!("v1,{}", STANDARD.encode(signature));
         let request = client
             .post(&webhook.url)
             .header("content-type", "application/json")
             .header("webhook-id", id)
             .header("webhook-timestamp", time)
-            .header(
-                "webhook-signature",
-                format!("v1,{}", STANDARD.encode(signature)),
-            )
+            .header("webhook-signature", signature)
             .body(body);
         // The URL may contain a secret, so keep it out of the error.
-        let status = request
-            .send()
-            .await
-            .map_err(|error| error.without_url().to_string())?
-            .status();
-        if status.is_success() {
-            Ok(())
-        } else {
-            Err(format!("it answers {status}"))
+        let response = request.send().await;
+        let response = response.map_err(|error| error.without_url().to_string())?;
+        match response.status() {
+            status if status.is_success() => Ok(()),
+            status => Err(format!("it answers {status}")),
         }
     }
 }
