@@ -6,7 +6,7 @@ use std::collections::HashSet;
 use tokio_util::sync::CancellationToken;
 
 /// Maximum number of groups: each group's role costs a bus channel or a thread.
-const CREWS_MAX: usize = 32;
+const GROUPS_MAX: usize = 32;
 
 /// All consumer groups of a host.
 #[derive(Default)]
@@ -26,12 +26,12 @@ impl ConsumerGroups {
         mut bots: Vec<Slug>,
         stay: &CancellationToken,
     ) -> (Vec<Slug>, CancellationToken) {
-        if self.0.len() >= CREWS_MAX {
+        if self.0.len() >= GROUPS_MAX {
             self.0
-                .sort_unstable_by_key(|consumer_group| Reverse(consumer_group.bots.len()));
-            for consumer_group in self.0.drain(CREWS_MAX / 2..) {
-                consumer_group.end.cancel();
-                bots.extend(consumer_group.bots);
+                .sort_unstable_by_key(|group| Reverse(group.bots.len()));
+            for group in self.0.drain(GROUPS_MAX / 2..) {
+                group.end.cancel();
+                bots.extend(group.bots);
             }
         }
         let end = stay.child_token();
@@ -44,14 +44,14 @@ impl ConsumerGroups {
 
     /// Removes bots that have left and whose inboxes are gone. Cancels any role that has no bots left.
     pub(crate) fn leave(&mut self, bots: &[Slug]) {
-        self.0.retain_mut(|consumer_group| {
+        self.0.retain_mut(|group| {
             for bot in bots {
-                consumer_group.bots.remove(bot);
+                group.bots.remove(bot);
             }
-            if consumer_group.bots.is_empty() {
-                consumer_group.end.cancel();
+            if group.bots.is_empty() {
+                group.end.cancel();
             }
-            !consumer_group.bots.is_empty()
+            !group.bots.is_empty()
         });
     }
 
@@ -87,7 +87,7 @@ mod tests {
             roles.push(groups.add(vec![bot(n)], &stay));
         }
         roles.retain(|(_, end)| !end.is_cancelled());
-        assert!(roles.len() <= CREWS_MAX, "{}", roles.len());
+        assert!(roles.len() <= GROUPS_MAX, "{}", roles.len());
         let mut served: Vec<_> = roles.into_iter().flat_map(|(bots, _)| bots).collect();
         served.sort_unstable();
         served.dedup();

@@ -1,12 +1,13 @@
 //! The directory role: removes bots whose lease has expired, and closes conversations that have gone silent. One per
 //! world is enough; several do no harm.
 
+use super::pages::{CONVERSATIONS_AT_ONCE, ConversationPages};
 use crate::step::StepRunner;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::world::InboxKind;
 use parlor_model::{Conversation, ConversationKind, ConversationStatus, Slug, World};
 use parlor_ports::bus::Bus;
-use parlor_ports::store::{ConversationFilter, Store};
+use parlor_ports::store::Store;
 use parlor_ports::{PortResult, metric};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
@@ -18,8 +19,6 @@ use tokio_util::sync::CancellationToken;
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Silent conversations are searched for once in this many checks.
 const LOOKS_TO_SILENCE: u32 = 5;
-/// Maximum number of conversations read or closed at a time.
-const CONVERSATIONS_AT_ONCE: u32 = 200;
 /// Maximum age of a closed conversation whose leftover inbox is still looked for. Older inboxes are left to the
 /// broker.
 const OF_LATE: TimeDelta = TimeDelta::minutes(10);
@@ -48,20 +47,17 @@ impl DirectoryRole {
 
     /// Runs until cancelled. Failures are logged, and the work is left to a later check.
     pub async fn run(mut self, cancel: CancellationToken) {
+        cancel.run_until_cancelled(self.keep_looking()).await;
+    }
+
+    async fn keep_looking(&mut self) {
         let mut tick = tokio::time::interval(LOOK_EVERY);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut looks = 0u32;
         loop {
-            tokio::select! {
-                () = cancel.cancelled() => return,
-                _ = tick.tick() => {}
-            }
+            tick.tick().await;
             looks = looks.wrapping_add(1);
-            let looked = tokio::select! {
-                () = cancel.cancelled() => return,
-                looked = self.look(looks.is_multiple_of(LOOKS_TO_SILENCE)) => looked,
-            };
-            if let Err(error) = looked {
+            if let Err(error) = self.look(looks.is_multiple_of(LOOKS_TO_SILENCE)).await {
                 tracing::warn!(world.name = %self.world, %error, "the directory is not swept for now");
             }
         }
@@ -142,21 +138,13 @@ async fn unheard(
     if world.routing.inbox != InboxKind::Conversation {
         return Ok(Vec::new());
     }
-    let filter = ConversationFilter {
-        world: Some(world.name.clone()),
-        status: Some(ConversationStatus::Closed),
-        ..ConversationFilter::default()
-    };
-    let mut after = None;
-    loop {
-        let page = store
-            .conversations(&filter, after, CONVERSATIONS_AT_ONCE)
-            .await?;
-        // The newest come first.
-        let is_old = |conversation: &Conversation| now - conversation.created_at > OF_LATE;
-        after = page.next.filter(|_| !page.items.last().is_some_and(is_old));
-        ended.extend(page.items);
-        if after.is_none() {
+    let mut pages = ConversationPages::new(&**store, world, ConversationStatus::Closed);
+    while let Some(page) = pages.next().await? {
+        let is_old = page
+            .last()
+            .is_some_and(|last| now - last.created_at > OF_LATE);
+        ended.extend(page);
+        if is_old {
             break;
         }
     }
@@ -180,17 +168,9 @@ pub(crate) async fn see_off(
 ) -> PortResult<Vec<Conversation>> {
     let mut ended = Vec::new();
     let names: HashSet<&str> = bots.iter().map(Slug::as_str).collect();
-    let filter = ConversationFilter {
-        world: Some(world.name.clone()),
-        status: Some(ConversationStatus::Active),
-        ..ConversationFilter::default()
-    };
-    let mut after = None;
-    loop {
-        let page = store
-            .conversations(&filter, after, CONVERSATIONS_AT_ONCE)
-            .await?;
-        for conversation in page.items {
+    let mut pages = ConversationPages::new(&**store, world, ConversationStatus::Active);
+    while let Some(page) = pages.next().await? {
+        for conversation in page {
             // Feeds stay open: a bot that returns under the same name continues its feed.
             if conversation.kind == ConversationKind::Feed {
                 continue;
@@ -200,10 +180,6 @@ pub(crate) async fn see_off(
                 store.close_conversation(conversation.id, now).await?;
                 ended.push(conversation);
             }
-        }
-        after = page.next;
-        if after.is_none() {
-            break;
         }
     }
     let inboxes = world.inboxes_of_bots(bots);

@@ -71,21 +71,14 @@ impl BotsRole {
     /// Registers some of the missing bots. They join the cast in growing batches, because each batch rebuilds the
     /// cast, at a cost proportional to its full size.
     pub(super) async fn complete(&mut self, wanted: usize) -> PortResult<()> {
-        let fixed: Vec<_> = self
-            .options
-            .names
-            .iter()
-            .filter(|name| !self.held.contains(name))
-            .cloned()
-            .collect();
-        if !fixed.is_empty() {
-            let refused = self.take_in(&fixed).await?;
-            if let Some(name) = refused.first() {
-                return Err(PortError::retryable(
-                    &format!("bot '{name}'"),
-                    "another living bot has this name",
-                ));
-            }
+        let mut fixed = self.options.names.clone();
+        fixed.retain(|name| !self.held.contains(name));
+        if let Some(name) = self.take_in(&fixed).await?.first() {
+            let context = format!("bot '{name}'");
+            return Err(PortError::retryable(
+                &context,
+                "another living bot has this name",
+            ));
         }
         let settled = self.held.len() - self.arriving.len();
         let part = wanted.min(self.held.len() + settled.max(AT_ONCE));
@@ -99,11 +92,8 @@ impl BotsRole {
             let names: Vec<_> = names.into_iter().collect();
             let before = self.held.len();
             self.take_in(&names).await?;
-            in_vain = if self.held.len() > before {
-                0
-            } else {
-                in_vain + 1
-            };
+            let has_grown = self.held.len() > before;
+            in_vain = if has_grown { 0 } else { in_vain + 1 };
             if in_vain == DRAWS_MAX {
                 let context = format!("bots of '{}'", self.options.world);
                 return Err(PortError::retryable(&context, "no name is free"));
@@ -116,14 +106,12 @@ impl BotsRole {
     async fn take_in(&mut self, names: &[Slug]) -> PortResult<Vec<Slug>> {
         let mut refused = Vec::new();
         for some in names.chunks(AT_ONCE) {
-            let bots: Vec<_> = some
-                .iter()
-                .map(|name| NewBot {
-                    name: name.clone(),
-                    dialect: self.options.dialect.clone(),
-                    key_digest: None,
-                })
-                .collect();
+            let new = |name: &Slug| NewBot {
+                name: name.clone(),
+                dialect: self.options.dialect.clone(),
+                key_digest: None,
+            };
+            let bots: Vec<_> = some.iter().map(new).collect();
             let (world, store) = (&self.options.world, self.runner.store());
             let taken = store.take_in(world, self.lease(), &bots).await?;
             for (name, taken) in some.iter().zip(taken) {
@@ -194,11 +182,8 @@ impl BotsRole {
         let keep = async move {
             loop {
                 tokio::time::sleep(Duration::from_secs(seconds.into()) / 4).await;
-                let renewed = runner
-                    .store()
-                    .renew_lease(lease(&runner, host, seconds))
-                    .await;
-                if let Err(error) = renewed {
+                let renewed = lease(&runner, host, seconds);
+                if let Err(error) = runner.store().renew_lease(renewed).await {
                     tracing::debug!(%error, "the lease of bots is not renewed yet");
                 }
             }
@@ -217,7 +202,7 @@ impl BotsRole {
             return Ok(());
         };
         let (store, host) = (self.runner.store().clone(), self.options.host);
-        let now = self.now();
+        let now = self.runner.clock().now();
         self.runner.local_cast().remove(&name, &self.leaving);
         directory::see_off(&world, &self.leaving, &store, &self.bus, now).await?;
         store.let_go(&name, host, &self.leaving).await?;

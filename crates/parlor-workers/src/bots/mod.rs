@@ -7,6 +7,7 @@ pub(crate) mod consumer_groups;
 pub mod directory;
 pub(crate) mod feeds;
 mod membership;
+mod pages;
 pub(crate) mod pair_queues;
 
 use crate::bots::consumer_groups::ConsumerGroups;
@@ -16,13 +17,12 @@ use crate::relay::RelayHandle;
 use crate::retry::Backoff;
 use crate::step::StepRunner;
 use crate::worker::character::{AckMode, Concurrency, Handling};
-use chrono::{DateTime, TimeDelta, Utc};
+use chrono::TimeDelta;
 use futures::StreamExt;
 use parlor_engine::mechanics::bots::{Acknowledge, Bots};
-use parlor_model::Name;
 use parlor_model::dice::Roll;
 use parlor_model::world::InboxKind;
-use parlor_model::{Character, Dice, Slug, World};
+use parlor_model::{Character, Dice, Name, Slug, World};
 use parlor_ports::bus::Bus;
 use parlor_ports::director::{Director, DirectorError, StartRequest};
 use parlor_ports::directory::Lease;
@@ -122,16 +122,12 @@ impl BotsRole {
         relay: RelayHandle,
         director: Arc<dyn Director>,
     ) -> PortResult<Self> {
-        let runtime = runner.runtime(&options.world);
-        let rules = runtime
-            .as_ref()
-            .and_then(|runtime| runtime.engine.bots())
-            .cloned()
-            .ok_or_else(|| {
-                let context = format!("no bot can come to '{}'", options.world);
-                PortError::terminal(&context, "its file has no [mechanics.bots]")
-            })?;
-        let seed = runtime.map_or(0, |runtime| runtime.engine.seed());
+        let no_bots = || {
+            let context = format!("no bot can come to '{}'", options.world);
+            PortError::terminal(&context, "its file has no [mechanics.bots]")
+        };
+        let runtime = runner.runtime(&options.world).ok_or_else(no_bots)?;
+        let rules = runtime.engine.bots().cloned().ok_or_else(no_bots)?;
         let handling = Handling {
             ack: if rules.acknowledge == Acknowledge::Auto {
                 AckMode::OnReceipt(options.host)
@@ -140,12 +136,12 @@ impl BotsRole {
             },
             effort: Duration::from_millis(rules.effort_ms.into()),
         };
-        let how = (options.load, handling);
+        let load = options.load;
         Ok(Self {
             handling,
-            roll: Dice::new(seed, options.host).roll("bots"),
+            roll: Dice::new(runtime.engine.seed(), options.host).roll("bots"),
             habits: Habits::new(runner.clone(), options.world.clone(), options.keys.clone()),
-            listeners: Listeners::new(runner.clone(), bus.clone(), relay.clone(), how),
+            listeners: Listeners::new(runner.clone(), bus.clone(), relay.clone(), load, handling),
             options,
             rules,
             runner,
@@ -280,10 +276,6 @@ impl BotsRole {
 
     fn lease(&self) -> Lease {
         lease(&self.runner, self.options.host, self.rules.lease_seconds)
-    }
-
-    fn now(&self) -> DateTime<Utc> {
-        self.runner.clock().now()
     }
 
     /// Each bot that is free may open a conversation, and any may leave.

@@ -4,6 +4,7 @@
 //! consumes it and acts for both bots: the process of the bot that began. (If both consumed it, each would sometimes
 //! receive its own line.) That process removes the inbox when the conversation is over.
 
+use super::pages::ConversationPages;
 use crate::relay::RelayHandle;
 use crate::step::StepRunner;
 use crate::worker::cast::group_of;
@@ -13,7 +14,6 @@ use parlor_model::world::InboxKind;
 use parlor_model::{ConversationKind, ConversationStatus, Origin, Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
-use parlor_ports::store::ConversationFilter;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -24,8 +24,6 @@ use tokio_util::sync::CancellationToken;
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// An inbox younger than this may belong to a conversation that is about to be stored.
 const YOUNG: Duration = Duration::from_secs(2);
-/// Maximum number of conversations read at a time.
-const CONVERSATIONS_AT_ONCE: u32 = 200;
 
 /// The listeners on the inboxes of some bots' conversations.
 pub(crate) struct Listeners {
@@ -58,7 +56,8 @@ impl Listeners {
         runner: Arc<StepRunner>,
         bus: Arc<dyn Bus>,
         relay: RelayHandle,
-        (load, handling): (Concurrency, Handling),
+        load: Concurrency,
+        handling: Handling,
     ) -> Self {
         Self {
             runner,
@@ -204,31 +203,19 @@ impl Listeners {
 
     async fn open(&self, world: &World, held: &[Slug]) -> PortResult<OpenConversations> {
         let held: HashSet<&str> = held.iter().map(Slug::as_str).collect();
-        let filter = ConversationFilter {
-            world: Some(world.name.clone()),
-            status: Some(ConversationStatus::Active),
-            ..ConversationFilter::default()
-        };
         let (mut all, mut ours) = (HashSet::new(), HashSet::new());
-        let mut after = None;
-        loop {
-            let store = self.runner.store();
-            let page = store
-                .conversations(&filter, after, CONVERSATIONS_AT_ONCE)
-                .await?;
-            let talks = page.items.into_iter();
-            for conversation in talks.filter(|one| one.kind != ConversationKind::Feed) {
+        let store = &**self.runner.store();
+        let mut pages = ConversationPages::new(store, world, ConversationStatus::Active);
+        while let Some(page) = pages.next().await? {
+            for conversation in page.iter().filter(|one| one.kind != ConversationKind::Feed) {
                 let inbox = world.inbox_between(&conversation.participants);
                 if is_ours(world, &held, &conversation.participants) {
                     ours.insert(inbox.clone());
                 }
                 all.insert(inbox);
             }
-            after = page.next;
-            if after.is_none() {
-                return Ok(OpenConversations { all, ours });
-            }
         }
+        Ok(OpenConversations { all, ours })
     }
 }
 
