@@ -23,6 +23,7 @@ use parlor_engine::mechanics::bots::{Acknowledge, Bots};
 use parlor_model::dice::Roll;
 use parlor_model::world::InboxKind;
 use parlor_model::{Character, Dice, Name, Slug, World};
+use parlor_ports::bots::BotError;
 use parlor_ports::bus::Bus;
 use parlor_ports::director::{Director, DirectorError, StartRequest};
 use parlor_ports::directory::Lease;
@@ -388,6 +389,14 @@ fn lease(runner: &StepRunner, host: Uuid, seconds: u32) -> Lease {
         host,
         now,
         until: now + TimeDelta::seconds(seconds.into()),
+    }
+}
+
+/// An error that may pass if the bot asks again.
+fn try_later(code: &'static str, detail: &str) -> BotError {
+    BotError {
+        retryable: true,
+        ..BotError::refused(code, detail)
     }
 }
 

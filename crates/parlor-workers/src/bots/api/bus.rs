@@ -3,8 +3,7 @@
 use super::BotService;
 use bytes::Bytes;
 use parlor_model::{Slug, World};
-use parlor_ports::bots::BotApi;
-use parlor_ports::bots::{BotError, BotReply};
+use parlor_ports::bots::{BotApi, BotError, BotReply};
 use parlor_ports::bus::{Delivery, ForeignMessage, SubscribeOptions, Verdict};
 use parlor_ports::{PortError, PortResult};
 use serde_json::{Value, json};
@@ -12,7 +11,7 @@ use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
 /// Maximum number of requests taken from the bus at a time.
-const REQUESTS_AT_ONCE: usize = 64;
+const REQUESTS_AT_ONCE: u16 = 64;
 
 /// Largest request on the bus, in bytes.
 const REQUEST_BYTES_MAX: usize = 128 << 10;
@@ -36,24 +35,19 @@ impl BotApiRole {
     /// # Errors
     /// Fails if the bus permanently refuses the subscription.
     pub async fn run(self, cancel: CancellationToken) -> PortResult<()> {
-        let (world, _) = self
-            .api
-            .world(&self.world)
-            .map_err(|error| PortError::terminal("no desk", error))?;
-        let mut subscription = self
-            .api
-            .bus
-            .subscribe(SubscribeOptions {
-                group: format!("{}-directory", world.bus_name()),
-                inboxes: vec![world.inbox_of_directory()],
-                prefetch: u16::try_from(REQUESTS_AT_ONCE).unwrap_or(u16::MAX),
-            })
-            .await?;
+        let found = self.api.world(&self.world);
+        let (world, _) = found.map_err(|error| PortError::terminal("no desk", error))?;
+        let options = SubscribeOptions {
+            group: format!("{}-directory", world.bus_name()),
+            inboxes: vec![world.inbox_of_directory()],
+            prefetch: REQUESTS_AT_ONCE,
+        };
+        let mut subscription = self.api.bus.subscribe(options).await?;
         let settler = subscription.settler();
         loop {
             let deliveries = tokio::select! {
                 () = cancel.cancelled() => return Ok(()),
-                deliveries = subscription.next(REQUESTS_AT_ONCE) => deliveries,
+                deliveries = subscription.next(REQUESTS_AT_ONCE.into()) => deliveries,
             };
             let deliveries = match deliveries {
                 Ok(deliveries) => deliveries,
@@ -76,18 +70,17 @@ impl BotApiRole {
         (delivery, verdict)
     }
 
+    async fn answer(&self, body: &[u8]) -> Result<BotReply, BotError> {
+        let invalid = |detail: String| BotError::refused("invalid_request", detail);
+        if body.len() > REQUEST_BYTES_MAX {
+            return Err(invalid("the request is too large".to_owned()));
+        }
+        let request = serde_json::from_slice(body).map_err(|error| invalid(error.to_string()))?;
+        self.api.ask(&self.world, request).await
+    }
+
     async fn reply(&self, request: &ForeignMessage) -> Verdict {
-        let outcome = if request.body.len() > REQUEST_BYTES_MAX {
-            Err(BotError::refused(
-                "invalid_request",
-                "the request is too large",
-            ))
-        } else {
-            match serde_json::from_slice(&request.body) {
-                Ok(asked) => self.api.ask(&self.world, asked).await,
-                Err(error) => Err(BotError::refused("invalid_request", error.to_string())),
-            }
-        };
+        let outcome = self.answer(&request.body).await;
         let Some(to) = header(request, "reply-to") else {
             // The sender expects no reply.
             return Verdict::Ack;

@@ -5,16 +5,15 @@ mod posts;
 
 pub use self::bus::{BotApiRole, in_json};
 use self::posts::PageRequest;
-use crate::bots::directory;
+use crate::bots::{directory, lease, try_later};
 use crate::relay::RelayHandle;
 use crate::step::{StepResult, StepRunner};
 use async_trait::async_trait;
-use chrono::TimeDelta;
 use parlor_engine::mechanics::bots::Bots;
-use parlor_model::Name;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
-    ConversationId, Dice, Envelope, EventBody, EventId, Message, MessageId, Opening, Slug, World,
+    Character, Conversation, ConversationId, Dice, Envelope, EventBody, EventId, MessageId, Name,
+    Opening, Origin, Slug, World,
 };
 use parlor_ports::PortError;
 use parlor_ports::bots::{
@@ -23,7 +22,7 @@ use parlor_ports::bots::{
 };
 use parlor_ports::bus::Bus;
 use parlor_ports::director::{Director, DirectorError, StartRequest};
-use parlor_ports::directory::{BotRecord, Lease, NewBot};
+use parlor_ports::directory::{BotRecord, NewBot};
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -72,15 +71,6 @@ impl BotService {
         found.ok_or_else(|| BotError::refused("no_bots", format!("no bots come to '{name}'")))
     }
 
-    fn lease(&self, host: Uuid, bots: &Bots) -> Lease {
-        let now = self.runner.clock().now();
-        Lease {
-            host,
-            now,
-            until: now + TimeDelta::seconds(bots.lease_seconds.into()),
-        }
-    }
-
     async fn register(&self, world: &Slug, name: Option<String>) -> Result<BotReply, BotError> {
         let (world, bots) = self.world(world)?;
         let now = self.runner.clock().now();
@@ -88,11 +78,7 @@ impl BotService {
         if store.bots_count(&world.name, now).await? >= FOREIGN_MAX {
             return Err(BotError::refused("full", "the directory is full"));
         }
-        let wanted = name
-            .map(|name| {
-                Slug::new(name).map_err(|e| BotError::refused("invalid_name", e.to_string()))
-            })
-            .transpose()?;
+        let wanted = name.as_deref().map(slug).transpose()?;
         let host = (self.ids)();
         let secret = format!("{}{}", (self.ids)().simple(), (self.ids)().simple());
         let mut roll = Dice::new(0, (self.ids)()).roll("name");
@@ -105,15 +91,13 @@ impl BotService {
                 key_digest: Some(digest(&key)),
             };
             let character = world.foreign_bot(&name);
-            if world
-                .named(character.name.as_str())
-                .is_some_and(|c| c.origin == parlor_model::Origin::World)
-            {
+            let namesake = world.named(character.name.as_str());
+            if namesake.is_some_and(|other| other.origin == Origin::World) {
                 return Err(taken(&name));
             }
             let topology = world.topology_of(character.clone());
             self.bus.declare(&topology).await?;
-            let lease = self.lease(host, &bots);
+            let lease = lease(&self.runner, host, bots.lease_seconds);
             if store.take_in(&world.name, lease, &[bot]).await? == [true] {
                 self.runner.look_for_newcomers(&world.name).await;
                 return Ok(BotReply::Registered(BotRegistration {
@@ -148,18 +132,14 @@ impl BotService {
         let store = self.runner.store();
         let now = self.runner.clock().now();
         let bot = store.bot(&world.name, &name, now).await?;
-        let bot = bot
-            .filter(|bot| {
-                bot.key_digest
-                    .as_deref()
-                    .is_some_and(|kept| same(kept, &digest(key)))
-            })
-            .ok_or_else(unknown)?;
-        if store.renew_lease(self.lease(bot.host, &bots)).await? {
-            Ok((world, bots, bot))
-        } else {
-            Err(unknown())
-        }
+        let has_key = |bot: &BotRecord| {
+            let kept = bot.key_digest.as_deref();
+            kept.is_some_and(|kept| same(kept, &digest(key)))
+        };
+        let bot = bot.filter(has_key).ok_or_else(unknown)?;
+        let lease = lease(&self.runner, bot.host, bots.lease_seconds);
+        let is_renewed = store.renew_lease(lease).await?;
+        is_renewed.then_some((world, bots, bot)).ok_or_else(unknown)
     }
 
     async fn list(
@@ -169,11 +149,7 @@ impl BotService {
         limit: Option<u32>,
     ) -> Result<(Arc<World>, Vec<BotRecord>, Option<String>), BotError> {
         let (world, _) = self.world(world)?;
-        let after = after
-            .map(|name| {
-                Slug::new(name).map_err(|e| BotError::refused("invalid_name", e.to_string()))
-            })
-            .transpose()?;
+        let after = after.as_deref().map(slug).transpose()?;
         let limit = limit.unwrap_or(LISTED_MAX).clamp(1, LISTED_MAX);
         let now = self.runner.clock().now();
         let store = self.runner.store();
@@ -209,14 +185,11 @@ impl BotService {
             scripted: false,
             key: (self.ids)(),
         };
-        let started = self
-            .director
-            .start(&world.name, request)
-            .await
-            .map_err(refusal)?;
+        let started = self.director.start(&world.name, request).await;
+        let started = started.map_err(refusal)?;
         let id = started.conversation.id;
         if let Some(text) = text {
-            let event = opening(&world.name, id, &bot.name, started.conversation.created_at);
+            let event = opening(&started.conversation, &bot.name);
             self.step(event, text, false).await?;
         }
         Ok(BotReply::Opened {
@@ -232,21 +205,14 @@ impl BotService {
         let others: Vec<_> = others.cloned().collect();
         let mut roll = Dice::new(0, (self.ids)()).roll("pick");
         let picked = bots.pick(&others, &busy, &mut roll);
-        picked
-            .map(|one| one.slug.to_string())
-            .ok_or_else(|| BotError {
-                code: "nobody_is_free",
-                detail: "nobody is there who is free to talk: ask again later".to_owned(),
-                retryable: true,
-            })
+        let detail = "nobody is there who is free to talk: ask again later";
+        let picked = picked.ok_or_else(|| try_later("nobody_is_free", detail))?;
+        Ok(picked.slug.to_string())
     }
 
     async fn say(&self, key: &str, said: BotLine) -> Result<BotReply, BotError> {
         let (world, _, bot) = self.bot_of(key).await?;
-        if said.text.trim().is_empty() || said.text.len() > TEXT_BYTES_MAX {
-            let detail = format!("a line has 1 to {TEXT_BYTES_MAX} bytes");
-            return Err(BotError::refused("invalid_text", detail));
-        }
+        check_length("line", &said.text)?;
         let store = self.runner.store();
         let unknown =
             || BotError::refused("unknown_conversation", "there is no such line to answer");
@@ -257,16 +223,17 @@ impl BotService {
             })
             .ok_or_else(unknown)?;
         let event = match said.message {
-            None => opening(
-                &world.name,
-                conversation.id,
-                &bot.name,
-                conversation.created_at,
-            ),
+            None => opening(&conversation, &bot.name),
             Some(id) => {
                 let found = store.inspect(id, Some(conversation.id)).await?;
                 let message = found.map(|found| found.message).ok_or_else(unknown)?;
-                answered(&world.name, message, &bot.name, conversation.id)
+                // The event that delivered this line to the bot, as the step made it.
+                Envelope::said(
+                    &world.name,
+                    &Arc::new(message),
+                    &bot.name,
+                    conversation.id.0,
+                )
             }
         };
         self.step(event, said.text, said.last).await?;
@@ -292,11 +259,10 @@ impl BotService {
                 "stale",
                 "it was answered before, or the conversation is over",
             )),
-            StepResult::Parked | StepResult::Waits(_) => Err(BotError {
-                code: "paused",
-                detail: "the world is paused: the line comes again when it goes on".to_owned(),
-                retryable: true,
-            }),
+            StepResult::Parked | StepResult::Waits(_) => Err(try_later(
+                "paused",
+                "the world is paused: the line comes again when it goes on",
+            )),
             StepResult::Refused(reason) => Err(BotError::refused("refused", reason)),
         }
     }
@@ -336,13 +302,7 @@ impl BotApi for BotService {
             }
             BotRequest::Inboxes { after, limit } => {
                 let (world, bots, next) = self.list(world, after, limit).await?;
-                let inbox = |bot: &BotRecord| {
-                    world.inbox_of(&world.bot_of(
-                        bot.name.clone(),
-                        bot.dialect.as_deref(),
-                        bot.is_foreign(),
-                    ))
-                };
+                let inbox = |bot| world.inbox_of(&character_of(&world, bot));
                 let mut names: Vec<_> = bots.iter().map(inbox).collect();
                 names.sort_unstable();
                 names.dedup();
@@ -404,8 +364,8 @@ impl BotApi for BotService {
             }
             BotRequest::Profile { name } => self.profile(world, &name).await,
             BotRequest::Replies { post, after, limit } => {
-                self.replies(world, post, PageRequest { after, limit })
-                    .await
+                let part = PageRequest { after, limit };
+                self.replies(world, post, part).await
             }
             BotRequest::Timeline {
                 name,
@@ -413,8 +373,8 @@ impl BotApi for BotService {
                 after,
                 limit,
             } => {
-                self.timeline(world, &name, by, PageRequest { after, limit })
-                    .await
+                let part = PageRequest { after, limit };
+                self.timeline(world, &name, by, part).await
             }
             BotRequest::Trends { limit } => self.trends(world, limit).await,
         }
@@ -423,15 +383,33 @@ impl BotApi for BotService {
     async fn holder(&self, key: &str) -> Result<KeyHolder, BotError> {
         let (world, bots, bot) = self.bot_of(key).await?;
         // The bot may have registered through another process.
-        let topology = world.topology_of(world.foreign_bot(&bot.name));
-        self.bus.declare(&topology).await?;
+        let character = world.foreign_bot(&bot.name);
+        let inbox = world.inbox_of(&character);
+        self.bus.declare(&world.topology_of(character)).await?;
         Ok(KeyHolder {
-            inbox: world.inbox_of(&world.foreign_bot(&bot.name)),
+            inbox,
             world: world.name.clone(),
             name: bot.name,
             renew_seconds: (bots.lease_seconds / 4).max(1),
         })
     }
+}
+
+fn slug(name: &str) -> Result<Slug, BotError> {
+    Slug::new(name).map_err(|error| BotError::refused("invalid_name", error.to_string()))
+}
+
+/// Refuses a line or a post that is blank or too long.
+fn check_length(what: &str, text: &str) -> Result<(), BotError> {
+    if text.trim().is_empty() || text.len() > TEXT_BYTES_MAX {
+        let detail = format!("a {what} has 1 to {TEXT_BYTES_MAX} bytes");
+        return Err(BotError::refused("invalid_text", detail));
+    }
+    Ok(())
+}
+
+fn character_of(world: &World, bot: &BotRecord) -> Character {
+    world.bot_of(bot.name.clone(), bot.dialect.as_deref(), bot.is_foreign())
 }
 
 fn taken(name: &Slug) -> BotError {
@@ -449,40 +427,29 @@ fn refusal(error: DirectorError) -> BotError {
 }
 
 fn listed(world: &World, bot: BotRecord, busy: &foldhash::HashMap<Name, u32>) -> ListedBot {
-    let foreign = bot.is_foreign();
-    let character = world.bot_of(bot.name.clone(), bot.dialect.as_deref(), foreign);
+    let character = character_of(world, &bot);
     ListedBot {
         inbox: world.inbox_of(&character),
         busy: busy.get(bot.name.as_str()).copied().unwrap_or(0),
         name: bot.name.to_string(),
         since: bot.since,
         last_seen: bot.last_seen,
-        dialect: (!foreign).then_some(character.dialect),
+        dialect: (!bot.is_foreign()).then_some(character.dialect),
     }
 }
 
 /// Rebuilds the event that asks a bot to open a conversation, as the director made it.
-fn opening(
-    world: &Slug,
-    conversation: ConversationId,
-    bot: &Slug,
-    time: chrono::DateTime<chrono::Utc>,
-) -> Envelope {
-    let id = EventId::derive(conversation.0, "opening");
+fn opening(conversation: &Conversation, bot: &Slug) -> Envelope {
+    let id = EventId::derive(conversation.id.0, "opening");
     Envelope {
         id,
-        world: world.clone(),
-        conversation,
+        world: conversation.world.clone(),
+        conversation: conversation.id,
         recipient: bot.clone(),
-        time,
-        traceparent: SpanContext::made(conversation.0, id),
+        time: conversation.created_at,
+        traceparent: SpanContext::made(conversation.id.0, id),
         body: EventBody::Opening(Opening::default()),
     }
-}
-
-/// Rebuilds the event that delivered a line to a bot, as the step made it.
-fn answered(world: &Slug, message: Message, bot: &Slug, conversation: ConversationId) -> Envelope {
-    Envelope::said(world, &Arc::new(message), bot, conversation.0)
 }
 
 fn digest(key: &str) -> Vec<u8> {

@@ -1,11 +1,12 @@
 //! The feed requests of the bot API.
 
-use super::{BotService, TEXT_BYTES_MAX};
+use super::{BotService, character_of, check_length, slug};
 use crate::bots::feeds::FeedService;
 use parlor_engine::settings::feed::By;
 use parlor_model::feed::Post;
 use parlor_model::{Character, Slug};
 use parlor_ports::bots::{BotError, BotReply, LISTED_MAX, ListedPost, ListedTrend};
+use parlor_ports::feeds::PostFilter;
 use parlor_ports::page::{Cursor, Page};
 use uuid::Uuid;
 
@@ -31,9 +32,7 @@ impl BotService {
     async fn poster(&self, key: &str) -> Result<(FeedService, Character), BotError> {
         let (world, _, bot) = self.bot_of(key).await?;
         let feeds = FeedService::of(&self.runner, &world.name)?;
-        let foreign = bot.is_foreign();
-        let me = world.bot_of(bot.name, bot.dialect.as_deref(), foreign);
-        Ok((feeds, me))
+        Ok((feeds, character_of(&world, &bot)))
     }
 
     pub(super) async fn post(
@@ -44,10 +43,7 @@ impl BotService {
         about: Option<Uuid>,
     ) -> Result<BotReply, BotError> {
         let (feeds, me) = self.poster(key).await?;
-        if text.trim().is_empty() || text.len() > TEXT_BYTES_MAX {
-            let detail = format!("a post has 1 to {TEXT_BYTES_MAX} bytes");
-            return Err(BotError::refused("invalid_text", detail));
-        }
+        check_length("post", &text)?;
         let about = match about {
             Some(about) => Some(feeds.find(about).await?),
             None => None,
@@ -103,7 +99,7 @@ impl BotService {
     ) -> Result<BotReply, BotError> {
         let (after, limit) = part.read()?;
         let feeds = FeedService::of(&self.runner, world)?;
-        Ok(listed(feeds.latest(after, limit).await?))
+        Ok(listed(feeds.posts(PostFilter::All, after, limit).await?))
     }
 
     pub(super) async fn profile(&self, world: &Slug, name: &str) -> Result<BotReply, BotError> {
@@ -119,7 +115,9 @@ impl BotService {
     ) -> Result<BotReply, BotError> {
         let (after, limit) = part.read()?;
         let feeds = FeedService::of(&self.runner, world)?;
-        Ok(listed(feeds.replies(post, after, limit).await?))
+        // For a repost, the replies to the original.
+        let replies = PostFilter::RepliesTo(feeds.find(post).await?.original());
+        Ok(listed(feeds.posts(replies, after, limit).await?))
     }
 
     pub(super) async fn timeline(
@@ -143,9 +141,7 @@ impl BotService {
     ) -> Result<BotReply, BotError> {
         let limit = limit.unwrap_or(TRENDS_LISTED).clamp(1, LISTED_MAX);
         let feeds = FeedService::of(&self.runner, world)?;
-        let trends = feeds
-            .trends(usize::try_from(limit).unwrap_or(usize::MAX))
-            .await?;
+        let trends = feeds.trends(limit as usize).await?;
         let items = trends.into_iter().map(|trend| ListedTrend {
             word: trend.word,
             posts: trend.texts,
@@ -155,10 +151,6 @@ impl BotService {
             items: items.collect(),
         })
     }
-}
-
-fn slug(name: &str) -> Result<Slug, BotError> {
-    Slug::new(name).map_err(|error| BotError::refused("invalid_name", error.to_string()))
 }
 
 fn listed(page: Page<Post>) -> BotReply {

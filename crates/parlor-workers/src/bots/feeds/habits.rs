@@ -203,12 +203,9 @@ impl SeenPosts {
             self.0.clear();
         }
         let seen = self.0.entry(reader.clone()).or_default();
-        let new = posts
-            .into_iter()
-            .filter(|post| !seen.contains(&post.original()));
-        let new: Vec<_> = new
-            .take(usize::try_from(limit).unwrap_or(usize::MAX))
-            .collect();
+        let is_new = |post: &Post| !seen.contains(&post.original());
+        let new = posts.into_iter().filter(is_new);
+        let new: Vec<_> = new.take(limit as usize).collect();
         seen.extend(new.iter().map(Post::original));
         let surplus = seen.len().saturating_sub(SEEN_MAX);
         seen.drain(..surplus);

@@ -7,6 +7,7 @@ mod habits;
 
 pub(crate) use self::habits::Habits;
 
+use super::try_later;
 use crate::step::{StepRunner, WorldRuntime};
 use chrono::TimeDelta;
 use foldhash::{HashSet, HashSetExt};
@@ -101,10 +102,8 @@ impl FeedService {
     /// Records that `who` likes a post. Liking a repost likes the original.
     pub(crate) async fn like(&self, who: &Slug, post: &Post) -> Result<(), BotError> {
         let now = self.runner.clock().now();
-        let store = self.runner.store();
-        store
-            .like_post(self.world(), who, post.original(), now)
-            .await?;
+        let (store, world) = (self.runner.store(), self.world());
+        store.like_post(world, who, post.original(), now).await?;
         Ok(())
     }
 
@@ -125,10 +124,8 @@ impl FeedService {
         let now = self.runner.clock().now();
         let changed = store.set_follows(world, who, whom, follows, now).await?;
         if follows && !changed {
-            let followed = store
-                .follows(world, who, std::slice::from_ref(whom))
-                .await?;
-            if followed.is_empty() {
+            let whom = std::slice::from_ref(whom);
+            if store.follows(world, who, whom).await?.is_empty() {
                 let detail = format!("nobody follows more than {FOLLOWING_MAX}: unfollow somebody");
                 return Err(BotError::refused("refused", detail));
             }
@@ -151,25 +148,24 @@ impl FeedService {
         after: Option<Cursor>,
         limit: u32,
     ) -> Result<Page<Post>, BotError> {
-        let store = self.runner.store();
-        let which = PostFilter::Of(name.clone());
-        let page = store.posts(self.world(), &which, after, limit).await?;
+        let page = self
+            .posts(PostFilter::Of(name.clone()), after, limit)
+            .await?;
         if page.items.is_empty() && after.is_none() {
             self.must_know(name).await?;
         }
         Ok(page)
     }
 
-    /// All posts of the world, newest first.
-    pub(crate) async fn latest(
+    /// The world's posts that pass the filter, newest first.
+    pub(crate) async fn posts(
         &self,
+        which: PostFilter,
         after: Option<Cursor>,
         limit: u32,
     ) -> Result<Page<Post>, BotError> {
         let store = self.runner.store();
-        Ok(store
-            .posts(self.world(), &PostFilter::All, after, limit)
-            .await?)
+        Ok(store.posts(self.world(), &which, after, limit).await?)
     }
 
     /// A bot's profile: its counts, follows and followers.
@@ -189,18 +185,6 @@ impl FeedService {
         })
     }
 
-    /// The replies to a post, newest first. For a repost, the replies to the original.
-    pub(crate) async fn replies(
-        &self,
-        post: Uuid,
-        after: Option<Cursor>,
-        limit: u32,
-    ) -> Result<Page<Post>, BotError> {
-        let which = PostFilter::RepliesTo(self.find(post).await?.original());
-        let store = self.runner.store();
-        Ok(store.posts(self.world(), &which, after, limit).await?)
-    }
-
     /// A reader's timeline.
     pub(crate) async fn timeline(
         &self,
@@ -209,10 +193,9 @@ impl FeedService {
         after: Option<Cursor>,
         limit: u32,
     ) -> Result<Page<Post>, BotError> {
-        let store = self.runner.store();
         let followed = PostFilter::FollowedBy(name.clone());
         let page = match by {
-            By::Time => store.posts(self.world(), &followed, after, limit).await?,
+            By::Time => self.posts(followed, after, limit).await?,
             By::Interest => Page {
                 items: self.chosen(name, limit).await?,
                 next: None,
@@ -227,12 +210,9 @@ impl FeedService {
     /// The recommender's picks for a reader from the latest posts: each post once, however often it was reposted,
     /// and none of the reader's own.
     async fn chosen(&self, name: &Slug, limit: u32) -> Result<Vec<Post>, BotError> {
-        let (store, world) = (self.runner.store(), self.world());
-        let which = PostFilter::FollowedBy(name.clone());
-        let near = store.posts(world, &which, None, CANDIDATES_MAX).await?;
-        let any = store
-            .posts(world, &PostFilter::All, None, CANDIDATES_MAX)
-            .await?;
+        let followed = PostFilter::FollowedBy(name.clone());
+        let near = self.posts(followed, None, CANDIDATES_MAX).await?;
+        let any = self.posts(PostFilter::All, None, CANDIDATES_MAX).await?;
         // A post in `any` by a followed author is also in `near`, which comes first.
         let most = near.items.len() + any.items.len();
         let near = near.items.into_iter().map(|post| (post, true));
@@ -256,9 +236,7 @@ impl FeedService {
         }
         let order = self.rules.timeline(&candidates, By::Interest);
         let best = order.into_iter().filter_map(|place| posts[place].take());
-        Ok(best
-            .take(usize::try_from(limit).unwrap_or(usize::MAX))
-            .collect())
+        Ok(best.take(limit as usize).collect())
     }
 
     fn tastes_of(&self, reader: &Slug) -> ReaderTastes {
@@ -285,11 +263,8 @@ impl FeedService {
         if !self.runner.store().is_paused(self.world()).await? {
             return Ok(());
         }
-        Err(BotError {
-            code: "paused",
-            detail: "the world is paused: ask again when it goes on".to_owned(),
-            retryable: true,
-        })
+        let detail = "the world is paused: ask again when it goes on";
+        Err(try_later("paused", detail))
     }
 
     /// Fails unless the name belongs to a current character or bot, or has posts or follows.
