@@ -67,9 +67,6 @@ pub async fn play(
 }
 
 /// Handles the events in `queue`, and those they cause, until none is left. Shows the changes after `cursor`.
-///
-/// # Errors
-/// [`PlayError`].
 pub(crate) async fn go_on(
     runner: &StepRunner,
     clock: &ManualClock,
@@ -85,26 +82,9 @@ pub(crate) async fn go_on(
         if let Ok(wait) = (row.due_at - runner.clock().now()).to_std() {
             clock.advance(wait);
         }
-        let event = Arc::clone(&row.envelope);
-        for step in runner.perform(&[event]).await {
-            match step {
-                StepResult::Done(rows) => queue.extend(rows),
-                StepResult::Waits(row) => {
-                    wait_for(&row, runner).await;
-                    queue.extend(vec![row]);
-                }
-                StepResult::Nothing | StepResult::Parked => {}
-                StepResult::Refused(reason) => return Err(PlayError::Refused(reason)),
-            }
-        }
+        queue.perform(runner, &[row.envelope]).await?;
     }
     Err(PlayError::Endless)
-}
-
-/// A model that asks for a delay needs real time, whatever the play's clock says.
-pub(crate) async fn wait_for(row: &OutboxRow, runner: &StepRunner) {
-    let wait = (row.due_at - runner.clock().now()).to_std();
-    tokio::time::sleep(wait.unwrap_or_default()).await;
 }
 
 pub(crate) async fn show_changes(
@@ -136,6 +116,28 @@ impl DueQueue {
             self.rows
                 .insert((row.due_at.timestamp_micros(), self.came), row);
         }
+    }
+
+    /// Takes these events through the step, and queues what follows from them.
+    pub(crate) async fn perform(
+        &mut self,
+        runner: &StepRunner,
+        events: &[Arc<Envelope>],
+    ) -> Result<(), PlayError> {
+        for step in runner.perform(events).await {
+            match step {
+                StepResult::Done(rows) => self.extend(rows),
+                StepResult::Waits(row) => {
+                    // A model that asks for a delay needs real time, whatever the play's clock says.
+                    let wait = (row.due_at - runner.clock().now()).to_std();
+                    tokio::time::sleep(wait.unwrap_or_default()).await;
+                    self.extend(vec![row]);
+                }
+                StepResult::Nothing | StepResult::Parked => {}
+                StepResult::Refused(reason) => return Err(PlayError::Refused(reason)),
+            }
+        }
+        Ok(())
     }
 
     fn pop(&mut self) -> Option<OutboxRow> {

@@ -6,8 +6,8 @@
 //! their changes are merged in by time.
 
 use crate::bots::feeds::Habits;
-use crate::play::{DueQueue, PlayError, show_changes, wait_for};
-use crate::step::{StepResult, StepRunner, WorldRuntime};
+use crate::play::{DueQueue, PlayError, show_changes};
+use crate::step::{StepRunner, WorldRuntime};
 use chrono::{DateTime, Utc};
 use foldhash::HashMap;
 use parlor_engine::mechanics::bots::Bots;
@@ -209,29 +209,13 @@ impl TimeLapse {
     async fn handle_due(&mut self, show: &mut impl FnMut(&Change)) -> Result<(), PlayError> {
         let due = self.queue.take_due(self.runner.clock().now());
         for events in due.chunks(BATCH_MAX) {
-            for step in self.runner.perform(events).await {
-                match step {
-                    StepResult::Done(rows) => self.queue.extend(rows),
-                    StepResult::Waits(row) => {
-                        wait_for(&row, &self.runner).await;
-                        self.queue.extend(vec![row]);
-                    }
-                    StepResult::Nothing | StepResult::Parked => {}
-                    StepResult::Refused(reason) => return Err(PlayError::Refused(reason)),
-                }
-            }
-            self.show_changes(show).await?;
+            self.queue.perform(&self.runner, events).await?;
+            let mut note = |change: &Change| {
+                count(&change.what, &mut self.busy, &mut self.totals);
+                show(change);
+            };
+            self.cursor = show_changes(&self.runner, self.cursor, &mut note).await?;
         }
-        Ok(())
-    }
-
-    async fn show_changes(&mut self, show: &mut impl FnMut(&Change)) -> Result<(), PlayError> {
-        let (busy, totals) = (&mut self.busy, &mut self.totals);
-        let mut note = |change: &Change| {
-            count(&change.what, busy, totals);
-            show(change);
-        };
-        self.cursor = show_changes(&self.runner, self.cursor, &mut note).await?;
         Ok(())
     }
 }

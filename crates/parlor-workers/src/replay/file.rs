@@ -1,7 +1,7 @@
 //! The format of a recording: JSON Lines, with a header and then one entry per change.
 
 use super::prompt_notes::Note;
-use parlor_model::{Conversation, Message};
+use parlor_model::{Conversation, ConversationId, Message};
 use parlor_ports::store::{Change, Happening};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -99,6 +99,26 @@ impl RecordedChange {
             cursor: change.cursor.to_string(),
             what,
         })
+    }
+}
+
+impl ChangeKind {
+    pub(super) fn said(&self) -> Option<&RecordedLine> {
+        match self {
+            Self::Said(said) => Some(said),
+            Self::Opened(_) | Self::Closed(_) => None,
+        }
+    }
+
+    pub(super) fn opened(&self) -> Option<ConversationId> {
+        matches!(self, Self::Opened(_)).then(|| self.conversation())
+    }
+
+    pub(super) fn conversation(&self) -> ConversationId {
+        match self {
+            Self::Opened(conversation) | Self::Closed(conversation) => conversation.id,
+            Self::Said(said) => said.message.conversation_id,
+        }
     }
 }
 

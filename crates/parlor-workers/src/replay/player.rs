@@ -2,7 +2,7 @@
 //! the file.
 
 use super::digest::digest;
-use super::file::{ChangeKind, RecordedChange, RecordedLine, Recording};
+use super::file::{ChangeKind, RecordedLine, Recording};
 use super::prompt_notes::message_of;
 use crate::play::{DueQueue, PlayError, go_on, show_changes};
 use crate::step::{Dialects, StepResult, StepRunner};
@@ -15,6 +15,7 @@ use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening};
 use parlor_ports::{PortError, PortResult};
+use serde_json::Value;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
@@ -95,17 +96,6 @@ impl Dialect for RecordedDialect {
     }
 }
 
-/// Dialects that all read from `script`.
-fn dialects(script: &Arc<RecordedWords>, names: impl IntoIterator<Item = String>) -> Dialects {
-    names
-        .into_iter()
-        .map(|name| {
-            let reader: Arc<dyn Dialect> = Arc::new(RecordedDialect(script.clone()));
-            (name, reader)
-        })
-        .collect()
-}
-
 /// How a recording is replayed.
 #[derive(Debug, Clone, Default)]
 pub struct Playback {
@@ -128,13 +118,8 @@ impl<'a> Player<'a> {
     /// A player of `recording`.
     #[must_use]
     pub fn new(recording: &'a Recording) -> Self {
-        let said = recording
-            .entries
-            .iter()
-            .filter_map(|entry| match &entry.what {
-                ChangeKind::Said(said) => Some(said),
-                _ => None,
-            });
+        let entries = recording.entries.iter();
+        let said = entries.filter_map(|entry| entry.what.said());
         let lines = said.clone().map(|s| (s.message.id, RecordedLine::clone(s)));
         let firsts = said
             .map(|s| &s.message)
@@ -155,7 +140,9 @@ impl<'a> Player<'a> {
     /// Dialects with these names that read from the recording.
     #[must_use]
     pub fn dialects(&self, names: impl IntoIterator<Item = String>) -> Dialects {
-        dialects(&self.script, names)
+        let reader: Arc<dyn Dialect> = Arc::new(RecordedDialect(self.script.clone()));
+        let named = |name| (name, reader.clone());
+        names.into_iter().map(named).collect()
     }
 
     /// Finds a message by its id, or a line by `CONVERSATION:ORDER`, where a prefix of the conversation's id is
@@ -203,7 +190,8 @@ impl<'a> Player<'a> {
                 }
             }
             self.show(runner, playback, &mut show).await?;
-            if playback.until.is_some() && said_id(entry) == playback.until {
+            let said = entry.what.said();
+            if said.is_some_and(|said| playback.until == Some(said.message.id)) {
                 return Ok(());
             }
         }
@@ -283,8 +271,8 @@ impl<'a> Player<'a> {
 
     /// Whether no message is recorded after the `n`-th entry, which means that a process was killed mid-step.
     fn nothing_comes_after(&self, n: usize) -> bool {
-        let later = self.recording.entries.iter().skip(n + 1);
-        !later.into_iter().any(|entry| said_id(entry).is_some())
+        let mut later = self.recording.entries.iter().skip(n + 1);
+        later.all(|entry| entry.what.said().is_none())
     }
 
     async fn show(
@@ -294,10 +282,8 @@ impl<'a> Player<'a> {
         show: &mut impl FnMut(&Change),
     ) -> Result<(), ReplayError> {
         let mut changes = Vec::new();
-        self.cursor = show_changes(runner, self.cursor, &mut |change: &Change| {
-            changes.push(change.clone());
-        })
-        .await?;
+        let mut keep = |change: &Change| changes.push(change.clone());
+        self.cursor = show_changes(runner, self.cursor, &mut keep).await?;
         for change in &changes {
             if let Happening::Message(message) = &change.what {
                 self.done.insert(message.id);
@@ -344,39 +330,26 @@ impl<'a> Player<'a> {
             "role",
         ];
         for field in fields {
-            if json.get(field) != recorded.get(field) {
-                let text = |value: &serde_json::Value| {
-                    value
-                        .get(field)
-                        .map(ToString::to_string)
-                        .unwrap_or_default()
-                };
-                return differs(field, text(&json), text(&recorded));
+            let (now, then) = (json.get(field), recorded.get(field));
+            if now != then {
+                let text = |value: Option<&Value>| value.map(Value::to_string).unwrap_or_default();
+                return differs(field, text(now), text(then));
             }
         }
         Ok(())
     }
 }
 
-fn as_json(message: &Message) -> serde_json::Value {
+fn as_json(message: &Message) -> Value {
     serde_json::to_value(message).unwrap_or_default()
 }
 
 /// Closes a conversation that was closed by request; one that a step closed is already closed.
 async fn close(runner: &StepRunner, conversation: &Conversation) -> Result<(), ReplayError> {
     let at = conversation.ended_at.unwrap_or(conversation.created_at);
-    runner
-        .store()
-        .close_conversation(conversation.id, at)
-        .await?;
+    let store = runner.store();
+    store.close_conversation(conversation.id, at).await?;
     Ok(())
-}
-
-fn said_id(entry: &RecordedChange) -> Option<MessageId> {
-    match &entry.what {
-        ChangeKind::Said(said) => Some(said.message.id),
-        _ => None,
-    }
 }
 
 /// Whether an event leads to a message, by the message's id.
@@ -395,11 +368,9 @@ fn is_meant(message: &Message, text: &str) -> bool {
         return true;
     }
     text.rsplit_once(':').is_some_and(|(conversation, order)| {
+        let id = message.conversation_id.to_string();
         conversation.len() >= ID_CHARS_MIN
-            && message
-                .conversation_id
-                .to_string()
-                .starts_with(&conversation.to_lowercase())
+            && id.starts_with(&conversation.to_lowercase())
             && message.kind == MessageKind::Line
             && message.order.to_string() == order
     })

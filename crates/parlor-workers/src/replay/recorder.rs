@@ -47,34 +47,30 @@ impl Recorder {
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
         let mut file = private::open(path, &mut options)?;
+        let mut entries = Vec::new();
         if file.metadata()?.len() == 0 {
             write_line(&mut file, header)?;
             file.sync_data()?;
-            return Ok(Self::over(file, listener, HashSet::new(), None));
+        } else {
+            let recording = Recording::read(BufReader::new(&file))?;
+            Self::check(&recording.header, header)?;
+            file.set_len(recording.whole_bytes)?;
+            file.seek(SeekFrom::End(0))?;
+            entries = recording.entries;
         }
-        let mut recording = Recording::read(BufReader::new(&file))?;
-        Self::check(&recording.header, header)?;
-        file.set_len(recording.whole_bytes)?;
-        file.seek(SeekFrom::End(0))?;
-        let known = recording.entries.iter().filter_map(opened).collect();
-        let end = recording.entries.pop();
-        Ok(Self::over(file, listener, known, end))
-    }
-
-    fn over(
-        file: File,
-        listener: PromptNotes,
-        known: HashSet<ConversationId>,
-        end: Option<RecordedChange>,
-    ) -> Self {
-        Self {
+        let known = entries
+            .iter()
+            .filter_map(|entry| entry.what.opened())
+            .collect();
+        let end = entries.pop();
+        Ok(Self {
             file,
             listener,
             known,
             last: end.as_ref().and_then(|entry| entry.cursor.parse().ok()),
             end,
             failed: false,
-        }
+        })
     }
 
     fn check(found: &RecordingHeader, ours: &RecordingHeader) -> Result<(), RecordingError> {
@@ -106,11 +102,10 @@ impl Recorder {
             return Ok(false);
         }
         let found = store.changes(before(last), 1).await?;
-        match (found.first(), belongs(end)) {
-            (Some(change), _) if change.cursor == last => Ok(tells_of(end, change)),
+        match found.first() {
+            Some(change) if change.cursor == last => Ok(records(end, change)),
             // The message was removed from the store along with the rest of its month.
-            (_, Some(id)) => Ok(store.conversation(id).await?.is_some()),
-            (_, None) => Ok(true),
+            _ => Ok(store.conversation(end.what.conversation()).await?.is_some()),
         }
     }
 
@@ -132,8 +127,8 @@ impl Recorder {
             let Some(entry) = RecordedChange::of(change, note) else {
                 continue;
             };
-            self.known.extend(opened(&entry));
-            if belongs(&entry).is_some_and(|id| self.known.contains(&id)) {
+            self.known.extend(entry.what.opened());
+            if self.known.contains(&entry.what.conversation()) {
                 let written = serde_json::to_writer(&mut lines, &entry);
                 debug_assert!(written.is_ok(), "entries always serialise");
                 lines.push(b'\n');
@@ -195,7 +190,7 @@ fn before(cursor: Cursor) -> Cursor {
 }
 
 /// Whether the entry records this change.
-fn tells_of(entry: &RecordedChange, change: &Change) -> bool {
+fn records(entry: &RecordedChange, change: &Change) -> bool {
     match (&entry.what, &change.what) {
         (ChangeKind::Said(said), Happening::Message(message)) => said.message.id == message.id,
         (ChangeKind::Opened(ours), Happening::Opened(theirs))
@@ -208,18 +203,4 @@ fn write_line(file: &mut File, header: &RecordingHeader) -> Result<(), Recording
     let mut line = serde_json::to_vec(header).map_err(std::io::Error::from)?;
     line.push(b'\n');
     Ok(file.write_all(&line)?)
-}
-
-fn opened(entry: &RecordedChange) -> Option<ConversationId> {
-    match &entry.what {
-        ChangeKind::Opened(conversation) => Some(conversation.id),
-        _ => None,
-    }
-}
-
-fn belongs(entry: &RecordedChange) -> Option<ConversationId> {
-    Some(match &entry.what {
-        ChangeKind::Opened(conversation) | ChangeKind::Closed(conversation) => conversation.id,
-        ChangeKind::Said(said) => said.message.conversation_id,
-    })
 }
