@@ -37,20 +37,20 @@ impl ActivityLog {
     /// Reports effects that were written.
     pub(crate) fn settled(&self, effects: &Effects) {
         for conversation in &effects.opened {
-            self.tell(|| Happening::Opened(conversation.clone()));
+            self.report(|| Happening::Opened(conversation.clone()));
         }
         for new in &effects.messages {
-            self.tell(|| Happening::Message((*new.message).clone()));
+            self.report(|| Happening::Message((*new.message).clone()));
         }
         for new in &effects.moves {
-            self.tell(|| Happening::Moved(Box::new(new.made.clone())));
+            self.report(|| Happening::Moved(Box::new(new.made.clone())));
         }
     }
 
     /// Reports a conversation that was started on request.
     pub(crate) fn opened(&self, conversation: &Conversation) {
         if self.is_wanted() {
-            self.tell(|| Happening::Opened(conversation.clone()));
+            self.report(|| Happening::Opened(conversation.clone()));
         }
     }
 
@@ -62,7 +62,7 @@ impl ActivityLog {
         line: &SessionLine,
         what: &'static str,
     ) {
-        if !enabled!(Level::INFO) || !self.may_tell() {
+        if !enabled!(Level::INFO) || !self.may_report() {
             return;
         }
         let by = match line.role {
@@ -80,14 +80,14 @@ impl ActivityLog {
         fallback: bool,
         took: Duration,
     ) {
-        if enabled!(Level::INFO) && self.may_tell() {
+        if enabled!(Level::INFO) && self.may_report() {
             let seconds = took.as_secs_f64();
             info!(%session, character.slug = %character, fallback, seconds, "an answer is found");
         }
     }
 
-    fn tell(&self, what: impl FnOnce() -> Happening) {
-        if !self.may_tell() {
+    fn report(&self, what: impl FnOnce() -> Happening) {
+        if !self.may_report() {
             return;
         }
         let what = what();
@@ -99,7 +99,7 @@ impl ActivityLog {
         }
     }
 
-    fn may_tell(&self) -> bool {
+    fn may_report(&self) -> bool {
         match self.quota.take() {
             Permit::Granted => true,
             Permit::Last => {

@@ -9,11 +9,10 @@ use parlor_engine::Engine;
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, Departure};
-use parlor_model::Name;
 use parlor_model::world::{Pace, Place as Stop};
 use parlor_model::{
     Character, Conversation, ConversationId, Effects, EventId, Guard, Move, MoveState, MovedBy,
-    NewMove, NewTravelRun, RunId, Slug, World,
+    Name, NewMove, NewTravelRun, RunId, Slug, World,
 };
 use parlor_ports::PortResult;
 use parlor_ports::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
@@ -23,7 +22,6 @@ use parlor_ports::trace::ActiveSpan;
 use parlor_ports::travel::{RunFilter, Whereabouts};
 use std::slice;
 use std::sync::Arc;
-use std::time::Duration;
 use uuid::Uuid;
 
 /// A director of the worlds of this process.
@@ -48,13 +46,8 @@ impl WorldDirector {
             // Each group of a run has its own trace, and the request that began the run belongs to none of them.
             let _ = ActiveSpan::now().map(|here| here.place());
             for group in &sends {
-                let trace = group.envelope.trace_id();
-                watch.started(
-                    "start journey",
-                    &group.envelope.world,
-                    trace,
-                    slice::from_ref(group),
-                );
+                let (world, trace) = (&group.envelope.world, group.envelope.trace_id());
+                watch.started("start journey", world, trace, slice::from_ref(group));
             }
         }
         Ok(id)
@@ -68,11 +61,6 @@ impl WorldDirector {
             Ok(outcomes.first() == Some(&CommitOutcome::Applied))
         };
         self.relay.write_and_send(sends, commit).await
-    }
-
-    /// The pause before a move arrives.
-    async fn pace_now(&self, engine: &Engine) -> Result<Duration, DirectorError> {
-        Ok(self.runner.pace_now(engine).await?)
     }
 
     async fn by_hand(&self, engine: &Engine, wish: MoveWish) -> Result<Move, DirectorError> {
@@ -97,7 +85,7 @@ impl WorldDirector {
             Ok(made) => made,
             Err(refusal) => return self.made_before(world, &group, id).await?.ok_or(refusal),
         };
-        let row = travel::row(&made.made, self.pace_now(engine).await?);
+        let row = travel::row(&made.made, self.runner.pace_now(engine).await?);
         let mut effects = Effects::none(id);
         effects.guard = Guard::Travel {
             world: world.name.clone(),
@@ -117,12 +105,7 @@ impl WorldDirector {
             return self.made_before(world, &group, id).await?.ok_or(refusal);
         }
         metrics::counter!(parlor_ports::metric::MOVES, "by" => MovedBy::Hand.as_str()).increment(1);
-        watch.started(
-            "start journey",
-            &world.name,
-            result.group.0,
-            slice::from_ref(&row),
-        );
+        watch.started("start journey", &world.name, result.group.0, &[row]);
         Ok(result)
     }
 
@@ -136,24 +119,14 @@ impl WorldDirector {
         let Some(first) = group.go.first() else {
             return Ok(None);
         };
-        let latest = self
-            .runner
-            .store()
-            .where_is(&world.name, &first.slug)
-            .await?;
-        let before = latest.map_or(0, |found| found.moves.saturating_sub(LATELY));
+        let (store, world, who) = (self.runner.store(), &world.name, &first.slug);
+        let latest = store.where_is(world, who).await?;
+        let before = latest.map_or(0, |found| found.moves.saturating_sub(LATELY.into()));
         let after = Cursor {
             major: 0,
             minor: i64::try_from(before).unwrap_or(i64::MAX),
         };
-        let limit = u32::try_from(LATELY).unwrap_or(u32::MAX);
-        let journey = self.runner.store().journey(
-            &world.name,
-            &first.slug,
-            RunFilter::Latest,
-            Some(after),
-            limit,
-        );
+        let journey = store.journey(world, who, RunFilter::Latest, Some(after), LATELY);
         Ok(journey.await?.items.into_iter().find(|made| made.id == id))
     }
 
@@ -165,7 +138,7 @@ impl WorldDirector {
 }
 
 /// How many of a character's latest moves are searched to recognise a repeated request.
-const LATELY: u64 = 20;
+const LATELY: u32 = 20;
 /// Most characters that can be sent by hand in one message.
 const BY_HAND_MAX: usize = 20;
 
@@ -191,16 +164,11 @@ impl TravelParty {
             }
         }
         let to = world.find_place(&wish.to).cloned().ok_or_else(|| {
-            let slugs: Vec<_> = world
-                .places
-                .iter()
-                .take(20)
-                .map(|p| p.slug.as_str())
-                .collect();
+            let slugs = world.places.iter().map(|place| &place.slug);
             DirectorError::UnknownPlace {
                 name: wish.to.chars().take(80).collect(),
                 world: world.name.clone(),
-                places: slugs.join(", "),
+                places: some_of(slugs),
             }
         })?;
         if go.is_empty() {
@@ -292,19 +260,18 @@ fn character(
     let Some(name) = name else { return Ok(None) };
     let found = engine.world().find(name);
     let found = found.filter(|character| character.is_public()).cloned();
-    found.map(Some).ok_or_else(|| {
-        let slugs: Vec<_> = engine
-            .cast_slugs()
-            .into_iter()
-            .take(20)
-            .map(Slug::as_str)
-            .collect();
-        DirectorError::UnknownCharacter {
-            name: name.chars().take(80).collect(),
-            world: engine.world().name.clone(),
-            cast: slugs.join(", "),
-        }
-    })
+    let unknown = || DirectorError::UnknownCharacter {
+        name: name.chars().take(80).collect(),
+        world: engine.world().name.clone(),
+        cast: some_of(engine.cast_slugs()),
+    };
+    found.map(Some).ok_or_else(unknown)
+}
+
+/// The first few slugs, for an error that lists the choices.
+fn some_of<'a>(slugs: impl IntoIterator<Item = &'a Slug>) -> String {
+    let first: Vec<_> = slugs.into_iter().take(20).map(Slug::as_str).collect();
+    first.join(", ")
 }
 
 #[async_trait]
@@ -335,20 +302,11 @@ impl Director for WorldDirector {
             self.runner.activity().opened(&opened.conversation);
             opened.conversation
         } else {
-            let id = opened.conversation.id;
-            self.runner
-                .store()
-                .conversation(id)
-                .await?
-                .unwrap_or(opened.conversation)
+            let stored = self.runner.store().conversation(opened.conversation.id);
+            stored.await?.unwrap_or(opened.conversation)
         };
-        let name = |i: usize| {
-            conversation
-                .participants
-                .get(i)
-                .map(Name::to_string)
-                .unwrap_or_default()
-        };
+        let names = &conversation.participants;
+        let name = |i: usize| names.get(i).map(Name::to_string).unwrap_or_default();
         Ok(StartResult {
             from: name(0),
             with: name(1),
@@ -367,20 +325,14 @@ impl Director for WorldDirector {
 
     async fn set_paused(&self, world: &Slug, paused: bool) -> Result<(), DirectorError> {
         self.runtime(world)?;
-        Ok(self
-            .runner
-            .store()
-            .set_paused(world, paused, self.runner.clock().now())
-            .await?)
+        let now = self.runner.clock().now();
+        Ok(self.runner.store().set_paused(world, paused, now).await?)
     }
 
     async fn set_pace(&self, world: &Slug, pace: Pace) -> Result<(), DirectorError> {
         self.runtime(world)?;
-        Ok(self
-            .runner
-            .store()
-            .set_pace(world, pace, self.runner.clock().now())
-            .await?)
+        let now = self.runner.clock().now();
+        Ok(self.runner.store().set_pace(world, pace, now).await?)
     }
 
     fn own_pace(&self, world: &Slug) -> Option<Pace> {
@@ -392,7 +344,7 @@ impl Director for WorldDirector {
         let engine = &runtime.engine;
         let travel = travels(engine)?;
         let (id, now) = (RunId::derive(key, "run"), self.runner.clock().now());
-        let pace = self.pace_now(engine).await?;
+        let pace = self.runner.pace_now(engine).await?;
         let run = travel::begin(engine.world(), travel, id, engine.seed(), now, pace);
         self.begin(run).await
     }

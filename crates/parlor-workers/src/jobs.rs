@@ -71,28 +71,20 @@ impl JobsRole {
         if self.options.travels {
             return self.look_for_run().await;
         }
+        let world = &self.options.world;
         let going_on = ConversationFilter {
-            world: Some(self.options.world.clone()),
+            world: Some(world.clone()),
             status: Some(ConversationStatus::Active),
             ..ConversationFilter::default()
         };
-        if self
-            .store
-            .conversations(&going_on, None, 1)
-            .await?
-            .items
-            .is_empty()
-        {
+        let active = self.store.conversations(&going_on, None, 1).await?;
+        if active.items.is_empty() {
             let request = StartRequest {
                 key: (self.options.keys)(),
                 ..StartRequest::default()
             };
-            let started = self.director.start(&self.options.world, request).await?;
-            tracing::info!(
-                world = %self.options.world,
-                conversation = %started.conversation.id,
-                "started a conversation",
-            );
+            let started = self.director.start(world, request).await?;
+            tracing::info!(%world, conversation = %started.conversation.id, "started a conversation");
         }
         Ok(())
     }
@@ -100,10 +92,8 @@ impl JobsRole {
     async fn look_for_run(&self) -> Result<(), DirectorError> {
         let world = &self.options.world;
         if self.store.run(world).await?.is_none() {
-            let run = self
-                .director
-                .begin_run(world, (self.options.keys)())
-                .await?;
+            let key = (self.options.keys)();
+            let run = self.director.begin_run(world, key).await?;
             tracing::info!(%world, %run, "began a run");
         }
         Ok(())

@@ -1,7 +1,6 @@
 //! Announces this process to the others: once a second it reports what it is and its traffic.
 
 use crate::step::StepRunner;
-use parlor_ports::PortResult;
 use parlor_ports::presence::{BEAT_EVERY, RoleReport};
 use std::sync::Arc;
 use std::time::Duration;
@@ -35,33 +34,26 @@ impl PresenceRole {
 
     /// Runs until cancelled. An unavailable store does not stop it; the process just goes unreported for a while.
     pub async fn run(mut self, cancel: CancellationToken) {
-        let mut beat = tokio::time::interval(BEAT_EVERY);
-        beat.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let mut heard = true;
-        loop {
-            tokio::select! {
-                () = cancel.cancelled() => break,
-                _ = beat.tick() => {}
-            }
-            let told = tokio::select! {
-                () = cancel.cancelled() => break,
-                told = self.tell() => told,
-            };
-            if let (Err(error), true) = (&told, heard) {
-                tracing::warn!(%error, "nobody hears that this process is there");
-            }
-            heard = told.is_ok();
-        }
+        cancel.run_until_cancelled(self.keep_reporting()).await;
         let farewell = self.runner.store().leave(self.options.id);
         if let Ok(Err(error)) = tokio::time::timeout(FAREWELL_MAX, farewell).await {
             tracing::debug!(%error, "nobody hears that this process ends");
         }
     }
 
-    async fn tell(&mut self) -> PortResult<()> {
-        let report = &mut self.options.report;
-        (report.inboxes, report.stored) = self.runner.traffic().sample();
-        let now = self.runner.clock().now();
-        self.runner.store().beat(self.options.id, report, now).await
+    async fn keep_reporting(&mut self) {
+        let mut beat = tokio::time::interval(BEAT_EVERY);
+        beat.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let (PresenceOptions { id, report }, runner) = (&mut self.options, &self.runner);
+        let mut was_recorded = true;
+        loop {
+            beat.tick().await;
+            (report.inboxes, report.stored) = runner.traffic().sample();
+            let recorded = runner.store().beat(*id, report, runner.clock().now()).await;
+            if was_recorded && let Err(error) = &recorded {
+                tracing::warn!(%error, "nobody hears that this process is there");
+            }
+            was_recorded = recorded.is_ok();
+        }
     }
 }

@@ -2,12 +2,11 @@
 //! decided again, and its prompt is returned instead of spoken.
 
 use parlor_engine::{Decision, Engine, Scene, WordSource};
-use parlor_model::Name;
 use parlor_model::trace::SpanContext;
 use parlor_model::world::Pace;
 use parlor_model::{
     Character, Conversation, ConversationId, ConversationStatus, Envelope, EventBody, EventId,
-    Message, MessageKind, Opening, Prompt,
+    Message, MessageKind, Name, Opening, Prompt,
 };
 use parlor_ports::PortError;
 use parlor_ports::store::{MessageCursor, SceneRequest, Store};
@@ -167,10 +166,8 @@ async fn scene(
 ) -> Result<Scene, PreviewError> {
     let world = engine.world();
     let unknown = || PreviewError::NotInCast(event.recipient.to_string());
-    let me = world
-        .character(&event.recipient)
-        .cloned()
-        .ok_or_else(unknown)?;
+    let me = world.character(&event.recipient);
+    let me = me.cloned().ok_or_else(unknown)?;
     let message = match &event.body {
         EventBody::Said(message) | EventBody::Overheard(message) => Some(message.id),
         EventBody::Opening(_)

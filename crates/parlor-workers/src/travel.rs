@@ -91,7 +91,7 @@ impl PlaceWatch {
         };
         let places = world.places.iter().map(|place| &place.slug);
         let down: Arc<[Slug]> = places.filter(is_down).cloned().collect();
-        self.tell(&down);
+        self.log_changes(&down);
         self.runner.keep_away_from(&self.world, down.clone());
         if down.is_empty() {
             return Ok(());
@@ -105,9 +105,9 @@ impl PlaceWatch {
         let mut living = Vec::new();
         for role in roles {
             let heard = before.get(&role.id).copied();
-            let heard = heard.filter(|(told, _)| *told == role.seen_at);
-            let (told, new_at) = heard.unwrap_or((role.seen_at, now));
-            self.heard.insert(role.id, (told, new_at));
+            let heard = heard.filter(|(beat_at, _)| *beat_at == role.seen_at);
+            let (beat_at, new_at) = heard.unwrap_or((role.seen_at, now));
+            self.heard.insert(role.id, (beat_at, new_at));
             if !role.ended && now - new_at <= LATE_AFTER {
                 living.push(role);
             }
@@ -115,7 +115,7 @@ impl PlaceWatch {
         living
     }
 
-    fn tell(&self, down: &[Slug]) {
+    fn log_changes(&self, down: &[Slug]) {
         let before = self.runner.places_down(&self.world);
         for place in down.iter().filter(|place| !before.contains(place)) {
             tracing::warn!(world.name = %self.world, %place,
