@@ -1,7 +1,7 @@
 //! A member's commands on a line that they heard: regenerate, edit, branch.
 
 use super::table::{LockedTable, RoomTable};
-use super::{RoomHost, rules};
+use super::{RoomHost, impossible, rules};
 use crate::chat::guests;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState, SeatNumber};
@@ -30,26 +30,19 @@ impl RoomHost {
         let locked = table.lock().await;
         locked.refresh().await?;
         let room = table.room()?;
-        let seat = room
-            .seat_of(visitor.account)
-            .ok_or(RoomError::UnknownRoom)?;
-        let found = self.runner.store().room_line(id, line).await?;
+        let account = visitor.account;
+        let seat = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
+        let found = self.store().room_line(id, line).await?;
         let line = found
             .filter(|line| line.audience.contains(&seat) && !line.changes.deleted)
             .ok_or(ChatError::UnknownLine(line))?;
-        let owns_cast = line.role == SpeakerRole::Ai && room.owner == visitor.account;
-        if command != RoomLineCommand::Branch && line.account != Some(visitor.account) && !owns_cast
-        {
+        let owns_cast = line.role == SpeakerRole::Ai && room.owner == account;
+        if command != RoomLineCommand::Branch && line.account != Some(account) && !owns_cast {
             return Err(RoomError::NotTheirLine);
         }
         if visitor.is_guest() && !matches!(command, RoomLineCommand::Edit(_)) {
-            guests::admit(
-                &self.runner,
-                visitor.account,
-                &room.world,
-                Some(GuestSpending::Answer),
-            )
-            .await?;
+            let spending = Some(GuestSpending::Answer);
+            guests::admit(&self.runner, account, &room.world, spending).await?;
         }
         match command {
             RoomLineCommand::Edit(edit) => {
@@ -85,7 +78,7 @@ impl RoomHost {
                 ..RoomLineFilter::first(room, NEAR_LINES)
             };
             let mut chain = vec![line.id];
-            for gossip in self.runner.store().room_lines(filter).await? {
+            for gossip in self.store().room_lines(filter).await? {
                 if gossip.passes_on.is_some_and(|cause| chain.contains(&cause)) {
                     chain.push(gossip.id);
                     let delete = |room: &mut Room, line: &RoomLine| {
@@ -114,9 +107,9 @@ impl RoomHost {
         let is_there =
             |answer: &RoomLine| room.member(answer.seat).is_some_and(RoomMember::is_present);
         if !answer.as_ref().is_none_or(is_there) {
-            return Err(
-                ChatError::Impossible("who said it is not at the table: call them back").into(),
-            );
+            return Err(impossible(
+                "who said it is not at the table: call them back",
+            ));
         }
         let asked = locked.change(|room| {
             match &answer {
@@ -134,29 +127,24 @@ impl RoomHost {
         room: &Room,
         line: RoomLine,
     ) -> Result<(Option<RoomLine>, RoomLine), RoomError> {
-        let store = self.runner.store();
+        let store = self.store();
         // A new version must not reveal a line to anyone who did not hear it.
         let may_answer = |answer: &RoomLine, cause: &RoomLine| {
+            let has_heard = |seat| cause.audience.contains(seat);
             !answer.changes.deleted
                 && !cause.changes.deleted
                 && answer.seat != cause.seat
-                && answer
-                    .audience
-                    .iter()
-                    .all(|seat| cause.audience.contains(seat))
+                && answer.audience.iter().all(has_heard)
         };
         let near = RoomLineFilter::latest_of(room.id, line.seat, NEAR_LINES);
         if line.role == SpeakerRole::User {
-            let later = store
-                .room_lines(RoomLineFilter {
-                    after: line.order,
-                    latest: false,
-                    ..near
-                })
-                .await?;
-            let mut later = later
-                .into_iter()
-                .take_while(|next| next.seat != line.seat || next.changes.deleted);
+            let later = RoomLineFilter {
+                after: line.order,
+                latest: false,
+                ..near
+            };
+            let later = store.room_lines(later).await?.into_iter();
+            let mut later = later.take_while(|next| next.seat != line.seat || next.changes.deleted);
             let answer = later.find(|next| {
                 next.role == SpeakerRole::Ai
                     && next.to.contains(&line.seat)
@@ -164,23 +152,16 @@ impl RoomHost {
             });
             return Ok((answer, line));
         }
-        let earlier = store
-            .room_lines(RoomLineFilter {
-                before: line.order,
-                ..near
-            })
-            .await?;
+        let before = line.order;
+        let earlier = store.room_lines(RoomLineFilter { before, ..near }).await?;
         let mut causes = earlier
             .iter()
             .rev()
             .filter(|cause| may_answer(&line, cause));
-        let cause = causes
-            .clone()
-            .find(|cause| line.to.contains(&cause.seat))
-            .or_else(|| causes.next());
-        let cause = cause.ok_or(ChatError::Impossible(
-            "this line answers nothing: edit it instead",
-        ))?;
+        let addressed = causes.clone().find(|cause| line.to.contains(&cause.seat));
+        let cause = addressed.or_else(|| causes.next());
+        let cause =
+            cause.ok_or_else(|| impossible("this line answers nothing: edit it instead"))?;
         Ok((Some(line.clone()), cause.clone()))
     }
 
@@ -192,20 +173,17 @@ impl RoomHost {
         last: &RoomLine,
         (visitor, seat): (&Visitor, SeatNumber),
     ) -> Result<Room, RoomError> {
-        let (store, now, runtime) = (
-            self.runner.store(),
-            self.runner.clock().now(),
-            self.runtime(&from.world)?,
-        );
+        let (store, now) = (self.store(), self.runner.clock().now());
+        let runtime = self.runtime(&from.world)?;
         let filter = RoomLineFilter {
             before: last.order + 1,
             ..RoomLineFilter::latest_of(from.id, seat, BRANCHED_MAX)
         };
         let mut lines = store.room_lines(filter).await?;
         lines.retain(|line| !line.changes.deleted);
-        lines
-            .iter_mut()
-            .for_each(|line| line.changes = LineChanges::default());
+        for line in &mut lines {
+            line.changes = LineChanges::default();
+        }
         let before = from.state.clone();
         let mut room = Room {
             id: ConversationId((self.ids)()),
@@ -239,9 +217,8 @@ impl RoomHost {
         if last.seat == seat {
             rules(&runtime)?.answer_again(&mut room, last, self.id);
         }
-        store
-            .commit_room(&room, &room.members.iter().collect::<Vec<_>>(), &lines)
-            .await?;
+        let members: Vec<_> = room.members.iter().collect();
+        store.commit_room(&room, &members, &lines).await?;
         Ok(room)
     }
 }

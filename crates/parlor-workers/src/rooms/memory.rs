@@ -38,10 +38,8 @@ pub(super) async fn recall(
     past: Vec<RoomLine>,
 ) -> PortResult<(Vec<Recollection>, Vec<Recollection>)> {
     let (room, seat) = (context.room, context.turn.speaker);
-    let mut lines: Vec<_> = past
-        .into_iter()
-        .map(|line| PastRoomLine::of(room, line, seat))
-        .collect();
+    let of_this_room = |line| PastRoomLine::of(room, line, seat);
+    let mut lines: Vec<_> = past.into_iter().map(of_this_room).collect();
     if world.memory.people == PeopleMemory::Always {
         lines.extend(of_other_rooms(store, context).await?);
     }
@@ -49,10 +47,8 @@ pub(super) async fn recall(
         return Ok((Vec::new(), Vec::new()));
     }
     let names = room.names_of(&context.turn.audience);
-    let (said, person) = (
-        context.cause.text.clone(),
-        room.member(context.turn.to).and_then(|to| to.account),
-    );
+    let said = context.cause.text.clone();
+    let person = room.member(context.turn.to).and_then(|to| to.account);
     let choosing = tokio::task::spawn_blocking(move || fitting(lines, &said, person, &names));
     choosing
         .await
@@ -63,10 +59,8 @@ async fn of_other_rooms(
     store: &dyn Store,
     context: &TurnContext<'_>,
 ) -> PortResult<Vec<PastRoomLine>> {
-    let asker = context
-        .room
-        .member(context.turn.asker)
-        .and_then(|asker| asker.account);
+    let asker = context.room.member(context.turn.asker);
+    let asker = asker.and_then(|asker| asker.account);
     let (Some(asker), Some(me)) = (asker, &context.speaker.character) else {
         return Ok(Vec::new());
     };
@@ -78,11 +72,8 @@ async fn of_other_rooms(
     let (mut found, forgotten_until) = (Vec::new(), store.memory(&of).await?.since);
     for other in store.rooms_of(asker, OTHER_ROOMS_MAX).await? {
         let is_other = other.id != context.room.id && other.world == context.room.world;
-        let Some(seat) = other
-            .character(me)
-            .map(|member| member.seat)
-            .filter(|_| is_other)
-        else {
+        let seat = other.character(me).map(|member| member.seat);
+        let Some(seat) = seat.filter(|_| is_other) else {
             continue;
         };
         let may_hear = |line: &RoomLine, person: &RoomMember| match line.passes_on {
@@ -92,18 +83,15 @@ async fn of_other_rooms(
                 .and_then(|account| other.seat_of(account))
                 .is_some_and(|seat| line.audience.contains(&seat)),
         };
-        let mut lines = store
-            .room_lines(RoomLineFilter::latest_of(other.id, seat, OTHER_LINES_MAX))
-            .await?;
+        let latest = RoomLineFilter::latest_of(other.id, seat, OTHER_LINES_MAX);
+        let mut lines = store.room_lines(latest).await?;
         lines.retain(|line| {
             let is_shared = context.people.iter().all(|person| may_hear(line, person));
             is_shared && line.at > forgotten_until && context.is_own_memory(line)
         });
-        found.extend(
-            lines
-                .into_iter()
-                .map(|line| PastRoomLine::of(&other, line, seat)),
-        );
+        for line in lines {
+            found.push(PastRoomLine::of(&other, line, seat));
+        }
     }
     Ok(found)
 }
@@ -119,17 +107,10 @@ fn fitting(
     let talks = PastTalks::new(lines.iter().map(|past| &past.line));
     let with_speaker =
         |line: &SessionLine| lines.iter().find(|past| std::ptr::eq(&past.line, line));
-    let mut chosen: Vec<_> = talks
-        .recall(said, &names)
-        .into_iter()
-        .filter_map(with_speaker)
-        .collect();
-    for hearsay in lines
-        .iter()
-        .rev()
-        .filter(|past| past.is_hearsay)
-        .take(GOSSIP_MAX)
-    {
+    let relevant = talks.recall(said, &names).into_iter();
+    let mut chosen: Vec<_> = relevant.filter_map(with_speaker).collect();
+    let gossip = lines.iter().rev().filter(|past| past.is_hearsay);
+    for hearsay in gossip.take(GOSSIP_MAX) {
         if chosen.iter().all(|past| past.line.id != hearsay.line.id) {
             chosen.push(hearsay);
         }
@@ -137,10 +118,8 @@ fn fitting(
     let theirs = lines
         .iter()
         .filter(|past| person.is_some() && past.person == person);
-    let told = PastTalks::new(theirs.map(|past| &past.line))
-        .told()
-        .into_iter()
-        .filter_map(with_speaker);
+    let theirs = PastTalks::new(theirs.map(|past| &past.line));
+    let told = theirs.told().into_iter().filter_map(with_speaker);
     (
         chosen.into_iter().map(PastRoomLine::recollection).collect(),
         told.map(PastRoomLine::recollection).collect(),

@@ -27,7 +27,9 @@ use parking_lot::Mutex;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::cache::Cache;
+use parlor_ports::chat::ChatError;
 use parlor_ports::rooms::RoomError;
+use parlor_ports::store::Store;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use table::RoomTable;
@@ -98,10 +100,19 @@ impl RoomService {
 }
 
 impl RoomHost {
+    fn store(&self) -> &Arc<dyn Store> {
+        self.runner.store()
+    }
+
     fn runtime(&self, world: &Slug) -> Result<Arc<WorldRuntime>, RoomError> {
         let runtime = self.runner.runtime(world);
         runtime.ok_or_else(|| RoomError::NoRooms(world.clone()))
     }
+}
+
+/// A request that the room's state rules out.
+fn impossible(why: &'static str) -> RoomError {
+    ChatError::Impossible(why).into()
 }
 
 fn rules(runtime: &WorldRuntime) -> Result<&RoomRules, RoomError> {

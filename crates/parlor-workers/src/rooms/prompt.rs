@@ -8,7 +8,7 @@ use parlor_engine::companions::CompanionRules;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::prompt::lore_for;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
-use parlor_model::{Crisis, Dice, Name, Prompt, Purpose, Quote, World};
+use parlor_model::{Crisis, Dice, Prompt, Purpose, Quote, World};
 use parlor_ports::PortResult;
 use parlor_ports::completion::{CompletionRequest, HistoryLine, HistorySpeaker};
 use parlor_ports::room_store::RoomLineFilter;
@@ -29,7 +29,7 @@ impl RoomHost {
         turn: &RoomTurn,
     ) -> PortResult<Option<PreparedAnswer>> {
         let room = &*RoomRules::for_prompts(room);
-        let cause = self.runner.store().room_line(room.id, turn.cause).await?;
+        let cause = self.store().room_line(room.id, turn.cause).await?;
         let cause = cause.filter(|cause| !cause.changes.deleted);
         let Some(runtime) = self.runner.runtime(&room.world) else {
             return Ok(None);
@@ -44,20 +44,13 @@ impl RoomHost {
         }
         // A new version of a line is written from what was known when the original was said.
         let before = match turn.rewrites {
-            Some(line) => self
-                .runner
-                .store()
-                .room_line(room.id, line)
-                .await?
-                .map(|line| line.order),
-            None => Some(room.state.lines + 1),
+            Some(line) => match self.store().room_line(room.id, line).await? {
+                Some(original) => original.order,
+                None => return Ok(None),
+            },
+            None => room.state.lines + 1,
         };
-        let Some(before) = before else {
-            return Ok(None);
-        };
-        self.prepare_answer(runtime, &context, before)
-            .await
-            .map(Some)
+        Ok(Some(self.prepare_answer(runtime, &context, before).await?))
     }
 
     async fn prepare_answer(
@@ -66,7 +59,7 @@ impl RoomHost {
         context: &TurnContext<'_>,
         before: u32,
     ) -> PortResult<PreparedAnswer> {
-        let (room, turn, store) = (context.room, context.turn, self.runner.store());
+        let (room, turn, store) = (context.room, context.turn, self.store());
         let world = runtime.engine.world().clone();
         let has_model = chat_model(&runtime, &context.me).is_some();
         let limit = if has_model {
@@ -74,20 +67,14 @@ impl RoomHost {
         } else {
             world.memory.window.max(SCRIPTED_LINES_MIN)
         };
+        let latest = RoomLineFilter::latest_of(room.id, turn.speaker, limit);
         let mut heard = store
-            .room_lines(RoomLineFilter {
-                before,
-                ..RoomLineFilter::latest_of(room.id, turn.speaker, limit)
-            })
+            .room_lines(RoomLineFilter { before, ..latest })
             .await?;
         heard.retain(|line| line.id != turn.cause && context.is_own_memory(line));
         if !has_model {
-            heard.retain(|line| {
-                context
-                    .people
-                    .iter()
-                    .all(|person| line.audience.contains(&person.seat))
-            });
+            let people = &context.people;
+            heard.retain(|line| people.iter().all(|one| line.audience.contains(&one.seat)));
         }
         let first = ((before - 1) / BLOCK_LINES).saturating_sub(2) * BLOCK_LINES;
         let is_history =
@@ -117,7 +104,7 @@ impl RoomHost {
 
 impl TurnContext<'_> {
     fn request(&self, history: &[RoomLine], has_model: bool) -> CompletionRequest {
-        let room = self.room;
+        let (room, place) = (self.room, self.room.state.place.as_ref());
         let line = |line: &RoomLine| {
             if line.seat == self.turn.speaker {
                 return HistoryLine {
@@ -126,11 +113,8 @@ impl TurnContext<'_> {
                 };
             }
             let text = if line.whisper && has_model {
-                format!(
-                    "(whispers to {}) {}",
-                    room.names_of(&line.to).join(", "),
-                    line.text
-                )
+                let to = room.names_of(&line.to).join(", ");
+                format!("(whispers to {to}) {}", line.text)
             } else {
                 line.text.clone()
             };
@@ -145,11 +129,7 @@ impl TurnContext<'_> {
             character: self.me.slug.clone(),
             person: Some(room.name_of(self.turn.to).into()),
             lines: history.iter().map(line).collect(),
-            note: room
-                .state
-                .place
-                .as_ref()
-                .map(|place| format!("The place: {place}.")),
+            note: place.map(|place| format!("The place: {place}.")),
             seed: None,
             payer: room.member(self.turn.asker).and_then(|asker| asker.account),
         }
@@ -192,19 +172,15 @@ impl TurnContext<'_> {
             who: room.name_of(self.cause.seat),
             text: self.cause.text.clone(),
         };
-        let to: Vec<Name> = vec![room.name_of(turn.to)];
+        let dice = Dice::new(engine.seed(), turn.id.0);
         let mut prompt = Prompt {
             setting: engine.world().setting(),
             conversation: Some(room.id),
             present: room.names_of(&turn.audience),
             topic: room.state.topic.clone(),
             at: Some(turn.due_at),
-            to,
-            ..Prompt::new(
-                self.me.clone(),
-                Purpose::Gossip(quote),
-                Dice::new(engine.seed(), turn.id.0),
-            )
+            to: vec![room.name_of(turn.to)],
+            ..Prompt::new(self.me.clone(), Purpose::Gossip(quote), dice)
         };
         prompt.lore = lore_for(&prompt);
         prompt

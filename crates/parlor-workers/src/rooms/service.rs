@@ -1,7 +1,7 @@
 //! Handles people's requests about rooms.
 
 use super::table::RoomTable;
-use super::{RoomHost, RoomService, rules};
+use super::{RoomHost, RoomService, impossible, rules};
 use crate::chat::guests;
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules, SeatRefusal};
@@ -9,7 +9,7 @@ use parlor_model::room::{
     MemberStanding, NamedRoomLine, Room, RoomLine, RoomMember, RoomState, SeatNumber,
 };
 use parlor_model::session::title_of;
-use parlor_model::{ConversationId, LineChanges, MessageId, Name, SpeakerRole};
+use parlor_model::{ConversationId, LineChanges, MessageId, SpeakerRole};
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::{
@@ -40,11 +40,8 @@ impl RoomApi for RoomService {
         }
         let (id, now) = (ConversationId((host.ids)()), host.runner.clock().now());
         let code = host.invitation_to(id);
-        let names: Vec<_> = new
-            .characters
-            .iter()
-            .map(|(_, name)| name.as_str())
-            .collect();
+        let names = new.characters.iter().map(|(_, name)| name.as_str());
+        let names: Vec<_> = names.collect();
         let state = RoomState {
             title: new.title.unwrap_or_else(|| title_of(&names.join(", "))),
             invitation: Some(digest(&code)),
@@ -60,13 +57,11 @@ impl RoomApi for RoomService {
             state,
             members: Vec::new(),
         };
-        let seat = |(character, name): (_, Name)| rules.seat_character(&mut room, character, &name);
-        let seats = new
-            .characters
-            .into_iter()
-            .map(seat)
-            .collect::<Result<Vec<_>, _>>()
-            .map_err(full)?;
+        let mut seats = Vec::new();
+        for (character, name) in new.characters {
+            let seat = rules.seat_character(&mut room, character, &name);
+            seats.push(seat.map_err(full)?);
+        }
         rules
             .seat_person(&mut room, owner.account, owner.name.as_deref())
             .map_err(full)?;
@@ -74,10 +69,7 @@ impl RoomApi for RoomService {
             .joined
             .map_or_else(Vec::new, |talk| join_in(&mut room, &seats, talk));
         let members: Vec<_> = room.members.iter().collect();
-        host.runner
-            .store()
-            .commit_room(&room, &members, &lines)
-            .await?;
+        host.store().commit_room(&room, &members, &lines).await?;
         Ok((Arc::new(room), code))
     }
 
@@ -90,11 +82,11 @@ impl RoomApi for RoomService {
         let changed = self.0.change_afresh(room, |room| {
             owned(room, owner)?;
             room.state.invitation = Some(digest(&code));
-            let removed = room
-                .members
-                .iter_mut()
-                .filter(|member| member.standing == MemberStanding::Removed);
-            removed.for_each(|member| member.standing = MemberStanding::Outside);
+            for member in &mut room.members {
+                if member.standing == MemberStanding::Removed {
+                    member.standing = MemberStanding::Outside;
+                }
+            }
             Ok(())
         });
         Ok((changed.await?, code))
@@ -102,17 +94,13 @@ impl RoomApi for RoomService {
 
     async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, RoomError> {
         let (host, account) = (&self.0, visitor.account);
-        let code = invitation
-            .trim()
-            .trim_end_matches('/')
-            .rsplit('/')
-            .next()
-            .unwrap_or_default();
+        let link = invitation.trim().trim_end_matches('/');
+        let code = link.rsplit('/').next().unwrap_or_default();
         let id = code.get(..Simple::LENGTH).and_then(|id| id.parse().ok());
         let has_space = host.may_have_another_room(account).await;
         let id = id.ok_or(RoomError::UnknownInvitation)?;
         if visitor.is_guest()
-            && let Some(room) = host.runner.store().room(id).await?
+            && let Some(room) = host.store().room(id).await?
             && room.state.invitation == Some(digest(code))
         {
             guests::admit(&host.runner, account, &room.world, None).await?;
@@ -166,7 +154,7 @@ impl RoomApi for RoomService {
         let table = self.0.table(room).await?;
         let locked = table.lock().await;
         owned(&*table.room()?, owner)?;
-        self.0.runner.store().delete_room(room).await?;
+        self.0.store().delete_room(room).await?;
         Ok(locked.refresh().await?)
     }
 
@@ -194,10 +182,8 @@ impl RoomApi for RoomService {
         let table = host.table(slot.room).await?;
         let runtime = host.runtime(&table.room()?.world)?;
         if slot.is_guest {
-            let (world, spending) = (
-                &runtime.engine.world().name,
-                guests::line(slot.room, line.id),
-            );
+            let world = &runtime.engine.world().name;
+            let spending = guests::line(slot.room, line.id);
             guests::admit(&host.runner, slot.account, world, Some(spending)).await?;
         }
         let (rules, locked) = (rules(&runtime)?, table.lock().await);
@@ -215,14 +201,10 @@ impl RoomApi for RoomService {
             }
             table.note_connections(room, host.id);
             RoomRules::set_standing(room, seat, MemberStanding::Seated);
-            if line.whisper
-                && !to
-                    .iter()
-                    .any(|seat| room.member(*seat).is_some_and(RoomMember::is_present))
-            {
-                return Err(
-                    ChatError::Impossible("nobody whom you whisper to is at the table").into(),
-                );
+            let is_present =
+                |seat: &SeatNumber| room.member(*seat).is_some_and(RoomMember::is_present);
+            if line.whisper && !to.iter().any(is_present) {
+                return Err(impossible("nobody whom you whisper to is at the table"));
             }
             let said = PersonLine {
                 id: line.id,
@@ -236,15 +218,14 @@ impl RoomApi for RoomService {
         });
         let said = say.await;
         host.speak_in(&table);
-        match said? {
-            Some(known) if known.seat != slot.seat => Err(ChatError::Impossible(
+        let known = said?;
+        if known.as_ref().is_some_and(|known| known.seat != slot.seat) {
+            return Err(impossible(
                 "somebody else's line has this id: make a new one",
-            )
-            .into()),
-            known => Ok(table
-                .room()
-                .map(|room| known.map(|line| room.named(line)))?),
+            ));
         }
+        let room = table.room()?;
+        Ok(known.map(|line| room.named(line)))
     }
 
     async fn disconnect(&self, slot: RoomSlot) {
@@ -293,7 +274,6 @@ impl RoomHost {
     ) -> Result<(), RoomError> {
         let own = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
         let runtime = self.runtime(&room.world);
-        let impossible = |why| Err(ChatError::Impossible(why).into());
         match command {
             RoomCommand::SetPresent(who, is_present) => {
                 let seat = match who {
@@ -301,7 +281,7 @@ impl RoomHost {
                     None => own,
                 };
                 if seat != own && room.member(seat).is_some_and(RoomMember::is_person) {
-                    return impossible("people come and go by themselves");
+                    return Err(impossible("people come and go by themselves"));
                 }
                 let standing = if *is_present {
                     MemberStanding::Seated
@@ -319,7 +299,8 @@ impl RoomHost {
             }
             RoomCommand::Remove(seat) if *seat == own => {
                 if room.owner == account {
-                    return impossible("who made a room keeps their seat: delete the room instead");
+                    let why = "who made a room keeps their seat: delete the room instead";
+                    return Err(impossible(why));
                 }
                 RoomRules::set_standing(room, own, MemberStanding::Outside);
             }
@@ -372,12 +353,11 @@ impl RoomHost {
             if let Some(member) = room.member_mut(seat) {
                 member.hosts = vec![self.id];
             }
-            let theirs = room
-                .state
-                .turns
-                .iter_mut()
-                .filter(|turn| turn.asker == seat);
-            theirs.for_each(|turn| turn.host = self.id);
+            for turn in &mut room.state.turns {
+                if turn.asker == seat {
+                    turn.host = self.id;
+                }
+            }
             Ok(None)
         });
         let room = come
@@ -400,40 +380,29 @@ impl RoomHost {
         seat: SeatNumber,
         after: Option<LastLine>,
     ) -> Result<Vec<NamedRoomLine>, RoomError> {
-        let (store, room) = (self.runner.store(), table.room()?);
+        let (store, room) = (self.store(), table.room()?);
         let after = match after {
             None => return Ok(Vec::new()),
             Some(LastLine::Order(order)) => order,
-            Some(LastLine::Id(id)) => store
-                .room_line(room.id, id)
-                .await?
-                .map_or(0, |line| line.order),
+            Some(LastLine::Id(id)) => {
+                let last = store.room_line(room.id, id).await?;
+                last.map_or(0, |line| line.order)
+            }
         };
         let filter = RoomLineFilter {
             after,
             before: room.state.lines + 1,
             ..RoomLineFilter::latest_of(room.id, seat, MISSED_MAX)
         };
-        Ok(store
-            .room_lines(filter)
-            .await?
-            .into_iter()
-            .map(|line| room.named(line))
-            .collect())
+        let lines = store.room_lines(filter).await?;
+        Ok(lines.into_iter().map(|line| room.named(line)).collect())
     }
 
     pub(super) async fn may_have_another_room(&self, account: Uuid) -> Result<(), RoomError> {
         self.quota.take(account).await?;
-        let rooms = self
-            .runner
-            .store()
-            .rooms_of(account, ROOMS_LISTED_MAX)
-            .await?;
-        let seats = rooms
-            .iter()
-            .filter_map(|room| room.seat_of(account))
-            .count();
-        if seats >= ROOMS_PER_PERSON_MAX {
+        let rooms = self.store().rooms_of(account, ROOMS_LISTED_MAX).await?;
+        let seats = rooms.iter().filter_map(|room| room.seat_of(account));
+        if seats.count() >= ROOMS_PER_PERSON_MAX {
             return Err(RoomError::TooManyRooms);
         }
         Ok(())

@@ -37,12 +37,8 @@ impl RoomHost {
         };
         let (host, table) = (self.clone(), table.clone());
         tokio::spawn(async move {
-            if host
-                .shutdown
-                .run_until_cancelled(host.take_turns(&table))
-                .await
-                .is_some()
-            {
+            let turns = host.take_turns(&table);
+            if host.shutdown.run_until_cancelled(turns).await.is_some() {
                 drop(speaking);
                 // A turn may have been added since the last check.
                 host.speak_in(&table);
@@ -83,82 +79,65 @@ impl RoomHost {
             return drop_turn(table, turn).await;
         };
         let audience = RoomRules::audience(&room, turn);
-        let tell = |state, is_over| table.tell(&audience, &RoomUpdate::Status(state, is_over));
+        let send = |state, is_over| table.send(&audience, &RoomUpdate::Status(state, is_over));
         let mut changes = table.changes();
+        let is_wanted = |room: &Arc<Room>| room.state.turns.contains(turn);
         let unwanted = async {
-            let is_wanted = |room: &Arc<Room>| room.state.turns.contains(turn);
-            drop(
-                changes
-                    .wait_for(|room| !room.as_ref().is_some_and(is_wanted))
-                    .await,
-            );
+            let changed = changes.wait_for(|room| !room.as_ref().is_some_and(is_wanted));
+            drop(changed.await);
         };
         let said = tokio::select! {
             biased;
             said = speak(table, &room, turn, &prepared) => said,
             () = unwanted => {
-                tell(AnswerState::Stopped, true);
+                send(AnswerState::Stopped, true);
                 return Ok(());
             }
         };
         let said = match said {
             Ok(said) => said,
             Err(CompletionError::NoWords { cause, .. }) if cause.is_retryable() => {
-                tell(cause.state(), false);
-                sleep(
-                    cause
-                        .retry_after()
-                        .unwrap_or(MODEL_AGAIN_AFTER)
-                        .clamp(AGAIN_AFTER, MODEL_AGAIN_AFTER),
-                )
-                .await;
+                send(cause.state(), false);
+                let wait = cause.retry_after().unwrap_or(MODEL_AGAIN_AFTER);
+                sleep(wait.clamp(AGAIN_AFTER, MODEL_AGAIN_AFTER)).await;
                 return Ok(());
             }
             Err(error) => {
                 tracing::warn!(%error, room = %room.id, "no words found");
-                tell(AnswerState::Unavailable, true);
+                send(AnswerState::Unavailable, true);
                 return drop_turn(table, turn).await;
             }
         };
         if let Some(state) = said.trouble {
-            tell(state, false);
+            send(state, false);
         }
         if let Some(line) = turn.rewrites {
             let how = (prepared.model().is_none(), said.fallback);
             let locked = table.lock().await;
             let settled = locked.change_line(line, |room, line| {
-                Ok(RoomRules::settle_rewrite(
-                    room, turn.id, line, &said.text, how,
-                ))
+                let rewritten = RoomRules::settle_rewrite(room, turn.id, line, &said.text, how);
+                Ok(rewritten)
             });
             let is_changed = settled.await?.is_some();
-            let is_again = table
-                .room()?
-                .state
-                .turns
-                .iter()
-                .any(|other| other.rewrites == Some(line));
+            let turns = &table.room()?.state.turns;
+            let is_again = turns.iter().any(|other| other.rewrites == Some(line));
             if !is_changed && !is_again {
-                tell(said.trouble.unwrap_or(AnswerState::Stopped), true);
+                send(said.trouble.unwrap_or(AnswerState::Stopped), true);
             }
             return Ok(());
         }
         let (rules, clock) = (rules(&prepared.runtime)?, self.runner.clock());
         let (locked, mut is_said) = (table.lock().await, false);
         let settled = locked.change(|room| {
-            let line = rules.settle(
-                room,
-                turn.id,
-                (said.text.clone(), said.fallback),
-                clock.now(),
-            );
+            let words = (said.text.clone(), said.fallback);
+            let line = rules.settle(room, turn.id, words, clock.now());
             is_said = line.is_some();
             Ok(line)
         });
         let known = settled.await?;
         drop(locked);
         if !is_said {
-            tell(AnswerState::Stopped, true);
+            send(AnswerState::Stopped, true);
         }
         // Someone has sent a line of their own with the same id.
         match known {
@@ -176,11 +155,11 @@ async fn speak(
     prepared: &PreparedAnswer,
 ) -> Result<Utterance, CompletionError> {
     let name = room.name_of(turn.speaker);
-    let tell = |update| {
+    let send = |update| {
         let audience = table.room().map(|room| RoomRules::audience(&room, turn));
-        table.tell(&audience.unwrap_or_default(), &update);
+        table.send(&audience.unwrap_or_default(), &update);
     };
-    tell(match turn.rewrites {
+    send(match turn.rewrites {
         Some(line) => RoomUpdate::Rewriting(line),
         None => RoomUpdate::Typing(turn.speaker, name.clone()),
     });
@@ -189,7 +168,7 @@ async fn speak(
     }
     let (pieces, mut found) = mpsc::channel::<String>(PIECES_MAX);
     let show = async {
-        let mut is_told_slow = false;
+        let mut is_reported_slow = false;
         loop {
             match timeout(SLOW_AFTER, found.recv()).await {
                 Ok(None) => return,
@@ -197,7 +176,7 @@ async fn speak(
                     while let Ok(more) = found.try_recv() {
                         text.push_str(&more);
                     }
-                    tell(match turn.rewrites {
+                    send(match turn.rewrites {
                         Some(line) => RoomUpdate::RewritePiece(line, text),
                         None => RoomUpdate::Piece {
                             speaker: (turn.speaker, name.clone()),
@@ -206,8 +185,8 @@ async fn speak(
                         },
                     });
                 }
-                Err(_) if std::mem::replace(&mut is_told_slow, true) => {}
-                Err(_) => tell(RoomUpdate::Status(AnswerState::Slow, false)),
+                Err(_) if std::mem::replace(&mut is_reported_slow, true) => {}
+                Err(_) => send(RoomUpdate::Status(AnswerState::Slow, false)),
             }
         }
     };

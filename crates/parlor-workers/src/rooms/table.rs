@@ -96,13 +96,9 @@ impl RoomTable {
     }
 
     /// Sends an update to the local connections of these seats.
-    pub(super) fn tell(&self, seats: &[SeatNumber], update: &RoomUpdate) {
-        for listener in self
-            .listeners
-            .lock()
-            .iter_mut()
-            .filter(|one| seats.contains(&one.slot.seat))
-        {
+    pub(super) fn send(&self, seats: &[SeatNumber], update: &RoomUpdate) {
+        let is_meant = |one: &&mut RoomListener| seats.contains(&one.slot.seat);
+        for listener in self.listeners.lock().iter_mut().filter(is_meant) {
             let is_full = |updates: &mut mpsc::Sender<_>| updates.try_send(update.clone()).is_err();
             listener
                 .updates
@@ -148,14 +144,9 @@ impl LockedTable<'_> {
                 return Ok(None);
             }
             room.revision += 1;
-            let changed = room
-                .members
-                .iter()
-                .filter(|member| before.member(member.seat) != Some(member));
-            if store
-                .commit_room(&room, &changed.collect::<Vec<_>>(), line.as_slice())
-                .await?
-            {
+            let is_changed = |member: &&RoomMember| before.member(member.seat) != Some(*member);
+            let changed: Vec<_> = room.members.iter().filter(is_changed).collect();
+            if store.commit_room(&room, &changed, line.as_slice()).await? {
                 self.publish(&before, Some(room), line);
                 return Ok(None);
             }
@@ -231,19 +222,15 @@ impl LockedTable<'_> {
     ) {
         let (table, room) = (self.table, room.map(Arc::new));
         let keeps_seat = |seat: &SeatNumber| {
-            room.as_ref()
-                .and_then(|room| room.member(*seat))
-                .is_some_and(RoomMember::has_seat)
+            let member = room.as_ref().and_then(|room| room.member(*seat));
+            member.is_some_and(RoomMember::has_seat)
         };
-        let (stay, gone): (Vec<_>, Vec<_>) = before
-            .members
-            .iter()
-            .map(|member| member.seat)
-            .partition(keeps_seat);
-        table.tell(&gone, &RoomUpdate::Gone);
+        let seats = before.members.iter().map(|member| member.seat);
+        let (stay, gone): (Vec<_>, Vec<_>) = seats.partition(keeps_seat);
+        table.send(&gone, &RoomUpdate::Gone);
         if let Some(room) = &room {
             if !presence(room).eq(presence(before)) {
-                table.tell(&stay, &RoomUpdate::Presence(room.clone()));
+                table.send(&stay, &RoomUpdate::Presence(room.clone()));
             }
             for line in lines {
                 let line = Arc::new(room.named(line));
@@ -253,7 +240,7 @@ impl LockedTable<'_> {
                 } else {
                     RoomUpdate::Changed
                 };
-                table.tell(&line.line.audience, &update(line.clone()));
+                table.send(&line.line.audience, &update(line.clone()));
             }
         }
         table.room.send_replace(room);

@@ -3,7 +3,7 @@
 use super::RoomHost;
 use super::table::{RoomTable, forget_hosts};
 use futures::StreamExt;
-use parlor_model::room::Room;
+use parlor_model::room::{Room, RoomMember};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::rooms::RoomError;
@@ -28,22 +28,20 @@ impl RoomHost {
         if let Some(table) = self.tables.lock().get(&id) {
             return Ok(table.clone());
         }
-        let store = self.runner.store();
+        let store = self.store();
         let room = store.room(id).await?.ok_or(RoomError::UnknownRoom)?;
         let new = || Arc::new(RoomTable::new(store.clone(), room));
         Ok(self.tables.lock().entry(id).or_insert_with(new).clone())
     }
 
     pub(super) async fn watch(self: &Arc<Self>) {
-        let is_shared = self.runner.store().is_shared();
+        let every = match self.store().is_shared() {
+            true => LOOK_EVERY,
+            false => LOOK_ALONE_EVERY,
+        };
         let mut tidied_at = Instant::now();
         loop {
-            sleep(if is_shared {
-                LOOK_EVERY
-            } else {
-                LOOK_ALONE_EVERY
-            })
-            .await;
+            sleep(every).await;
             let tables = self.tables_in_use();
             if tables.is_empty() {
                 continue;
@@ -62,11 +60,7 @@ impl RoomHost {
 
     /// Drops rooms with nobody connected here, once the room records that, and returns the rest.
     fn tables_in_use(&self) -> Vec<Arc<RoomTable>> {
-        let is_noted = |room: Arc<Room>| {
-            room.members
-                .iter()
-                .any(|member| member.hosts.contains(&self.id))
-        };
+        let is_noted = |room: Arc<Room>| has_host(&room.members, self.id);
         let mut tables = self.tables.lock();
         tables.retain(|_, table| {
             Arc::strong_count(table) > 1
@@ -78,16 +72,14 @@ impl RoomHost {
 
     /// Reads the rooms that have changed elsewhere, and which worlds are paused.
     async fn follow(self: &Arc<Self>, tables: &[Arc<RoomTable>]) -> PortResult<()> {
-        let store = self.runner.store();
+        let store = self.store();
         let ids: Vec<_> = tables.iter().map(|table| table.id).collect();
         let revisions: HashMap<_, _> = store.room_revisions(&ids).await?.into_iter().collect();
         let (mut behind, mut worlds) = (Vec::new(), HashSet::<Slug>::new());
         for table in tables {
             let Ok(room) = table.room() else { continue };
-            if revisions
-                .get(&table.id)
-                .is_none_or(|revision| *revision > room.revision)
-            {
+            let stored = revisions.get(&table.id);
+            if stored.is_none_or(|revision| *revision > room.revision) {
                 behind.push(self.clone().catch_up(table.clone()));
             }
             worlds.insert(room.world.clone());
@@ -114,10 +106,8 @@ impl RoomHost {
 
     /// Renews this process's lease, and records in each room who is connected.
     async fn tidy(self: &Arc<Self>, tables: &[Arc<RoomTable>]) -> PortResult<()> {
-        let rooms: Vec<_> = tables
-            .iter()
-            .filter_map(|table| table.room().ok())
-            .collect();
+        let rooms = tables.iter().filter_map(|table| table.room().ok());
+        let rooms: Vec<_> = rooms.collect();
         let dead = self.dead_hosts(&rooms).await?;
         for table in tables {
             let locked = table.lock().await;
@@ -141,46 +131,36 @@ impl RoomHost {
             .flat_map(|member| &member.hosts)
             .filter(|host| **host != self.id)
             .collect();
-        let is_fresh = self
-            .renewed_at
-            .lock()
-            .is_some_and(|at| at.elapsed() < RENEW_EVERY / 2);
+        let renewed_at = *self.renewed_at.lock();
+        let is_fresh = renewed_at.is_some_and(|at| at.elapsed() < RENEW_EVERY / 2);
         if is_fresh && others.is_empty() {
             return Ok(Vec::new());
         }
-        let now = self.runner.clock().now();
-        let living = self
-            .runner
-            .store()
-            .renew_room_host(self.id, now, now + LEASE)
-            .await?;
+        let (store, now) = (self.store(), self.runner.clock().now());
+        let living = store.renew_room_host(self.id, now, now + LEASE).await?;
         *self.renewed_at.lock() = Some(Instant::now());
-        Ok(others
-            .into_iter()
-            .filter(|host| !living.contains(host))
-            .copied()
-            .collect())
+        let dead = others.into_iter().filter(|host| !living.contains(host));
+        Ok(dead.copied().collect())
     }
 
     /// Records who is connected here, removes the `dead` hosts, and takes over turns whose process has nobody left
     /// in the room.
     pub(super) fn note_hosts(&self, table: &RoomTable, room: &mut Room, dead: &[Uuid]) {
         table.note_connections(room, self.id);
-        room.members
-            .iter_mut()
-            .for_each(|member| forget_hosts(member, dead));
-        let is_in_room = |host: &Uuid| {
-            room.members
-                .iter()
-                .any(|member| member.hosts.contains(host))
-        };
-        if is_in_room(&self.id) {
-            let orphans = room
-                .state
-                .turns
-                .iter_mut()
-                .filter(|turn| !is_in_room(&turn.host));
-            orphans.for_each(|turn| turn.host = self.id);
+        for member in &mut room.members {
+            forget_hosts(member, dead);
+        }
+        if has_host(&room.members, self.id) {
+            for turn in &mut room.state.turns {
+                if !has_host(&room.members, turn.host) {
+                    turn.host = self.id;
+                }
+            }
         }
     }
+}
+
+/// Whether any of these members is connected to this process.
+fn has_host(members: &[RoomMember], host: Uuid) -> bool {
+    members.iter().any(|member| member.hosts.contains(&host))
 }
