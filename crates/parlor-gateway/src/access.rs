@@ -122,7 +122,6 @@ impl Viewer {
         }
     }
 
-    /// The caller's account, if they are signed in.
     pub(crate) fn account(&self) -> Option<Uuid> {
         match &self.who {
             Identity::Person { person, .. } => Some(person.account.0),
@@ -143,7 +142,6 @@ impl Viewer {
         self.who.is_admin()
     }
 
-    /// True for a program that presented an API key.
     pub(crate) fn has_key(&self) -> bool {
         matches!(self.who, Identity::Key(_))
     }
@@ -169,7 +167,6 @@ impl Viewer {
         self.operates.clone().map_err(why)
     }
 
-    /// True if they created this character.
     pub(crate) fn owns(&self, character: &Character) -> bool {
         character.owner.is_some() && character.owner == self.account()
     }

@@ -44,7 +44,6 @@ pub(crate) fn refused(route: &str, problem: &Problem) {
     }
 }
 
-/// Logs that the server closed a connection.
 pub(crate) fn closed(code: u16, why: &str) {
     if may_log() {
         info!(code, why, "a connection is closed");

@@ -6,7 +6,6 @@ use parlor_model::{Character, Slug, World};
 use std::collections::HashMap;
 use std::sync::Arc;
 
-/// Identifies an inbox.
 #[derive(Debug, Clone)]
 pub(crate) struct InboxAddress {
     pub(crate) name: String,

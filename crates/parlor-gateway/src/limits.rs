@@ -3,14 +3,10 @@
 use parlor_ports::person_usage::PersonLimits;
 use std::time::Duration;
 
-/// Limits on requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RequestLimits {
-    /// Largest request body, in bytes.
     pub body_bytes_max: usize,
-    /// Longest text of a message, in bytes.
     pub text_bytes_max: usize,
-    /// Longest topic, in bytes.
     pub topic_bytes_max: usize,
     /// Maximum number of concurrent live-event readers.
     pub live_readers_max: usize,
@@ -18,7 +14,6 @@ pub struct RequestLimits {
     pub live_keep_alive: Duration,
     /// The deadline for a response (for a live-event stream, for its start).
     pub request_time_max: Duration,
-    /// Limits on chat connections.
     pub chat: ChatLimits,
     /// One person's daily budget for language models. The gateway only displays it.
     pub person: PersonLimits,
@@ -39,10 +34,8 @@ impl Default for RequestLimits {
     }
 }
 
-/// Limits on connections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChatLimits {
-    /// How often a connection is pinged.
     pub ping_every: Duration,
     /// A connection that is silent for longer than this is considered dead.
     pub silence_max: Duration,

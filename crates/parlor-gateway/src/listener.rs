@@ -19,7 +19,6 @@ use prometheus_client::registry::Registry;
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// The options for a role's listener.
 #[derive(Clone)]
 pub struct RoleListener {
     /// Name of the role (`character`, `relay`), shown by `/health`.
@@ -47,13 +46,10 @@ pub struct RoleTrigger {
     pub world: Arc<World>,
     /// The first speaker.
     pub from: Slug,
-    /// Starts the conversation.
     pub director: Arc<dyn Director>,
-    /// Random ids.
     pub ids: Ids,
 }
 
-/// The router of a role's listener.
 pub fn role_router(options: RoleListener) -> Router {
     let vitals = Vitals {
         role: options.role,

@@ -139,7 +139,6 @@ impl LiveView {
         let _ = self.0.batches.send(Arc::new(batch));
     }
 
-    /// How many readers there are.
     pub(crate) fn readers(&self) -> usize {
         *self.0.readers.borrow()
     }

@@ -39,14 +39,12 @@ pub struct Upstreams {
     pub chat: Option<WebSocketProxy>,
 }
 
-/// The options for a gateway.
 #[derive(Clone)]
 pub struct GatewayOptions {
     /// The worlds that it shows, the first one being the default of `/api/sync`.
     pub worlds: Worlds,
     /// Each world's language model, by slug. Worlds not listed here use scripted dialects.
     pub models: BTreeMap<Slug, String>,
-    /// Where conversations are kept.
     pub store: Arc<dyn Store>,
     /// Used for readiness, inbox status, dead letters, faults and bots' subscriptions.
     pub bus: Arc<dyn Bus>,
@@ -54,13 +52,10 @@ pub struct GatewayOptions {
     pub director: Arc<dyn Director>,
     /// Answers requests to a character outside of any conversation.
     pub completion: Arc<dyn CharacterCompletion>,
-    /// The source of the current time.
     pub clock: Arc<dyn Clock>,
-    /// Random ids.
     pub ids: Ids,
     /// What `/metrics` shows.
     pub metrics: Arc<Registry>,
-    /// Limits on requests.
     pub limits: RequestLimits,
     /// Whether to serve the web page as well as the API.
     pub web: bool,
@@ -81,7 +76,6 @@ pub struct GatewayOptions {
     pub chat_endpoint: bool,
     /// Rooms of several people and characters; `None` in a role that serves none.
     pub rooms: Option<Arc<dyn RoomApi>>,
-    /// The roles that requests are proxied to.
     pub upstreams: Upstreams,
     /// The API for bots that run elsewhere.
     pub bots: Arc<dyn BotApi>,

@@ -157,7 +157,6 @@ pub(crate) async fn forward(
     forward.ask(request, HeaderMap::new()).await.map(hand_back)
 }
 
-/// Copies the headers with these names.
 pub(crate) fn copied(from: &HeaderMap, names: &[HeaderName]) -> HeaderMap {
     let mut headers = HeaderMap::new();
     for name in names {

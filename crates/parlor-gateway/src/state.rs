@@ -242,7 +242,6 @@ impl AppState {
         })
     }
 
-    /// Starts a conversation in a world.
     pub(crate) async fn start(
         &self,
         world: &World,

@@ -105,10 +105,8 @@ pub struct Share {
     pub left: Option<u64>,
 }
 
-/// The filter for [`report`].
 #[derive(Debug, Clone, Copy)]
 pub struct UsageFilter<'a> {
-    /// Only this world.
     pub world: Option<&'a Slug>,
     /// The number of days, including today; at least 1.
     pub days: u32,

@@ -14,7 +14,6 @@ use tracing::{Level, enabled, info};
 /// Maximum number of events waiting to be shown; a stalled terminal misses the rest.
 const WAITING_MAX: usize = 256;
 
-/// Reports a process's settled steps.
 #[derive(Debug, Default)]
 pub struct ActivityLog {
     shown: OnceLock<mpsc::Sender<Happening>>,

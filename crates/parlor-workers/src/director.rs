@@ -31,7 +31,6 @@ pub struct WorldDirector {
 }
 
 impl WorldDirector {
-    /// Creates a director for the worlds of `runner`.
     #[must_use]
     pub fn new(runner: Arc<StepRunner>, relay: RelayHandle) -> Self {
         Self { runner, relay }

@@ -23,20 +23,17 @@ const BUSY_PAUSE: u32 = 32;
 /// The upper limit of that pause.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
-/// The service.
 pub struct Indexer {
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
 }
 
 impl Indexer {
-    /// An indexer of everything in `store`.
     #[must_use]
     pub fn new(store: Arc<dyn Store>, clock: Arc<dyn Clock>) -> Self {
         Self { store, clock }
     }
 
-    /// Runs until cancelled.
     pub async fn run(self, cancel: CancellationToken) {
         let mut backoff = Backoff::new(uuid::Uuid::nil());
         let mut latest = Cursor::START;

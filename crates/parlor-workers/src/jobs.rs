@@ -13,9 +13,7 @@ use uuid::Uuid;
 /// How often a quiet world is polled.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
-/// What a jobs role needs.
 pub struct JobsOptions {
-    /// The world.
     pub world: Slug,
     /// The world's characters travel, so the role begins a travel run instead.
     pub travels: bool,
@@ -25,7 +23,6 @@ pub struct JobsOptions {
     pub keys: Arc<dyn Fn() -> Uuid + Send + Sync>,
 }
 
-/// The service.
 pub struct JobsRole {
     options: JobsOptions,
     store: Arc<dyn Store>,
@@ -33,7 +30,6 @@ pub struct JobsRole {
 }
 
 impl JobsRole {
-    /// A jobs role.
     #[must_use]
     pub fn new(options: JobsOptions, store: Arc<dyn Store>, director: Arc<dyn Director>) -> Self {
         Self {

@@ -20,19 +20,14 @@ const CHANGES_MAX: u32 = 256;
 /// Why a play ended early.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PlayError {
-    /// The world does not run here.
     #[error("there is no world '{0}'")]
     UnknownWorld(Slug),
-    /// The requested conversation can't be opened.
     #[error(transparent)]
     Opening(#[from] OpeningError),
-    /// A port failed.
     #[error(transparent)]
     Port(#[from] PortError),
-    /// An event could not be handled.
     #[error("an event could not be handled: {0}")]
     Refused(String),
-    /// The conversation does not end.
     #[error(
         "still talking after {EVENTS_MAX} events: give the world an exchange limit ([mechanics.exchange_limit])"
     )]
@@ -41,9 +36,6 @@ pub enum PlayError {
 
 /// Plays one conversation on `runner`, whose clock is `clock`. Time passes only as the pace says.
 /// `show` is given every change as it happens.
-///
-/// # Errors
-/// [`PlayError`].
 pub async fn play(
     runner: &StepRunner,
     clock: &ManualClock,

@@ -19,14 +19,12 @@ pub struct PresenceOptions {
     pub report: RoleReport,
 }
 
-/// The service.
 pub struct PresenceRole {
     options: PresenceOptions,
     runner: Arc<StepRunner>,
 }
 
 impl PresenceRole {
-    /// Creates the role for a process whose steps run on `runner`.
     #[must_use]
     pub fn new(options: PresenceOptions, runner: Arc<StepRunner>) -> Self {
         Self { options, runner }

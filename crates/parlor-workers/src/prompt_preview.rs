@@ -18,7 +18,6 @@ const LOOKED_THROUGH: u32 = 500;
 /// Selects a line of a conversation.
 #[derive(Debug, Clone)]
 pub struct LineChoice {
-    /// The conversation.
     pub conversation: ConversationId,
     /// The line's order. Defaults to the next line, or to the last if the conversation is over.
     pub line: Option<u32>,
@@ -26,7 +25,6 @@ pub struct LineChoice {
     pub speaker: Option<Arc<Character>>,
 }
 
-/// The prompt that was found for a line.
 #[derive(Debug, Clone)]
 pub struct PromptPreview {
     /// The prompt that the speaker would get.
@@ -40,35 +38,27 @@ pub struct PromptPreview {
 /// Why there is no prompt.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PreviewError {
-    /// The store has no such conversation.
     #[error("the store has no conversation {0}")]
     UnknownConversation(ConversationId),
-    /// The conversation belongs to another world.
     #[error("conversation {0} belongs to the world '{1}': name its file with --world")]
     OtherWorld(ConversationId, String),
     /// There is no such line, or it can't come next.
     #[error("the conversation has {said} lines: ask for one from 1 to {next}")]
     NoSuchLine {
-        /// Lines that were said.
         said: u32,
         /// The last line that can be previewed.
         next: u32,
     },
-    /// The cast has nobody of this name any more.
     #[error("'{0}' is not in the cast of this world file")]
     NotInCast(String),
     /// The line would not use a prompt.
     #[error("no words would be asked for: {0}")]
     NoPrompt(String),
-    /// The store failed.
     #[error(transparent)]
     Port(#[from] PortError),
 }
 
 /// Finds the prompt of a line.
-///
-/// # Errors
-/// [`PreviewError`].
 pub async fn rehearse(
     engine: &Engine,
     store: &dyn Store,

@@ -40,11 +40,9 @@ const POSTS_AHEAD_MAX: usize = 64;
 pub struct SimulatedServer {
     /// Has the world.
     pub runner: Arc<StepRunner>,
-    /// The runner's clock.
     pub clock: Arc<ManualClock>,
 }
 
-/// What a time lapse needs.
 pub struct TimeLapseOptions {
     /// The world, which the runner must have.
     pub world: Slug,
@@ -86,9 +84,6 @@ struct TimeLapse {
 
 /// Runs a world: its conversations on `talks`, its posts on `feeds`. `show` is given every change in the order of
 /// time.
-///
-/// # Errors
-/// [`PlayError`].
 pub async fn time_lapse(
     talks: SimulatedServer,
     feeds: SimulatedServer,

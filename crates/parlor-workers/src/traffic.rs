@@ -12,7 +12,6 @@ const SAMPLES_MAX: usize = 60;
 /// How many samples each rate looks back.
 const LOOK_BACK: [usize; 3] = [1, 10, SAMPLES_MAX];
 
-/// The counters of a process.
 #[derive(Debug, Default)]
 pub struct Traffic(Mutex<Counters>);
 
@@ -61,7 +60,6 @@ impl Traffic {
         });
     }
 
-    /// Counts stored messages of a world.
     pub fn stored(&self, world: &Slug, messages: u64) {
         if messages == 0 {
             return;

@@ -49,7 +49,6 @@ impl PlaceWatch {
         }
     }
 
-    /// Runs until cancelled.
     pub async fn run(mut self, cancel: CancellationToken) {
         let mut beat = tokio::time::interval(BEAT_EVERY);
         beat.set_missed_tick_behavior(MissedTickBehavior::Delay);

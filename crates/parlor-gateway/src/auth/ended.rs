@@ -76,7 +76,6 @@ impl SignInSet {
 }
 
 impl EndedSignIns {
-    /// Reads ended sign-ins from this store.
     pub(crate) fn new(store: Arc<dyn Store>) -> Self {
         Self(Arc::new(EndedSignInsState {
             store,
@@ -178,7 +177,6 @@ pub(crate) struct SignInWatch {
 }
 
 impl SignInWatch {
-    /// Returns once the sign-in has ended.
     pub(crate) async fn ended(&self) {
         self.over.cancelled().await;
     }

@@ -31,7 +31,6 @@ pub struct IssuerOptions {
     pub jwks_url: Option<String>,
     /// The `aud` claim of tokens meant for this server.
     pub audience: String,
-    /// The claim that holds a person's name.
     pub name_claim: String,
 }
 

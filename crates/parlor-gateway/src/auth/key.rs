@@ -15,7 +15,6 @@ use uuid::Uuid;
 
 /// The key's file in the data directory.
 const FILE: &str = "signing-key.pem";
-/// Maximum number of bytes read from the file.
 const FILE_BYTES_MAX: u64 = 4_096;
 const BEGIN: &str = "-----BEGIN PRIVATE KEY-----";
 const END: &str = "-----END PRIVATE KEY-----";
@@ -72,13 +71,11 @@ impl SigningKey {
             .map_err(|error| io::Error::other(error.to_string()))
     }
 
-    /// Derives a key from a seed.
     #[cfg(test)]
     pub(crate) fn of_seed(seed: &[u8; 32]) -> Self {
         Self(Ed25519KeyPair::from_seed_unchecked(seed).unwrap())
     }
 
-    /// The public half.
     #[must_use]
     pub fn public(&self) -> PublicKey {
         let bytes = self.0.public_key().as_ref().try_into();

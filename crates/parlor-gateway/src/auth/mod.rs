@@ -71,7 +71,6 @@ const KEYS_TRUSTED: Duration = Duration::from_secs(600);
 pub struct Auth {
     pub(crate) store: Arc<dyn Store>,
     pub(crate) clock: Arc<dyn Clock>,
-    /// The sign-ins that have ended.
     pub(crate) ended: EndedSignIns,
     issuer: Option<Issuer>,
     known: Arc<Mutex<AuthCache>>,
@@ -107,7 +106,6 @@ impl Auth {
         Self { issuer, ..self }
     }
 
-    /// A copy that uses another clock.
     #[must_use]
     pub(crate) fn with_clock(&self, clock: Arc<dyn Clock>) -> Self {
         Self {

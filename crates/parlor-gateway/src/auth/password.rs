@@ -13,9 +13,7 @@ use std::sync::{Arc, OnceLock};
 use std::thread::available_parallelism;
 use tokio::sync::Semaphore;
 
-/// Minimum password length, in characters.
 pub const PASSWORD_CHARS_MIN: usize = 8;
-/// Maximum password length, in characters.
 pub const PASSWORD_CHARS_MAX: usize = 256;
 /// Memory, in KiB, and passes: the second of the choices that OWASP's Password Storage Cheat Sheet
 /// gives for argon2id (m = 19 MiB, t = 2, p = 1).

@@ -24,7 +24,6 @@ pub const CSRF_HEADER: HeaderName = HeaderName::from_static("x-parlor-csrf");
 pub struct Person {
     /// Their account, which may have just been deleted.
     pub account: AccountId,
-    /// The name they sign in with.
     pub username: Username,
     /// Their role when their token was issued, a few minutes ago at most.
     pub role: AccountRole,
@@ -54,7 +53,6 @@ pub struct Admin(pub Person);
 
 /// The credential that a request presents.
 pub(crate) enum PresentedCredential {
-    /// An access token.
     Bearer(String),
     /// The value of our cookie, well formed.
     Cookie(GrantToken),

@@ -42,7 +42,6 @@ impl GrantToken {
         })
     }
 
-    /// The grant.
     #[must_use]
     pub fn id(&self) -> Uuid {
         self.id

@@ -63,12 +63,10 @@ impl FromRef<AuthService> for Proxies {
     }
 }
 
-/// A request to create an account.
 pub(crate) struct SignUpRequest {
     pub(crate) username: String,
     pub(crate) name: String,
     pub(crate) password: String,
-    /// The client's address, if known.
     pub(crate) address: Option<IpAddr>,
     /// Empty if they have none.
     pub(crate) invitation: String,
@@ -78,11 +76,9 @@ pub(crate) struct SignUpRequest {
     pub(crate) guest: Option<Account>,
 }
 
-/// The credentials for a sign-in.
 pub(crate) struct Credentials {
     pub(crate) username: String,
     pub(crate) password: String,
-    /// The client's address, if known.
     pub(crate) address: Option<IpAddr>,
 }
 
@@ -93,7 +89,6 @@ pub(crate) struct TokenPair {
 }
 
 impl AuthService {
-    /// A service that signs with this key, behind these proxies.
     #[must_use]
     pub fn new(auth: Auth, key: super::SigningKey, ids: Ids, proxies: Proxies) -> Self {
         Self {
@@ -118,7 +113,6 @@ impl AuthService {
         self
     }
 
-    /// Sets who may sign up.
     #[must_use]
     pub fn with_sign_up(self, sign_up: SignUp) -> Self {
         Self { sign_up, ..self }

@@ -69,7 +69,6 @@ impl ThrottleLimit {
     }
 }
 
-/// An attempt to sign in.
 #[derive(Debug, Clone)]
 pub(crate) struct SignInAttempt {
     /// Case-folded. All invalid usernames map to the empty string.
@@ -80,7 +79,6 @@ pub(crate) struct SignInAttempt {
 }
 
 impl SignInAttempt {
-    /// An attempt with this username from this address.
     pub(crate) fn new(username: &str, address: Option<IpAddr>, is_known: bool) -> Self {
         let username = Username::new(username);
         Self {
@@ -158,7 +156,6 @@ impl Throttle {
         due(*waits_since.get_or_insert(now) + wait, now)
     }
 
-    /// Records a failed attempt.
     pub(crate) fn failed(&self, attempt: &SignInAttempt, now: DateTime<Utc>) {
         let mut tries = self.tries.lock();
         count(&mut tries, attempt.guesser(), now).waits_since = None;

@@ -15,11 +15,8 @@ use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// The issuer of our tokens.
 pub const ISSUER: &str = "parlor";
-/// The audience of our tokens.
 pub const AUDIENCE: &str = "parlor";
-/// Maximum length of a token, in bytes.
 const TOKEN_BYTES_MAX: usize = 2_048;
 /// The signing algorithm, by the older name that every library knows.
 const ALGORITHM: &str = "EdDSA";
@@ -36,16 +33,13 @@ pub enum TokenError {
     /// It names an algorithm other than `EdDSA` or `Ed25519`, or none.
     #[error("it is not signed as tokens are here")]
     WrongAlgorithm,
-    /// It names a key that is not known.
     #[error("its key is not known")]
     UnknownKey,
-    /// The signature doesn't match the key.
     #[error("its signature is wrong")]
     WrongSignature,
     /// It has the wrong issuer or audience, or is not valid yet.
     #[error("it is not for this server")]
     NotForUs,
-    /// Its expiry time has passed.
     #[error("it has expired")]
     Expired,
 }
@@ -53,9 +47,7 @@ pub enum TokenError {
 /// The contents of a valid token.
 #[derive(Debug, PartialEq, Eq)]
 pub struct VerifiedToken {
-    /// The person it belongs to.
     pub person: Person,
-    /// When it expires.
     pub ends_at: DateTime<Utc>,
 }
 
@@ -109,7 +101,6 @@ impl Signer {
         }
     }
 
-    /// The public key that verifies its tokens.
     #[must_use]
     pub fn public(&self) -> PublicKey {
         self.key.public()

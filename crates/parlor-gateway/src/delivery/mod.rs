@@ -7,11 +7,9 @@ mod server;
 pub use client::GrpcCourier;
 pub use server::serve_deliveries;
 
-/// The service's name.
 const SERVICE: &str = "parlor.chat.v1.Delivery";
 /// The path of its only method.
 const DELIVER: &str = "/parlor.chat.v1.Delivery/Deliver";
 /// Maximum number of pushes in one call.
 const NEWS_MAX: usize = 4_096;
-/// Largest call, in bytes.
 const CALL_BYTES_MAX: usize = 64 << 20;

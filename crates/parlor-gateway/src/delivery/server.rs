@@ -39,7 +39,6 @@ pub async fn serve_deliveries(
         .await
 }
 
-/// The gRPC service that receives pushes.
 #[derive(Clone)]
 struct DeliveryService {
     here: SessionHolder,

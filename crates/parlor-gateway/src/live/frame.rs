@@ -12,9 +12,7 @@ use std::ops::Range;
 /// Selects the events that a reader wants.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct EventFilter {
-    /// Only this world.
     pub(crate) world: Option<Slug>,
-    /// Only this conversation.
     pub(crate) conversation: Option<ConversationId>,
     /// Also include worlds that are not open to everybody.
     pub(crate) closed: bool,

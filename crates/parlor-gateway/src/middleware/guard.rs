@@ -27,7 +27,6 @@ const POLICY_DOCS: &str = "default-src 'none'; script-src 'self'; style-src 'sel
      img-src 'self' data:; font-src 'self'; connect-src 'self'; frame-ancestors 'none'; \
      base-uri 'none'; form-action 'none'";
 
-/// The guard's configuration.
 #[derive(Debug, Clone)]
 pub(crate) struct HostGuard {
     allowed_hosts: Arc<HashSet<String>>,

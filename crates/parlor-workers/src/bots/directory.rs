@@ -23,7 +23,6 @@ const LOOKS_TO_SILENCE: u32 = 5;
 /// broker.
 const OF_LATE: TimeDelta = TimeDelta::minutes(10);
 
-/// The service.
 pub struct DirectoryRole {
     world: Slug,
     runner: Arc<StepRunner>,

@@ -53,7 +53,6 @@ const MISSED_MAX: u32 = 8;
 /// How many times in a row names are redrawn when all drawn names are taken.
 const DRAWS_MAX: u32 = 100;
 
-/// What a bots role needs.
 pub struct BotsOptions {
     /// The world, which the runner must have.
     pub world: Slug,
@@ -67,11 +66,9 @@ pub struct BotsOptions {
     pub host: Uuid,
     /// Generates conversation keys, and seeds the dice.
     pub keys: Arc<dyn Fn() -> Uuid + Send + Sync>,
-    /// Concurrency limits.
     pub load: Concurrency,
 }
 
-/// The service.
 pub struct BotsRole {
     options: BotsOptions,
     rules: Bots,
@@ -87,7 +84,6 @@ pub struct BotsRole {
     leaving: Vec<Slug>,
     /// Bots whose lease expired and that will rejoin, and when they began waiting.
     returning: Option<(Vec<Slug>, Instant)>,
-    /// How their deliveries are handled.
     handling: Handling,
     /// The roles that act at their inboxes, and the token that cancels them when the inboxes are lost.
     acting: JoinSet<PortResult<()>>,

@@ -29,9 +29,7 @@ pub struct RecordingHeader {
     pub program: String,
     /// What was recorded: `play` or `up`.
     pub command: String,
-    /// The world's slug.
     pub world: String,
-    /// The seed of the dice.
     pub seed: u64,
     /// The pause between lines, in microseconds.
     pub pace_micros: u64,
@@ -43,26 +41,20 @@ pub struct RecordingHeader {
     pub files: BTreeMap<String, String>,
 }
 
-/// A change.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct RecordedChange {
     /// The change's position in the store's log.
     pub cursor: String,
-    /// What happened.
     #[serde(flatten)]
     pub what: ChangeKind,
 }
 
-/// What happened.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum ChangeKind {
-    /// A conversation was opened.
     Opened(Conversation),
-    /// Something was said.
     Said(Box<RecordedLine>),
-    /// A conversation was closed.
     Closed(Conversation),
 }
 
@@ -77,7 +69,6 @@ pub struct RecordedLine {
     /// The intended sentiment, if the dialect gave one ([`parlor_ports::dialect::Utterance::sentiment`]).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub meant: Option<f64>,
-    /// The message.
     pub message: Message,
 }
 
@@ -125,27 +116,18 @@ impl ChangeKind {
 /// What is wrong with a recording.
 #[derive(Debug, thiserror::Error)]
 pub enum RecordingError {
-    /// It can't be read or written.
     #[error("the recording can't be read or written: {0}")]
     Io(#[from] std::io::Error),
-    /// The first line is not a recording's header.
     #[error("this is no recording: its first line is not a header ({0})")]
     NoHeader(String),
-    /// The version is unsupported.
     #[error("the recording has version {found}, and this program reads versions up to {VERSION}")]
-    Version {
-        /// The recording's version.
-        found: u32,
-    },
-    /// A line is invalid.
+    Version { found: u32 },
     #[error("line {line} of the recording can't be read: {reason}")]
     Line {
         /// The line number, from 1.
         line: usize,
-        /// What is wrong.
         reason: String,
     },
-    /// The recording has too many entries.
     #[error("the recording has more than {ENTRIES_MAX} entries")]
     TooLong,
 }
@@ -153,7 +135,6 @@ pub enum RecordingError {
 /// A recording that was read.
 #[derive(Debug, Clone)]
 pub struct Recording {
-    /// Its header.
     pub header: RecordingHeader,
     /// What happened, in the order of the commits.
     pub entries: Vec<RecordedChange>,
@@ -163,9 +144,6 @@ pub struct Recording {
 
 impl Recording {
     /// Reads a recording, ignoring a partial last line.
-    ///
-    /// # Errors
-    /// [`RecordingError`] says what is wrong, and in which line.
     pub fn read(mut from: impl BufRead) -> Result<Self, RecordingError> {
         let mut line = Vec::new();
         if !next(&mut from, &mut line, 1)? {

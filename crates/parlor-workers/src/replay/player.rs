@@ -22,34 +22,27 @@ use std::sync::Arc;
 /// Why a recording can't be replayed.
 #[derive(Debug, thiserror::Error)]
 pub enum ReplayError {
-    /// The play itself failed.
     #[error(transparent)]
     Play(#[from] PlayError),
-    /// A port failed.
     #[error(transparent)]
     Port(#[from] PortError),
-    /// Somebody is not in the cast.
     #[error("conversation {0} was opened by somebody who is not in the cast")]
     Stranger(ConversationId),
     /// No earlier event leads to a recorded message.
     #[error("message {0} of the recording follows from nothing before it")]
     Unexplained(MessageId),
-    /// The replayed message differs from the recorded one.
     #[error(
         "message {id} comes out differently: {field} is {now}, recorded was {then} (--lenient goes on \
          with the recorded words)"
     )]
     Different {
-        /// Which.
         id: MessageId,
-        /// The field that differs.
         field: &'static str,
         /// The replayed value.
         now: String,
         /// The recorded value.
         then: String,
     },
-    /// There is no such message.
     #[error("the recording has no message '{0}': give an id, or CONVERSATION:ORDER")]
     UnknownMessage(String),
     /// The prefix matches the ids of several conversations.
@@ -105,7 +98,6 @@ pub struct Playback {
     pub lenient: bool,
 }
 
-/// A replay.
 pub struct Player<'a> {
     recording: &'a Recording,
     script: Arc<RecordedWords>,
@@ -115,7 +107,6 @@ pub struct Player<'a> {
 }
 
 impl<'a> Player<'a> {
-    /// A player of `recording`.
     #[must_use]
     pub fn new(recording: &'a Recording) -> Self {
         let entries = recording.entries.iter();
@@ -147,9 +138,6 @@ impl<'a> Player<'a> {
 
     /// Finds a message by its id, or a line by `CONVERSATION:ORDER`, where a prefix of the conversation's id is
     /// enough.
-    ///
-    /// # Errors
-    /// [`ReplayError::UnknownMessage`].
     pub fn find(&self, text: &str) -> Result<MessageId, ReplayError> {
         let said = self.script.lines.values().map(|said| &said.message);
         let mut found = said.filter(|message| is_meant(message, text));
@@ -164,9 +152,6 @@ impl<'a> Player<'a> {
     /// Replays on `runner`, which must have this player's dialects, `clock` as its clock and an empty store. Calls
     /// `show` with every change. Stops before a last step that was only partly recorded because its process was
     /// killed.
-    ///
-    /// # Errors
-    /// [`ReplayError`].
     pub async fn replay(
         &mut self,
         runner: &StepRunner,
@@ -199,9 +184,6 @@ impl<'a> Player<'a> {
     }
 
     /// Continues after [`Player::replay`], on a runner whose dialects generate their own words.
-    ///
-    /// # Errors
-    /// [`ReplayError`].
     pub async fn go_on(
         &mut self,
         runner: &StepRunner,

@@ -2,7 +2,6 @@
 
 use parlor_model::card::lore::tokens;
 
-/// Why a line ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum FinishReason {
     /// The line is complete, or hit a stop sequence.
@@ -76,7 +75,6 @@ impl StopFilter {
         self.ended
     }
 
-    /// Everything that was shown.
     pub(super) fn shown(&self) -> &str {
         &self.shown
     }

@@ -9,7 +9,6 @@ use uuid::Uuid;
 
 /// How an API formats an answer.
 pub(super) trait AnswerFormat: Send + 'static {
-    /// The whole answer.
     fn whole(&self, end: &FinalAnswer<'_>) -> Value;
 
     /// The frames that precede the text of a stream.
@@ -25,10 +24,8 @@ pub(super) trait AnswerFormat: Send + 'static {
     fn failed(&mut self, shown: &str, problem: &Problem) -> Vec<Bytes>;
 }
 
-/// A finished answer.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct FinalAnswer<'a> {
-    /// The full text.
     pub(super) text: &'a str,
     pub(super) finish: FinishReason,
     /// The approximate number of input tokens.

@@ -46,7 +46,6 @@ pub(crate) fn router(app: AppState) -> Router {
         .with_state(OpenAiState { app, begun })
 }
 
-/// The limits of these routes.
 pub(crate) fn limits(limits: RequestLimits) -> RequestLimits {
     RequestLimits {
         request_time_max: CHAT_TIME_MAX,
@@ -54,7 +53,6 @@ pub(crate) fn limits(limits: RequestLimits) -> RequestLimits {
     }
 }
 
-/// What the handlers share.
 #[derive(Clone)]
 pub(crate) struct OpenAiState {
     app: AppState,

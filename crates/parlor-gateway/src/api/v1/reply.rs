@@ -100,7 +100,6 @@ fn usage(end: &FinalAnswer<'_>) -> Value {
     })
 }
 
-/// The end of a stream.
 fn done() -> Bytes {
     Bytes::from_static(b"data: [DONE]\n\n")
 }

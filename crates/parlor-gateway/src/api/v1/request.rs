@@ -11,11 +11,8 @@ use serde_json::Value;
 
 /// Maximum number of messages in one chat.
 const MESSAGES_MAX: usize = 1_000;
-/// Maximum number of stop sequences.
 const STOPS_MAX: usize = 16;
-/// Maximum length of a stop sequence, in bytes.
 const STOP_BYTES_MAX: usize = 200;
-/// Longest name of a person, in characters.
 const NAME_CHARS_MAX: usize = 64;
 /// A word with a digit counts as an id from this many characters on.
 const ID_CHARS_MIN: usize = 20;

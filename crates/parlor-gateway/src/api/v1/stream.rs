@@ -25,7 +25,6 @@ const PIECES_MAX: usize = 64;
 /// An answer that is being generated.
 type PendingAnswer = BoxFuture<'static, Result<CharacterAnswer, CompletionError>>;
 
-/// The next event of an answer.
 enum AnswerEvent {
     Piece(String),
     Answer(CharacterAnswer),
@@ -83,7 +82,6 @@ impl<W: AnswerFormat> AnswerStream<W> {
         Ok(answer)
     }
 
-    /// The body of the response.
     pub(super) fn body(self) -> impl Stream<Item = Result<Bytes, Infallible>> {
         stream::unfold(self, |mut answer| async move {
             loop {

@@ -13,7 +13,6 @@ use tokio_util::sync::CancellationToken;
 /// Maximum number of requests taken from the bus at a time.
 const REQUESTS_AT_ONCE: u16 = 64;
 
-/// Largest request on the bus, in bytes.
 const REQUEST_BYTES_MAX: usize = 128 << 10;
 
 /// Serves the bot API on the bus. Requests arrive in the world's directory inbox, and each reply goes to the
@@ -24,7 +23,6 @@ pub struct BotApiRole {
 }
 
 impl BotApiRole {
-    /// Serves `api` for a world.
     #[must_use]
     pub fn new(world: Slug, api: Arc<BotService>) -> Self {
         Self { world, api }

@@ -278,7 +278,6 @@ impl BotService {
     }
 }
 
-/// What a bot says.
 struct BotLine {
     conversation: ConversationId,
     message: Option<MessageId>,

@@ -13,7 +13,6 @@ use uuid::Uuid;
 /// The default number of trending words to list.
 const TRENDS_LISTED: u32 = 10;
 
-/// Which page of a list to return.
 pub(super) struct PageRequest {
     pub(super) after: Option<String>,
     pub(super) limit: Option<u32>,

@@ -30,7 +30,6 @@ pub(crate) struct Habits {
     seen: Arc<Mutex<SeenPosts>>,
 }
 
-/// What a bot does next.
 #[derive(Clone, Copy)]
 enum FeedAction {
     Post,

@@ -35,7 +35,6 @@ const USUAL_TIMES: i32 = 7;
 pub(crate) struct FeedService {
     runner: Arc<StepRunner>,
     runtime: Arc<WorldRuntime>,
-    /// The rules for posting and reading.
     pub(crate) rules: Feed,
 }
 
@@ -185,7 +184,6 @@ impl FeedService {
         })
     }
 
-    /// A reader's timeline.
     pub(crate) async fn timeline(
         &self,
         name: &Slug,

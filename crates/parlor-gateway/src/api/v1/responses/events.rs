@@ -33,7 +33,6 @@ impl ResponseEvents {
         }
     }
 
-    /// The response itself.
     fn response(&self, status: &str, output: Value) -> Value {
         json!({
             "id": format!("resp_{}", self.heading.id.simple()),
