@@ -206,7 +206,7 @@ async fn a_websocket_fails_cc69_cc70_cc71() {
             format!("{signed}.{}", "A".repeat(86)),
             "its signature is wrong",
         ),
-        ("rubbish".to_owned(), "it is no token"),
+        ("rubbish".to_owned(), "it is not a token"),
     ] {
         let bad = format!("--token={bad}");
         let report = chat.doctor(&[&auth_at, &url, &chat_url, &bad]).await;

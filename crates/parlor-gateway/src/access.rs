@@ -203,8 +203,8 @@ impl Viewer {
             StatusCode::FORBIDDEN,
             "not_admin",
             format!(
-                "'{}' belongs to somebody: only an administrator may take them out here, and who made them \
-                 by DELETE /api/characters/id/..",
+                "'{}' belongs to somebody: only an administrator may remove them here; their owner can do so \
+                 with DELETE /api/characters/id/..",
                 kept.address
             ),
         ))

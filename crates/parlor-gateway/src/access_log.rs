@@ -57,7 +57,7 @@ pub(crate) fn may_log() -> bool {
     }
     let permit = QUOTA.take();
     if permit == Permit::Last {
-        info!("more people come than can be read about: from here on some are left out");
+        info!("too many access events to log: some are left out from here on");
     }
     permit != Permit::Refused
 }

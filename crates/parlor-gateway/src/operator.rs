@@ -61,7 +61,7 @@ pub(crate) async fn check(
         Ops::Loopback => Err(not_operator()),
         Ops::Off => Err(forbidden(
             "ops_off",
-            "this server lets nobody do this: start it with --ops loopback or --ops open",
+            "this server allows nobody to do this: start it with --ops loopback or --ops open",
         )),
     }
 }
@@ -70,8 +70,8 @@ pub(crate) async fn check(
 pub(crate) fn not_operator() -> Problem {
     forbidden(
         "not_operator",
-        "only who calls the server from its own machine as 'localhost', and by no proxy, or signs in as an \
-         administrator, may do this: start the server with --ops open to let everybody",
+        "only a caller on the server's own machine (as 'localhost', without a proxy), or a signed-in \
+         administrator, may do this: start the server with --ops open to allow everybody",
     )
 }
 
@@ -136,7 +136,7 @@ fn check_page(headers: &HeaderMap, allowed_hosts: &[String]) -> Result<(), Probl
     }
     Err(forbidden(
         "cross_site",
-        "only a page of this very server may operate it: call from there or from outside a browser",
+        "only this server's own pages may operate it: call from there or from outside a browser",
     ))
 }
 

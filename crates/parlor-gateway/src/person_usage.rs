@@ -30,16 +30,16 @@ pub struct PersonUsageReport {
 #[derive(Debug, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct PersonDayUsage {
-    /// Day of UTC.
+    /// The day, in UTC.
     #[schema(value_type = String, format = Date, example = "2026-01-31")]
     pub day: NaiveDate,
     /// Id of their account.
     pub account: Uuid,
-    /// By what they sign in.
+    /// The name they sign in with.
     pub username: String,
     /// Provider and model.
     pub model: String,
-    /// Requests made, those for summaries among them.
+    /// Requests made, including those for summaries.
     pub calls: u64,
     /// Tokens read.
     pub tokens_in: u64,

@@ -142,7 +142,7 @@ fn base_of(role: &str, address: &str) -> Result<String, String> {
     } else {
         format!("http://{address}")
     };
-    let wrong = || format!("'{address}' is no address of the role {role}: use host:port");
+    let wrong = || format!("'{address}' is not an address for the role {role}: use host:port");
     let url = reqwest::Url::parse(&base).map_err(|_| wrong())?;
     if url.scheme() != "http" || url.host_str().is_none() || url.path() != "/" {
         return Err(wrong());

@@ -26,7 +26,7 @@ pub async fn serve(
     // A WebSocket frame must not wait for the peer to acknowledge the previous one.
     let listener = listener.tap_io(|stream| {
         if let Err(error) = stream.set_nodelay(true) {
-            tracing::debug!(%error, "a connection will be slower than it could");
+            tracing::debug!(%error, "TCP_NODELAY can't be set: a connection will be slower");
         }
     });
     let server = axum::serve(listener, service)

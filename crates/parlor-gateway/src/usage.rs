@@ -21,15 +21,15 @@ pub struct UsageReport {
     pub crisis_help: Vec<CrisisHelpShown>,
 }
 
-/// How often help was shown in one world on one day. Nothing tells to whom.
+/// How often help was shown in one world on one day. Who saw it is not recorded.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct CrisisHelpShown {
-    /// Day of UTC.
+    /// The day, in UTC.
     #[schema(value_type = String, format = Date, example = "2026-01-31")]
     pub day: NaiveDate,
     /// The world's slug.
     pub world: String,
-    /// So many times.
+    /// How many times.
     pub times: u64,
 }
 
@@ -37,14 +37,14 @@ pub struct CrisisHelpShown {
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct DayUsage {
-    /// Day of UTC.
+    /// The day, in UTC.
     #[schema(value_type = String, format = Date, example = "2026-01-31")]
     pub day: NaiveDate,
     /// The world's slug.
     pub world: String,
     /// Provider and model.
     pub model: String,
-    /// Requests made, those that were tried again among them.
+    /// Requests made, including retries.
     pub calls: u64,
     /// Replies that came.
     pub replies: u64,
@@ -56,7 +56,7 @@ pub struct DayUsage {
     pub cost: f64,
     /// Lines that a fallback spoke instead.
     pub fallbacks: u64,
-    /// Asked in vain.
+    /// Requests that failed.
     pub failed: u64,
     /// The same by kind of failure.
     pub failures: BTreeMap<String, u64>,
@@ -70,10 +70,10 @@ pub struct LatencyMs {
     /// The mean.
     #[schema(required = true)]
     pub mean: Option<u64>,
-    /// Half of them were not slower, about.
+    /// The median, approximately.
     #[schema(required = true)]
     pub p50: Option<u64>,
-    /// 99 of 100 were not slower, about.
+    /// The 99th percentile, approximately.
     #[schema(required = true)]
     pub p99: Option<u64>,
 }
@@ -83,7 +83,7 @@ pub struct LatencyMs {
 pub struct Budget {
     /// The world's slug.
     pub world: String,
-    /// Day of UTC.
+    /// The day, in UTC.
     #[schema(value_type = String, format = Date, example = "2026-01-31")]
     pub day: NaiveDate,
     /// Requests.

@@ -103,7 +103,7 @@ impl ActivityLog {
             Permit::Granted => true,
             Permit::Last => {
                 info!(
-                    "more happens than can be read: from here on some is left out, and /metrics counts it"
+                    "too much is happening to show: some is left out from here on, and /metrics counts it"
                 );
                 true
             }

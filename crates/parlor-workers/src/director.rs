@@ -196,7 +196,9 @@ impl TravelParty {
                     "{name} is on the way to {place}: wait until they arrive"
                 ));
             } else if Some(&found.place) != first {
-                refusal = Some(format!("{name} is elsewhere, at {place}: send them apart"));
+                refusal = Some(format!(
+                    "{name} is elsewhere, at {place}: send them separately"
+                ));
             } else if found.place == self.to.slug {
                 refusal = Some(format!("{name} is at {place} already"));
             }

@@ -35,7 +35,7 @@ impl PresenceRole {
         cancel.run_until_cancelled(self.keep_reporting()).await;
         let farewell = self.runner.store().leave(self.options.id);
         if let Ok(Err(error)) = tokio::time::timeout(FAREWELL_MAX, farewell).await {
-            tracing::debug!(%error, "nobody hears that this process ends");
+            tracing::debug!(%error, "this process's exit can't be recorded");
         }
     }
 
@@ -49,7 +49,7 @@ impl PresenceRole {
             (report.inboxes, report.stored) = runner.traffic().sample();
             let recorded = runner.store().beat(*id, report, runner.clock().now()).await;
             if was_recorded && let Err(error) = &recorded {
-                tracing::warn!(%error, "nobody hears that this process is there");
+                tracing::warn!(%error, "this process's heartbeat can't be recorded");
             }
             was_recorded = recorded.is_ok();
         }

@@ -58,7 +58,7 @@ impl PlaceWatch {
                 _ = beat.tick() => {}
             }
             if let Err(error) = self.look().await {
-                tracing::debug!(%error, "which places are down is not known");
+                tracing::debug!(%error, "can't check which places are down");
             }
             let roles = self.heard.len() / ROLES_PER_SECOND;
             let pause = Duration::from_secs(u64::try_from(roles).unwrap_or(u64::MAX));

@@ -138,14 +138,14 @@ impl EndedSignInsState {
         };
         let read = self.store.ended_grants(next.unwrap_or(0));
         let read = timeout(READ_TIME_MAX, read).await.unwrap_or_else(|late| {
-            let what = "who has signed out can't be read";
+            let what = "the list of ended sign-ins can't be read";
             Err(PortError::retryable(what, late))
         });
         let mut known = self.known.lock();
         match read {
             Ok(ended) => known.add(ended.ids, ended.next),
             Err(error) if next.is_none() => return Err(error),
-            Err(error) => tracing::debug!(%error, "going by who had signed out before"),
+            Err(error) => tracing::debug!(%error, "using the last known list of ended sign-ins"),
         }
         known.asked_at = Some(Instant::now());
         Ok(())

@@ -75,7 +75,7 @@ impl Issuer {
         };
         if !reqwest::Url::parse(asked).is_ok_and(|url| matches!(url.scheme(), "http" | "https")) {
             return Err(format!(
-                "setting 'issuer.{setting}': '{asked}' is no URL: write https://host/path"
+                "setting 'issuer.{setting}': '{asked}' is not a URL: write https://host/path"
             ));
         }
         if options.url == super::ISSUER {
@@ -128,7 +128,7 @@ impl Issuer {
             audience => is_ours(audience),
         };
         if !is_for_us {
-            let why = "is for another audience than the setting 'issuer.audience' names";
+            let why = "is not for the audience in the setting 'issuer.audience'";
             return Err(refused(why));
         }
         let ends_at =
@@ -137,7 +137,7 @@ impl Issuer {
             return Err(super::invalid_token(true));
         }
         if time(&claims["nbf"]).is_some_and(|begins_at| begins_at > now + CLOCKS_APART_MAX) {
-            let why = "is not good yet: compare the clocks of issuer and server";
+            let why = "is not valid yet: compare the clocks of issuer and server";
             return Err(refused(why));
         }
         let subject = claims["sub"].as_str().filter(|subject| !subject.is_empty());
@@ -211,7 +211,7 @@ impl Issuer {
                 return Err(format!("{url} has more than {DOCUMENT_BYTES_MAX} bytes"));
             }
         }
-        serde_json::from_slice(&body).map_err(|error| format!("{url} is no JSON: {error}"))
+        serde_json::from_slice(&body).map_err(|error| format!("{url} is not JSON: {error}"))
     }
 }
 

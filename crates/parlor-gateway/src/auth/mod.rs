@@ -214,7 +214,7 @@ pub(crate) fn invalid_token(is_expired: bool) -> Problem {
     refused_token(if is_expired {
         "the access token has expired: renew it, or sign in again"
     } else {
-        "the access token is not one of this server: sign in again"
+        "the access token was not issued by this server: sign in again"
     })
 }
 

@@ -41,7 +41,10 @@ pub fn objection(password: &str, username: &str) -> Option<String> {
         return Some("this password is among those that everybody tries first".to_owned());
     }
     if is_plain(&folded) {
-        return Some("this password is one character, or a row of them: mix some more".to_owned());
+        return Some(
+            "this password is one repeated character or a sequence: choose a less regular one"
+                .to_owned(),
+        );
     }
     if folded == username.to_lowercase() {
         return Some("the password is the username: choose another one".to_owned());
@@ -166,7 +169,8 @@ impl HashQueue {
         may: impl FnOnce() -> Result<(), Problem>,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Problem> {
-        let busy = |_| Problem::unavailable("many sign up or in just now: try again in a moment");
+        let busy =
+            |_| Problem::unavailable("too many people are signing up or in: try again in a moment");
         let place = Arc::clone(&self.waiting).try_acquire_owned();
         let place = place.map_err(busy)?;
         let turn = Arc::clone(&self.working).acquire_owned().await;

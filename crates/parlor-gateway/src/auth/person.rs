@@ -191,7 +191,7 @@ fn check_page(method: &Method, headers: &HeaderMap, cookie: &GrantToken) -> Resu
         StatusCode::FORBIDDEN,
         "csrf",
         "only a page of this server may do this with a cookie: send 'x-parlor-csrf' as GET /session \
-         tells it, or an access token instead of the cookie",
+         returns it, or an access token instead of the cookie",
     ))
 }
 

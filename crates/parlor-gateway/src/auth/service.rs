@@ -159,7 +159,7 @@ impl AuthService {
         // A caller on the server's own machine is its operator, and is not throttled.
         let address = newcomer.address.filter(|address| !address.is_loopback());
         if let Some(wait) = address.and_then(|address| self.throttle.newcomer(address, now)) {
-            return Err(too_many("very many have signed up from your address", wait));
+            return Err(too_many("too many sign-ups from your address", wait));
         }
         let hash = self.passwords.hash(password).await?;
         let account = match &newcomer.guest {
@@ -337,7 +337,7 @@ impl AuthService {
         match store.rotate(old.id(), &shown, &next, now).await? {
             RotateResult::Rotated(account) => self.tokens(&account, new).await,
             RotateResult::Reused(account) => {
-                tracing::warn!(%account, "a refresh token was used again: its signing in is ended");
+                tracing::warn!(%account, "a refresh token was reused: its sign-in is ended");
                 self.auth.ended.look().await;
                 Err(wrong_refresh())
             }
@@ -399,7 +399,7 @@ fn wrong_credentials() -> Problem {
 }
 
 fn wrong_refresh() -> Problem {
-    let detail = "the refresh token was used already, has expired or is none: sign in again";
+    let detail = "the refresh token was used already, has expired or is invalid: sign in again";
     invalid_grant("invalid_refresh_token", detail)
 }
 

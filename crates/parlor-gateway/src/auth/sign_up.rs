@@ -29,10 +29,10 @@ impl SignUp {
             Self::Closed => Err(Problem::new(
                 StatusCode::FORBIDDEN,
                 "sign_up_closed",
-                "nobody can sign up here: ask who runs this server for an account",
+                "nobody can sign up here: ask whoever runs this server for an account",
             )),
             Self::Invitation if invitation.trim().is_empty() => Err(uninvited(
-                "signing up here takes an invitation: ask who runs this server for one",
+                "signing up here needs an invitation: ask whoever runs this server for one",
             )),
             Self::Open | Self::Invitation => Ok(()),
         }

@@ -102,7 +102,7 @@ impl Proxies {
             let network = text.parse::<IpNet>();
             let network = network.or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
             network.map_err(|_| {
-                format!("'{text}' is no network of proxies: use 35.191.0.0/16 or an address")
+                format!("'{text}' is not a network of proxies: use 35.191.0.0/16 or an address")
             })
         };
         let networks: Result<Vec<_>, _> = networks.iter().map(parse).collect();

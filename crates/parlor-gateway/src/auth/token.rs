@@ -28,10 +28,10 @@ const CLOCKS_APART_MAX: TimeDelta = TimeDelta::seconds(60);
 /// Why a token is invalid. For the log and for tests; a caller only learns whether it has expired.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
-    #[error("it is no token")]
+    #[error("it is not a token")]
     Malformed,
     /// It names an algorithm other than `EdDSA` or `Ed25519`, or none.
-    #[error("it is not signed as tokens are here")]
+    #[error("it is signed with another algorithm")]
     WrongAlgorithm,
     #[error("its key is not known")]
     UnknownKey,

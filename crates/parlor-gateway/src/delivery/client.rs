@@ -21,7 +21,7 @@ const CHANNELS_MAX: usize = 256;
 const LEFT_ALONE: Duration = Duration::from_secs(2);
 
 /// How every error of a delivery begins.
-const UNDELIVERED: &str = "a process can't be told of lines";
+const UNDELIVERED: &str = "lines can't be delivered to another process";
 
 /// Delivers pushes to other processes. Connections are opened lazily and reconnect automatically.
 #[derive(Default)]

@@ -55,10 +55,10 @@ impl DeliveryService {
             return Err(Status::permission_denied("this is another process"));
         }
         if request.news.len() > NEWS_MAX {
-            return Err(Status::invalid_argument("too much at a time"));
+            return Err(Status::invalid_argument("too many pushes in one call"));
         }
         let news: Option<Vec<_>> = request.news.into_iter().map(|news| news.news()).collect();
-        let news = news.ok_or_else(|| Status::invalid_argument("news that say nothing"))?;
+        let news = news.ok_or_else(|| Status::invalid_argument("a push is malformed"))?;
         let handed = self.courier.hand(&self.here, news).await;
         handed.map_err(|error| Status::unavailable(error.to_string()))?;
         Ok(DeliverReply {})

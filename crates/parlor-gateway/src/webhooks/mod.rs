@@ -91,7 +91,7 @@ impl WebhookSender {
         let client = match client.build() {
             Ok(client) => client,
             Err(error) => {
-                return tracing::error!(%error, webhook = %webhook.id, "a webhook can't be told anything");
+                return tracing::error!(%error, webhook = %webhook.id, "no HTTP client for a webhook");
             }
         };
         loop {
@@ -99,7 +99,7 @@ impl WebhookSender {
                 Ok(0) => sleep(LOOK_EVERY).await,
                 Ok(_) => {}
                 Err(error) => {
-                    tracing::warn!(%error, webhook = %webhook.id, "a webhook waits for the store");
+                    tracing::warn!(%error, webhook = %webhook.id, "a webhook is waiting for the store");
                     sleep(LIST_EVERY).await;
                 }
             }
@@ -145,11 +145,11 @@ impl WebhookSender {
             {
                 let failures = (delivery.tries as usize).clamp(1, PAUSES.len());
                 due_again = Some(self.clock.now() + TimeDelta::seconds(PAUSES[failures - 1]));
-                tracing::warn!(error, webhook = %webhook.id, tries = delivery.tries, "a webhook was not told");
+                tracing::warn!(error, webhook = %webhook.id, tries = delivery.tries, "a webhook delivery failed");
             }
             let is_hopeless = due_again.is_some_and(|due| due - delivery.at > GIVEN_UP_AFTER);
             if is_hopeless {
-                tracing::error!(webhook = %webhook.id, "an event is given up: mend the webhook, or remove it");
+                tracing::error!(webhook = %webhook.id, "giving up on an event: fix the webhook, or remove it");
             }
             ends.push((delivery.number, due_again.filter(|_| !is_hopeless)));
         }

@@ -57,7 +57,7 @@ impl DirectoryRole {
             tick.tick().await;
             looks = looks.wrapping_add(1);
             if let Err(error) = self.look(looks.is_multiple_of(LOOKS_TO_SILENCE)).await {
-                tracing::warn!(world.name = %self.world, %error, "the directory is not swept for now");
+                tracing::warn!(world.name = %self.world, %error, "the directory can't be swept for now");
             }
         }
     }
@@ -76,7 +76,7 @@ impl DirectoryRole {
         }
         for (name, bots) in gone {
             metrics::counter!(metric::BOTS_LOST).increment(bots.len() as u64);
-            tracing::info!(world.name = %name, bots = bots.len(), "bots are gone without a word");
+            tracing::info!(world.name = %name, bots = bots.len(), "bots disappeared without leaving");
             if let Some(world) = self.runner.worlds().get(&name) {
                 let ended = see_off(&world, &bots, store, &self.bus, now).await?;
                 let unheard = unheard(&world, &bots, ended, store, now).await?;
@@ -88,7 +88,7 @@ impl DirectoryRole {
         drop(sweeping);
         for (name, messages) in store.count_lost(now).await? {
             metrics::counter!(metric::MESSAGES_LOST).increment(messages);
-            tracing::warn!(world.name = %name, messages, "messages are gone with whoever had them in hand");
+            tracing::warn!(world.name = %name, messages, "messages were lost with the process that held them");
         }
         if for_silence {
             self.end_silent(now).await?;

@@ -120,7 +120,7 @@ impl BotsRole {
         director: Arc<dyn Director>,
     ) -> PortResult<Self> {
         let no_bots = || {
-            let context = format!("no bot can come to '{}'", options.world);
+            let context = format!("bots can't join '{}'", options.world);
             PortError::terminal(&context, "its file has no [mechanics.bots]")
         };
         let runtime = runner.runtime(&options.world).ok_or_else(no_bots)?;
@@ -172,7 +172,7 @@ impl BotsRole {
         while self.acting.join_next().await.is_some() {}
         self.leaving.append(&mut self.held);
         if let Err(error) = self.take_leave().await {
-            tracing::debug!(%error, "nobody hears that these bots leave; their lease will end");
+            tracing::debug!(%error, "these bots could not be removed; their lease will expire");
         }
         ended
     }
@@ -208,7 +208,7 @@ impl BotsRole {
             match done {
                 Ok(()) => backoff = Backoff::new(self.options.host),
                 Err(error) if error.is_retryable() => {
-                    tracing::warn!(world.name = %self.options.world, %error, "the bots wait");
+                    tracing::warn!(world.name = %self.options.world, %error, "the bots are waiting to retry");
                     tokio::select! {
                         () = cancel.cancelled() => return Ok(()),
                         () = backoff.wait("bots") => {}

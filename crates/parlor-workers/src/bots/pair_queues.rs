@@ -140,7 +140,7 @@ impl Listeners {
         roles.spawn(async move {
             if let Err(error) = role.run(end.clone()).await {
                 // An inbox may have been removed before listening began.
-                tracing::warn!(%error, "nobody listens to some conversations for a moment");
+                tracing::warn!(%error, "some conversations have no listener for a moment");
             }
             end.cancel();
             Ok(())

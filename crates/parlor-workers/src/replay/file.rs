@@ -118,7 +118,7 @@ impl ChangeKind {
 pub enum RecordingError {
     #[error("the recording can't be read or written: {0}")]
     Io(#[from] std::io::Error),
-    #[error("this is no recording: its first line is not a header ({0})")]
+    #[error("this is not a recording: its first line is not a header ({0})")]
     NoHeader(String),
     #[error("the recording has version {found}, and this program reads versions up to {VERSION}")]
     Version { found: u32 },

@@ -108,7 +108,7 @@ impl RoomHost {
             |answer: &RoomLine| room.member(answer.seat).is_some_and(RoomMember::is_present);
         if !answer.as_ref().is_none_or(is_there) {
             return Err(impossible(
-                "who said it is not at the table: call them back",
+                "the speaker is not at the table: call them back",
             ));
         }
         let asked = locked.change(|room| {

@@ -245,7 +245,7 @@ impl RoomApi for RoomService {
             Ok(None)
         });
         if let Err(error) = left.await {
-            tracing::debug!(%error, room = %slot.room, "that somebody has left is noted later");
+            tracing::debug!(%error, room = %slot.room, "a disconnect can't be recorded yet");
         }
         host.speak_in(&table);
     }
@@ -299,7 +299,7 @@ impl RoomHost {
             }
             RoomCommand::Remove(seat) if *seat == own => {
                 if room.owner == account {
-                    let why = "who made a room keeps their seat: delete the room instead";
+                    let why = "a room's owner keeps their seat: delete the room instead";
                     return Err(impossible(why));
                 }
                 RoomRules::set_standing(room, own, MemberStanding::Outside);

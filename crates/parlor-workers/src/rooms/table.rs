@@ -248,7 +248,7 @@ impl LockedTable<'_> {
 }
 
 fn busy() -> RoomError {
-    PortError::retryable("a room can't be changed", "too many change it at once").into()
+    PortError::retryable("a room can't be changed", "too many changes at once").into()
 }
 
 /// What members see of each other.

@@ -52,7 +52,7 @@ impl RoomHost {
                 looked = looked.and(self.tidy(&tables).await);
             }
             if let Err(error) = looked {
-                tracing::warn!(%error, "rooms can't be looked after yet");
+                tracing::warn!(%error, "rooms can't be refreshed yet");
                 sleep(LOOK_ALONE_EVERY).await;
             }
         }
@@ -116,7 +116,7 @@ impl RoomHost {
                 Ok(None)
             });
             if let Err(error) = noted.await {
-                tracing::debug!(%error, room = %table.id, "who is connected is not noted yet");
+                tracing::debug!(%error, room = %table.id, "connections can't be recorded yet");
             }
             self.speak_in(table);
         }

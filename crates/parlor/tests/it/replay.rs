@@ -160,9 +160,9 @@ fn what_does_not_fit_the_recording_is_named() {
     .unwrap();
     assert!(complaint(dir.path(), &replay).contains("version 9"));
     fs::write(&path, "hello\n").unwrap();
-    assert!(complaint(dir.path(), &replay).contains("no recording"));
+    assert!(complaint(dir.path(), &replay).contains("not a recording"));
     fs::write(&path, vec![b'x'; 1 << 20]).unwrap();
-    assert!(complaint(dir.path(), &replay).contains("no recording"));
+    assert!(complaint(dir.path(), &replay).contains("not a recording"));
     fs::write(&path, &whole).unwrap();
     let unknown = ["replay", "run.jsonl", "--until", "nobody:1"];
     assert!(complaint(dir.path(), &unknown).contains("no message 'nobody:1'"));

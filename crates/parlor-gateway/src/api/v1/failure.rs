@@ -29,7 +29,7 @@ pub(super) fn failed(error: CompletionError) -> Problem {
 }
 
 fn no_words(character: &str, cause: &PortError) -> Problem {
-    tracing::warn!(character, error = %cause, "no words found for somebody who asked");
+    tracing::warn!(character, error = %cause, "no words found for a request");
     if cause.is_retryable() {
         let detail = format!("'{character}' finds no words just now: try again in a moment");
         Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_words_yet", detail)

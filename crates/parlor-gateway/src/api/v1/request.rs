@@ -87,7 +87,7 @@ impl TalkRequest {
         check_temperature(sent.temperature)?;
         let messages = sent.messages.filter(|messages| !messages.is_empty());
         let messages =
-            messages.ok_or_else(|| missing("messages", "it needs one message at least"))?;
+            messages.ok_or_else(|| missing("messages", "it needs at least one message"))?;
         let (lines, note) = talk(messages, "messages")?;
         let tokens_max = match (sent.max_completion_tokens, sent.max_tokens) {
             (Some(new), _) => tokens_max("max_completion_tokens", Some(new))?,

@@ -35,7 +35,7 @@ impl AuthService {
         let now = self.auth.clock.now();
         let address = address.filter(|address| !address.is_loopback());
         if let Some(wait) = address.and_then(|address| self.throttle.guest(address, now)) {
-            let why = "very many guests have come from your address";
+            let why = "too many guests have come from your address";
             return Err(too_many(why, wait));
         }
         let id = AccountId((self.ids)());
@@ -43,7 +43,7 @@ impl AuthService {
         let name = username.to_string();
         let account = new_account(id, username, name, now);
         if !self.auth.store.add_guest(&account, GUESTS_MAX).await? {
-            let why = "there are very many guests; make an account, or";
+            let why = "there are too many guests; make an account, or";
             return Err(too_many(why, TimeDelta::hours(1)));
         }
         let token = self
@@ -109,7 +109,7 @@ pub(crate) async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn C
     loop {
         tokio::time::sleep(FORGET_EVERY).await;
         if let Err(error) = forget().await {
-            tracing::warn!(%error, "silent guests are deleted later");
+            tracing::warn!(%error, "inactive guests can't be deleted yet");
         }
     }
 }

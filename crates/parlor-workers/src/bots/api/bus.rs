@@ -34,7 +34,8 @@ impl BotApiRole {
     /// Fails if the bus permanently refuses the subscription.
     pub async fn run(self, cancel: CancellationToken) -> PortResult<()> {
         let found = self.api.world(&self.world);
-        let (world, _) = found.map_err(|error| PortError::terminal("no desk", error))?;
+        let (world, _) =
+            found.map_err(|error| PortError::terminal("the bot API can't start", error))?;
         let options = SubscribeOptions {
             group: format!("{}-directory", world.bus_name()),
             inboxes: vec![world.inbox_of_directory()],
@@ -55,14 +56,14 @@ impl BotApiRole {
             let served = deliveries.into_iter().map(|delivery| self.serve(delivery));
             let ends = futures::future::join_all(served).await;
             if let Err(error) = settler.settle(ends).await {
-                tracing::warn!(%error, "some requests could not be ended and come again");
+                tracing::warn!(%error, "some requests could not be acknowledged and will be redelivered");
             }
         }
     }
 
     async fn serve(&self, delivery: Delivery) -> (Delivery, Verdict) {
         let verdict = match &delivery.content {
-            Ok(_) => Verdict::DeadLetter("an event is no request to the directory".to_owned()),
+            Ok(_) => Verdict::DeadLetter("an event is not a request to the directory".to_owned()),
             Err(foreign) => self.reply(foreign).await,
         };
         (delivery, verdict)
@@ -90,7 +91,7 @@ impl BotApiRole {
         let body = Bytes::from(in_json(&outcome).to_string());
         let correlation = header(request, "correlation-id");
         if let Err(error) = self.api.bus.note(to, correlation, body).await {
-            tracing::debug!(%error, "a reply reaches nobody");
+            tracing::debug!(%error, "a reply could not be delivered");
         }
         Verdict::Ack
     }

@@ -68,7 +68,7 @@ impl BotService {
             let bots = runtime.engine.bots()?.clone();
             Some((runtime.engine.world().clone(), bots))
         });
-        found.ok_or_else(|| BotError::refused("no_bots", format!("no bots come to '{name}'")))
+        found.ok_or_else(|| BotError::refused("no_bots", format!("the world '{name}' has no bots")))
     }
 
     async fn register(&self, world: &Slug, name: Option<String>) -> Result<BotReply, BotError> {
@@ -122,7 +122,7 @@ impl BotService {
         let unknown = || {
             BotError::refused(
                 "unknown_key",
-                "this key speaks for nobody: the bot left or was silent for too long; register again",
+                "this key belongs to no bot: the bot left or was silent for too long; register again",
             )
         };
         let mut parts = key.splitn(3, '.');
@@ -205,7 +205,7 @@ impl BotService {
         let others: Vec<_> = others.cloned().collect();
         let mut roll = Dice::new(0, (self.ids)()).roll("pick");
         let picked = bots.pick(&others, &busy, &mut roll);
-        let detail = "nobody is there who is free to talk: ask again later";
+        let detail = "nobody is free to talk: ask again later";
         let picked = picked.ok_or_else(|| try_later("nobody_is_free", detail))?;
         Ok(picked.slug.to_string())
     }

@@ -125,7 +125,7 @@ impl FeedService {
             FeedAction::Read => self.read(me, seen).await,
         };
         if let Err(error) = done {
-            tracing::debug!(character = %me.slug, %error, "a bot leaves its feed for now");
+            tracing::debug!(character = %me.slug, %error, "a bot could not post or read");
         }
     }
 

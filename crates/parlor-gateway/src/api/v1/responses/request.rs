@@ -126,7 +126,7 @@ fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
             Some(other) => {
                 let other: String = other.chars().take(40).collect();
                 let detail = format!(
-                    "characters take messages alone, and use no tools: leave '{other}' out"
+                    "characters accept only messages, and use no tools: leave '{other}' out"
                 );
                 return Err(invalid(&param, detail));
             }
