@@ -1,11 +1,12 @@
 //! `parlor account`: the people who sign in. Works beside a running server.
 
+use super::open_store;
 use crate::ExitStatus;
 use crate::config::Config;
 use crate::ids::random_id;
 use crate::output::say;
 use crate::render::{Terminal, plain};
-use crate::server::{resolve, wiring};
+use crate::server::resolve;
 use anyhow::{Context, bail};
 use chrono::{DateTime, SecondsFormat, TimeDelta, Utc};
 use clap::Subcommand;
@@ -20,7 +21,6 @@ use parlor_ports::store::Store;
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use serde_json::{Value, json};
 use std::io::{BufRead, IsTerminal, Read, Stdin};
-use std::sync::Arc;
 
 /// Most bytes of a password read from standard input.
 const PASSWORD_READ_MAX: u64 = 4 * PASSWORD_CHARS_MAX as u64 + 2;
@@ -87,8 +87,7 @@ pub(crate) enum AccountCommand {
 /// Runs an `account` subcommand.
 pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Result<ExitStatus> {
     let cache = resolve::cache(&config.settings)?;
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     let done = match command {
         AccountCommand::List { json } => list(&*store, json).await,
         AccountCommand::Create {

@@ -2,10 +2,10 @@
 //!
 //! A month is removed from the store once its file is complete, on disk, and has been read back.
 
+use super::open_store;
 use crate::ExitStatus;
 use crate::config::Config;
 use crate::output::say;
-use crate::server::{resolve, wiring};
 use anyhow::{Context, bail, ensure};
 use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
 use clap::Args;
@@ -20,7 +20,6 @@ use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, BufWriter, Lines, Write};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 /// Messages read or inserted at a time.
 const PAGE: u32 = 5_000;
@@ -59,8 +58,7 @@ struct ArchiveHeader {
 
 /// Archives or restores messages.
 pub(crate) async fn run(config: &Config, args: ArchiveArgs) -> anyhow::Result<ExitStatus> {
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     match (&args.restore, args.before) {
         (Some(file), _) => restore(&*store, file).await?,
         (None, Some(before)) => archive(&*store, before, &args.dir).await?,

@@ -5,12 +5,13 @@ mod postgres;
 mod rouse;
 mod transfer;
 
+use super::open_store;
 use crate::config::{Config, redact};
 use crate::output::say;
 use crate::server::{resolve, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
-use parlor_model::{Clock, SystemClock, World};
+use parlor_model::{SystemClock, World};
 use parlor_ports::private;
 use parlor_ports::store::Store;
 use parlor_store_sqlite::{Location, SqliteOptions, check_file};
@@ -96,9 +97,7 @@ pub(crate) async fn restore(
         }
         say(&format!("restored from {}", file.display()))?;
     }
-    let clock: Arc<dyn Clock> = Arc::new(SystemClock);
-    let store = resolve::store(&config.settings, clock.clone()).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     if names.is_empty() {
         for name in store.worlds().await? {
             let by_file =
@@ -108,7 +107,7 @@ pub(crate) async fn restore(
     }
     let worlds = config.settings.bus_prefix.on(worlds);
     for world in &worlds {
-        let roused = rouse::world(&*store, world, &*clock).await?;
+        let roused = rouse::world(&*store, world, &SystemClock).await?;
         say(&format!(
             "{roused} conversations of {} go on when a server starts",
             world.name

@@ -1,15 +1,13 @@
 //! `parlor bonds`: who speaks to whom, how often and how warmly. Reads the store, so it works with and without a running
 //! server.
 
+use super::open_store;
 use crate::config::Config;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, known_world};
 use anyhow::bail;
 use chrono::{DateTime, Utc};
 use parlor_gateway::{BondsEvery, BondsRequest, WorldBonds};
-use parlor_model::SystemClock;
 use std::io::{BufWriter, Write};
-use std::sync::Arc;
 
 /// Most lines read, counting back from the latest.
 const LINES_MAX: usize = 5_000_000;
@@ -51,8 +49,7 @@ enum BondsFormat {
 }
 
 pub(crate) async fn run(config: &Config, args: BondsArgs) -> anyhow::Result<ExitStatus> {
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     if !store.keeps_lines() {
         bail!(
             "this store keeps nothing of what is said, so there are no bonds to read: see --store"

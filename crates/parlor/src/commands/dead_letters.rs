@@ -1,11 +1,12 @@
 //! `parlor dead-letters`: messages that could not be handled.
 
+use super::open_store;
 use crate::args::{DeadLetterSelection, DeadLetters};
 use crate::config::Config;
 use crate::output::say;
-use crate::server::{resolve, wiring};
+use crate::server::resolve;
 use crate::{ExitStatus, worlds};
-use parlor_model::{Clock, SystemClock, World};
+use parlor_model::{SystemClock, World};
 use parlor_ports::bus::Bus;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -63,10 +64,8 @@ fn judge(world: &World, done: u64, ids: &[String]) -> ExitStatus {
 }
 
 async fn open(config: &Config, world: &World) -> anyhow::Result<Arc<dyn Bus>> {
-    let clock: Arc<dyn Clock> = Arc::new(SystemClock);
-    let store = resolve::store(&config.settings, clock.clone()).await?;
-    wiring::migrate(&*store, false).await?;
-    let bus = resolve::bus(&config.settings, &store, clock).await?;
+    let store = open_store(config).await?;
+    let bus = resolve::bus(&config.settings, &store, Arc::new(SystemClock)).await?;
     bus.declare(&world.topology()).await?;
     Ok(bus)
 }

@@ -1,18 +1,17 @@
 //! `parlor export`: a conversation or a world to standard output. Reads the store, so it works with
 //! and without a running server.
 
+use super::open_store;
 use crate::args::ExportFormat;
 use crate::config::Config;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, known_world, render, short_id};
 use anyhow::bail;
-use parlor_model::{Conversation, ConversationId, Message, Name, Slug, SystemClock};
+use parlor_model::{Conversation, ConversationId, Message, Name, Slug};
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{ConversationFilter, MessageCursor, Store};
 use serde::Serialize;
 use std::collections::HashMap;
 use std::io::{BufWriter, Write};
-use std::sync::Arc;
 
 /// Items read in one go.
 const PAGE: u32 = 200;
@@ -38,8 +37,7 @@ pub(crate) async fn run(
     if with_audience && format != ExportFormat::Jsonl {
         bail!("--audience adds a field to JSON Lines: leave out --format");
     }
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     if !store.keeps_lines() {
         bail!(
             "this store keeps nothing of what is said, so there is nothing to export: see --store"

@@ -1,12 +1,13 @@
 //! `parlor generate`: lets the companions of a world talk, now, once.
 
 use super::bar::{self, DRAWN_EVERY};
+use super::open_store;
 use crate::config::Config;
 use crate::output::say;
 use crate::server::models::{self, ModelUse};
 use crate::server::schedule::producer;
+use crate::server::wiring;
 use crate::server::wiring::Authors;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, topics, worlds};
 use anyhow::{Context, bail};
 use clap::Args;
@@ -97,8 +98,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     let world = worlds::load(&args.world)?;
     let scripted = producer(&world)?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
-    let store = resolve::store(&config.settings, clock.clone()).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     let meter = UsageMeter::new(store.clone(), clock.clone());
     let only = SingleAccount::of(&*store, &world, &args).await?;
     let authors = authors(config, &world, &meter, &clock)?;

@@ -1,10 +1,10 @@
 //! `parlor key`: keys for worlds that are not open to everybody. Works alongside a running server, which applies
 //! every change at once.
 
+use super::open_store;
 use crate::config::Config;
 use crate::output::say;
 use crate::render::Terminal;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, known_world};
 use anyhow::{Context, bail};
 use chrono::{DateTime, SecondsFormat, TimeDelta, Utc};
@@ -13,7 +13,6 @@ use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::keys::{ApiKey, KEY_BYTES, KEY_NAME_CHARS_MAX, KEYS_MAX, KeyRecord};
 use parlor_ports::store::Store;
 use serde_json::{Value, json};
-use std::sync::Arc;
 
 /// Prefixes tried before giving up; collisions are rare.
 const TRIES_MAX: usize = 8;
@@ -61,8 +60,7 @@ pub(crate) enum KeyCommand {
 
 /// Makes, lists or revokes.
 pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<ExitStatus> {
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     let done = match command {
         KeyCommand::Create {
             name,

@@ -1,8 +1,8 @@
 //! `parlor knows`: who knows something, since when and from whom. Reads the store, so it works with and without a
 //! running server.
 
+use super::open_store;
 use crate::config::Config;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, known_world};
 use anyhow::{Context, anyhow, bail};
 use parlor_gateway::{Knowledge, KnowledgeRequest, WitnessedLineShape};
@@ -11,7 +11,6 @@ use parlor_model::{Clock, SystemClock};
 use parlor_ports::store::Store;
 use std::collections::HashMap;
 use std::io::{BufWriter, Write};
-use std::sync::Arc;
 use uuid::Uuid;
 
 /// The name under which this command's searches are logged.
@@ -50,8 +49,7 @@ enum KnowsFormat {
 }
 
 pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<ExitStatus> {
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     let mut out = BufWriter::new(std::io::stdout());
     if args.searches {
         list_searches(&*store, &mut out).await?;

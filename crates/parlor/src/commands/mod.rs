@@ -35,3 +35,16 @@ pub(crate) mod usage;
 pub(crate) mod watch;
 pub(crate) mod webhook;
 pub(crate) mod world;
+
+use crate::config::Config;
+use crate::server::{resolve, wiring};
+use parlor_model::SystemClock;
+use parlor_ports::store::Store;
+use std::sync::Arc;
+
+/// Opens the store and brings its schema up to date.
+async fn open_store(config: &Config) -> anyhow::Result<Arc<dyn Store>> {
+    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
+    wiring::migrate(&*store, false).await?;
+    Ok(store)
+}

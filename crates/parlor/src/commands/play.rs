@@ -10,7 +10,7 @@ use crate::render::Terminal;
 use crate::server::{models, recording, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::bail;
-use chrono::{DateTime, Utc};
+use chrono::DateTime;
 use parlor_dialect::llm::UsageMeter;
 use parlor_engine::opening::OpeningRequest;
 use parlor_model::{Character, Clock, ManualClock, SystemClock, World};
@@ -37,10 +37,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         topic: args.topic,
         message: args.message,
     };
-    let clock = Arc::new(ManualClock::new(curtain_up()));
-    let store = SqliteStore::open(SqliteOptions::memory(), clock.clone()).await?;
-    store.migrate().await?;
-    let store: Arc<dyn Store> = Arc::new(store);
+    let (store, clock) = simulated_store(SqliteOptions::memory()).await?;
     let now: Arc<dyn Clock> = Arc::new(SystemClock);
     let meter = UsageMeter::new(store.clone(), now.clone());
     let end = EarlyEnd::new(args.calls);
@@ -109,7 +106,13 @@ fn character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Cha
     }
 }
 
-/// The moment at which every play begins.
-pub(super) fn curtain_up() -> DateTime<Utc> {
-    DateTime::from_timestamp(946_684_800, 0).unwrap_or_default()
+/// A new store, and its clock at the moment at which every play begins.
+pub(super) async fn simulated_store(
+    options: SqliteOptions,
+) -> anyhow::Result<(Arc<dyn Store>, Arc<ManualClock>)> {
+    let start = DateTime::from_timestamp(946_684_800, 0).unwrap_or_default();
+    let clock = Arc::new(ManualClock::new(start));
+    let store = SqliteStore::open(options, clock.clone()).await?;
+    store.migrate().await?;
+    Ok((Arc::new(store), clock))
 }

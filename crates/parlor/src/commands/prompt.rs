@@ -1,17 +1,18 @@
 //! `parlor prompt`: shows the prompt that a language model would get for a line. Reads the store, calls no model,
 //! and works alongside a running server.
 
+use super::open_store;
 use crate::config::Config;
 use crate::output::say;
 use crate::render::Terminal;
-use crate::server::{models, resolve, wiring};
+use crate::server::{models, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::Context;
 use parlor_dialect::llm::model::{PromptTurn, TurnRole};
 use parlor_dialect::llm::prompt::{Built, PromptLimits, PromptSize, build};
 use parlor_engine::Engine;
 use parlor_model::world::DialectKind;
-use parlor_model::{Character, Conversation, SystemClock, World};
+use parlor_model::{Character, Conversation, World};
 use parlor_workers::prompt_preview::{LineChoice, PromptPreview, rehearse};
 use serde_json::json;
 use std::sync::Arc;
@@ -27,8 +28,7 @@ pub(crate) struct PromptArgs {
 
 /// Prints the prompt.
 pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<ExitStatus> {
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     let conversation = crate::short_id::conversation(&*store, &args.conversation).await?;
     let world = world_of(&conversation, args.world.as_deref())?;
     let speaker = match &args.speaker {

@@ -1,6 +1,6 @@
 //! `parlor replay`: replays a recorded run without any model, or forks it from one of its messages.
 
-use super::play::{PLAY, curtain_up, show};
+use super::play::{PLAY, show, simulated_store};
 use crate::ExitStatus;
 use crate::args::{ReplayArgs, TranscriptFormat};
 use crate::config::Config;
@@ -11,27 +11,23 @@ use parlor_dialect::llm::UsageMeter;
 use parlor_engine::Engine;
 use parlor_model::{Clock, ManualClock, MessageId, SystemClock, World};
 use parlor_ports::private;
-use parlor_ports::store::{Change, Happening, Store, Upkeep};
-use parlor_store_sqlite::{SqliteOptions, SqliteStore};
+use parlor_ports::store::{Change, Happening, Store};
+use parlor_store_sqlite::SqliteOptions;
 use parlor_workers::replay::{Playback, Player, PromptNotes, Recorder, Recording};
 use parlor_workers::{Dialects, StepRunner, WorldRuntime};
 use std::sync::Arc;
 use std::time::Duration;
 
 /// Where a replay happens, and what may end it early.
-struct ReplayContext {
+struct ReplayContext<'a> {
+    config: &'a Config,
+    args: &'a ReplayArgs,
+    recording: &'a Recording,
     end: Arc<EarlyEnd>,
     world: Arc<World>,
     pace: Duration,
     clock: Arc<ManualClock>,
     store: Arc<dyn Store>,
-}
-
-impl ReplayContext {
-    /// The names of the world's dialects.
-    fn dialects(&self) -> impl Iterator<Item = String> {
-        self.world.dialects.keys().cloned()
-    }
 }
 
 /// Replays the recording until it ends or the output is closed.
@@ -44,43 +40,103 @@ pub(crate) async fn run(config: &Config, args: ReplayArgs) -> anyhow::Result<Exi
             args.file.display()
         );
     }
-    let scenery = scenery(&recording, EarlyEnd::new(args.calls)).await?;
-    let end = scenery.end.clone();
-    end.run(replay(config, &args, &recording, &scenery)).await
+    let (store, clock) = simulated_store(SqliteOptions::memory()).await?;
+    let context = ReplayContext {
+        config,
+        args: &args,
+        recording: &recording,
+        end: EarlyEnd::new(args.calls),
+        world: recording::world(&recording.header)?,
+        pace: Duration::from_micros(recording.header.pace_micros),
+        clock,
+        store,
+    };
+    context.end.run(context.replay()).await
 }
 
-async fn replay(
-    config: &Config,
-    args: &ReplayArgs,
-    recording: &Recording,
-    scenery: &ReplayContext,
-) -> anyhow::Result<()> {
-    let mut player = Player::new(recording);
-    let last = args.until.as_ref().or(args.fork.as_ref());
-    let playback = Playback {
-        until: last.map(|text| player.find(text)).transpose()?,
-        lenient: args.lenient,
-    };
-    let mut printer = Printer {
-        format: args.format,
-        last: args.until.as_ref().and(playback.until),
-        end: &scenery.end,
-        over: false,
-    };
-    if args.resume {
-        return resume(config, args, recording, scenery, &mut player, &mut printer).await;
-    }
-    let clock = &*scenery.clock;
-    let runner = replaying(scenery, recording, player.dialects(scenery.dialects()))?;
-    let print = |change: &Change| printer.print(change);
-    player.replay(&runner, clock, &playback, print).await?;
-    if args.fork.is_some() {
-        let seed = config.settings.seed.unwrap_or(recording.header.seed);
-        let runner = speaking(config, scenery, seed, None)?;
+impl ReplayContext<'_> {
+    async fn replay(&self) -> anyhow::Result<()> {
+        let (args, clock) = (self.args, &*self.clock);
+        let mut player = Player::new(self.recording);
+        let last = args.until.as_ref().or(args.fork.as_ref());
+        let playback = Playback {
+            until: last.map(|text| player.find(text)).transpose()?,
+            lenient: args.lenient,
+        };
+        let mut printer = Printer {
+            format: args.format,
+            last: args.until.as_ref().and(playback.until),
+            end: &self.end,
+            over: false,
+        };
+        if args.resume {
+            return self.resume(&mut player, &mut printer).await;
+        }
+        let runner = self.replaying(player.dialects(self.dialect_names()))?;
         let print = |change: &Change| printer.print(change);
-        player.go_on(&runner, clock, print).await?;
+        player.replay(&runner, clock, &playback, print).await?;
+        if args.fork.is_some() {
+            let seed = self.config.settings.seed;
+            let runner = self.speaking(seed.unwrap_or(self.recording.header.seed), None)?;
+            let print = |change: &Change| printer.print(change);
+            player.go_on(&runner, clock, print).await?;
+        }
+        Ok(())
     }
-    Ok(())
+
+    /// Replays the recording and continues it, writing the whole run to a new file. The new file replaces the old one
+    /// as soon as it has caught up.
+    async fn resume(
+        &self,
+        player: &mut Player<'_>,
+        printer: &mut Printer<'_>,
+    ) -> anyhow::Result<()> {
+        let (file, header, clock) = (&self.args.file, &self.recording.header, &*self.clock);
+        let context = || format!("'{}' can't be written", file.display());
+        let anew = file.with_added_extension("resumed");
+        private::create(&anew).with_context(context)?;
+        let listener = PromptNotes::default();
+        let mut recorder = Recorder::open(&anew, header, listener.clone())?;
+        let mut keep = |change: &Change| {
+            recorder.write(std::slice::from_ref(change), &self.world.name);
+            printer.print(change);
+        };
+        let runner = self.replaying(listener.listen_to(player.dialects(self.dialect_names())))?;
+        let playback = Playback {
+            until: None,
+            lenient: self.args.lenient,
+        };
+        player.replay(&runner, clock, &playback, &mut keep).await?;
+        std::fs::rename(&anew, file).with_context(context)?;
+        let runner = self.speaking(header.seed, Some(&listener))?;
+        Ok(player.go_on(&runner, clock, keep).await?)
+    }
+
+    fn dialect_names(&self) -> impl Iterator<Item = String> {
+        self.world.dialects.keys().cloned()
+    }
+
+    /// A runner on which everybody speaks from the recording.
+    fn replaying(&self, dialects: Dialects) -> anyhow::Result<StepRunner> {
+        let engine = Engine::new(self.world.clone(), self.recording.header.seed, self.pace)?;
+        Ok(self.runner(WorldRuntime { engine, dialects }))
+    }
+
+    /// A runner on which the real dialects generate new words.
+    fn speaking(&self, seed: u64, listener: Option<&PromptNotes>) -> anyhow::Result<StepRunner> {
+        let now: Arc<dyn Clock> = Arc::new(SystemClock);
+        let meter = UsageMeter::new(self.store.clone(), now.clone());
+        let models = models::for_play(self.config, &meter, &self.end, now)?;
+        let mut runtime = wiring::runtime(self.world.clone(), seed, self.pace, models)?;
+        if let Some(listener) = listener {
+            runtime.dialects = listener.listen_to(runtime.dialects);
+        }
+        Ok(self.runner(runtime))
+    }
+
+    fn runner(&self, runtime: WorldRuntime) -> StepRunner {
+        StepRunner::new(vec![runtime], self.store.clone(), self.clock.clone(), false)
+    }
 }
 
 /// Prints what happens, up to a message.
@@ -100,82 +156,4 @@ impl Printer<'_> {
             self.over |= Some(message.id) == self.last;
         }
     }
-}
-
-/// Replays the recording and continues it, writing the whole run to a new file. The new file replaces the old one as
-/// soon as it has caught up.
-async fn resume(
-    config: &Config,
-    args: &ReplayArgs,
-    recording: &Recording,
-    scenery: &ReplayContext,
-    player: &mut Player<'_>,
-    printer: &mut Printer<'_>,
-) -> anyhow::Result<()> {
-    let context = || format!("'{}' can't be written", args.file.display());
-    let anew = args.file.with_added_extension("resumed");
-    private::create(&anew).with_context(context)?;
-    let listener = PromptNotes::default();
-    let mut recorder = Recorder::open(&anew, &recording.header, listener.clone())?;
-    let world = scenery.world.name.clone();
-    let mut keep = |change: &Change| {
-        recorder.write(std::slice::from_ref(change), &world);
-        printer.print(change);
-    };
-    let dialects = listener.listen_to(player.dialects(scenery.dialects()));
-    let runner = replaying(scenery, recording, dialects)?;
-    let playback = Playback {
-        until: None,
-        lenient: args.lenient,
-    };
-    let clock = &*scenery.clock;
-    player.replay(&runner, clock, &playback, &mut keep).await?;
-    std::fs::rename(&anew, &args.file).with_context(context)?;
-    let runner = speaking(config, scenery, recording.header.seed, Some(&listener))?;
-    Ok(player.go_on(&runner, clock, keep).await?)
-}
-
-async fn scenery(recording: &Recording, end: Arc<EarlyEnd>) -> anyhow::Result<ReplayContext> {
-    let clock = Arc::new(ManualClock::new(curtain_up()));
-    let store = SqliteStore::open(SqliteOptions::memory(), clock.clone()).await?;
-    store.migrate().await?;
-    Ok(ReplayContext {
-        end,
-        world: recording::world(&recording.header)?,
-        pace: Duration::from_micros(recording.header.pace_micros),
-        clock,
-        store: Arc::new(store),
-    })
-}
-
-/// A runner on which everybody speaks from the recording.
-fn replaying(
-    scenery: &ReplayContext,
-    recording: &Recording,
-    dialects: Dialects,
-) -> anyhow::Result<StepRunner> {
-    let engine = Engine::new(scenery.world.clone(), recording.header.seed, scenery.pace)?;
-    Ok(runner(scenery, WorldRuntime { engine, dialects }))
-}
-
-/// A runner on which the real dialects generate new words.
-fn speaking(
-    config: &Config,
-    scenery: &ReplayContext,
-    seed: u64,
-    listener: Option<&PromptNotes>,
-) -> anyhow::Result<StepRunner> {
-    let now: Arc<dyn Clock> = Arc::new(SystemClock);
-    let meter = UsageMeter::new(scenery.store.clone(), now.clone());
-    let models = models::for_play(config, &meter, &scenery.end, now)?;
-    let mut runtime = wiring::runtime(scenery.world.clone(), seed, scenery.pace, models)?;
-    if let Some(listener) = listener {
-        runtime.dialects = listener.listen_to(runtime.dialects);
-    }
-    Ok(runner(scenery, runtime))
-}
-
-fn runner(scenery: &ReplayContext, runtime: WorldRuntime) -> StepRunner {
-    let clock: Arc<dyn Clock> = scenery.clock.clone();
-    StepRunner::new(vec![runtime], scenery.store.clone(), clock, false)
 }

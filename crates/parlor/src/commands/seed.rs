@@ -1,9 +1,9 @@
 //! `parlor seed`: makes people with companions, for trials. Nobody can sign in as one of them.
 
+use super::open_store;
 use crate::config::Config;
 use crate::ids::random_id;
 use crate::output::say;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::Context;
 use clap::Args;
@@ -11,7 +11,6 @@ use parlor_engine::companions::{CompanionRules, newcomers};
 use parlor_model::account::Username;
 use parlor_model::companion::COMPANIONS_MAX;
 use parlor_model::{AccountId, Clock, Dice, NewCompanion, SystemClock, World};
-use std::sync::Arc;
 use uuid::Uuid;
 
 /// People that are written at a time.
@@ -49,8 +48,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
         seed: config.settings.seed.unwrap_or(SEED_DEFAULT),
         companions: usize::try_from(args.companions)?,
     };
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     if let Some(username) = &args.account {
         let username: Username = username.parse().context("--account takes a username")?;
         let found = store.account_named(&username).await?;

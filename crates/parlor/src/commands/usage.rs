@@ -1,10 +1,10 @@
 //! `parlor usage`: what language models were asked for, and what is left of the budgets. Reads the
 //! store, so it works with and without a running server.
 
+use super::open_store;
 use crate::config::Config;
 use crate::output::say;
 use crate::render::Terminal;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, known_world, worlds};
 use parlor_gateway::person_usage::{self, PersonDayUsage};
 use parlor_gateway::usage::{
@@ -14,7 +14,6 @@ use parlor_model::text::grouped;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::usage::DailyLimits;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 const HEADS: [&str; 12] = [
     "day", "world", "model", "calls", "failed", "fallback", "in", "out", "mean", "p50", "p99",
@@ -31,8 +30,7 @@ pub(crate) async fn run(
     days: u32,
     json: bool,
 ) -> anyhow::Result<ExitStatus> {
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     let only = match &world {
         Some(name) => {
             let known = known_world::find(&*store, name).await?;
@@ -69,8 +67,7 @@ pub(crate) async fn of_people(
     json: bool,
 ) -> anyhow::Result<ExitStatus> {
     let limits = config.settings.spending_rules()?.limits;
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     let from = usage::first_day(SystemClock.now().date_naive(), days);
     let report = person_usage::report(&*store, None, from, limits).await?;
     store.close().await;

@@ -1,18 +1,17 @@
 //! `parlor webhook`: URLs that are notified of events in people's chats. Works alongside a running server.
 
+use super::open_store;
 use crate::config::{Config, redact};
 use crate::ids::random_id;
 use crate::output::say;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, known_world};
 use anyhow::{Context, bail};
 use clap::Subcommand;
 use parlor_gateway::webhooks::{is_url, secret_text};
-use parlor_model::{Slug, SystemClock};
+use parlor_model::Slug;
 use parlor_ports::store::Store;
 use parlor_ports::webhooks::Webhook;
 use serde_json::{Value, json};
-use std::sync::Arc;
 use uuid::Uuid;
 
 const SECRET_BYTES: usize = 32;
@@ -49,8 +48,7 @@ pub(crate) enum WebhookCommand {
 
 /// Adds, lists or removes.
 pub(crate) async fn run(config: &Config, command: WebhookCommand) -> anyhow::Result<ExitStatus> {
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
+    let store = open_store(config).await?;
     let done = match command {
         WebhookCommand::Add { url, world, json } => add(&*store, url, world, json).await,
         WebhookCommand::List { json } => list(&*store, json).await,

@@ -1,6 +1,7 @@
 //! `parlor card export`: a character as a card for other programs.
 
 use super::{CardExportArgs, keep, read_card, read_file};
+use crate::commands::open_store;
 use crate::config::Config;
 use crate::output::say;
 use crate::{ExitStatus, worlds};
@@ -59,7 +60,7 @@ async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Car
 
 /// The card of a character in the world's catalogue, with its picture.
 async fn kept(config: &Config, who: &str, world: &World) -> anyhow::Result<Option<Arc<Card>>> {
-    let store = keep::open(config).await?;
+    let store = open_store(config).await?;
     let listed = store.catalogue(&world.name).await?;
     let Some(found) = keep::pick(&world.name, &listed, who)? else {
         store.close().await;

@@ -2,11 +2,11 @@
 //! add them to the cast or remove them within a second or two.
 
 use super::{CardImportArgs, ListArgs, RemoveArgs, printable_note, read_cards, read_lorebook};
+use crate::commands::open_store;
 use crate::config::Config;
 use crate::ids::random_id;
 use crate::output::say;
 use crate::server::catalogue::close_conversations_of;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, known_world, worlds};
 use anyhow::bail;
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -20,14 +20,6 @@ use parlor_ports::catalogue::{
 };
 use parlor_ports::store::Store;
 use serde_json::json;
-use std::sync::Arc;
-
-/// Opens and migrates the configured store.
-pub(super) async fn open(config: &Config) -> anyhow::Result<Arc<dyn Store>> {
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    wiring::migrate(&*store, false).await?;
-    Ok(store)
-}
 
 /// Imports each file's character. A file that fails is reported, and the others are still imported.
 pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Result<ExitStatus> {
@@ -40,7 +32,7 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
         .iter()
         .map(|path| read_lorebook(path))
         .collect::<anyhow::Result<_>>()?;
-    let store = open(config).await?;
+    let store = open_store(config).await?;
     let mut importer = CardImporter::new(&*store, &world);
     let mut ended = ExitStatus::Well;
     for file in &args.files {
@@ -144,7 +136,7 @@ fn with_remedy(error: &CardImportError) -> String {
 
 /// Prints who is in a world's catalogue.
 pub(super) async fn list(config: &Config, args: &ListArgs) -> anyhow::Result<ExitStatus> {
-    let store = open(config).await?;
+    let store = open_store(config).await?;
     let world = known_world::find(&*store, &args.world).await?.name;
     let listed = store.catalogue(&world).await;
     store.close().await;
@@ -188,7 +180,7 @@ fn line(world: &Slug, one: &CatalogueListing, as_json: bool) -> String {
 
 /// Removes a character from a world's catalogue.
 pub(super) async fn remove(config: &Config, args: &RemoveArgs) -> anyhow::Result<ExitStatus> {
-    let store = open(config).await?;
+    let store = open_store(config).await?;
     let world = known_world::find(&*store, &args.world).await?.name;
     let listed = store.catalogue(&world).await?;
     let removed = match pick(&world, &listed, &args.who)? {

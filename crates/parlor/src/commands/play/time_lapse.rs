@@ -1,6 +1,6 @@
 //! `parlor play --hours`: a whole world on a simulated clock.
 
-use super::{curtain_up, show};
+use super::{show, simulated_store};
 use crate::args::PlayArgs;
 use crate::config::Config;
 use crate::early_end::EarlyEnd;
@@ -11,8 +11,8 @@ use parlor_dialect::llm::UsageMeter;
 use parlor_engine::Engine;
 use parlor_engine::mechanics::bots::Bots;
 use parlor_model::{Clock, Dice, ManualClock, SystemClock, World};
-use parlor_ports::store::{Change, Store, Upkeep};
-use parlor_store_sqlite::{LineRetention, SqliteOptions, SqliteStore};
+use parlor_ports::store::{Change, Store};
+use parlor_store_sqlite::{LineRetention, SqliteOptions};
 use parlor_workers::StepRunner;
 use parlor_workers::time_lapse::{SimulatedServer, TimeLapseOptions, time_lapse};
 use std::collections::BTreeSet;
@@ -79,14 +79,11 @@ pub(super) async fn run(
 
 /// A store that keeps only the latest lines, and its clock.
 async fn new_store() -> anyhow::Result<(Arc<dyn Store>, Arc<ManualClock>)> {
-    let clock = Arc::new(ManualClock::new(curtain_up()));
     let options = SqliteOptions {
         lines: LineRetention::Passing,
         ..SqliteOptions::memory()
     };
-    let store = SqliteStore::open(options, clock.clone()).await?;
-    store.migrate().await?;
-    Ok((Arc::new(store), clock))
+    simulated_store(options).await
 }
 
 /// Refuses worlds whose characters do not simply talk to each other.

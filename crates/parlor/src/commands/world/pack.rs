@@ -2,21 +2,20 @@
 
 use super::WorldExportArgs;
 use super::bundle::{BundledCharacter, WorldBundle, is_plain};
+use crate::commands::open_store;
 use crate::config::Config;
 use crate::output::create;
 use crate::output::say;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
 use parlor_model::card::Card;
-use parlor_model::{Character, SystemClock, World};
+use parlor_model::{Character, World};
 use parlor_ports::catalogue::tell_apart;
 use parlor_ports::store::Store;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::io::BufWriter;
 use std::path::PathBuf;
-use std::sync::Arc;
 
 /// Packs the world.
 pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Result<ExitStatus> {
@@ -35,8 +34,7 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
     };
     let mut packed = PackedCharacters::default();
     if !args.no_catalogue {
-        let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-        wiring::migrate(&*store, false).await?;
+        let store = open_store(config).await?;
         let with_peoples = args.with_peoples_characters;
         let filled = add_catalogue(&mut bundle, &*store, &world, with_peoples).await;
         store.close().await;

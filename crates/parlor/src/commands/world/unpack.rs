@@ -3,11 +3,11 @@
 use super::WorldImportArgs;
 use super::bundle::{BUNDLE_BYTES_MAX, BundledCharacter, WorldBundle};
 use crate::commands::card::{for_everybody, read_at_most};
+use crate::commands::open_store;
 use crate::config::Config;
 use crate::ids::random_id;
 use crate::output::create;
 use crate::output::say;
-use crate::server::{resolve, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
 use parlor_model::card::{Card, Picture};
@@ -41,8 +41,7 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
     let mut ended = ExitStatus::Well;
     let mut came = 0;
     if !args.no_catalogue && !cards.is_empty() {
-        let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-        wiring::migrate(&*store, false).await?;
+        let store = open_store(config).await?;
         let there = store.catalogue(&world.name).await?;
         let mut importer = CardImporter::new(&*store, &world);
         for (slug, card) in cards {
