@@ -1,9 +1,9 @@
 //! The command line.
 
 use crate::args::{
-    DeadLetters, ExportFormat, PlayArgs, ReplayArgs, RunArgs, SchemaKind, ServerArgs, SettingsArgs,
-    TranscriptFormat, UpArgs,
+    DeadLetters, PlayArgs, ReplayArgs, RunArgs, SchemaKind, ServerArgs, SettingsArgs, UpArgs,
 };
+use crate::commands;
 use clap::{Parser, Subcommand};
 use std::path::PathBuf;
 
@@ -85,37 +85,22 @@ pub(crate) enum Command {
     #[command(
         after_help = "Examples:\n  parlor watch\n  parlor watch --world friends --format jsonl | jq .text"
     )]
-    Watch {
-        #[command(flatten)]
-        server: ServerArgs,
-        /// Only this world
-        #[arg(long)]
-        world: Option<String>,
-        /// Only this conversation
-        #[arg(long)]
-        conversation: Option<String>,
-        /// Form of what is printed
-        #[arg(long, value_enum, default_value = "text")]
-        format: TranscriptFormat,
-        /// Stop after this many messages
-        #[arg(long)]
-        count: Option<u64>,
-    },
+    Watch(commands::watch::WatchArgs),
     /// Show what goes on at a running server: inboxes, who is there, conversations, roles
     #[command(
         after_help = "Examples:\n  parlor top\n  parlor top http://staging:8000 --world chatter\n\nPress ? for the keys."
     )]
-    Top(crate::commands::top::TopArgs),
+    Top(commands::top::TopArgs),
     /// Tell who knows something, since when and from whom
     #[command(
         after_help = "Examples:\n  parlor knows meatball --world friends\n  parlor knows 'the blue door' --world teahouse.toml --format json"
     )]
-    Knows(crate::commands::knows::KnowsArgs),
+    Knows(commands::knows::KnowsArgs),
     /// Tell who speaks to whom, how often and how warmly
     #[command(
         after_help = "Examples:\n  parlor bonds --world friends\n  parlor bonds --world friends --every week --format graphml > friends.graphml"
     )]
-    Bonds(crate::commands::bonds::BondsArgs),
+    Bonds(commands::bonds::BondsArgs),
     /// Print the settings in force and where each comes from
     Config {
         /// Print as JSON
@@ -134,45 +119,22 @@ pub(crate) enum Command {
     #[command(
         after_help = "Example:\n  parlor restore parlor-2026-01-31.backup --replace\n\nStop the servers first. A backup of SQLite also goes into PostgreSQL, and the other way round."
     )]
-    Restore {
-        /// The backup
-        #[arg(required_unless_present = "rouse")]
-        file: Option<PathBuf>,
-        /// Restore nothing, only let conversations go on: after a restore by other means
-        #[arg(long, conflicts_with_all = ["file", "replace"])]
-        rouse: bool,
-        /// Files of worlds whose conversations are to go on; bundled worlds, and NAME.toml here, are found
-        #[arg(long = "world", value_name = "WORLD")]
-        worlds: Vec<String>,
-        /// Forget what the store holds
-        #[arg(long)]
-        replace: bool,
-    },
+    Restore(commands::backup::RestoreArgs),
     /// Take months that are long over out of the store, into compressed JSON Lines, or put one back
     #[command(
         after_help = "Examples:\n  parlor archive --before 2026-01-01 --dir archive\n  parlor archive --restore archive/messages-2025-12.jsonl.gz"
     )]
-    Archive(crate::commands::archive::ArchiveArgs),
+    Archive(commands::archive::ArchiveArgs),
     /// Start many conversations on a server of one's own, and say what it carries
     #[command(
         after_help = "Examples:\n  parlor load --conversations 1000 --rate 50\n  parlor load --url http://staging:8000 --yes-i-own-this --readers 500 --json"
     )]
-    Load(crate::commands::load::LoadArgs),
+    Load(commands::load::LoadArgs),
     /// Bring the store's schema up to date and declare the inboxes of worlds, then end
     #[command(
         after_help = "Example:\n  parlor migrate --world friends --bus amqp://localhost --store postgres://localhost/parlor"
     )]
-    Migrate {
-        /// World files, or names of bundled worlds
-        #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
-        worlds: Vec<String>,
-        /// Change nothing, and fail where something is pending
-        #[arg(long)]
-        check: bool,
-        /// Take the worlds' queues and topics over from another store, which is gone for good
-        #[arg(long, conflicts_with = "check")]
-        take_over: bool,
-    },
+    Migrate(commands::migrate::MigrateArgs),
     /// Ask a server whether it is ready; fails when it is not
     #[command(after_help = "Example:\n  parlor ready --url http://127.0.0.1:8000")]
     Ready {
@@ -183,27 +145,7 @@ pub(crate) enum Command {
     #[command(
         after_help = "Examples:\n  parlor doctor --bus amqp://localhost --store postgres://localhost/parlor\n  parlor doctor --world companions --chat-url http://localhost:8004 --token TOKEN"
     )]
-    Doctor {
-        /// World files, or names of bundled worlds
-        #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
-        worlds: Vec<String>,
-        #[command(flatten)]
-        server: ServerArgs,
-        /// Address of the role chat-ws, where it is a process of its own
-        #[arg(long, value_name = "URL")]
-        chat_url: Option<String>,
-        /// An access token: is it good, and does chat-ws take it
-        #[arg(
-            long,
-            value_name = "TOKEN",
-            env = "PARLOR_TOKEN",
-            hide_env_values = true
-        )]
-        token: Option<String>,
-        /// Print as JSON
-        #[arg(long)]
-        json: bool,
-    },
+    Doctor(commands::doctor::DoctorArgs),
     /// Look after messages that could not be handled
     #[command(
         subcommand,
@@ -214,106 +156,66 @@ pub(crate) enum Command {
     #[command(
         after_help = "Examples:\n  parlor fault\n  parlor fault broker-away --for 20s\n  parlor fault lose --share 0.5\n  parlor fault off"
     )]
-    Fault(crate::commands::fault::FaultArgs),
+    Fault(commands::fault::FaultArgs),
     /// Learn about queues: list the lessons, set one up afresh, check it
     #[command(
         after_help = "Examples:\n  parlor lesson\n  parlor lesson 2\n  parlor lesson check 2\n\nRabbitMQ, Kafka and PostgreSQL are those of --bus and --store, else the class's, else those of this machine."
     )]
-    Lesson(crate::commands::lesson::LessonArgs),
+    Lesson(commands::lesson::LessonArgs),
     /// Print what lets a server start with the machine
     #[command(
         after_help = "Example:\n  parlor service systemd friends --keep-going | sudo tee /etc/systemd/system/parlor.service\n\nThe server runs as you, in this directory, with its parlor.toml and .env."
     )]
-    Service(crate::commands::service::ServiceArgs),
+    Service(commands::service::ServiceArgs),
     /// Let the companions of a world talk, now, once
     #[command(
         after_help = "Examples:\n  parlor seed chatlings --users 1000 && parlor generate chatlings\n  parlor generate chatlings --percent 5 --dry-run\n  parlor generate chatlings --resume\n  parlor generate chatlings --account marla --runaway Ember"
     )]
-    Generate(crate::commands::generate::GenerateArgs),
+    Generate(commands::generate::GenerateArgs),
     /// Play a year of companions with simulated people, and say what comes of a world's rules
     #[command(
         after_help = "Examples:\n  parlor forecast chatlings\n  parlor forecast mine.toml --people 20 --days 90"
     )]
-    Forecast(crate::commands::forecast::ForecastArgs),
+    Forecast(commands::forecast::ForecastArgs),
     /// Make people with companions, for trials
     #[command(after_help = "Example:\n  parlor seed chatlings --users 1000 --companions 8")]
-    Seed(crate::commands::seed::SeedArgs),
+    Seed(commands::seed::SeedArgs),
     /// Make, list and revoke keys of worlds that are not open to everybody
     #[command(subcommand)]
-    Key(crate::commands::key::KeyCommand),
+    Key(commands::key::KeyCommand),
     /// Have addresses told what happens in people's talks with characters
     #[command(subcommand)]
-    Webhook(crate::commands::webhook::WebhookCommand),
+    Webhook(commands::webhook::WebhookCommand),
     /// Show what language models were asked for, and what is left of the budgets
     #[command(
         after_help = "Examples:\n  parlor usage\n  parlor usage --world friends --days 30 --json"
     )]
-    Usage {
-        /// Only this world: a world file, or a world's name
-        #[arg(long, value_name = "WORLD")]
-        world: Option<String>,
-        /// For each person who talks with characters, in place of each world
-        #[arg(long, conflicts_with = "world")]
-        people: bool,
-        /// So many days, today among them (days of UTC)
-        #[arg(long, value_name = "N", default_value_t = 7, value_parser = clap::value_parser!(u32).range(1..=366))]
-        days: u32,
-        /// Print as JSON
-        #[arg(long)]
-        json: bool,
-    },
+    Usage(commands::usage::UsageArgs),
     /// Show what a language model would be asked for the next line of a conversation
     #[command(
         after_help = "Examples:\n  parlor prompt CONVERSATION\n  parlor prompt CONVERSATION --line 3 --json"
     )]
-    Prompt {
-        /// A conversation's id, or its beginning
-        conversation: String,
-        /// Who would speak (slug or name) [default: whose turn it is]
-        #[arg(long = "for", value_name = "CHARACTER")]
-        speaker: Option<String>,
-        /// The line, from 1 [default: the next, or the last of a conversation that is over]
-        #[arg(long, value_name = "ORDER")]
-        line: Option<u32>,
-        /// The world's file [default: the bundled world of that name]
-        #[arg(long, value_name = "WORLD")]
-        world: Option<String>,
-        /// Print as JSON
-        #[arg(long)]
-        json: bool,
-    },
+    Prompt(commands::prompt::PromptArgs),
     /// Write a conversation or a whole world to standard output
     #[command(
         after_help = "Examples:\n  parlor export --world friends > friends.jsonl\n  parlor export CONVERSATION --format markdown"
     )]
-    Export {
-        /// A conversation's id or its beginning, or a world
-        conversation: Option<String>,
-        /// All conversations of a world
-        #[arg(long, conflicts_with = "conversation")]
-        world: Option<String>,
-        /// Form of the export
-        #[arg(long, value_enum, default_value = "jsonl")]
-        format: ExportFormat,
-        /// Give each line its `audience`: everybody who said, heard or overheard it
-        #[arg(long)]
-        audience: bool,
-    },
+    Export(commands::export::ExportArgs),
     /// Make, list and change the accounts of people who sign in
     #[command(subcommand)]
-    Account(crate::commands::account::AccountCommand),
+    Account(commands::account::AccountCommand),
     /// Look at character cards, bring characters in, and take them along to other programs
     #[command(subcommand)]
-    Card(crate::commands::card::CardCommand),
+    Card(commands::card::CardCommand),
     /// Take a world along with all that belongs to it, as one file
     #[command(subcommand)]
-    World(crate::commands::world::WorldCommand),
+    World(commands::world::WorldCommand),
     /// Make dialects out of texts and chats, and try them
     #[command(subcommand)]
-    Dialect(crate::commands::dialect::DialectCommand),
+    Dialect(commands::dialect::DialectCommand),
     /// Run an experiment with a simulated crowd: who follows whom, what is posted, what is done about it
     #[command(subcommand)]
-    Experiment(crate::commands::experiment::ExperimentCommand),
+    Experiment(commands::experiment::ExperimentCommand),
     /// Print a completion script for a shell
     #[command(
         after_help = "Example:\n  parlor completions bash > ~/.local/share/bash-completion/completions/parlor"

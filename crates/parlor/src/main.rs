@@ -21,8 +21,10 @@ mod telemetry;
 mod topics;
 mod worlds;
 
+use args::{ServerArgs, SettingsArgs};
 use clap::CommandFactory;
 use cli::{Cli, Command};
+use config::Config;
 use std::io::Write;
 use std::process::ExitCode;
 use telemetry::log_file::LogFile;
@@ -38,6 +40,16 @@ const BROKEN_PIPE: u8 = 128 + 13;
 pub(crate) enum ExitStatus {
     Well,
     FoundProblems,
+}
+
+impl ExitStatus {
+    pub(crate) fn well_if(is_well: bool) -> Self {
+        if is_well {
+            Self::Well
+        } else {
+            Self::FoundProblems
+        }
+    }
 }
 
 fn main() -> ExitCode {
@@ -76,175 +88,108 @@ fn main() -> ExitCode {
 }
 
 async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
+    let flags = &cli.settings;
+    // Only the commands that call this write a log. `top` must not: it would be written across the screen.
+    let config = || command_config(flags);
+    let url_of = |server: &ServerArgs| server_url(server.url.as_deref(), flags);
     match cli.command {
-        Command::Completions { shell } => commands::plain::completions(shell, Cli::command()),
-        Command::Schema { what } => commands::plain::schema(what),
-        Command::Openapi { worlds } => commands::plain::openapi(&worlds),
-        Command::New { name, chat, force } => commands::plain::new(&name, chat, force),
+        Command::Up(args) => {
+            let config = server_config(flags, false)?;
+            commands::lesson::attend(Some(config.settings.listen));
+            let ended = if args.split {
+                server::split::run(&config, flags, args).await
+            } else {
+                commands::up::run(&config, args).await
+            };
+            ended.inspect_err(|error| log_failure(&config, error))
+        }
+        Command::Run(args) => {
+            let config = server_config(flags, !args.quiet)?;
+            commands::lesson::attend(None);
+            let ended = commands::run::run(&config, args).await;
+            ended.inspect_err(|error| log_failure(&config, error))
+        }
+        Command::Account(command) => commands::account::run(&config()?, command).await,
+        Command::Archive(args) => commands::archive::run(&config()?, args).await,
+        Command::Backup { file } => commands::backup::backup(&config()?, &file).await,
+        Command::Bonds(args) => commands::bonds::run(&config()?, args).await,
+        Command::Card(command) => commands::card::run(&config()?, command).await,
         Command::Check { worlds, json } => commands::check::run(&worlds, json),
-        Command::Load(args) => {
-            let url = server_url(args.server.url.as_deref(), &cli.settings);
-            commands::load::run(args, &url).await
+        Command::Completions { shell } => commands::plain::completions(shell, Cli::command()),
+        Command::Config { json } => commands::config::run(&config()?, json),
+        Command::DeadLetters(which) => commands::dead_letters::run(&config()?, which).await,
+        Command::Dialect(command) => commands::dialect::run(command, flags.seed),
+        Command::Doctor(args) => {
+            commands::doctor::run(&config()?, &args, &url_of(&args.server)).await
         }
-        Command::Ready { server } => {
-            commands::ready::run(&server_url(server.url.as_deref(), &cli.settings)).await
-        }
-        Command::Fault(args) => {
-            let url = server_url(args.server.url.as_deref(), &cli.settings);
-            commands::fault::run(args, &url).await
-        }
-        // Without a log, which would be written across the screen.
+        Command::Experiment(command) => commands::experiment::run(command, flags).await,
+        Command::Export(args) => commands::export::run(&config()?, args).await,
+        Command::Fault(args) => commands::fault::run(&args, &url_of(&args.server)).await,
+        Command::Forecast(args) => commands::forecast::run(&config()?, args).await,
+        Command::Generate(args) => commands::generate::run(&config()?, args).await,
+        Command::Key(command) => commands::key::run(&config()?, command).await,
+        Command::Knows(args) => commands::knows::run(&config()?, args).await,
+        Command::Lesson(args) => commands::lesson::run(&config()?, args).await,
+        Command::Load(args) => commands::load::run(&args, &url_of(&args.server)).await,
+        Command::Migrate(args) => commands::migrate::run(&config()?, args).await,
+        Command::New { name, chat, force } => commands::plain::new(&name, chat, force),
+        Command::Openapi { worlds } => commands::plain::openapi(&worlds),
+        Command::Play(args) => commands::play::run(&config()?, args).await,
+        Command::Prompt(args) => commands::prompt::run(&config()?, args).await,
+        Command::Ready { server } => commands::ready::run(&url_of(&server)).await,
+        Command::Replay(args) => commands::replay::run(&config()?, args).await,
+        Command::Restore(args) => commands::backup::restore(&config()?, args).await,
+        Command::Schema { what } => commands::plain::schema(what),
+        Command::Seed(args) => commands::seed::run(&config()?, args).await,
+        Command::Service(args) => commands::service::run(&config()?, flags, &args),
         Command::Top(args) => {
-            let url = server_url(args.named_server(), &cli.settings);
+            let url = server_url(args.named_server(), flags);
             commands::top::run(args, &url).await
         }
-        Command::Dialect(command) => commands::dialect::run(command, cli.settings.seed),
-        Command::Experiment(command) => commands::experiment::run(command, &cli.settings).await,
-        other => {
-            let config = config::Config::load(&cli.settings)?;
-            let log = match &other {
-                Command::Run(args) if !args.quiet => config.log_of_talkative(),
-                _ => config.settings.log.clone(),
-            };
-            let settings = &config.settings;
-            let is_server = matches!(other, Command::Up(_) | Command::Run(_));
-            let file = settings.log_file.as_deref().filter(|_| is_server);
-            let log_file = file
-                .map(|file| LogFile::new(file, settings.log_bytes_max))
-                .transpose()?;
-            telemetry::logs(&log, settings.log_format, log_file)?;
-            if is_server {
-                commands::lesson::attend(
-                    matches!(other, Command::Up(_)).then_some(settings.listen),
-                );
-            }
-            let ended = with_settings(other, &config, &cli.settings).await;
-            if let (Err(error), Some(_)) = (&ended, file) {
-                tracing::error!("{error:#}");
-            }
-            ended
+        Command::Usage(args) => commands::usage::run(&config()?, args).await,
+        Command::Watch(args) => {
+            // For the log, and to refuse broken settings.
+            config()?;
+            let url = url_of(&args.server);
+            commands::watch::run(args, &url).await
         }
+        Command::Webhook(command) => commands::webhook::run(&config()?, command).await,
+        Command::World(command) => commands::world::run(&config()?, command).await,
     }
 }
 
-async fn with_settings(
-    command: Command,
-    config: &config::Config,
-    flags: &args::SettingsArgs,
-) -> anyhow::Result<ExitStatus> {
-    match command {
-        Command::Up(args) if args.split => server::split::run(config, flags, args).await,
-        Command::Up(args) => commands::up::run(config, args).await,
-        Command::Run(args) => commands::run::run(config, args).await,
-        Command::Play(args) => commands::play::run(config, args).await,
-        Command::Replay(args) => commands::replay::run(config, args).await,
-        Command::Config { json } => commands::config::run(config, json),
-        Command::Watch {
-            server,
-            world,
-            conversation,
-            format,
-            count,
-        } => {
-            commands::watch::run(
-                &server_url(server.url.as_deref(), flags),
-                world,
-                conversation,
-                format,
-                count,
-            )
-            .await
-        }
-        Command::Archive(args) => commands::archive::run(config, args).await,
-        Command::Backup { file } => commands::backup::backup(config, &file).await,
-        Command::Restore {
-            file,
-            worlds,
-            replace,
-            ..
-        } => commands::backup::restore(config, file.as_deref(), &worlds, replace).await,
-        Command::Migrate {
-            worlds,
-            check,
-            take_over,
-        } => commands::migrate::run(config, &worlds, check, take_over).await,
-        Command::Doctor {
-            worlds,
-            server,
-            chat_url,
-            token,
-            json,
-        } => {
-            let place = commands::doctor::GatewayAccess {
-                url: &server_url(server.url.as_deref(), flags),
-                is_named: server.url.is_some(),
-                chat_url: chat_url.as_deref(),
-                token: token.as_deref(),
-            };
-            commands::doctor::run(config, &worlds, &place, json).await
-        }
-        Command::DeadLetters(which) => commands::dead_letters::run(config, which).await,
-        Command::Lesson(args) => commands::lesson::run(config, args).await,
-        Command::Service(args) => commands::service::run(config, flags, &args),
-        Command::Account(command) => commands::account::run(config, command).await,
-        Command::Generate(args) => commands::generate::run(config, args).await,
-        Command::Forecast(args) => commands::forecast::run(config, args).await,
-        Command::Seed(args) => commands::seed::run(config, args).await,
-        Command::Key(command) => commands::key::run(config, command).await,
-        Command::Card(command) => commands::card::run(config, command).await,
-        Command::World(command) => commands::world::run(config, command).await,
-        Command::Webhook(command) => commands::webhook::run(config, command).await,
-        Command::Usage {
-            people: true,
-            days,
-            json,
-            ..
-        } => commands::usage::of_people(config, days, json).await,
-        Command::Usage {
-            world, days, json, ..
-        } => commands::usage::run(config, world, days, json).await,
-        Command::Prompt {
-            conversation,
-            speaker,
-            line,
-            world,
-            json,
-        } => {
-            let args = commands::prompt::PromptArgs {
-                conversation,
-                speaker,
-                line,
-                world,
-                json,
-            };
-            commands::prompt::run(config, args).await
-        }
-        Command::Knows(args) => commands::knows::run(config, args).await,
-        Command::Bonds(args) => commands::bonds::run(config, args).await,
-        Command::Export {
-            conversation,
-            world,
-            format,
-            audience,
-        } => commands::export::run(config, conversation, world, format, audience).await,
-        Command::Completions { .. }
-        | Command::Schema { .. }
-        | Command::Openapi { .. }
-        | Command::New { .. }
-        | Command::Check { .. }
-        | Command::Load(_)
-        | Command::Fault(_)
-        | Command::Ready { .. }
-        | Command::Dialect(_)
-        | Command::Experiment(_)
-        | Command::Top(_) => Ok(ExitStatus::Well),
+/// Loads the settings and starts the log on standard error.
+fn command_config(flags: &SettingsArgs) -> anyhow::Result<Config> {
+    let config = Config::load(flags)?;
+    telemetry::logs(&config.settings.log, config.settings.log_format, None)?;
+    Ok(config)
+}
+
+/// Loads the settings and starts a server's log, which may go to a file.
+fn server_config(flags: &SettingsArgs, is_talkative: bool) -> anyhow::Result<Config> {
+    let config = Config::load(flags)?;
+    let settings = &config.settings;
+    let filter = if is_talkative {
+        config.log_of_talkative()
+    } else {
+        settings.log.clone()
+    };
+    let file = settings.log_file.as_deref();
+    let file = file.map(|file| LogFile::new(file, settings.log_bytes_max));
+    telemetry::logs(&filter, settings.log_format, file.transpose()?)?;
+    Ok(config)
+}
+
+/// Writes why a server ended into its log file. Standard error gets it anyway.
+fn log_failure(config: &Config, error: &anyhow::Error) {
+    if config.settings.log_file.is_some() {
+        tracing::error!("{error:#}");
     }
 }
 
 /// The URL of the server that a command talks to: the one given, or else the one that these settings would start.
-fn server_url(named: Option<&str>, flags: &args::SettingsArgs) -> String {
-    let listen =
-        || config::Config::load(flags).map_or(addresses::USUAL, |config| config.settings.listen);
+fn server_url(named: Option<&str>, flags: &SettingsArgs) -> String {
+    let listen = || Config::load(flags).map_or(addresses::USUAL, |config| config.settings.listen);
     named.map_or_else(|| addresses::url_of(listen()), addresses::url)
 }
 

@@ -38,19 +38,7 @@ pub(crate) enum AccountCommand {
     #[command(
         after_help = "Examples:\n  parlor account create marla --admin\n  parlor account create marla --name 'Marla Quince' < password.txt"
     )]
-    Create {
-        /// By what the person signs in
-        username: String,
-        /// What characters call the person; left out, they use no name
-        #[arg(long)]
-        name: Option<String>,
-        /// Let them do what concerns others
-        #[arg(long)]
-        admin: bool,
-        /// Print as JSON
-        #[arg(long)]
-        json: bool,
-    },
+    Create(AccountCreateArgs),
     /// Make codes with each of which one person can sign up, where sign_up is "invitation"
     #[command(after_help = "Example:\n  parlor account invite --count 20 --expires 7d")]
     Invite {
@@ -84,18 +72,28 @@ pub(crate) enum AccountCommand {
     },
 }
 
+#[derive(Debug, clap::Args)]
+pub(crate) struct AccountCreateArgs {
+    /// By what the person signs in
+    username: String,
+    /// What characters call the person; left out, they use no name
+    #[arg(long)]
+    name: Option<String>,
+    /// Let them do what concerns others
+    #[arg(long)]
+    admin: bool,
+    /// Print as JSON
+    #[arg(long)]
+    json: bool,
+}
+
 /// Runs an `account` subcommand.
 pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Result<ExitStatus> {
     let cache = resolve::cache(&config.settings)?;
     let store = open_store(config).await?;
     let done = match command {
         AccountCommand::List { json } => list(&*store, json).await,
-        AccountCommand::Create {
-            username,
-            name,
-            admin,
-            json,
-        } => create(&*store, &username, name, admin, json).await,
+        AccountCommand::Create(args) => create(&*store, args).await,
         AccountCommand::Invite { count, expires } => invite(&*store, count, expires).await,
         AccountCommand::Promote { username, undo } => promote(&*store, &username, undo).await,
         AccountCommand::Password { username } => password(&*store, &username).await,
@@ -105,15 +103,9 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
     done.map(|()| ExitStatus::Well)
 }
 
-async fn create(
-    store: &dyn Store,
-    username: &str,
-    name: Option<String>,
-    admin: bool,
-    as_json: bool,
-) -> anyhow::Result<()> {
-    let username = Username::new(username)?;
-    let name = name.unwrap_or_else(|| username.to_string());
+async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()> {
+    let username = Username::new(&args.username)?;
+    let name = args.name.unwrap_or_else(|| username.to_string());
     if !is_person_name(&name) {
         bail!("--name: {NAME_RULE}");
     }
@@ -126,7 +118,7 @@ async fn create(
         id: AccountId(random_id()),
         username,
         name,
-        role: if admin {
+        role: if args.admin {
             AccountRole::Admin
         } else {
             AccountRole::User
@@ -136,7 +128,7 @@ async fn create(
         last_login_at: None,
     };
     match store.create_account(&account, &hash).await? {
-        CreateResult::Created if as_json => say(&json_line(&account)),
+        CreateResult::Created if args.json => say(&json_line(&account)),
         CreateResult::Created => say(&line(&account, Terminal::stdout())),
         CreateResult::Taken => bail!(
             "somebody took the username '{}' just now: choose another one",

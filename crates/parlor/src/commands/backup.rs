@@ -21,6 +21,22 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+#[derive(Debug, clap::Args)]
+pub(crate) struct RestoreArgs {
+    /// The backup
+    #[arg(required_unless_present = "rouse")]
+    file: Option<PathBuf>,
+    /// Restore nothing, only let conversations go on: after a restore by other means
+    #[arg(long, conflicts_with_all = ["file", "replace"])]
+    rouse: bool,
+    /// Files of worlds whose conversations are to go on; bundled worlds, and NAME.toml here, are found
+    #[arg(long = "world", value_name = "WORLD")]
+    worlds: Vec<String>,
+    /// Forget what the store holds
+    #[arg(long)]
+    replace: bool,
+}
+
 /// Writes a backup to `file`, which must not exist yet. The file appears atomically.
 pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitStatus> {
     if file.exists() {
@@ -66,13 +82,10 @@ async fn from_sqlite(options: SqliteOptions, part: &Path) -> anyhow::Result<()> 
 
 /// Replaces the store's contents with a backup, and resumes the conversations that were active. Without a file it
 /// only resumes them.
-pub(crate) async fn restore(
-    config: &Config,
-    file: Option<&Path>,
-    names: &[String],
-    replace: bool,
-) -> anyhow::Result<ExitStatus> {
-    let mut worlds = names
+pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Result<ExitStatus> {
+    let (file, replace) = (args.file.as_deref(), args.replace);
+    let mut worlds = args
+        .worlds
         .iter()
         .map(|name| worlds::load(name))
         .collect::<anyhow::Result<Vec<_>>>()?;
@@ -98,7 +111,7 @@ pub(crate) async fn restore(
         say(&format!("restored from {}", file.display()))?;
     }
     let store = open_store(config).await?;
-    if names.is_empty() {
+    if args.worlds.is_empty() {
         for name in store.worlds().await? {
             let by_file =
                 worlds::load(&format!("{name}.toml")).or_else(|_| worlds::load(name.as_str()));
@@ -113,13 +126,13 @@ pub(crate) async fn restore(
             world.name
         ))?;
     }
-    tell_of_others(&*store, &worlds).await?;
+    report_other_worlds(&*store, &worlds).await?;
     store.close().await;
     Ok(ExitStatus::Well)
 }
 
 /// Reports active conversations in worlds that were not named.
-async fn tell_of_others(store: &dyn Store, worlds: &[Arc<World>]) -> anyhow::Result<()> {
+async fn report_other_worlds(store: &dyn Store, worlds: &[Arc<World>]) -> anyhow::Result<()> {
     for name in store.worlds().await? {
         let is_named = worlds.iter().any(|world| world.name == name);
         let tally = store.tally(std::slice::from_ref(&name)).await?;

@@ -41,9 +41,5 @@ pub(crate) fn run(names: &[String], json: bool) -> anyhow::Result<ExitStatus> {
             );
         }
     }
-    Ok(if all.is_empty() {
-        ExitStatus::Well
-    } else {
-        ExitStatus::FoundProblems
-    })
+    Ok(ExitStatus::well_if(all.is_empty()))
 }

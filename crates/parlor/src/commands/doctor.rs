@@ -5,6 +5,7 @@ mod models;
 mod people;
 mod roles;
 
+use crate::args::ServerArgs;
 use crate::config::Config;
 use crate::output::say;
 use crate::render::Terminal;
@@ -31,6 +32,29 @@ const WORDS_BEHIND_SECONDS: i64 = 600;
 const DEAD_LETTERS_MAX: usize = 100;
 /// How long the gateway may take to answer.
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct DoctorArgs {
+    /// World files, or names of bundled worlds
+    #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
+    worlds: Vec<String>,
+    #[command(flatten)]
+    pub(crate) server: ServerArgs,
+    /// Address of the role chat-ws, where it is a process of its own
+    #[arg(long, value_name = "URL")]
+    chat_url: Option<String>,
+    /// An access token: is it good, and does chat-ws take it
+    #[arg(
+        long,
+        value_name = "TOKEN",
+        env = "PARLOR_TOKEN",
+        hide_env_values = true
+    )]
+    token: Option<String>,
+    /// Print as JSON
+    #[arg(long)]
+    json: bool,
+}
 
 /// One check.
 #[derive(Debug, Serialize)]
@@ -63,36 +87,26 @@ impl Finding {
     }
 }
 
-/// The addresses that people connect to, and the token that they present.
-pub(crate) struct GatewayAccess<'a> {
-    /// The gateway.
-    pub(crate) url: &'a str,
-    /// The user gave this address explicitly, and so expects a server there.
-    pub(crate) is_named: bool,
-    /// The role chat-ws, if it is elsewhere.
-    pub(crate) chat_url: Option<&'a str>,
-    /// An access token to check.
-    pub(crate) token: Option<&'a str>,
-}
-
-/// Runs and reports the checks. The exit status shows problems if any check fails.
+/// Runs and reports the checks, with the gateway at `url`. The exit status shows problems if any check fails.
 pub(crate) async fn run(
     config: &Config,
-    names: &[String],
-    place: &GatewayAccess<'_>,
-    json: bool,
+    args: &DoctorArgs,
+    url: &str,
 ) -> anyhow::Result<ExitStatus> {
-    let worlds = config.settings.bus_prefix.on(worlds::load_all(names)?);
+    let worlds = config
+        .settings
+        .bus_prefix
+        .on(worlds::load_all(&args.worlds)?);
     let mut findings = cache(config).await;
     findings.extend(disk::finding(&config.settings));
-    let gateway = gateway(place.url).await;
-    if !gateway.ok && !place.is_named && disk::is_new(&config.settings) {
+    let gateway = gateway(url).await;
+    if !gateway.ok && args.server.url.is_none() && disk::is_new(&config.settings) {
         findings.extend(models::findings(config, &worlds).await);
         findings.push(Finding::good(
             "store",
             "no server has run with these settings yet: `parlor up` makes what it needs",
         ));
-        return report(&findings, json);
+        return report(&findings, args.json);
     }
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let mut kept = None;
@@ -119,17 +133,17 @@ pub(crate) async fn run(
     }
     findings.extend(models::findings(config, &worlds).await);
     // A server that avoids disk writes keeps its roles' heartbeats in memory.
-    let may_be_untold = gateway.ok && config.settings.store.starts_with("sqlite");
+    let may_hide_roles = gateway.ok && config.settings.store.starts_with("sqlite");
     findings.push(gateway);
     let kept = kept.as_ref().map(|(store, known)| (&**store, known));
     if let Some((store, known)) = kept
         && store.is_shared()
-        && (known.up().next().is_some() || !may_be_untold)
+        && (known.up().next().is_some() || !may_hide_roles)
     {
         findings.extend(roles::findings(known, &worlds, &config.settings));
     }
-    findings.extend(people::findings(config, kept, &worlds, place, clock.now()).await);
-    report(&findings, json)
+    findings.extend(people::findings(config, kept, &worlds, args, url, clock.now()).await);
+    report(&findings, args.json)
 }
 
 async fn cache(config: &Config) -> Vec<Finding> {
@@ -418,11 +432,7 @@ async fn gateway(url: &str) -> Finding {
 /// Prints the findings. The exit status shows problems if any check failed.
 fn report(findings: &[Finding], json: bool) -> anyhow::Result<ExitStatus> {
     let is_well = findings.iter().all(|finding| finding.ok);
-    let status = if is_well {
-        ExitStatus::Well
-    } else {
-        ExitStatus::FoundProblems
-    };
+    let status = ExitStatus::well_if(is_well);
     if json {
         return say(&serde_json::to_string_pretty(findings)?).map(|()| status);
     }

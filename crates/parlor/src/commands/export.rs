@@ -16,6 +16,21 @@ use std::io::{BufWriter, Write};
 /// Items read in one go.
 const PAGE: u32 = 200;
 
+#[derive(Debug, clap::Args)]
+pub(crate) struct ExportArgs {
+    /// A conversation's id or its beginning, or a world
+    conversation: Option<String>,
+    /// All conversations of a world
+    #[arg(long, conflicts_with = "conversation")]
+    world: Option<String>,
+    /// Form of the export
+    #[arg(long, value_enum, default_value = "jsonl")]
+    format: ExportFormat,
+    /// Give each line its `audience`: everybody who said, heard or overheard it
+    #[arg(long)]
+    audience: bool,
+}
+
 /// A line of JSON Lines.
 #[derive(Serialize)]
 struct ExportedMessage<'a> {
@@ -27,14 +42,8 @@ struct ExportedMessage<'a> {
 }
 
 /// Writes a conversation, or a world (newest conversation first).
-pub(crate) async fn run(
-    config: &Config,
-    conversation: Option<String>,
-    world: Option<String>,
-    format: ExportFormat,
-    with_audience: bool,
-) -> anyhow::Result<ExitStatus> {
-    if with_audience && format != ExportFormat::Jsonl {
+pub(crate) async fn run(config: &Config, args: ExportArgs) -> anyhow::Result<ExitStatus> {
+    if args.audience && args.format != ExportFormat::Jsonl {
         bail!("--audience adds a field to JSON Lines: leave out --format");
     }
     let store = open_store(config).await?;
@@ -44,14 +53,14 @@ pub(crate) async fn run(
         );
     }
     let mut out = BufWriter::new(std::io::stdout().lock());
-    match (conversation, world) {
-        (Some(id), _) if short_id::could_be(&id) => {
-            let found = short_id::conversation(&*store, &id).await?;
-            one(&*store, &found, format, with_audience, &mut out).await?;
+    match (&args.conversation, &args.world) {
+        (Some(id), _) if short_id::could_be(id) => {
+            let found = short_id::conversation(&*store, id).await?;
+            one(&*store, &found, &args, &mut out).await?;
         }
         (Some(world), _) | (None, Some(world)) => {
-            let world = known_world::find(&*store, &world).await?.name;
-            if whole(&*store, &world, format, with_audience, &mut out).await? == 0 {
+            let world = known_world::find(&*store, world).await?.name;
+            if whole(&*store, &world, &args, &mut out).await? == 0 {
                 eprintln!("nothing has been said in {world} yet: the export is empty");
             }
         }
@@ -65,11 +74,10 @@ pub(crate) async fn run(
 async fn whole(
     store: &dyn Store,
     world: &Slug,
-    format: ExportFormat,
-    with_audience: bool,
+    args: &ExportArgs,
     out: &mut impl Write,
 ) -> anyhow::Result<usize> {
-    if format == ExportFormat::Markdown {
+    if args.format == ExportFormat::Markdown {
         writeln!(out, "# {world}\n")?;
     }
     let filter = ConversationFilter {
@@ -82,7 +90,7 @@ async fn whole(
         let page = store.conversations(&filter, after, PAGE).await?;
         count += page.items.len();
         for conversation in &page.items {
-            one(store, conversation, format, with_audience, out).await?;
+            one(store, conversation, args, out).await?;
         }
         after = page.next;
         if after.is_none() {
@@ -94,25 +102,21 @@ async fn whole(
 async fn one(
     store: &dyn Store,
     conversation: &Conversation,
-    format: ExportFormat,
-    with_audience: bool,
+    args: &ExportArgs,
     out: &mut impl Write,
 ) -> anyhow::Result<()> {
     let messages = all_messages(store, conversation.id).await?;
-    match format {
+    match args.format {
         ExportFormat::Markdown => write!(out, "{}", render::markdown(conversation, &messages))?,
         ExportFormat::Jsonl => {
-            let mut audiences = match with_audience {
+            let mut audiences = match args.audience {
                 true => store.audiences(conversation.id).await?,
                 false => HashMap::new(),
             };
             for message in &messages {
                 let audience = audiences.remove(&message.id);
-                writeln!(
-                    out,
-                    "{}",
-                    serde_json::to_string(&ExportedMessage { message, audience })?
-                )?;
+                let line = serde_json::to_string(&ExportedMessage { message, audience })?;
+                writeln!(out, "{line}")?;
             }
         }
     }

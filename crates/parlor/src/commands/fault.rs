@@ -40,7 +40,7 @@ struct FaultLine {
     seconds_ahead: Option<u64>,
 }
 
-pub(crate) async fn run(args: FaultArgs, url: &str) -> anyhow::Result<ExitStatus> {
+pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let client = reqwest::Client::builder()
         .timeout(ANSWER_WITHIN)
         .no_proxy()

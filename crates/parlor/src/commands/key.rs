@@ -26,24 +26,7 @@ pub(crate) enum KeyCommand {
     #[command(
         after_help = "Examples:\n  parlor key create --name 'Open WebUI'\n  parlor key create --world teahouse --expires 30d"
     )]
-    Create {
-        /// What to call it in lists
-        #[arg(long, default_value = "")]
-        name: String,
-        /// Only for this world (a world file, or a world's name); may be given more than once
-        /// [default: all worlds]
-        #[arg(long = "world", value_name = "WORLD")]
-        worlds: Vec<String>,
-        /// After this time it opens nothing: 12h, 30d, 8w, .. [default: never]
-        #[arg(long, value_name = "TIME", value_parser = lifetime)]
-        expires: Option<TimeDelta>,
-        /// For your backend: whoever has it signs people in (POST /api/tokens)
-        #[arg(long, conflicts_with = "worlds")]
-        people: bool,
-        /// Print as JSON
-        #[arg(long)]
-        json: bool,
-    },
+    Create(KeyCreateArgs),
     /// Show the keys there are, newest first, without their secret parts
     List {
         /// Print as JSON Lines
@@ -58,17 +41,31 @@ pub(crate) enum KeyCommand {
     },
 }
 
+#[derive(Debug, clap::Args)]
+pub(crate) struct KeyCreateArgs {
+    /// What to call it in lists
+    #[arg(long, default_value = "")]
+    name: String,
+    /// Only for this world (a world file, or a world's name); may be given more than once
+    /// [default: all worlds]
+    #[arg(long = "world", value_name = "WORLD")]
+    worlds: Vec<String>,
+    /// After this time it opens nothing: 12h, 30d, 8w, .. [default: never]
+    #[arg(long, value_name = "TIME", value_parser = lifetime)]
+    expires: Option<TimeDelta>,
+    /// For your backend: whoever has it signs people in (POST /api/tokens)
+    #[arg(long, conflicts_with = "worlds")]
+    people: bool,
+    /// Print as JSON
+    #[arg(long)]
+    json: bool,
+}
+
 /// Makes, lists or revokes.
 pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<ExitStatus> {
     let store = open_store(config).await?;
     let done = match command {
-        KeyCommand::Create {
-            name,
-            worlds,
-            expires,
-            people,
-            json,
-        } => create(&*store, name, &worlds, expires, people, json).await,
+        KeyCommand::Create(args) => create(&*store, args).await,
         KeyCommand::List { json } => list(&*store, json).await,
         KeyCommand::Revoke { prefix } => revoke(&*store, &prefix).await,
     };
@@ -76,19 +73,13 @@ pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<
     done.map(|()| ExitStatus::Well)
 }
 
-async fn create(
-    store: &dyn Store,
-    name: String,
-    worlds: &[String],
-    expires: Option<TimeDelta>,
-    signs_in: bool,
-    as_json: bool,
-) -> anyhow::Result<()> {
+async fn create(store: &dyn Store, args: KeyCreateArgs) -> anyhow::Result<()> {
+    let name = args.name;
     if name.chars().count() > KEY_NAME_CHARS_MAX || name.chars().any(char::is_control) {
         bail!("--name takes a name of at most {KEY_NAME_CHARS_MAX} characters, in one line");
     }
-    let mut opened = Vec::with_capacity(worlds.len());
-    for world in worlds {
+    let mut opened = Vec::with_capacity(args.worlds.len());
+    for world in &args.worlds {
         opened.push(known_world::find(store, world).await?.name);
     }
     let now = SystemClock.now();
@@ -96,9 +87,9 @@ async fn create(
         prefix: String::new(),
         name,
         worlds: opened,
-        signs_in,
+        signs_in: args.people,
         created_at: now,
-        expires_at: expires.map(|after| now + after),
+        expires_at: args.expires.map(|after| now + after),
         revoked_at: None,
         last_used_at: None,
     };
@@ -106,7 +97,7 @@ async fn create(
         let key = random_key()?;
         key.prefix().clone_into(&mut record.prefix);
         if store.add_key(&record, &key.digest()).await? {
-            return show_once(&key, &record, as_json);
+            return show_once(&key, &record, args.json);
         }
     }
     bail!("no prefix was free in {TRIES_MAX} tries: try again")

@@ -7,19 +7,30 @@ use crate::{ExitStatus, worlds};
 use parlor_model::{Clock, SystemClock};
 use std::sync::Arc;
 
+#[derive(Debug, clap::Args)]
+pub(crate) struct MigrateArgs {
+    /// World files, or names of bundled worlds
+    #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
+    worlds: Vec<String>,
+    /// Change nothing, and fail where something is pending
+    #[arg(long)]
+    check: bool,
+    /// Take the worlds' queues and topics over from another store, which is gone for good
+    #[arg(long, conflicts_with = "check")]
+    take_over: bool,
+}
+
 /// Applies pending migrations and declares the inboxes of `worlds`. With `check` it only reports what is pending;
 /// with `take_over` the inboxes may have belonged to another store. Safe to run twice, even concurrently.
-pub(crate) async fn run(
-    config: &Config,
-    names: &[String],
-    check: bool,
-    take_over: bool,
-) -> anyhow::Result<ExitStatus> {
-    let worlds = config.settings.bus_prefix.on(worlds::load_all(names)?);
+pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<ExitStatus> {
+    let worlds = config
+        .settings
+        .bus_prefix
+        .on(worlds::load_all(&args.worlds)?);
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let store = resolve::store(&config.settings, clock.clone()).await?;
     let pending = store.pending_migrations().await?;
-    if check {
+    if args.check {
         store.close().await;
         return if pending.is_empty() {
             say("the store is up to date")?;
@@ -37,7 +48,7 @@ pub(crate) async fn run(
     }
     let bus = resolve::bus(&config.settings, &store, clock).await?;
     if bus.capabilities().shared {
-        if take_over {
+        if args.take_over {
             ownership::take_over(&*bus, &worlds).await?;
         }
         ownership::claim(&*bus, &*store, &worlds).await?;

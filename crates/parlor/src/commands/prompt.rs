@@ -17,13 +17,22 @@ use parlor_workers::prompt_preview::{LineChoice, PromptPreview, rehearse};
 use serde_json::json;
 use std::sync::Arc;
 
-/// The arguments of `parlor prompt`.
+#[derive(Debug, clap::Args)]
 pub(crate) struct PromptArgs {
-    pub(crate) conversation: String,
-    pub(crate) speaker: Option<String>,
-    pub(crate) line: Option<u32>,
-    pub(crate) world: Option<String>,
-    pub(crate) json: bool,
+    /// A conversation's id, or its beginning
+    conversation: String,
+    /// Who would speak (slug or name) [default: whose turn it is]
+    #[arg(long = "for", value_name = "CHARACTER")]
+    speaker: Option<String>,
+    /// The line, from 1 [default: the next, or the last of a conversation that is over]
+    #[arg(long, value_name = "ORDER")]
+    line: Option<u32>,
+    /// The world's file [default: the bundled world of that name]
+    #[arg(long, value_name = "WORLD")]
+    world: Option<String>,
+    /// Print as JSON
+    #[arg(long)]
+    json: bool,
 }
 
 /// Prints the prompt.

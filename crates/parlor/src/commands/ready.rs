@@ -23,9 +23,5 @@ pub(crate) async fn run(url: &str) -> anyhow::Result<ExitStatus> {
         .with_context(|| format!("nobody answers at {url}"))?;
     let ready = answer.status().is_success();
     say(&answer.text().await?)?;
-    Ok(if ready {
-        ExitStatus::Well
-    } else {
-        ExitStatus::FoundProblems
-    })
+    Ok(ExitStatus::well_if(ready))
 }

@@ -23,15 +23,29 @@ const PEOPLE_HEADS: [&str; 7] = ["day", "person", "model", "calls", "in", "out",
 /// The first columns hold words, the others numbers.
 const WORDS: usize = 3;
 
-/// Prints the usage of the last `days`.
-pub(crate) async fn run(
-    config: &Config,
+#[derive(Debug, clap::Args)]
+pub(crate) struct UsageArgs {
+    /// Only this world: a world file, or a world's name
+    #[arg(long, value_name = "WORLD")]
     world: Option<String>,
+    /// For each person who talks with characters, in place of each world
+    #[arg(long, conflicts_with = "world")]
+    people: bool,
+    /// So many days, today among them (days of UTC)
+    #[arg(long, value_name = "N", default_value_t = 7, value_parser = clap::value_parser!(u32).range(1..=366))]
     days: u32,
+    /// Print as JSON
+    #[arg(long)]
     json: bool,
-) -> anyhow::Result<ExitStatus> {
+}
+
+/// Prints the usage of the last `days`.
+pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<ExitStatus> {
+    if args.people {
+        return of_people(config, &args).await;
+    }
     let store = open_store(config).await?;
-    let only = match &world {
+    let only = match &args.world {
         Some(name) => {
             let known = known_world::find(&*store, name).await?;
             let limits = known.file.as_deref().map(usage::limits_of);
@@ -44,13 +58,11 @@ pub(crate) async fn run(
         None => bundled(),
     };
     let wanted = UsageFilter {
-        world: only.as_ref().map(|(name, _)| name),
-        days,
-        today: SystemClock.now().date_naive(),
+        world: only.as_ref().map(|(name, _)| name), days: args.days, today: SystemClock.now().date_naive(),
     };
     let report = usage::report(&*store, &limits, wanted).await?;
     store.close().await;
-    if json {
+    if args.json {
         say(&serde_json::to_string_pretty(&report)?)?;
     } else {
         for line in lines(&report, Terminal::stdout(), only.is_some()) {
@@ -61,18 +73,14 @@ pub(crate) async fn run(
 }
 
 /// Prints what each person has spent in the last `days`.
-pub(crate) async fn of_people(
-    config: &Config,
-    days: u32,
-    json: bool,
-) -> anyhow::Result<ExitStatus> {
+async fn of_people(config: &Config, args: &UsageArgs) -> anyhow::Result<ExitStatus> {
     let limits = config.settings.spending_rules()?.limits;
     let store = open_store(config).await?;
-    let from = usage::first_day(SystemClock.now().date_naive(), days);
+    let from = usage::first_day(SystemClock.now().date_naive(), args.days);
     let report = person_usage::report(&*store, None, from, limits).await?;
     store.close().await;
     let rows: Vec<_> = report.items.iter().map(person_cells).collect();
-    let text = if json {
+    let text = if args.json {
         serde_json::to_string_pretty(&report)?
     } else if rows.is_empty() {
         "no language model was asked for anybody".to_owned()

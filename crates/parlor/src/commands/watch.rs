@@ -1,7 +1,7 @@
 //! `parlor watch`: follows a running server's live events, reconnecting after an interruption.
 
 use crate::ExitStatus;
-use crate::args::TranscriptFormat;
+use crate::args::{ServerArgs, TranscriptFormat};
 use crate::output::say;
 use crate::reader;
 use crate::render::Terminal;
@@ -18,6 +18,24 @@ use std::time::Duration;
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// Longest line of an event stream that is read.
 const LINE_BYTES_MAX: usize = 4 << 20;
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct WatchArgs {
+    #[command(flatten)]
+    pub(crate) server: ServerArgs,
+    /// Only this world
+    #[arg(long)]
+    world: Option<String>,
+    /// Only this conversation
+    #[arg(long)]
+    conversation: Option<String>,
+    /// Form of what is printed
+    #[arg(long, value_enum, default_value = "text")]
+    format: TranscriptFormat,
+    /// Stop after this many messages
+    #[arg(long)]
+    count: Option<u64>,
+}
 
 /// What is followed.
 struct WatchTarget {
@@ -37,29 +55,23 @@ pub(crate) struct SseEvent {
 }
 
 /// Follows until stopped, or until `count` messages have been printed.
-pub(crate) async fn run(
-    url: &str,
-    world: Option<String>,
-    conversation: Option<String>,
-    format: TranscriptFormat,
-    count: Option<u64>,
-) -> anyhow::Result<ExitStatus> {
-    let conversation = match conversation {
+pub(crate) async fn run(args: WatchArgs, url: &str) -> anyhow::Result<ExitStatus> {
+    let conversation = match args.conversation {
         Some(text) if text.parse::<ConversationId>().is_err() => {
             Some(whole_id(url, &text).await?.to_string())
         }
         whole => whole,
     };
-    let query = [("world", world), ("conversation", conversation)];
+    let query = [("world", args.world), ("conversation", conversation)];
     let mut watch = WatchTarget {
         url: format!("{}/api/events", url.trim_end_matches('/')),
         query: query
             .into_iter()
             .filter_map(|(k, v)| Some((k, v?)))
             .collect(),
-        format,
+        format: args.format,
         last_id: None,
-        left: count,
+        left: args.count,
     };
     // The reader of the output may go away during a long gap between two events.
     reader::while_read(watch.run()).await

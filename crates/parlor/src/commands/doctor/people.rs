@@ -1,7 +1,7 @@
 //! Can people sign in, is their token valid, and can they reach the characters they talk with?
 
 use super::roles::RunningRoles;
-use super::{ANSWER_WITHIN, Finding, GatewayAccess};
+use super::{ANSWER_WITHIN, DoctorArgs, Finding};
 use crate::config::Config;
 use chrono::{DateTime, Utc};
 use parlor_gateway::GrpcCourier;
@@ -29,22 +29,24 @@ pub(super) async fn findings(
     config: &Config,
     store: Option<(&dyn Store, &RunningRoles)>,
     worlds: &[Arc<World>],
-    place: &GatewayAccess<'_>,
+    args: &DoctorArgs,
+    url: &str,
     now: DateTime<Utc>,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
+    let token = args.token.as_deref();
     let client = match Client::builder().timeout(ANSWER_WITHIN).build() {
         Ok(client) => client,
         Err(error) => return vec![Finding::bad("auth", error.to_string(), "see the message")],
     };
     if worlds.iter().any(|world| world.access == Access::Session) {
-        findings.push(auth(config, &client, place.url).await);
+        findings.push(auth(config, &client, url).await);
     }
-    if let (Some(token), Some((store, _))) = (place.token, store) {
+    if let (Some(token), Some((store, _))) = (token, store) {
         findings.push(self::token(store, token, now).await);
     }
     if worlds.iter().any(|world| world.has_chat()) {
-        findings.push(chat_ws(&client, place.chat_url.unwrap_or(place.url), place.token).await);
+        findings.push(chat_ws(&client, args.chat_url.as_deref().unwrap_or(url), token).await);
         if let Some((_, known)) = store {
             findings.extend(deliveries(known).await);
         }

@@ -72,7 +72,7 @@ fn client_for(base: &Url) -> reqwest::ClientBuilder {
 }
 
 /// Runs the load test. The exit status shows problems if a request failed or a conversation did not end.
-pub(crate) async fn run(args: LoadArgs, url: &str) -> anyhow::Result<ExitStatus> {
+pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let base: Url = url
         .parse()
         .with_context(|| format!("'{url}' is no address"))?;
@@ -86,9 +86,9 @@ pub(crate) async fn run(args: LoadArgs, url: &str) -> anyhow::Result<ExitStatus>
         .timeout(ANSWER_WITHIN)
         .pool_max_idle_per_host(args.at_once.into())
         .build()?;
-    let crowd = ReaderPool::gather(&base, &args).await?;
+    let crowd = ReaderPool::gather(&base, args).await?;
     let started = Instant::now();
-    let figures = start_all(&client, &base, &args, &crowd).await?;
+    let figures = start_all(&client, &base, args, &crowd).await?;
     let ended = crowd
         .until_over(figures.started(), Duration::from_secs(args.patience))
         .await;
@@ -98,11 +98,7 @@ pub(crate) async fn run(args: LoadArgs, url: &str) -> anyhow::Result<ExitStatus>
     } else {
         report.print()?;
     }
-    Ok(if report.is_well() {
-        ExitStatus::Well
-    } else {
-        ExitStatus::FoundProblems
-    })
+    Ok(ExitStatus::well_if(report.is_well()))
 }
 
 /// Accepts only hosts that are certain to be this machine.
