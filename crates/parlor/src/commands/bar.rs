@@ -1,15 +1,61 @@
 //! A progress bar for the terminal: progress, rate and time remaining.
 
-use std::time::Duration;
+use std::io::{IsTerminal, Write, stderr};
+use std::ops::Range;
+use std::time::{Duration, Instant};
 
 /// Width of the bar.
 const BAR_CHARS: usize = 30;
 /// How often a bar is redrawn.
 pub(crate) const DRAWN_EVERY: Duration = Duration::from_millis(100);
 
+/// A bar on standard error, if that is a terminal. It is erased when dropped.
+pub(crate) struct ProgressBar {
+    what: &'static str,
+    work: Range<u64>,
+    is_shown: bool,
+    begun: Instant,
+}
+
+impl ProgressBar {
+    /// `work` runs from the items that were done earlier to all that are planned; `what` is their name.
+    pub(crate) fn new(what: &'static str, work: Range<u64>, is_wanted: bool) -> Self {
+        Self {
+            what,
+            work,
+            is_shown: is_wanted && stderr().is_terminal(),
+            begun: Instant::now(),
+        }
+    }
+
+    pub(crate) fn draw(&self, done: u64) {
+        if self.is_shown {
+            let here = done - self.work.start;
+            let line = line(done, self.work.end, self.what, here, self.begun.elapsed());
+            let _ = write!(stderr(), "\r\x1b[K{line}");
+        }
+    }
+
+    /// Draws the bar a last time and leaves it on the terminal.
+    pub(crate) fn finish(mut self, done: u64) {
+        self.draw(done);
+        if std::mem::take(&mut self.is_shown) {
+            let _ = writeln!(stderr());
+        }
+    }
+}
+
+impl Drop for ProgressBar {
+    fn drop(&mut self) {
+        if self.is_shown {
+            let _ = write!(stderr(), "\r\x1b[K");
+        }
+    }
+}
+
 /// A bar for `done` of `planned` items called `what`, of which `here` were completed within `took`.
 #[expect(clippy::cast_precision_loss, reason = "for people to read")]
-pub(crate) fn line(done: u64, planned: u64, what: &str, here: u64, took: Duration) -> String {
+fn line(done: u64, planned: u64, what: &str, here: u64, took: Duration) -> String {
     let share = (done as f64 / planned.max(1) as f64).min(1.0);
     #[expect(
         clippy::cast_possible_truncation,

@@ -7,7 +7,7 @@
 mod people;
 mod reckoning;
 
-use super::bar;
+use super::bar::ProgressBar;
 use crate::config::{Config, Settings};
 use crate::ids::random_id;
 use crate::output::say;
@@ -24,10 +24,8 @@ use parlor_workers::companions::{GenerationOptions, Producer};
 use people::SimulatedPeople;
 use reckoning::YearReport;
 use std::collections::BTreeMap;
-use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Instant;
 
 const SEED_DEFAULT: u64 = 7;
 /// When companions talk if the world has no schedule.
@@ -89,12 +87,12 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
         seed,
     };
     let people = play.through(begun, until, args.people).await?;
-    let reckoning = YearReport::of(&*store, &world.name, &people.ids(), begun).await?;
+    let reckoning = YearReport::of(&*store, &world.name, &people.ids, begun).await?;
     store.close().await;
     if args.json {
         say(&serde_json::to_string(&reckoning)?)?;
     } else {
-        reckoning.tell()?;
+        reckoning.print()?;
     }
     Ok(ExitStatus::Well)
 }
@@ -141,9 +139,8 @@ impl Play<'_> {
         let people = people.await?;
         let schedule = self.schedule()?;
         let role = self.role(&schedule);
-        let started = Instant::now();
         let days = (until - begun).num_days().unsigned_abs();
-        let shown = std::io::stderr().is_terminal();
+        let bar = ProgressBar::new("days", 0..days, true);
         let mut now = begun;
         while let Some(due_at) = schedule.next_after(now).filter(|due_at| *due_at < until) {
             self.clock.set(due_at);
@@ -157,14 +154,7 @@ impl Play<'_> {
                     .await?;
             }
             now = due_at;
-            if shown {
-                let done = (now - begun).num_days().unsigned_abs();
-                let line = bar::line(done, days, "days", done, started.elapsed());
-                let _ = write!(std::io::stderr(), "\r\x1b[K{line}");
-            }
-        }
-        if shown {
-            let _ = write!(std::io::stderr(), "\r\x1b[K");
+            bar.draw((now - begun).num_days().unsigned_abs());
         }
         Ok(people)
     }

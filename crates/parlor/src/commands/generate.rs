@@ -1,6 +1,6 @@
 //! `parlor generate`: lets the companions of a world talk, now, once.
 
-use super::bar::{self, DRAWN_EVERY};
+use super::bar::{DRAWN_EVERY, ProgressBar};
 use super::open_store;
 use crate::config::Config;
 use crate::output::say;
@@ -19,9 +19,6 @@ use parlor_ports::companions::{GenerationRun, NewCompanionRun, RunStatus, RunTot
 use parlor_ports::presence::RoleStatus;
 use parlor_ports::store::Store;
 use parlor_workers::companions::{GenerationOptions, Producer, TopicSource, work};
-use serde::Serialize;
-use std::collections::BTreeMap;
-use std::io::{IsTerminal, Write};
 use std::sync::Arc;
 use std::time::Instant;
 use tokio::sync::mpsc;
@@ -80,19 +77,6 @@ fn percent(text: &str) -> Result<f64, String> {
     }
 }
 
-/// The totals of a run.
-#[derive(Debug, Serialize)]
-struct GenerateSummary<'a> {
-    run: Uuid,
-    accounts: u64,
-    conversations: u64,
-    messages: u64,
-    participants: &'a BTreeMap<u32, u64>,
-    skipped: &'a BTreeMap<String, u64>,
-    runaways: u64,
-    seconds: f64,
-}
-
 /// Begins or resumes a run, and works on it until it is done.
 pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<ExitStatus> {
     let world = worlds::load(&args.world)?;
@@ -108,8 +92,8 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     let new = new_run(&world, &args, &only, seed);
     let begun = Instant::now();
     if args.dry_run {
-        let summary = rehearse(&*store, &producer, source.as_deref(), new).await?;
-        tell(&summary.0, &summary.1, begun, args.json, "would be written")?;
+        let run = dry_run(&*store, &producer, source.as_deref(), new).await?;
+        print_summary(&run, begun, args.json, "would be written")?;
         store.close().await;
         return Ok(ExitStatus::Well);
     }
@@ -127,7 +111,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     } else {
         generate(&producer, &store, &clock, run, &args).await?
     };
-    tell(&done, &done.tally, begun, args.json, "written")?;
+    print_summary(&done, begun, args.json, "written")?;
     meter.close().await;
     store.close().await;
     Ok(ExitStatus::Well)
@@ -229,9 +213,8 @@ async fn generate(
         ..GenerationOptions::default()
     };
     let (sender, receiver) = mpsc::channel(64);
-    let mut bar = RunProgressBar::new(&run, !args.json && std::io::stderr().is_terminal());
     let work = work(producer, store, clock, &run, options, sender);
-    let (done, ()) = tokio::join!(work, async { bar.follow(receiver).await });
+    let (done, ()) = tokio::join!(work, show_progress(&run, receiver, !args.json));
     Ok(done?)
 }
 
@@ -246,13 +229,13 @@ async fn usual_workers(store: &dyn Store, clock: &dyn Clock) -> anyhow::Result<u
     })
 }
 
-/// A dry run: decides every batch without beginning the run.
-async fn rehearse(
+/// Decides every batch without beginning the run.
+async fn dry_run(
     store: &dyn Store,
     producer: &Producer,
     source: Option<&dyn TopicSource>,
     new: NewCompanionRun,
-) -> anyhow::Result<(GenerationRun, RunTotals)> {
+) -> anyhow::Result<GenerationRun> {
     let world = producer.world();
     let last = store.runs(&world.name, 1).await?.pop();
     let ordinal = last.map_or(0, |run| run.ordinal) + 1;
@@ -294,29 +277,29 @@ async fn rehearse(
         };
         tally.add(&producer.decide(&run, &agenda, &batch).tally);
     }
-    Ok((run, tally))
+    Ok(GenerationRun { tally, ..run })
 }
 
-fn tell(
+fn print_summary(
     run: &GenerationRun,
-    tally: &RunTotals,
     begun: Instant,
     json: bool,
     verb: &str,
 ) -> anyhow::Result<()> {
+    let tally = &run.tally;
     let seconds = (begun.elapsed().as_secs_f64() * 1_000.0).round() / 1_000.0;
     if json {
-        let summary = GenerateSummary {
-            run: run.id,
-            accounts: tally.accounts,
-            conversations: tally.conversations,
-            messages: tally.messages,
-            participants: &tally.participants,
-            skipped: &tally.skipped,
-            runaways: tally.runaways,
-            seconds,
-        };
-        return say(&serde_json::to_string(&summary)?);
+        let summary = serde_json::json!({
+            "run": run.id,
+            "accounts": tally.accounts,
+            "conversations": tally.conversations,
+            "messages": tally.messages,
+            "participants": tally.participants,
+            "skipped": tally.skipped,
+            "runaways": tally.runaways,
+            "seconds": seconds,
+        });
+        return say(&summary.to_string());
     }
     say(&format!(
         "run {}: {} people, {} conversations and {} messages {verb}, {} companions ran away, {seconds:.1} s",
@@ -339,58 +322,19 @@ fn tell(
     Ok(())
 }
 
-/// A progress bar for the terminal: progress, rate and time remaining.
-struct RunProgressBar {
-    planned: u64,
-    done: u64,
-    before: u64,
-    shown: bool,
-    begun: Instant,
-    drawn: Option<Instant>,
-}
-
-impl RunProgressBar {
-    fn new(run: &GenerationRun, shown: bool) -> Self {
-        Self {
-            planned: run.planned,
-            done: run.tally.accounts,
-            before: run.tally.accounts,
-            shown,
-            begun: Instant::now(),
-            drawn: None,
+/// Draws a bar while the totals of finished batches arrive.
+async fn show_progress(run: &GenerationRun, mut parts: mpsc::Receiver<RunTotals>, is_wanted: bool) {
+    let mut done = run.tally.accounts;
+    let bar = ProgressBar::new("people", done..run.planned, is_wanted);
+    let mut drawn: Option<Instant> = None;
+    while let Some(part) = parts.recv().await {
+        done += part.accounts;
+        if drawn.is_none_or(|drawn| drawn.elapsed() >= DRAWN_EVERY) {
+            drawn = Some(Instant::now());
+            bar.draw(done);
         }
     }
-
-    async fn follow(&mut self, mut parts: mpsc::Receiver<RunTotals>) {
-        while let Some(part) = parts.recv().await {
-            self.done += part.accounts;
-            if self
-                .drawn
-                .is_none_or(|drawn| drawn.elapsed() >= DRAWN_EVERY)
-            {
-                self.draw();
-            }
-        }
-        if self.shown {
-            self.draw();
-            let _ = writeln!(std::io::stderr());
-        }
-    }
-
-    fn draw(&mut self) {
-        if !self.shown {
-            return;
-        }
-        self.drawn = Some(Instant::now());
-        let line = bar::line(
-            self.done,
-            self.planned,
-            "people",
-            self.done - self.before,
-            self.begun.elapsed(),
-        );
-        let _ = write!(std::io::stderr(), "\r\x1b[K{line}");
-    }
+    bar.finish(done);
 }
 
 #[cfg(test)]

@@ -7,7 +7,6 @@ mod graphml;
 mod interview;
 mod manifest;
 mod parquet;
-mod progress;
 mod read;
 mod running;
 mod runs;

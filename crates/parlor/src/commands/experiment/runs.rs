@@ -1,7 +1,6 @@
 //! Executes all runs of a study, several at a time.
 
-use super::progress::ExperimentProgress;
-use crate::commands::bar::DRAWN_EVERY;
+use crate::commands::bar::{DRAWN_EVERY, ProgressBar};
 use futures::{StreamExt, stream};
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion, Respondents};
 use parlor_experiments::{FinishedRun, Study};
@@ -63,7 +62,9 @@ pub(super) async fn all(
     take: &mut dyn FnMut(&FinishedRun<'_>) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
     let measured = Arc::new(AtomicU64::new(0));
-    let bar = ExperimentProgress::new(study, options.has_bar);
+    let plans = study.conditions.iter().map(|one| &one.experiment);
+    let planned = plans.map(|plan| plan.measurements()).sum::<u64>() * u64::from(study.repeats);
+    let bar = ProgressBar::new("measurements", 0..planned, options.has_bar);
     let one = |number: u32| {
         let (study, (condition, repeat)) = (Arc::clone(study), place_of(study, number));
         let respondents = RunRespondents {

@@ -18,7 +18,7 @@ const MEDITATES: f64 = 0.2;
 /// People who signed up on the same day.
 pub(super) struct SimulatedPeople {
     seed: u64,
-    ids: Vec<AccountId>,
+    pub(super) ids: Vec<AccountId>,
 }
 
 impl SimulatedPeople {
@@ -60,10 +60,6 @@ impl SimulatedPeople {
             ids.push(id);
         }
         Ok(Self { seed, ids })
-    }
-
-    pub(super) fn ids(&self) -> Vec<AccountId> {
-        self.ids.clone()
     }
 
     /// Simulates an evening: most people visit, call back the runaways they can afford, and sometimes have a

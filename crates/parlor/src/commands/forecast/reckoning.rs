@@ -25,7 +25,7 @@ struct MonthlyFigures {
 }
 
 /// A year, month by month.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct YearReport {
     people: usize,
@@ -48,10 +48,7 @@ impl YearReport {
     ) -> anyhow::Result<Self> {
         let mut all = Self {
             people: people.len(),
-            months: BTreeMap::new(),
-            first_runaway_days: Vec::new(),
-            companions_at_home: 0,
-            companions_away: 0,
+            ..Self::default()
         };
         for person in people {
             all.add_talks(store, world, *person).await?;
@@ -125,7 +122,7 @@ impl YearReport {
     }
 
     /// Prints the report. Every column but the second is an average per person.
-    pub(super) fn tell(&self) -> anyhow::Result<()> {
+    pub(super) fn print(&self) -> anyhow::Result<()> {
         say(&format!("Of {} people, on average:\n", self.people))?;
         say("month    talked  fell out  ran away  came back  coins found  coins spent")?;
         #[expect(clippy::cast_precision_loss, reason = "a few years of coins")]
