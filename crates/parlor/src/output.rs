@@ -37,7 +37,7 @@ fn open(path: &Path, force: bool, options: &mut OpenOptions) -> anyhow::Result<F
             "'{}' is there already: choose another name, or replace it with --force",
             path.display()
         ),
-        Err(error) => Err(error).with_context(|| format!("'{}' can't be written", path.display())),
+        Err(error) => Err(error).with_context(|| unwritable(path)),
     }
 }
 
@@ -49,4 +49,14 @@ pub(crate) fn say(line: &str) -> anyhow::Result<()> {
     let mut out = std::io::stdout().lock();
     writeln!(out, "{line}")?;
     Ok(())
+}
+
+/// The context of an error in reading a file.
+pub(crate) fn unreadable(path: &Path) -> String {
+    format!("'{}' can't be read", path.display())
+}
+
+/// The context of an error in writing a file.
+pub(crate) fn unwritable(path: &Path) -> String {
+    format!("'{}' can't be written", path.display())
 }

@@ -22,15 +22,15 @@ pub(crate) async fn while_read<T>(
 
 /// Resolves once the pipe, the connection or the terminal behind standard output is closed. A file never is.
 async fn gone() {
-    let (tell, told) = oneshot::channel();
+    let (sender, closed) = oneshot::channel();
     // The thread blocks in the kernel, and ends with the process at the latest.
     std::thread::spawn(move || {
         if is_closed_at_last() {
             // The receiver may be gone.
-            let _ = tell.send(());
+            let _ = sender.send(());
         }
     });
-    if told.await.is_err() {
+    if closed.await.is_err() {
         std::future::pending().await
     }
 }

@@ -1,5 +1,6 @@
 //! How conversations look on a terminal, and in exports.
 
+use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, Message, MessageKind, MoveState,
 };
@@ -163,15 +164,28 @@ impl Terminal {
 
 /// Reduces text to one plain line: what a character says must not control the terminal.
 pub(crate) fn plain(text: &str) -> String {
-    text.chars()
-        .map(|c| if steers(c) { ' ' } else { c })
-        .collect()
+    text.replace(steers, " ")
 }
 
 /// True for characters that control a terminal instead of being displayed: control characters, and those that
 /// reverse the reading order (Unicode, "Explicit Directional Embeddings, Overrides and Isolates").
 pub(crate) fn steers(c: char) -> bool {
     c.is_control() || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+/// A time to the minute, for people.
+pub(crate) fn minute(at: DateTime<Utc>) -> String {
+    at.format("%Y-%m-%d %H:%M").to_string()
+}
+
+/// A time to the second, for JSON.
+pub(crate) fn timestamp(at: DateTime<Utc>) -> String {
+    at.to_rfc3339_opts(SecondsFormat::Secs, true)
+}
+
+/// The ending of a noun that is counted.
+pub(crate) fn plural(count: usize) -> &'static str {
+    if count == 1 { "" } else { "s" }
 }
 
 /// A few digits by which a reader tells conversations apart.

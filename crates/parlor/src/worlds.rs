@@ -1,6 +1,7 @@
 //! Finds world files: those that come with the program, and people's own.
 
 use crate::bundled::{self, BUNDLED};
+use crate::output::unreadable;
 use crate::topics::{self, feed};
 use anyhow::{Context, bail};
 use parlor_model::spelling::suggest;
@@ -131,7 +132,12 @@ pub(crate) fn is_bundled(name: &str) -> bool {
     !Path::new(name).is_file()
 }
 
-/// Names of the bundled worlds.
+/// The slugs of the first characters of a world, for a message about one that is not there.
+pub(crate) fn cast_list(world: &World) -> String {
+    let slugs = world.cast.iter().map(|character| character.slug.as_str());
+    slugs.take(20).collect::<Vec<_>>().join(", ")
+}
+
 pub(crate) fn bundled_names() -> Vec<&'static str> {
     BUNDLED
         .files()
@@ -261,7 +267,7 @@ pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
 }
 
 pub(crate) fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
-    let context = || format!("'{}' can't be read", path.display());
+    let context = || unreadable(path);
     let file = std::fs::File::open(path).with_context(context)?;
     let mut bytes = Vec::new();
     file.take(FILE_BYTES_MAX + 1)

@@ -5,10 +5,10 @@ use crate::ExitStatus;
 use crate::config::Config;
 use crate::ids::random_id;
 use crate::output::say;
-use crate::render::{Terminal, plain};
+use crate::render::{Terminal, minute, plain, timestamp};
 use crate::server::resolve;
 use anyhow::{Context, bail};
-use chrono::{DateTime, SecondsFormat, TimeDelta, Utc};
+use chrono::TimeDelta;
 use clap::Subcommand;
 use parlor_gateway::auth::{PASSWORD_CHARS_MAX, Passwords, objection};
 use parlor_model::account::{Account, AccountRole, NAME_RULE, Username, is_person_name};
@@ -261,15 +261,16 @@ async fn find(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
 }
 
 fn line(account: &Account, terminal: Terminal) -> String {
-    let came = account
-        .last_login_at
-        .map_or_else(|| "never came".to_owned(), |at| format!("came {}", day(at)));
+    let came = account.last_login_at.map_or_else(
+        || "never came".to_owned(),
+        |at| format!("came {}", minute(at)),
+    );
     format!(
         "{}  {}  {} coins  made {}  {came}  {}",
         terminal.bold(account.username.as_str()),
         account.role.as_str(),
         account.coins,
-        day(account.created_at),
+        minute(account.created_at),
         shown(&account.name)
     )
 }
@@ -296,26 +297,22 @@ fn json_line(account: &Account) -> String {
     line
 }
 
-fn day(at: DateTime<Utc>) -> String {
-    at.format("%Y-%m-%d %H:%M").to_string()
-}
-
 fn shape(account: &Account) -> Value {
-    let time = |at: DateTime<Utc>| at.to_rfc3339_opts(SecondsFormat::Secs, true);
     json!({
         "id": account.id.0,
         "username": account.username.as_str(),
         "name": account.name,
         "role": account.role.as_str(),
         "coins": account.coins,
-        "createdAt": time(account.created_at),
-        "lastLoginAt": account.last_login_at.map(time),
+        "createdAt": timestamp(account.created_at),
+        "lastLoginAt": account.last_login_at.map(timestamp),
     })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use chrono::DateTime;
 
     #[test]
     fn an_account_is_one_line_without_anything_secret() {

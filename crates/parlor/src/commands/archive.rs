@@ -5,7 +5,7 @@
 use super::open_store;
 use crate::ExitStatus;
 use crate::config::Config;
-use crate::output::say;
+use crate::output::{say, unreadable, unwritable};
 use anyhow::{Context, bail, ensure};
 use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
 use clap::Args;
@@ -109,8 +109,7 @@ async fn write(
 ) -> anyhow::Result<PathBuf> {
     let path = free_name(dir, month)?;
     let part = path.with_extension("gz.part");
-    let file =
-        private::create(&part).with_context(|| format!("'{}' can't be written", part.display()))?;
+    let file = private::create(&part).with_context(|| unwritable(&part))?;
     let mut out = BufWriter::new(GzEncoder::new(file, Compression::default()));
     let head = ArchiveHeader {
         parlor_archive: FORM,
@@ -156,7 +155,7 @@ fn free_name(dir: &Path, month: Month) -> anyhow::Result<PathBuf> {
 type ArchiveLines = Lines<BufReader<MultiGzDecoder<BufReader<File>>>>;
 
 fn open(path: &Path) -> anyhow::Result<(ArchiveHeader, ArchiveLines)> {
-    let file = File::open(path).with_context(|| format!("'{}' can't be read", path.display()))?;
+    let file = File::open(path).with_context(|| unreadable(path))?;
     let mut lines = BufReader::new(MultiGzDecoder::new(BufReader::new(file))).lines();
     let none = || format!("'{}' is no archive of Parlor's", path.display());
     let first = lines.next().with_context(none)?.with_context(none)?;

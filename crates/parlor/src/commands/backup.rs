@@ -7,7 +7,7 @@ mod transfer;
 
 use super::open_store;
 use crate::config::{Config, redact};
-use crate::output::say;
+use crate::output::{say, unwritable};
 use crate::server::{resolve, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
@@ -47,7 +47,7 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
         fs::remove_file(&part).with_context(|| format!("'{}' is in the way", part.display()))?;
     }
     // Private, because the backup holds everything that was said.
-    private::create(&part).with_context(|| format!("'{}' can't be written", part.display()))?;
+    private::create(&part).with_context(|| unwritable(&part))?;
     let store = &config.settings.store;
     match resolve::sqlite(&config.settings)? {
         Some(options) => from_sqlite(options, &part).await?,
@@ -190,15 +190,14 @@ impl ScratchFile {
     /// Creates an empty file, replacing any left by an earlier attempt.
     fn create(path: PathBuf) -> anyhow::Result<Self> {
         let emptied = private::create(&path).and_then(|file| file.set_len(0));
-        emptied.with_context(|| format!("'{}' can't be written", path.display()))?;
+        emptied.with_context(|| unwritable(&path))?;
         Ok(Self(path))
     }
 
     fn copy_of(file: &Path, path: PathBuf) -> anyhow::Result<Self> {
         let copy = Self::create(path)?;
         let mut to = private::create(&copy.0)?;
-        io::copy(&mut File::open(file)?, &mut to)
-            .with_context(|| format!("'{}' can't be written", copy.0.display()))?;
+        io::copy(&mut File::open(file)?, &mut to).with_context(|| unwritable(&copy.0))?;
         Ok(copy)
     }
 }

@@ -3,6 +3,7 @@
 use super::card::printable_note;
 use super::experiment;
 use crate::output::say;
+use crate::render::plural;
 use crate::server::models;
 use crate::{ExitStatus, worlds};
 
@@ -34,11 +35,7 @@ pub(crate) fn run(names: &[String], json: bool) -> anyhow::Result<ExitStatus> {
             eprintln!("{problem}");
         }
         if !all.is_empty() {
-            eprintln!(
-                "{} problem{}",
-                all.len(),
-                if all.len() == 1 { "" } else { "s" }
-            );
+            eprintln!("{} problem{}", all.len(), plural(all.len()));
         }
     }
     Ok(ExitStatus::well_if(all.is_empty()))

@@ -77,22 +77,12 @@ async fn list(bus: &dyn Bus, world: &World, json: bool, limit: usize) -> anyhow:
             say(&serde_json::to_string(letter)?)?;
         } else {
             let at = letter.at.format("%Y-%m-%d %H:%M:%S");
-            say(&format!(
-                "{}  {at}  {}  {}",
-                letter.id,
-                letter.inbox,
-                one_line(&letter.reason)
-            ))?;
+            let reason = letter.reason.replace(char::is_control, " ");
+            say(&format!("{}  {at}  {}  {reason}", letter.id, letter.inbox))?;
         }
     }
     if letters.is_empty() && !json {
         say("none")?;
     }
     Ok(())
-}
-
-fn one_line(text: &str) -> String {
-    text.chars()
-        .map(|c| if c.is_control() { ' ' } else { c })
-        .collect()
 }

@@ -68,20 +68,20 @@ struct Finding {
 }
 
 impl Finding {
-    fn good(check: &'static str, detail: impl Into<String>) -> Self {
+    fn good(check: &'static str, detail: impl ToString) -> Self {
         Self {
             check,
             ok: true,
-            detail: detail.into(),
+            detail: detail.to_string(),
             remedy: String::new(),
         }
     }
 
-    fn bad(check: &'static str, detail: impl Into<String>, remedy: impl Into<String>) -> Self {
+    fn bad(check: &'static str, detail: impl ToString, remedy: impl Into<String>) -> Self {
         Self {
             check,
             ok: false,
-            detail: detail.into(),
+            detail: detail.to_string(),
             remedy: remedy.into(),
         }
     }
@@ -140,7 +140,9 @@ pub(crate) async fn run(
         && store.is_shared()
         && (known.up().next().is_some() || !may_hide_roles)
     {
-        findings.extend(roles::findings(known, &worlds, &config.settings));
+        for world in &worlds {
+            findings.push(roles::finding(known, world, &config.settings));
+        }
     }
     findings.extend(people::findings(config, kept, &worlds, args, url, clock.now()).await);
     report(&findings, args.json)
@@ -162,7 +164,7 @@ async fn cache(config: &Config) -> Vec<Finding> {
         ),
         Err(error) => vec![Finding::bad(
             "cache",
-            error.to_string(),
+            error,
             "start it, or check --cache; meanwhile servers run, but slower",
         )],
     }
@@ -190,7 +192,7 @@ async fn store_findings(store: &dyn Store, worlds: &[Arc<World>]) -> Vec<Finding
         Ok(()) => findings.extend(answers("store", store.name(), store.server_report().await)),
         Err(error) => {
             let remedy = "start the database, or check --store";
-            return vec![Finding::bad("store", error.to_string(), remedy)];
+            return vec![Finding::bad("store", error, remedy)];
         }
     }
     findings.push(match store.pending_migrations().await {
@@ -202,7 +204,7 @@ async fn store_findings(store: &dyn Store, worlds: &[Arc<World>]) -> Vec<Finding
         ),
         Err(error) => Finding::bad(
             "migrations",
-            error.to_string(),
+            error,
             "use the program that made this schema, or a newer one",
         ),
     });
@@ -224,7 +226,7 @@ async fn outbox(store: &dyn Store, worlds: &[Arc<World>]) -> Finding {
             format!("{depth} on their way"),
             "see that a relay runs (`parlor run relay`) and that no world is paused",
         ),
-        Err(error) => Finding::bad("outbox", error.to_string(), "see the store"),
+        Err(error) => Finding::bad("outbox", error, "see the store"),
     }
 }
 
@@ -232,7 +234,7 @@ async fn outbox(store: &dyn Store, worlds: &[Arc<World>]) -> Finding {
 async fn words(store: &dyn Store, clock: &dyn Clock) -> Finding {
     let behind = match Recall::unindexed_since(store).await {
         Ok(since) => since.map_or(0, |since| (clock.now() - since).num_seconds()),
-        Err(error) => return Finding::bad("words", error.to_string(), "see the store"),
+        Err(error) => return Finding::bad("words", error, "see the store"),
     };
     if behind <= WORDS_BEHIND_SECONDS {
         let detail = format!("what was said up to {behind} s ago can be searched and recalled");
@@ -271,7 +273,7 @@ async fn bus_findings(
         Ok(()) => answers("bus", bus.capabilities().name, bus.server_report().await),
         Err(error) => {
             let remedy = "start the broker, or check --bus";
-            vec![Finding::bad("bus", error.to_string(), remedy)]
+            vec![Finding::bad("bus", error, remedy)]
         }
     });
     let identity = store.identity().await;
@@ -309,7 +311,7 @@ async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Fi
             "owner",
             format!("the bus does not tell whose {name} is: {why}"),
         ),
-        Err(error) => Finding::bad("owner", error.to_string(), "see the bus"),
+        Err(error) => Finding::bad("owner", error, "see the bus"),
     })
 }
 
@@ -348,7 +350,7 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
         .collect();
     let inboxes = match bus.inboxes(&names).await {
         Ok(inboxes) => inboxes,
-        Err(error) => return vec![Finding::bad("inboxes", error.to_string(), "see the bus")],
+        Err(error) => return vec![Finding::bad("inboxes", error, "see the bus")],
     };
     let list = |pick: fn(&parlor_ports::bus::InboxStatus) -> bool| {
         let names: Vec<_> = inboxes

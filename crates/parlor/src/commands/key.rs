@@ -4,10 +4,10 @@
 use super::open_store;
 use crate::config::Config;
 use crate::output::say;
-use crate::render::Terminal;
+use crate::render::{Terminal, minute, timestamp};
 use crate::{ExitStatus, known_world};
 use anyhow::{Context, bail};
-use chrono::{DateTime, SecondsFormat, TimeDelta, Utc};
+use chrono::{DateTime, TimeDelta, Utc};
 use clap::Subcommand;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::keys::{ApiKey, KEY_BYTES, KEY_NAME_CHARS_MAX, KEYS_MAX, KeyRecord};
@@ -149,39 +149,34 @@ fn line(record: &KeyRecord, now: DateTime<Utc>, terminal: Terminal) -> String {
         worlds.join(", ")
     };
     let state = match (record.revoked_at, record.expires_at) {
-        (Some(at), _) => format!("revoked {}", day(at)),
-        (None, Some(at)) if at <= now => format!("expired {}", day(at)),
-        (None, Some(at)) => format!("until {}", day(at)),
+        (Some(at), _) => format!("revoked {}", minute(at)),
+        (None, Some(at)) if at <= now => format!("expired {}", minute(at)),
+        (None, Some(at)) => format!("until {}", minute(at)),
         (None, None) => "for good".to_owned(),
     };
-    let used = record
-        .last_used_at
-        .map_or_else(|| "never used".to_owned(), |at| format!("used {}", day(at)));
-    let facts = format!("{worlds}  {state}  made {}  {used}", day(record.created_at));
-    let line = format!(
-        "{}  {}  {}",
-        terminal.bold(&record.prefix),
-        facts,
-        record.name
+    let used = record.last_used_at.map_or_else(
+        || "never used".to_owned(),
+        |at| format!("used {}", minute(at)),
     );
+    let facts = format!(
+        "{worlds}  {state}  made {}  {used}",
+        minute(record.created_at)
+    );
+    let prefix = terminal.bold(&record.prefix);
+    let line = format!("{prefix}  {facts}  {}", record.name);
     line.trim_end().to_owned()
 }
 
-fn day(at: DateTime<Utc>) -> String {
-    at.format("%Y-%m-%d %H:%M").to_string()
-}
-
 fn shape(record: &KeyRecord) -> Value {
-    let time = |at: DateTime<Utc>| at.to_rfc3339_opts(SecondsFormat::Secs, true);
     json!({
         "prefix": record.prefix,
         "name": record.name,
         "worlds": record.worlds,
         "people": record.signs_in,
-        "createdAt": time(record.created_at),
-        "expiresAt": record.expires_at.map(time),
-        "revokedAt": record.revoked_at.map(time),
-        "lastUsedAt": record.last_used_at.map(time),
+        "createdAt": timestamp(record.created_at),
+        "expiresAt": record.expires_at.map(timestamp),
+        "revokedAt": record.revoked_at.map(timestamp),
+        "lastUsedAt": record.last_used_at.map(timestamp),
     })
 }
 

@@ -1,9 +1,9 @@
 //! `schema`, `openapi`, `new`, `completions`: need no settings and no server.
 
 use crate::args::SchemaKind;
-use crate::output::say;
+use crate::output::{create, say};
 use crate::{ExitStatus, bundled, worlds};
-use anyhow::{Context, bail};
+use anyhow::Context;
 use parlor_model::Slug;
 use parlor_model::world::check;
 use std::io::Write;
@@ -55,24 +55,7 @@ pub(crate) fn new(name: &str, for_chat: bool, force: bool) -> anyhow::Result<Exi
         .replace("{{name}}", slug.as_str())
         .replace("{{title}}", &title);
     let path = PathBuf::from(format!("{slug}.toml"));
-    let mut options = std::fs::OpenOptions::new();
-    options
-        .write(true)
-        .create_new(!force)
-        .create(force)
-        .truncate(force);
-    match options.open(&path) {
-        Ok(mut file) => file.write_all(text.as_bytes())?,
-        Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => {
-            bail!(
-                "'{}' is there already: choose another name, or replace it with --force",
-                path.display()
-            )
-        }
-        Err(error) => {
-            return Err(error).with_context(|| format!("'{}' can't be written", path.display()));
-        }
-    }
+    create(&path, force)?.write_all(text.as_bytes())?;
     let file = path.display();
     let next = if for_chat {
         format!("  run it:     parlor up {file}, and open the address that it prints")

@@ -95,13 +95,7 @@ fn character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Cha
         None => bail!(
             "there is no character '{name}' in '{}'; its cast: {}",
             world.name,
-            world
-                .cast
-                .iter()
-                .take(20)
-                .map(|c| c.slug.as_str())
-                .collect::<Vec<_>>()
-                .join(", ")
+            worlds::cast_list(world)
         ),
     }
 }

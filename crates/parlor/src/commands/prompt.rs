@@ -40,16 +40,11 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
     let store = open_store(config).await?;
     let conversation = crate::short_id::conversation(&*store, &args.conversation).await?;
     let world = world_of(&conversation, args.world.as_deref())?;
-    let speaker = match &args.speaker {
-        Some(name) => Some(in_cast(&world, name)?),
-        None => None,
-    };
+    let speaker = args.speaker.as_deref().map(|name| in_cast(&world, name));
+    let speaker = speaker.transpose()?;
     let seed = wiring::seed_of(&config.settings, &world);
-    let engine = Engine::new(
-        world.clone(),
-        seed,
-        wiring::pace_of(&config.settings, &world),
-    )?;
+    let pace = wiring::pace_of(&config.settings, &world);
+    let engine = Engine::new(world.clone(), seed, pace)?;
     let wanted = LineChoice {
         conversation: conversation.id,
         line: args.line,
@@ -59,11 +54,8 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
     store.close().await;
     let built = build(&preview.prompt, &PromptLimits::from(&world.llm));
     let model = model_of(config, &world, &preview.prompt.speaker)?;
-    if args.json {
-        print_json(&conversation, &preview, &built, &world, model.as_deref())?;
-    } else {
-        print_text(&conversation, &preview, &built, &world, model.as_deref())?;
-    }
+    let print = if args.json { print_json } else { print_text };
+    print(&conversation, &preview, &built, &world, model.as_deref())?;
     Ok(ExitStatus::Well)
 }
 
@@ -76,16 +68,8 @@ fn world_of(conversation: &Conversation, file: Option<&str>) -> anyhow::Result<A
 
 fn in_cast(world: &World, name: &str) -> anyhow::Result<Arc<Character>> {
     world.find(name).cloned().with_context(|| {
-        let cast: Vec<_> = world
-            .cast
-            .iter()
-            .take(20)
-            .map(|c| c.slug.as_str())
-            .collect();
-        format!(
-            "there is no character '{name}'; the cast: {}",
-            cast.join(", ")
-        )
+        let cast = worlds::cast_list(world);
+        format!("there is no character '{name}'; the cast: {cast}")
     })
 }
 

@@ -5,6 +5,7 @@ use crate::ExitStatus;
 use crate::args::{ReplayArgs, TranscriptFormat};
 use crate::config::Config;
 use crate::early_end::EarlyEnd;
+use crate::output::unwritable;
 use crate::server::{models, recording, wiring};
 use anyhow::{Context, bail};
 use parlor_dialect::llm::UsageMeter;
@@ -92,7 +93,7 @@ impl ReplayContext<'_> {
         printer: &mut Printer<'_>,
     ) -> anyhow::Result<()> {
         let (file, header, clock) = (&self.args.file, &self.recording.header, &*self.clock);
-        let context = || format!("'{}' can't be written", file.display());
+        let context = || unwritable(file);
         let anew = file.with_added_extension("resumed");
         private::create(&anew).with_context(context)?;
         let listener = PromptNotes::default();

@@ -318,7 +318,8 @@ fn outside(runner: &Arc<StepRunner>, relay: &RelayHandle, cache: &Arc<dyn Cache>
     chat::parts(runner, relay, cache, String::new(), Some(others))
 }
 
-async fn finish(
+/// Waits until the process is stopped, then closes what it has open.
+pub(super) async fn finish(
     lifecycle: &Lifecycle,
     bus: &Arc<dyn Bus>,
     store: &Arc<dyn Store>,

@@ -1,15 +1,17 @@
 //! `parlor up`: a server with everything in it.
 
+use super::run::finish;
 use crate::ExitStatus;
 use crate::args::UpArgs;
 use crate::config::{Config, redact};
 use crate::output::say;
 use crate::render::Terminal;
+use crate::server::gateway::{GatewayParts, gateway};
 use crate::server::lifecycle::Lifecycle;
 use crate::server::presence::{self, RoleScope};
 use crate::server::transcript::transcript;
 use crate::server::wiring::{self, ProcessKind, ServerParts};
-use crate::server::workers::Starts;
+use crate::server::workers::{self, Starts};
 use crate::server::{chat, faults, gauges, models, schedule};
 use crate::telemetry::traces;
 use parlor_dialect::llm::ProviderKeys;
@@ -81,7 +83,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         store.clone(),
         lifecycle.shutdown.clone(),
     ));
-    let keys = crate::server::workers::ConversationKeys::default();
+    let keys = workers::ConversationKeys::default();
     let cast = RoleScope {
         worlds: &worlds,
         names: &[],
@@ -106,10 +108,10 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     let room = talk
         .clone()
         .map(|parts| chat::service(&lifecycle, &settings, parts));
-    crate::server::gateway::gateway(
+    gateway(
         &lifecycle,
         listener,
-        &crate::server::gateway::GatewayParts {
+        &GatewayParts {
             settings: &settings,
             models: &models,
             store: &store,
@@ -130,7 +132,7 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
             chat::dispatcher(&lifecycle, &settings, world, parts, &bus);
             continue;
         }
-        let role = crate::server::workers::cast_role(
+        let role = workers::cast_role(
             world,
             CastFilter::All,
             &settings,
@@ -141,36 +143,24 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         let shutdown = lifecycle.shutdown.clone();
         lifecycle.vital("characters", role.run(shutdown));
         let parts = (&runner, &bus, &relay_handle);
-        crate::server::workers::places(&lifecycle, world, &[], &settings, parts)?;
+        workers::places(&lifecycle, world, &[], &settings, parts)?;
         if world.has_bots() {
-            let bot_service =
-                crate::server::workers::bot_service(&runner, &bus, &relay_handle, &director);
-            crate::server::workers::look_after_directory(
-                &lifecycle,
-                world,
-                &runner,
-                &bus,
-                bot_service,
-            );
-            let bots = crate::server::workers::BotPlan {
+            let bot_service = workers::bot_service(&runner, &bus, &relay_handle, &director);
+            workers::look_after_directory(&lifecycle, world, &runner, &bus, bot_service);
+            let bots = workers::BotPlan {
                 count: args.bots.unwrap_or_else(|| usual_bots(&runner, world)),
                 names: Vec::new(),
                 dialect: None,
             };
             let parts = (&runner, &bus, &relay_handle, &director);
-            crate::server::workers::start_bots(&lifecycle, world, bots, &settings, parts, &keys)?;
+            workers::start_bots(&lifecycle, world, bots, &settings, parts, &keys)?;
         }
         if !args.no_start {
-            crate::server::workers::jobs(&lifecycle, world, starts, &store, &director, &keys);
+            workers::jobs(&lifecycle, world, starts, &store, &director, &keys);
             schedule::start(&lifecycle, world, &settings, (&store, &clock), &authors)?;
         }
     }
-    lifecycle.until_stopped().await;
-    // Calls that were in flight have finished by now.
-    meter.close().await;
-    bus.close().await;
-    store.close().await;
-    lifecycle.ended()
+    finish(&lifecycle, &bus, &store, &meter).await
 }
 
 /// How many bots a world starts with.

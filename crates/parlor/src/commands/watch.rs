@@ -9,7 +9,7 @@ use crate::short_id;
 use anyhow::{Context, bail};
 use futures::StreamExt;
 use parlor_model::world::Pace;
-use parlor_model::{Conversation, ConversationId, Message};
+use parlor_model::{Conversation, ConversationId};
 use parlor_ports::store::Happening;
 use serde::Deserialize;
 use std::time::Duration;
@@ -119,11 +119,11 @@ impl WatchTarget {
         if let Some(id) = &self.last_id {
             request = request.header("last-event-id", id);
         }
-        let response = request.send().await.map_err(|e| {
-            anyhow::Error::new(e).context(format!(
+        let response = request.send().await.with_context(|| {
+            format!(
                 "no server answers at {}: start one with `parlor up`",
                 self.url
-            ))
+            )
         })?;
         if !response.status().is_success() {
             let status = response.status();
@@ -154,7 +154,13 @@ impl WatchTarget {
         if event.kind == "characters.moved" {
             return self.moved(&event.data);
         }
-        let Some(what) = happening(&event.kind, &event.data)? else {
+        let context = || {
+            format!(
+                "the server sent a '{}' event that can't be read",
+                event.kind
+            )
+        };
+        let Some(what) = happening(&event.kind, &event.data).with_context(context)? else {
             return Ok(false);
         };
         match (self.format, &what) {
@@ -166,11 +172,7 @@ impl WatchTarget {
                 }
             }
         }
-        if let (Happening::Message(_), Some(left)) = (&what, &mut self.left) {
-            *left -= 1;
-            return Ok(*left == 0);
-        }
-        Ok(false)
+        Ok(matches!(what, Happening::Message(_)) && self.count_one())
     }
 
     /// Prints a departing move. Returns true if it was the last one wanted.
@@ -188,11 +190,13 @@ impl WatchTarget {
                 say(&terminal.owl_post(&from, &who, &moved.scene, &moved.queue))?;
             }
         }
-        if let Some(left) = &mut self.left {
-            *left -= 1;
-            return Ok(*left == 0);
-        }
-        Ok(false)
+        Ok(self.count_one())
+    }
+
+    /// Counts a message or a move towards `--count`. Returns true if it was the last one wanted.
+    fn count_one(&mut self) -> bool {
+        self.left = self.left.map(|left| left - 1);
+        self.left == Some(0)
     }
 }
 
@@ -207,22 +211,15 @@ struct MoveEvent {
 }
 
 fn happening(kind: &str, data: &str) -> anyhow::Result<Option<Happening>> {
-    let context = || format!("the server sent a '{kind}' event that can't be read");
-    Ok(match kind {
-        "message" => Some(Happening::Message(
-            serde_json::from_str::<Message>(data).with_context(context)?,
-        )),
-        "conversation.opened" => Some(Happening::Opened(conversation(data).with_context(context)?)),
-        "conversation.closed" => Some(Happening::Closed(conversation(data).with_context(context)?)),
-        "world.paused" => Some(Happening::Paused(true)),
-        "world.resumed" => Some(Happening::Paused(false)),
-        "world.changed" => Some(Happening::Paced(pace(data).with_context(context)?)),
-        _ => None,
-    })
-}
-
-fn conversation(data: &str) -> serde_json::Result<Conversation> {
-    serde_json::from_str(data)
+    Ok(Some(match kind {
+        "message" => Happening::Message(serde_json::from_str(data)?),
+        "conversation.opened" => Happening::Opened(serde_json::from_str(data)?),
+        "conversation.closed" => Happening::Closed(serde_json::from_str(data)?),
+        "world.paused" => Happening::Paused(true),
+        "world.resumed" => Happening::Paused(false),
+        "world.changed" => Happening::Paced(pace(data)?),
+        _ => return Ok(None),
+    }))
 }
 
 fn pace(data: &str) -> anyhow::Result<Pace> {

@@ -16,8 +16,8 @@ use anyhow::Context;
 use figment::providers::{Format, Serialized};
 use figment::value::{Dict, Map, Value};
 use figment::{Figment, Metadata, Profile, Provider, Source};
-use parlor_dialect::llm::{ProviderKeys, SpendingRules, TokenPrice};
-use parlor_gateway::auth::{Issuer, SignUp};
+use parlor_dialect::llm::{ProviderKeys, TokenPrice};
+use parlor_gateway::auth::SignUp;
 use parlor_model::world::{Pace, WhenWatched};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -200,12 +200,15 @@ pub(crate) struct Tuning {
     pub(crate) store_connections: u32,
 }
 
+/// Variables by name, each with its value and where it was set.
+type Environment = BTreeMap<String, (String, &'static str)>;
+
 /// Settings with the origin of each.
 pub(crate) struct Config {
     /// The values.
     pub(crate) settings: Settings,
     figment: Figment,
-    env: BTreeMap<String, (String, &'static str)>,
+    env: Environment,
 }
 
 /// The settings file, read by the same crate as worlds (figment's own feature brings an older one).
@@ -259,9 +262,7 @@ impl Config {
                 figment = figment.merge(Layer::one(&name, server.key, &address));
             }
         }
-        let mut settings: Settings = figment
-            .extract()
-            .map_err(|e| anyhow::anyhow!(explain(&e)))?;
+        let mut settings: Settings = figment.extract().map_err(explain)?;
         settings.store = without_driver(&settings.store);
         for (key, variable) in PASSWORDS {
             let address = match key {
@@ -283,26 +284,22 @@ impl Config {
 
     /// Every setting with its value (secrets redacted) and its origin.
     pub(crate) fn origins(&self) -> anyhow::Result<Vec<(String, String, String)>> {
-        let values: Value = self
-            .figment
-            .extract()
-            .map_err(|e| anyhow::anyhow!(explain(&e)))?;
+        let origin = |key: &str| match self.figment.find_metadata(key) {
+            Some(metadata) if !is_default(metadata) => layer_name(metadata),
+            _ => "default".to_owned(),
+        };
+        let row = |(key, value): (String, String)| {
+            let origin = origin(&key);
+            (key, redact(&value), origin)
+        };
+        Ok(self.values()?.into_iter().map(row).collect())
+    }
+
+    /// Every setting that has a value, by its dotted key.
+    fn values(&self) -> anyhow::Result<Vec<(String, String)>> {
         let mut rows = Vec::new();
-        flatten("", &values, &mut rows);
-        Ok(rows
-            .into_iter()
-            .map(|(key, value)| {
-                let origin = self.figment.find_metadata(&key).map_or_else(
-                    || "default".to_owned(),
-                    |m| match &m.source {
-                        Some(Source::Code(_)) => "default".to_owned(),
-                        Some(source) => source.to_string(),
-                        None => m.name.to_string(),
-                    },
-                );
-                (key, redact(&value), origin)
-            })
-            .collect())
+        flatten("", &self.figment.extract().map_err(explain)?, &mut rows);
+        Ok(rows)
     }
 
     /// The log filter for a command that should report what it does, unless the user set another.
@@ -339,10 +336,7 @@ impl Config {
 
     /// Variables that have Parlor's prefix but match no setting.
     pub(crate) fn unknown_variables(&self) -> Vec<String> {
-        let mut known = Vec::new();
-        if let Ok(values) = self.figment.extract::<Value>() {
-            flatten("", &values, &mut known);
-        }
+        let known = self.values().unwrap_or_default();
         self.env
             .keys()
             .filter(|name| {
@@ -356,28 +350,7 @@ impl Config {
 }
 
 impl Settings {
-    /// The verifier for the issuer's tokens, if an issuer is configured.
-    ///
-    /// # Errors
-    /// Fails if the issuer's settings are incomplete.
-    pub(crate) fn issuer(&self) -> anyhow::Result<Option<Issuer>> {
-        self.issuer.as_ref().map(IssuerSettings::issuer).transpose()
-    }
-
-    /// Prices, and what one person may spend in a day.
-    ///
-    /// # Errors
-    /// A sum of money is negative.
-    pub(crate) fn spending_rules(&self) -> anyhow::Result<SpendingRules> {
-        let limits = &self.limits;
-        people::spending_rules(
-            &self.prices,
-            limits.tokens_per_person_day,
-            limits.cost_per_person_day,
-        )
-    }
-
-    fn defaults(env: &BTreeMap<String, (String, &'static str)>) -> Self {
+    fn defaults(env: &Environment) -> Self {
         let var = |name: &str| {
             env.get(name)
                 .map(|(v, _)| v.as_str())
@@ -445,7 +418,7 @@ impl Settings {
 }
 
 /// The environment, on top of `.env` in the working directory; an empty variable counts as unset.
-fn environment() -> anyhow::Result<BTreeMap<String, (String, &'static str)>> {
+fn environment() -> anyhow::Result<Environment> {
     let mut env = BTreeMap::new();
     if Path::new(".env").is_file() {
         for pair in dotenvy::from_path_iter(".env").context(".env can't be read")? {
@@ -542,27 +515,17 @@ impl Layer {
             | "tuning.chain"
             | "tuning.store_connections"
             | "llm_attempts_max"
-            | "llm_concurrency_max" => value
-                .parse::<u64>()
-                .map_or_else(|_| Value::from(value), Value::from),
-            "limits.cost_per_person_day" => value
-                .parse::<f64>()
-                .map_or_else(|_| Value::from(value), Value::from),
-            "web" | "guests" | "spare_disk" => value
-                .parse::<bool>()
-                .map_or_else(|_| Value::from(value), Value::from),
+            | "llm_concurrency_max" => value.parse::<u64>().ok().map(Value::from),
+            "limits.cost_per_person_day" => value.parse::<f64>().ok().map(Value::from),
+            "web" | "guests" | "spare_disk" => value.parse::<bool>().ok().map(Value::from),
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints" => {
-                Value::from(
-                    value
-                        .split(',')
-                        .map(str::trim)
-                        .filter(|h| !h.is_empty())
-                        .map(str::to_owned)
-                        .collect::<Vec<_>>(),
-                )
+                let items = value.split(',').map(str::trim);
+                let items: Vec<_> = items.filter(|item| !item.is_empty()).collect();
+                Some(Value::from(items))
             }
-            _ => Value::from(value),
+            _ => None,
         };
+        let parsed = parsed.unwrap_or_else(|| Value::from(value));
         let mut keys: Vec<&str> = key.split('.').collect();
         let last = keys.pop().unwrap_or(key);
         let mut values = Dict::from([(last.to_owned(), parsed)]);
@@ -586,16 +549,18 @@ impl Provider for Layer {
     }
 }
 
-fn explain(error: &figment::Error) -> String {
+/// A layer's file, or else its name.
+fn layer_name(metadata: &Metadata) -> String {
+    let source = metadata.source.as_ref();
+    source.map_or_else(|| metadata.name.to_string(), Source::to_string)
+}
+
+fn explain(error: figment::Error) -> anyhow::Error {
     let messages: Vec<_> = error
-        .clone()
         .into_iter()
         .map(|e| {
             let key = e.path.join(".");
-            let origin = e.metadata.as_ref().map(|m| match &m.source {
-                Some(source) => source.to_string(),
-                None => m.name.to_string(),
-            });
+            let origin = e.metadata.as_ref().map(layer_name);
             let place = match (key.is_empty(), origin) {
                 (false, Some(origin)) => format!("setting '{key}' ({origin}): "),
                 (false, None) => format!("setting '{key}': "),
@@ -605,7 +570,7 @@ fn explain(error: &figment::Error) -> String {
             format!("{place}{}", redact(&e.kind.to_string()))
         })
         .collect();
-    messages.join("\n")
+    anyhow::anyhow!(messages.join("\n"))
 }
 
 fn flatten(prefix: &str, value: &Value, rows: &mut Vec<(String, String)>) {
@@ -619,13 +584,11 @@ fn flatten(prefix: &str, value: &Value, rows: &mut Vec<(String, String)>) {
             flatten(&key, value, rows);
         }
     } else {
-        let text = serde_json::to_value(value).map_or_else(
-            |_| String::new(),
-            |json| match json {
-                serde_json::Value::String(text) => text,
-                other => other.to_string(),
-            },
-        );
+        let text = match serde_json::to_value(value) {
+            Ok(serde_json::Value::String(text)) => text,
+            Ok(other) => other.to_string(),
+            Err(_) => String::new(),
+        };
         rows.push((prefix.to_owned(), text));
     }
 }

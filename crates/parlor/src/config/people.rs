@@ -1,11 +1,11 @@
 //! Settings about the people who talk with characters: where they come from, and what they may cost.
 
+use super::Settings;
 use anyhow::bail;
-use parlor_dialect::llm::{SpendingRules, TokenPrice};
+use parlor_dialect::llm::SpendingRules;
 use parlor_gateway::auth::{Issuer, IssuerOptions};
 use parlor_ports::person_usage::PersonLimits;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// An identity provider whose tokens are accepted here.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -46,38 +46,45 @@ impl IssuerSettings {
     }
 }
 
-/// Prices, and what one person may spend in a day.
-///
-/// # Errors
-/// Fails if a sum of money is negative or not a number.
-pub(super) fn spending_rules(
-    prices: &BTreeMap<String, TokenPrice>,
-    tokens_max: Option<u64>,
-    cost_max: Option<f64>,
-) -> anyhow::Result<SpendingRules> {
-    let is_money = |sum: f64| sum.is_finite() && sum >= 0.0;
-    if let Some((model, _)) = prices
-        .iter()
-        .find(|(_, price)| !is_money(price.read) || !is_money(price.written))
-    {
-        bail!(
-            "setting 'prices': 'in' and 'out' of '{model}' are what a million tokens cost: write 0 or more"
-        );
+impl Settings {
+    /// The verifier for the issuer's tokens, if an issuer is configured.
+    ///
+    /// # Errors
+    /// Fails if the issuer's settings are incomplete.
+    pub(crate) fn issuer(&self) -> anyhow::Result<Option<Issuer>> {
+        self.issuer.as_ref().map(IssuerSettings::issuer).transpose()
     }
-    if cost_max.is_some_and(|sum| !is_money(sum)) {
-        bail!("setting 'limits.cost_per_person_day' is a sum of money: write 0 or more");
+
+    /// Prices, and what one person may spend in a day.
+    ///
+    /// # Errors
+    /// Fails if a sum of money is negative or not a number.
+    pub(crate) fn spending_rules(&self) -> anyhow::Result<SpendingRules> {
+        let (prices, cost_max) = (&self.prices, self.limits.cost_per_person_day);
+        let is_money = |sum: f64| sum.is_finite() && sum >= 0.0;
+        if let Some((model, _)) = prices
+            .iter()
+            .find(|(_, price)| !is_money(price.read) || !is_money(price.written))
+        {
+            bail!(
+                "setting 'prices': 'in' and 'out' of '{model}' are what a million tokens cost: write 0 or more"
+            );
+        }
+        if cost_max.is_some_and(|sum| !is_money(sum)) {
+            bail!("setting 'limits.cost_per_person_day' is a sum of money: write 0 or more");
+        }
+        #[expect(
+            clippy::cast_possible_truncation,
+            clippy::cast_sign_loss,
+            reason = "checked above"
+        )]
+        let cost_micros_max = cost_max.map(|sum| (sum * 1e6).round() as u64);
+        Ok(SpendingRules {
+            prices: prices.clone(),
+            limits: PersonLimits {
+                tokens_max: self.limits.tokens_per_person_day,
+                cost_micros_max,
+            },
+        })
     }
-    #[expect(
-        clippy::cast_possible_truncation,
-        clippy::cast_sign_loss,
-        reason = "checked above"
-    )]
-    let cost_micros_max = cost_max.map(|sum| (sum * 1e6).round() as u64);
-    Ok(SpendingRules {
-        prices: prices.clone(),
-        limits: PersonLimits {
-            tokens_max,
-            cost_micros_max,
-        },
-    })
 }

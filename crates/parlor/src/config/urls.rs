@@ -1,13 +1,10 @@
 //! URLs of servers, made from separate variables and password files.
 
+use super::Environment;
 use anyhow::Context;
-use std::collections::BTreeMap;
 
 /// A password, from its variable or from the file that the variable with `_FILE` names.
-pub(super) fn password(
-    env: &BTreeMap<String, (String, &'static str)>,
-    variable: &str,
-) -> anyhow::Result<Option<String>> {
+pub(super) fn password(env: &Environment, variable: &str) -> anyhow::Result<Option<String>> {
     let value = |name: &str| env.get(name).map(|(value, _)| value.clone());
     if let Some(password) = value(variable) {
         return Ok(Some(password));
@@ -95,7 +92,7 @@ pub(super) const SERVERS: [ServerVariables; 3] = [
 ];
 
 impl ServerVariables {
-    pub(super) fn address(&self, env: &BTreeMap<String, (String, &'static str)>) -> Option<String> {
+    pub(super) fn address(&self, env: &Environment) -> Option<String> {
         let value = |name: &str| env.get(name).map(|(value, _)| value.as_str());
         let host = value(self.host)?;
         let name = match self.name {

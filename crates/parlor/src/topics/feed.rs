@@ -73,9 +73,8 @@ fn entries_of_json(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
         version: String,
         items: Vec<JsonFeedItem>,
     }
-    #[derive(serde::Deserialize)]
+    #[derive(serde::Deserialize, Default)]
     #[serde(default)]
-    #[derive(Default)]
     struct JsonFeedItem {
         title: Option<String>,
         summary: Option<String>,

@@ -1,6 +1,7 @@
 //! Backs up and restores with PostgreSQL's own tools, which know every version of the server and of their format.
 
 use crate::config::redact;
+use crate::output::unwritable;
 use anyhow::{Context, bail};
 use parlor_ports::private;
 use std::fs::File;
@@ -40,7 +41,7 @@ pub(super) async fn load(store: &str, file: &Path, replace: bool) -> anyhow::Res
 /// `psql` runs in the same transaction that drops the existing data.
 async fn take_the_place(store: &str, file: &Path) -> anyhow::Result<()> {
     let script = super::beside(file, ".sql");
-    private::create(&script).with_context(|| format!("'{}' can't be written", script.display()))?;
+    private::create(&script).with_context(|| unwritable(&script))?;
     let mut unpack = Command::new("pg_restore");
     unpack.args(["--no-owner", "--no-privileges", "--file"]);
     unpack.arg(&script).arg(file).stdin(Stdio::null());
@@ -139,22 +140,20 @@ async fn run(program: &str, mut command: Command) -> anyhow::Result<()> {
 
 /// Splits an address into the address without its password, and the password.
 fn without_password(store: &str) -> (String, Option<String>) {
-    let nothing = || (store.to_owned(), None);
-    let Some((scheme, rest)) = store.split_once("://") else {
-        return nothing();
-    };
+    let (address, password) = split_password(store).unzip();
+    (address.unwrap_or_else(|| store.to_owned()), password)
+}
+
+fn split_password(store: &str) -> Option<(String, String)> {
+    let (scheme, rest) = store.split_once("://")?;
     let end = rest.find(['/', '?']).unwrap_or(rest.len());
     let (authority, path) = rest.split_at(end);
-    let Some((user, host)) = authority.rsplit_once('@') else {
-        return nothing();
-    };
-    let Some((name, password)) = user.split_once(':') else {
-        return nothing();
-    };
-    (
+    let (user, host) = authority.rsplit_once('@')?;
+    let (name, password) = user.split_once(':')?;
+    Some((
         format!("{scheme}://{name}@{host}{path}"),
-        Some(unescape(password)),
-    )
+        unescape(password),
+    ))
 }
 
 /// Decodes a URL's percent escapes.

@@ -17,12 +17,8 @@ pub(super) async fn into_postgres(
     file: &Path,
     replace: bool,
 ) -> anyhow::Result<()> {
-    let store = PostgresStore::connect(
-        &settings.store,
-        PostgresOptions::default(),
-        Arc::new(SystemClock),
-    )
-    .await?;
+    let options = PostgresOptions::default();
+    let store = PostgresStore::connect(&settings.store, options, Arc::new(SystemClock)).await?;
     let dir = &settings.data_dir;
     data_dir::make(dir).with_context(|| {
         format!(

@@ -3,9 +3,9 @@
 use super::{CardExportArgs, keep, read_card, read_file};
 use crate::commands::open_store;
 use crate::config::Config;
-use crate::output::say;
+use crate::output::{say, unreadable, unwritable};
 use crate::{ExitStatus, worlds};
-use anyhow::{Context, bail};
+use anyhow::Context;
 use parlor_model::World;
 use parlor_model::card::{Card, Media, Picture, into_png, plain_picture};
 use std::io::{ErrorKind, Write};
@@ -40,22 +40,10 @@ async fn find(config: &Config, who: &str, world: &str) -> anyhow::Result<Arc<Car
     if let Some(character) = world.find(who) {
         return Ok(Card::of(character));
     }
-    match kept(config, who, &world).await? {
-        Some(card) => Ok(card),
-        None => {
-            let cast: Vec<&str> = world
-                .cast
-                .iter()
-                .take(20)
-                .map(|c| c.slug.as_str())
-                .collect();
-            bail!(
-                "there is no '{who}' in the world '{}'; its cast: {}",
-                world.name,
-                cast.join(", ")
-            )
-        }
-    }
+    kept(config, who, &world).await?.with_context(|| {
+        let (name, cast) = (&world.name, worlds::cast_list(&world));
+        format!("there is no '{who}' in the world '{name}'; its cast: {cast}")
+    })
 }
 
 /// The card of a character in the world's catalogue, with its picture.
@@ -81,9 +69,7 @@ async fn kept(config: &Config, who: &str, world: &World) -> anyhow::Result<Optio
 
 /// Embeds the card in the picture at `path` or, if there is none, in the character's own picture.
 fn with_picture(card: &Card, path: &Path) -> anyhow::Result<Vec<u8>> {
-    let is_there = path
-        .try_exists()
-        .with_context(|| format!("'{}' can't be read", path.display()))?;
+    let is_there = path.try_exists().with_context(|| unreadable(path))?;
     if is_there {
         let picture = read_file(path)?;
         return into_png(&picture, card).with_context(|| format!("'{}'", path.display()));
@@ -97,7 +83,7 @@ fn with_picture(card: &Card, path: &Path) -> anyhow::Result<Vec<u8>> {
 
 /// Writes a file atomically: on failure the existing file is unchanged.
 fn write(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
-    let context = || format!("'{}' can't be written", path.display());
+    let context = || unwritable(path);
     let name = path
         .file_name()
         .with_context(context)?

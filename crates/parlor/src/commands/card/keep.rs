@@ -6,10 +6,11 @@ use crate::commands::open_store;
 use crate::config::Config;
 use crate::ids::random_id;
 use crate::output::say;
+use crate::render::{minute, timestamp};
 use crate::server::catalogue::close_conversations_of;
 use crate::{ExitStatus, known_world, worlds};
 use anyhow::bail;
-use chrono::{DateTime, SecondsFormat, Utc};
+use chrono::{DateTime, Utc};
 use parlor_model::card::{Card, Lorebook};
 use parlor_model::session::character_id;
 use parlor_model::spelling::suggest;
@@ -155,19 +156,18 @@ pub(super) async fn list(config: &Config, args: &ListArgs) -> anyhow::Result<Exi
 fn line(world: &Slug, one: &CatalogueListing, as_json: bool) -> String {
     let id = character_id(world, &one.slug);
     if as_json {
-        let time = |at: chrono::DateTime<_>| at.to_rfc3339_opts(SecondsFormat::Secs, true);
         return json!({
             "id": id,
             "slug": one.address,
             "name": one.name,
             "own": one.owner.is_some(),
             "picture": one.picture,
-            "addedAt": time(one.added_at),
-            "changedAt": time(one.changed_at),
+            "addedAt": timestamp(one.added_at),
+            "changedAt": timestamp(one.changed_at),
         })
         .to_string();
     }
-    let changed = one.changed_at.format("%Y-%m-%d %H:%M");
+    let changed = minute(one.changed_at);
     let picture = if one.picture { "  with a picture" } else { "" };
     let own = match one.owner {
         // Other people may own a character with the same name.

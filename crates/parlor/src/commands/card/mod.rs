@@ -9,6 +9,7 @@ pub(crate) use show::printable_note;
 
 use crate::ExitStatus;
 use crate::config::Config;
+use crate::output::unreadable;
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
 use parlor_model::Slug;
@@ -174,7 +175,7 @@ fn read_file(path: &Path) -> anyhow::Result<Vec<u8>> {
 
 /// A file's bytes; one with more than `max` is refused.
 pub(super) fn read_at_most(path: &Path, max: u64) -> anyhow::Result<Vec<u8>> {
-    let context = || format!("'{}' can't be read", path.display());
+    let context = || unreadable(path);
     let mut bytes = Vec::new();
     File::open(path)
         .with_context(context)?

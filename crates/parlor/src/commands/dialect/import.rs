@@ -4,8 +4,8 @@ use super::output::{size, usage};
 use super::train::{self, explain};
 use super::{DialectImportArgs, FormatArg, MadeKind};
 use crate::ExitStatus;
-use crate::output::create_private;
-use crate::output::say;
+use crate::output::{create_private, say, unreadable, unwritable};
+use crate::render::plural;
 use anyhow::{Context, bail};
 use parlor_dialect::markov::{Trainer, pack};
 use parlor_import::chat::{
@@ -89,8 +89,7 @@ fn read(args: &DialectImportArgs) -> anyhow::Result<(Collection, Vec<ReadFile>)>
         names: names(&users)?,
     };
     for path in chats {
-        let file =
-            File::open(path).with_context(|| format!("'{}' can't be read", path.display()))?;
+        let file = File::open(path).with_context(|| unreadable(path))?;
         let mut messages = Messages::open(file, &options).map_err(|error| explain(path, error))?;
         for message in &mut messages {
             collection.add(&message.map_err(|error| explain(path, error))?)?;
@@ -110,8 +109,7 @@ fn names(users: &[&PathBuf]) -> anyhow::Result<HashMap<String, String>> {
     let mut names = HashMap::new();
     for path in users {
         let context = || format!("'{}' has no people as Slack exports them", path.display());
-        let bytes =
-            fs::read(path).with_context(|| format!("'{}' can't be read", path.display()))?;
+        let bytes = fs::read(path).with_context(|| unreadable(path))?;
         names.extend(slack_users(&bytes).with_context(context)?);
     }
     Ok(names)
@@ -141,7 +139,7 @@ fn replay(
     if let Some(who) = who {
         collection.keep_only(who);
     }
-    let failed = || format!("'{}' can't be written", out.display());
+    let failed = || unwritable(out);
     let mut file = BufWriter::new(create_private(out, args.how.force)?);
     let written = collection
         .write_plain(&mut file, DIALECT_BYTES_MAX)
@@ -216,11 +214,7 @@ impl ImportReport<'_> {
             grouped(self.collection.len()),
             grouped(people.len()),
             grouped(self.collection.threads()),
-            if self.collection.threads() == 1 {
-                ""
-            } else {
-                "s"
-            }
+            plural(self.collection.threads() as usize)
         ))?;
         let mut order: Vec<_> = people.iter().collect();
         order.sort_by_key(|person| std::cmp::Reverse(person.messages));
@@ -234,11 +228,8 @@ impl ImportReport<'_> {
             let count = grouped(person.messages);
             say(&format!("  {count:>10}  {}{renamed}", person.name))?;
         }
-        if let Some(more) = people
-            .len()
-            .checked_sub(PEOPLE_LISTED)
-            .filter(|more| *more > 0)
-        {
+        let more = people.len().saturating_sub(PEOPLE_LISTED);
+        if more > 0 {
             say(&format!("              and {} more", grouped(more)))?;
         }
         self.print_skips()

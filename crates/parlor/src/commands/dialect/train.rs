@@ -3,8 +3,7 @@
 use super::output::{size, usage};
 use super::{FormatArg, TrainArgs};
 use crate::ExitStatus;
-use crate::output::create_private;
-use crate::output::say;
+use crate::output::{create_private, say, unwritable};
 use anyhow::{Context, bail};
 use parlor_dialect::markov::{Learnt, Markov, Trainer, pack};
 use parlor_import::chat::{ImportError, Messages, ReadOptions};
@@ -36,7 +35,7 @@ pub(super) fn write(out: &Path, bytes: &[u8], learnt: &Learnt, force: bool) -> a
     let model = Markov::read(&packed).context("the model that was just made can't be read")?;
     create_private(out, force)?
         .write_all(&packed)
-        .with_context(|| format!("'{}' can't be written", out.display()))?;
+        .with_context(|| unwritable(out))?;
     say(&format!(
         "learnt {} sentences, {} words and marks, {} different ones, order {}",
         grouped(learnt.sentences),

@@ -41,7 +41,7 @@ pub(super) async fn findings(config: &Config, worlds: &[Arc<World>]) -> Vec<Find
         let Some(world) = world else { continue };
         findings.push(match models.get(world, &spec) {
             Ok(model) => ask(&*model, &spec, world).await,
-            Err(error) => Finding::bad(CHECK, error.to_string(), "set the key"),
+            Err(error) => Finding::bad(CHECK, error, "set the key"),
         });
     }
     if findings.is_empty() {
@@ -90,7 +90,7 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World) -> Finding {
         Err(error) if error.kind == ModelFault::Refused => {
             format!("{name} answers, but not to hello: {error}")
         }
-        Err(error) => return Finding::bad(CHECK, error.to_string(), remedy(error.kind, spec)),
+        Err(error) => return Finding::bad(CHECK, &error, remedy(error.kind, spec)),
     };
     let refused = model.refused_settings();
     if !refused.is_empty() {

@@ -37,7 +37,7 @@ pub(super) async fn findings(
     let token = args.token.as_deref();
     let client = match Client::builder().timeout(ANSWER_WITHIN).build() {
         Ok(client) => client,
-        Err(error) => return vec![Finding::bad("auth", error.to_string(), "see the message")],
+        Err(error) => return vec![Finding::bad("auth", error, "see the message")],
     };
     if worlds.iter().any(|world| world.access == Access::Session) {
         findings.push(auth(config, &client, url).await);
@@ -87,14 +87,14 @@ async fn auth(config: &Config, client: &Client, gateway: &str) -> Finding {
 async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
     let keys = match AccountStore::public_keys(store).await {
         Ok(keys) => keys,
-        Err(error) => return Finding::bad("token", error.to_string(), "see the store"),
+        Err(error) => return Finding::bad("token", error, "see the store"),
     };
     let read = Verifier::of(&keys).read(token, now);
     if let Ok(checked) = &read
         && let Ok(None) = store.granted(checked.person.sign_in, now).await
     {
         let detail = "its signing in has ended";
-        return Finding::bad("token", detail.to_owned(), "sign in again (POST /login)");
+        return Finding::bad("token", detail, "sign in again (POST /login)");
     }
     match read {
         Ok(checked) => Finding::good(
@@ -115,7 +115,7 @@ async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
                 }
                 _ => "it is no access token of this server: sign in (POST /login)",
             };
-            Finding::bad("token", error.to_string(), remedy)
+            Finding::bad("token", error, remedy)
         }
     }
 }
@@ -152,7 +152,7 @@ async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
     };
     let closed = match answer.upgrade().await {
         Ok(stream) => tokio::time::timeout(ANSWER_WITHIN, close_code(stream)).await,
-        Err(error) => return Finding::bad("chat-ws", error.to_string(), start),
+        Err(error) => return Finding::bad("chat-ws", error, start),
     };
     match (closed.ok().flatten(), token) {
         (Some(UNAUTHORIZED), None) => Finding::good(

@@ -8,7 +8,6 @@ use parlor_model::{Origin, World};
 use parlor_model::world::InboxKind;
 use parlor_ports::presence::{Presence, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
-use std::sync::Arc;
 
 /// Most roles read.
 pub(super) const ROLES_MAX: u32 = 10_000;
@@ -31,7 +30,7 @@ impl RunningRoles {
     pub(super) async fn read(store: &dyn Store, now: DateTime<Utc>) -> Result<Self, Finding> {
         match Presence::roles(store, ROLES_MAX).await {
             Ok(records) => Ok(Self { records, now }),
-            Err(error) => Err(Finding::bad("roles", error.to_string(), "see the store")),
+            Err(error) => Err(Finding::bad("roles", error, "see the store")),
         }
     }
 
@@ -52,20 +51,9 @@ impl RunningRoles {
     }
 }
 
-/// A finding per world. It checks the roles that the world needs in order to answer, and those to which the gateway
-/// is configured to forward requests.
-pub(super) fn findings(
-    known: &RunningRoles,
-    worlds: &[Arc<World>],
-    settings: &Settings,
-) -> Vec<Finding> {
-    let worlds = worlds.iter();
-    worlds
-        .map(|world| of_world(known, world, settings))
-        .collect()
-}
-
-fn of_world(known: &RunningRoles, world: &World, settings: &Settings) -> Finding {
+/// Checks the roles that a world needs in order to answer, and those to which the gateway is configured to forward
+/// requests.
+pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) -> Finding {
     let serves = |record: &RoleRecord, role: &str| {
         let report = &record.report;
         (report.role == role || report.role == ALL) && report.worlds.contains(&world.name)

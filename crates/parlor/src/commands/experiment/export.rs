@@ -63,15 +63,6 @@ fn hex(digest: &[u8]) -> String {
     digest.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// The file extension of tables in a format, or `None` if it has no tables.
-fn ending(form: ResultFormat) -> Option<&'static str> {
-    match form {
-        ResultFormat::Csv => Some("csv"),
-        ResultFormat::Parquet => Some("parquet"),
-        ResultFormat::Graphml | ResultFormat::Html => None,
-    }
-}
-
 /// A table being written in one format.
 struct OpenTable {
     table: Table,
@@ -103,8 +94,10 @@ impl Export {
         for table in Table::ALL.into_iter().filter(|table| table.is_of(study)) {
             let columns = table.columns(study);
             for form in forms {
-                let Some(ending) = ending(*form) else {
-                    continue;
+                let ending = match form {
+                    ResultFormat::Csv => "csv",
+                    ResultFormat::Parquet => "parquet",
+                    ResultFormat::Graphml | ResultFormat::Html => continue,
                 };
                 let file = format!("{}.{ending}", table.name());
                 let path = dir.join(&file);

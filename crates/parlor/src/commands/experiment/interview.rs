@@ -8,7 +8,7 @@ use super::stop::StopSignal;
 use super::{manifest, read};
 use crate::ExitStatus;
 use crate::args::SettingsArgs;
-use crate::output::say;
+use crate::output::{say, unwritable};
 use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
 use parlor_experiments::questions::{
@@ -184,12 +184,8 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     choice.check(false)?;
     let mut journal = ReplyJournal::default();
     journal.keep_in(&out, false)?;
-    let answering = Arc::new(Answering::new(
-        choice,
-        journal,
-        None,
-        StopSignal::with_signals()?,
-    ));
+    let stop = StopSignal::with_signals()?;
+    let answering = Arc::new(Answering::new(choice, journal, None, stop));
     let interviewer = Interviewer {
         answering: answering.clone(),
         condition,
@@ -197,10 +193,8 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     };
     let own = Arc::clone(&plan);
     let ran = tokio::task::spawn_blocking(move || {
-        (
-            own.run(seed, &interviewer),
-            interviewer.has_strayed.into_inner(),
-        )
+        let outcome = own.run(seed, &interviewer);
+        (outcome, interviewer.has_strayed.into_inner())
     });
     let (outcome, has_strayed) = ran.await?;
     answering.close().await?;
@@ -245,7 +239,7 @@ fn append(path: &Path, rows: &[Value]) -> anyhow::Result<()> {
         .create(true)
         .append(true)
         .open(path);
-    let file = file.with_context(|| format!("'{}' can't be written", path.display()))?;
+    let file = file.with_context(|| unwritable(path))?;
     let is_new = file.metadata()?.len() == 0;
     let mut table = csv::Writer::from_writer(file);
     if is_new {

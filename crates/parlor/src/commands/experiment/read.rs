@@ -26,7 +26,7 @@ pub(crate) fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
     let path = Path::new(name);
     match load(path)? {
         Ok((study, _)) => {
-            tell_notes(path, &study);
+            print_notes(path, &study);
             Ok(Vec::new())
         }
         Err(FileProblems(problems)) => Ok(problems),
@@ -69,7 +69,7 @@ pub(super) fn summaries(study: &Study) -> Vec<String> {
 }
 
 /// Prints the notes on how the files were read.
-pub(super) fn tell_notes(file: &Path, study: &Study) {
+pub(super) fn print_notes(file: &Path, study: &Study) {
     for note in &study.notes {
         eprintln!("note: {note}");
     }

@@ -69,7 +69,7 @@ pub(crate) struct ExperimentArgs {
 
 impl ExperimentArgs {
     /// Prints a line. With --json it goes to standard error, so that standard output has only the summary.
-    fn tell(&self, line: &str) -> anyhow::Result<()> {
+    fn print(&self, line: &str) -> anyhow::Result<()> {
         if self.json {
             eprintln!("{line}");
             return Ok(());
@@ -103,10 +103,10 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
         .out
         .clone()
         .unwrap_or_else(|| PathBuf::from(study.name.as_str()));
-    read::tell_notes(&args.file, &study);
-    read::summaries(&study)
-        .iter()
-        .try_for_each(|line| args.tell(line))?;
+    read::print_notes(&args.file, &study);
+    for line in read::summaries(&study) {
+        args.print(&line)?;
+    }
     let study = Arc::new(study);
     let choice = StudyModels::of(&study, flags, args.caps)?;
     if args.estimate {
@@ -114,9 +114,9 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
         if args.resume {
             journal.look_into(&out)?;
         }
-        args.replies
-            .iter()
-            .try_for_each(|file| journal.borrow(file))?;
+        if let Some(file) = &args.replies {
+            journal.borrow(file)?;
+        }
         estimate::print(&study, choice, journal, args.options(), args.json).await?;
         return Ok(ExitStatus::Well);
     }
@@ -137,10 +137,9 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
         say(&summary.to_string())?;
     } else {
         let lines = summary::lines(&study, &comparison, seconds);
-        lines
-            .iter()
-            .chain(&answering.in_words())
-            .try_for_each(|line| say(line))?;
+        for line in lines.iter().chain(&answering.in_words()) {
+            say(line)?;
+        }
         let report = args
             .format
             .contains(&ResultFormat::Html)
@@ -151,9 +150,9 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
             report.unwrap_or_default()
         ))?;
     }
-    warnings
-        .iter()
-        .for_each(|warning| eprintln!("warning: {warning}"));
+    for warning in warnings {
+        eprintln!("warning: {warning}");
+    }
     answering.stop.status("go on with --resume")
 }
 
@@ -167,9 +166,9 @@ async fn begin(
     // No key is needed if all replies are already stored.
     choice.check(!args.resume && args.replies.is_none())?;
     let mut journal = ReplyJournal::default();
-    args.replies
-        .iter()
-        .try_for_each(|file| journal.borrow(file))?;
+    if let Some(file) = &args.replies {
+        journal.borrow(file)?;
+    }
     let held = study.conditions[0].experiment.participants.as_ref();
     let page = match held {
         Some(held) => Some(ParticipantPage::serve(held, args.port.unwrap_or(0)).await?),
@@ -180,14 +179,10 @@ async fn begin(
         journal.keep_in(out, args.force)?;
     }
     for (number, link) in (1..).zip(page.iter().flat_map(|page| page.links())) {
-        args.tell(&format!("participant {number}: {link}"))?;
+        args.print(&format!("participant {number}: {link}"))?;
     }
-    Ok(Arc::new(Answering::new(
-        choice,
-        journal,
-        page,
-        StopSignal::with_signals()?,
-    )))
+    let stop = StopSignal::with_signals()?;
+    Ok(Arc::new(Answering::new(choice, journal, page, stop)))
 }
 
 /// Runs everything and writes the results. Returns the comparison and the warnings.

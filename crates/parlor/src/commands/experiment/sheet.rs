@@ -1,5 +1,6 @@
 //! Writes tables to files.
 
+use crate::output::unwritable;
 use anyhow::Context;
 use parlor_experiments::tables::{Cell, Column};
 use std::borrow::Cow;
@@ -74,5 +75,5 @@ pub(super) fn as_text(text: &str) -> Cow<'_, str> {
 
 /// A new file.
 pub(super) fn create(path: &Path) -> anyhow::Result<File> {
-    File::create(path).with_context(|| format!("'{}' can't be written", path.display()))
+    File::create(path).with_context(|| unwritable(path))
 }

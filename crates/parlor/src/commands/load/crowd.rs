@@ -4,11 +4,12 @@ use super::LoadArgs;
 use crate::commands::watch::SseParser;
 use anyhow::{Context, bail};
 use futures::StreamExt;
+use parking_lot::Mutex;
 use reqwest::Url;
 use serde_json::Value;
 use std::collections::HashSet;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -75,7 +76,7 @@ impl ReaderPool {
 
     /// Registers a started conversation whose end will be waited for.
     pub(super) fn expect(&self, conversation: String) {
-        lock(&self.ours).insert(conversation);
+        self.ours.lock().insert(conversation);
     }
 
     /// Waits until the started conversations are over, or `patience` runs out. Returns how many are over.
@@ -96,8 +97,8 @@ impl ReaderPool {
     }
 
     fn over(&self) -> u64 {
-        let ended = lock(&self.shared.ended);
-        let ours = lock(&self.ours);
+        let ended = self.shared.ended.lock();
+        let ours = self.ours.lock();
         let over = ours.iter().filter(|id| ended.contains(*id)).count();
         u64::try_from(over).unwrap_or(u64::MAX)
     }
@@ -132,15 +133,11 @@ async fn read(
             } else if event.kind == "conversation.closed" {
                 let data: Value = serde_json::from_str(&event.data).unwrap_or_default();
                 if let Some(id) = data["id"].as_str() {
-                    lock(&shared.ended).insert(id.to_owned());
+                    shared.ended.lock().insert(id.to_owned());
                     change.send_modify(|count| *count += 1);
                 }
             }
         }
     }
     shared.lost.fetch_add(1, Ordering::Relaxed);
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -72,7 +72,7 @@ impl LoadCounters {
             ended,
             seconds,
             messages: seen.messages,
-            messages_per_second: float(seen.messages) / seconds,
+            messages_per_second: seen.messages as f64 / seconds,
             events: seen.events,
             readers_lost: seen.lost,
             answer_ms: Quantiles {
@@ -122,12 +122,6 @@ fn quantile(sorted: &[Duration], percent: usize) -> f64 {
     sorted
         .get(rank - 1)
         .map_or(0.0, |took| took.as_secs_f64() * 1_000.0)
-}
-
-/// Counts of a load are far below 2⁵³.
-#[expect(clippy::cast_precision_loss, reason = "see above")]
-fn float(count: u64) -> f64 {
-    count as f64
 }
 
 #[cfg(test)]

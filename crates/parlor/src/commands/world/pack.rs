@@ -4,8 +4,7 @@ use super::WorldExportArgs;
 use super::bundle::{BundledCharacter, WorldBundle, is_plain};
 use crate::commands::open_store;
 use crate::config::Config;
-use crate::output::create;
-use crate::output::say;
+use crate::output::{create, say, unwritable};
 use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
 use parlor_model::card::Card;
@@ -46,7 +45,7 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
     };
     let file = create(&path, args.force)?;
     let written = bundle.write(BufWriter::new(file));
-    written.with_context(|| format!("'{}' can't be written", path.display()))?;
+    written.with_context(|| unwritable(&path))?;
     say(&format!(
         "{} is in {}: the world file, {} files that it names, {} characters of the catalogue{packed}",
         world.title,

@@ -6,8 +6,7 @@ use crate::commands::card::{for_everybody, read_at_most};
 use crate::commands::open_store;
 use crate::config::Config;
 use crate::ids::random_id;
-use crate::output::create;
-use crate::output::say;
+use crate::output::{create, say, unwritable};
 use crate::{ExitStatus, worlds};
 use anyhow::{Context, bail};
 use parlor_model::card::{Card, Picture};
@@ -151,7 +150,7 @@ fn write(args: &WorldImportArgs, world: &World, bundle: &WorldBundle) -> anyhow:
         );
     }
     for (path, bytes) in files {
-        let context = || format!("'{}' can't be written", path.display());
+        let context = || unwritable(&path);
         if let Some(parent) = path.parent() {
             fs::create_dir_all(parent).with_context(context)?;
         }

@@ -69,6 +69,18 @@ pub(crate) struct ModelSpending {
     pub(crate) cost: f64,
 }
 
+impl ModelSpending {
+    /// One call, without a price.
+    pub(super) fn of_call(tokens_in: u64, tokens_out: u64) -> Self {
+        Self {
+            calls: 1,
+            tokens_in,
+            tokens_out,
+            cost: 0.0,
+        }
+    }
+}
+
 impl AddAssign for ModelSpending {
     fn add_assign(&mut self, more: Self) {
         self.calls += more.calls;

@@ -45,12 +45,7 @@ impl ChosenModel {
     /// What one call costs.
     pub(crate) fn spending(&self, tokens_in: u64, tokens_out: u64) -> ModelSpending {
         priced(
-            ModelSpending {
-                calls: 1,
-                tokens_in,
-                tokens_out,
-                cost: 0.0,
-            },
+            ModelSpending::of_call(tokens_in, tokens_out),
             self.price.as_ref(),
         )
     }

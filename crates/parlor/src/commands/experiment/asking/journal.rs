@@ -3,6 +3,7 @@
 
 use super::caps::ModelSpending;
 use super::prompt::CrowdPrompt;
+use crate::output::{unreadable, unwritable};
 use anyhow::{Context, bail, ensure};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -103,7 +104,7 @@ impl JournalFile {
         let (mut entries, mut end, mut damaged) = (HashMap::new(), 0, 0);
         while lines
             .read_until(b'\n', &mut line)
-            .with_context(|| format!("'{}' can't be read", path.display()))?
+            .with_context(|| unreadable(&path))?
             > 0
             && line.ends_with(b"\n")
         {
@@ -111,14 +112,12 @@ impl JournalFile {
             match kept.and_then(|kept| Some((u128::from_str_radix(&kept.key, 16).ok()?, kept))) {
                 Some((key, kept)) => {
                     count(&kept);
-                    entries.insert(
-                        ReplyKey(key),
-                        JournalEntry {
-                            reply: kept.reply.into_owned(),
-                            start: end,
-                            length: line.len(),
-                        },
-                    );
+                    let entry = JournalEntry {
+                        reply: kept.reply.into_owned(),
+                        start: end,
+                        length: line.len(),
+                    };
+                    entries.insert(ReplyKey(key), entry);
                 }
                 None => damaged += 1,
             }
@@ -152,15 +151,13 @@ impl JournalFile {
 
     fn append(&mut self, key: ReplyKey, reply: &str, line: &[u8]) -> anyhow::Result<()> {
         let written = self.file.write_all_at(line, self.end);
-        written.with_context(|| format!("'{}' can't be written", self.path.display()))?;
-        self.entries.insert(
-            key,
-            JournalEntry {
-                reply: reply.to_owned(),
-                start: self.end,
-                length: line.len(),
-            },
-        );
+        written.with_context(|| unwritable(&self.path))?;
+        let entry = JournalEntry {
+            reply: reply.to_owned(),
+            start: self.end,
+            length: line.len(),
+        };
+        self.entries.insert(key, entry);
         self.end += line.len() as u64;
         Ok(())
     }
@@ -202,12 +199,7 @@ impl ReplyJournal {
     fn read_own(&mut self, path: PathBuf, file: File) -> anyhow::Result<()> {
         let own = JournalFile::read(path, file, &mut |kept| {
             if kept.model != PERSON {
-                let spending = ModelSpending {
-                    calls: 1,
-                    tokens_in: kept.tokens_in,
-                    tokens_out: kept.tokens_out,
-                    cost: 0.0,
-                };
+                let spending = ModelSpending::of_call(kept.tokens_in, kept.tokens_out);
                 *self.spent.entry(kept.model.to_string()).or_default() += spending;
             }
         });
@@ -272,7 +264,7 @@ impl ReplyJournal {
             out.into_inner()?.sync_all()?;
             std::fs::rename(&next, &own.path)
         };
-        write().with_context(|| format!("'{}' can't be written", next.display()))
+        write().with_context(|| unwritable(&next))
     }
 }
 
@@ -283,7 +275,7 @@ fn locked(path: &Path) -> anyhow::Result<File> {
         .create(true)
         .truncate(false)
         .open(path);
-    let file = file.with_context(|| format!("'{}' can't be written", path.display()))?;
+    let file = file.with_context(|| unwritable(path))?;
     match file.try_lock() {
         Err(TryLockError::WouldBlock) => bail!(
             "another experiment writes to '{}': wait for it, or choose another --out",

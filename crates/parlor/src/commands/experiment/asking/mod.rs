@@ -40,6 +40,7 @@ const PAUSE: Duration = Duration::from_secs(15);
 const PAUSE_MAX: Duration = Duration::from_secs(120);
 
 /// The bookkeeping of calls, under one lock so that nothing is asked twice and no cap is exceeded.
+#[derive(Default)]
 struct CallBooks {
     journal: ReplyJournal,
     under_way: HashSet<ReplyKey>,
@@ -111,10 +112,7 @@ impl Answering {
             earlier: choice.spent(&journal),
             books: Mutex::new(CallBooks {
                 journal,
-                under_way: HashSet::new(),
-                reserved: ModelSpending::default(),
-                asked: ModelSpending::default(),
-                reused: 0,
+                ..CallBooks::default()
             }),
             call_ended: Notify::new(),
             slots: Semaphore::new(choice.concurrency_max),
@@ -140,14 +138,8 @@ impl Answering {
         let (model, prompt, key) = self.choice.put(condition, question);
         if question.seat.is_some() && self.page.is_none() {
             // A model never answers for a person.
-            return Some(
-                self.books
-                    .lock()
-                    .journal
-                    .get(&key)
-                    .unwrap_or_default()
-                    .to_owned(),
-            );
+            let books = self.books.lock();
+            return Some(books.journal.get(&key).unwrap_or_default().to_owned());
         }
         let most = match question.seat {
             Some(_) => ModelSpending::default(),

@@ -7,7 +7,7 @@ const LIST: u8 = 9;
 const STRUCT: u8 = 12;
 
 /// A struct whose fields are added by number, in ascending order.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Struct {
     bytes: Vec<u8>,
     last: i16,
@@ -15,10 +15,7 @@ pub(super) struct Struct {
 
 impl Struct {
     pub(super) fn new() -> Self {
-        Self {
-            bytes: Vec::new(),
-            last: 0,
-        }
+        Self::default()
     }
 
     /// Writes a field's header: its number as a delta from the previous one, and its type.

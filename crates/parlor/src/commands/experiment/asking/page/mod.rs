@@ -156,13 +156,8 @@ fn html(status: StatusCode, page: String) -> Response {
 }
 
 fn unknown() -> Response {
-    html(
-        StatusCode::NOT_FOUND,
-        form::notice(
-            "This link is not known. Ask whoever runs the experiment for yours.",
-            false,
-        ),
-    )
+    let text = "This link is not known. Ask whoever runs the experiment for yours.";
+    html(StatusCode::NOT_FOUND, form::notice(text, false))
 }
 
 async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<String>) -> Response {
@@ -183,15 +178,9 @@ async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<Strin
     if now().is_none() {
         let _ = tokio::time::timeout(HELD, changed).await;
     }
-    html(
-        StatusCode::OK,
-        now().unwrap_or_else(|| {
-            form::notice(
-                "The others are still at it. This page goes on by itself.",
-                true,
-            )
-        }),
-    )
+    let text = "The others are still at it. This page goes on by itself.";
+    let shown = now().unwrap_or_else(|| form::notice(text, true));
+    html(StatusCode::OK, shown)
 }
 
 async fn take(
@@ -208,11 +197,8 @@ async fn take(
         .and_then(|number| number.parse().ok());
     if let Some(open) = state.open.take_if(|open| Some(open.number) == number) {
         let Some(reply) = form::reply(&open.question, &fields) else {
-            let again = form::question(
-                &open.question,
-                open.number,
-                Some("Please give an answer of the kind that is asked for."),
-            );
+            let complaint = "Please give an answer of the kind that is asked for.";
+            let again = form::question(&open.question, open.number, Some(complaint));
             state.open = Some(open);
             return html(StatusCode::UNPROCESSABLE_ENTITY, again);
         };
