@@ -81,8 +81,8 @@ fn is_wanted() -> bool {
     let endpoint = variable(OTEL_EXPORTER_OTLP_TRACES_ENDPOINT)
         .or_else(|| variable(OTEL_EXPORTER_OTLP_ENDPOINT));
     let disabled = variable("OTEL_SDK_DISABLED").is_some_and(|v| v.eq_ignore_ascii_case("true"));
-    let upstreams = variable("OTEL_TRACES_EXPORTER").is_some_and(|v| v != "otlp");
-    endpoint.is_some() && !disabled && !upstreams
+    let is_other_exporter = variable("OTEL_TRACES_EXPORTER").is_some_and(|v| v != "otlp");
+    endpoint.is_some() && !disabled && !is_other_exporter
 }
 
 fn variable(name: &str) -> Option<String> {

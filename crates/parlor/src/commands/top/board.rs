@@ -26,7 +26,7 @@ pub(super) struct BoardQuery {
     /// Only conversations with this participant.
     pub(super) with: Option<String>,
     /// The conversation being followed.
-    pub(super) ear: Option<String>,
+    pub(super) followed: Option<String>,
 }
 
 /// An update from the server.
@@ -38,7 +38,7 @@ pub(super) enum ServerUpdate {
     /// A conversation is over.
     Over(String),
     /// A conversation can't be followed for now, and why.
-    Deaf(String, Refused),
+    Interrupted(String, Refused),
     /// There are no new figures, and why.
     Away(Refused),
 }
@@ -54,7 +54,7 @@ pub(super) struct PaneView {
 }
 
 /// The screen.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Board {
     latest: ScreenData,
     /// The snapshot shown instead while the screen is frozen.
@@ -65,7 +65,7 @@ pub(super) struct Board {
     looks: [PaneView; Tab::ALL.len()],
     pub(super) typing: bool,
     pub(super) help: bool,
-    pub(super) ear: Option<LiveTranscript>,
+    pub(super) transcript: Option<LiveTranscript>,
     pub(super) with: Option<String>,
     world: Option<String>,
     pub(super) ended: bool,
@@ -74,17 +74,8 @@ pub(super) struct Board {
 impl Board {
     pub(super) fn new(world: Option<String>) -> Self {
         Self {
-            latest: ScreenData::default(),
-            held: None,
-            away: None,
-            tab: Tab::default(),
-            looks: Default::default(),
-            typing: false,
-            help: false,
-            ear: None,
-            with: None,
             world,
-            ended: false,
+            ..Self::default()
         }
     }
 
@@ -112,7 +103,7 @@ impl Board {
             tab: self.tab,
             named: people.clone(),
             with: self.with.clone(),
-            ear: self.ear.as_ref().map(|ear| ear.talk.id.clone()),
+            followed: self.transcript.as_ref().map(|open| open.talk.id.clone()),
         }
     }
 
@@ -143,18 +134,18 @@ impl Board {
             }
             ServerUpdate::Said(talk, lines) => {
                 let held = self.is_held();
-                if let Some(ear) = self.ear.as_mut().filter(|ear| ear.talk.id == talk) {
-                    ear.hear(lines, held);
+                if let Some(transcript) = self.transcript_of(&talk) {
+                    transcript.hear(lines, held);
                 }
             }
             ServerUpdate::Over(talk) => {
-                if let Some(ear) = self.ear.as_mut().filter(|ear| ear.talk.id == talk) {
-                    ear.over = true;
+                if let Some(transcript) = self.transcript_of(&talk) {
+                    transcript.over = true;
                 }
             }
-            ServerUpdate::Deaf(talk, why) => {
-                if let Some(ear) = self.ear.as_mut().filter(|ear| ear.talk.id == talk) {
-                    ear.deaf = Some(why);
+            ServerUpdate::Interrupted(talk, why) => {
+                if let Some(transcript) = self.transcript_of(&talk) {
+                    transcript.interruption = Some(why);
                 }
             }
             ServerUpdate::Away(why) => {
@@ -162,6 +153,11 @@ impl Board {
                 self.away = Some((since, why));
             }
         }
+    }
+
+    /// The transcript, unless the user has left this conversation meanwhile.
+    fn transcript_of(&mut self, talk: &str) -> Option<&mut LiveTranscript> {
+        self.transcript.as_mut().filter(|open| open.talk.id == talk)
     }
 
     fn figures(&mut self, figures: WorldSnapshot, now: DateTime<Utc>) {
@@ -172,9 +168,9 @@ impl Board {
         if let Some(stats) = &figures.stats {
             remember(&mut latest.rates, stats.messages_per_second.round() as u64);
         }
-        if let Some(Ok(told)) = &figures.inboxes {
+        if let Some(Ok(list)) = &figures.inboxes {
             let mut before = std::mem::take(Arc::make_mut(&mut latest.depths));
-            let depths = told.items.iter().map(|inbox| {
+            let depths = list.items.iter().map(|inbox| {
                 let mut depths = before.remove(&inbox.name).unwrap_or_default();
                 remember(&mut depths, inbox.ready + inbox.unacked);
                 (inbox.name.clone(), depths)
@@ -201,7 +197,7 @@ impl Board {
         } else if self.help {
             self.help = false;
         } else if !control && !self.press_anywhere(key.code) {
-            match &mut self.ear {
+            match &mut self.transcript {
                 Some(_) => self.press_listening(key.code),
                 None => self.press_pane(key.code),
             }
@@ -226,15 +222,17 @@ impl Board {
     }
 
     fn press_listening(&mut self, code: KeyCode) {
-        let Some(ear) = &mut self.ear else { return };
+        let Some(transcript) = &mut self.transcript else {
+            return;
+        };
         match code {
-            KeyCode::Esc | KeyCode::Enter | KeyCode::Backspace => self.ear = None,
-            KeyCode::Up | KeyCode::Char('k') => ear.scroll(1),
-            KeyCode::Down | KeyCode::Char('j') => ear.scroll(-1),
-            KeyCode::PageUp => ear.scroll(PAGE),
-            KeyCode::PageDown => ear.scroll(-PAGE),
-            KeyCode::Home => ear.scroll(isize::MAX),
-            KeyCode::End => ear.scroll(isize::MIN),
+            KeyCode::Esc | KeyCode::Enter | KeyCode::Backspace => self.transcript = None,
+            KeyCode::Up | KeyCode::Char('k') => transcript.scroll(1),
+            KeyCode::Down | KeyCode::Char('j') => transcript.scroll(-1),
+            KeyCode::PageUp => transcript.scroll(PAGE),
+            KeyCode::PageDown => transcript.scroll(-PAGE),
+            KeyCode::Home => transcript.scroll(isize::MAX),
+            KeyCode::End => transcript.scroll(isize::MIN),
             _ => {}
         }
     }
@@ -280,8 +278,8 @@ impl Board {
     fn hold(&mut self) {
         if self.held.take().is_none() {
             self.held = Some(self.latest.clone());
-        } else if let Some(ear) = &mut self.ear {
-            ear.catch_up();
+        } else if let Some(transcript) = &mut self.transcript {
+            transcript.catch_up();
         }
     }
 
@@ -291,7 +289,7 @@ impl Board {
 
     fn turn_to(&mut self, tab: Tab) {
         self.tab = tab;
-        self.ear = None;
+        self.transcript = None;
     }
 
     fn move_by(&mut self, by: isize) {
@@ -335,11 +333,11 @@ impl Board {
         let key = row.key.clone();
         match self.tab {
             Tab::Talks => {
-                let Some(Ok(told)) = &self.shown().figures.talks else {
+                let Some(Ok(list)) = &self.shown().figures.talks else {
                     return;
                 };
-                let talk = told.items.iter().find(|talk| talk.id == key).cloned();
-                self.ear = talk.map(LiveTranscript::new);
+                let talk = list.items.iter().find(|talk| talk.id == key).cloned();
+                self.transcript = talk.map(LiveTranscript::new);
             }
             Tab::People => {
                 self.with = Some(key);

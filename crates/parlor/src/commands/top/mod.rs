@@ -77,7 +77,7 @@ pub(crate) async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> 
     // All in one task, so that if one of them panics the others end with it.
     tokio::select! {
         () = show(&mut screen.0, board, &wishes, heard) => {}
-        () = server.tell(wanted, news) => {}
+        () = server.follow(wanted, news) => {}
         () = lifecycle.until_stopped() => {}
         _ = hang_up.recv() => {}
     }

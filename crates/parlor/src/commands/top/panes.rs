@@ -85,7 +85,7 @@ impl Tab {
             Self::Inboxes => "The bus has no inboxes yet.",
             Self::People => "Nobody is there. `parlor run bot --world WORLD` brings one.",
             Self::Talks => "Nobody has talked yet.",
-            Self::Roles => "No role has told of itself yet.",
+            Self::Roles => "No role has list of itself yet.",
         }
     }
 
@@ -103,8 +103,8 @@ impl Tab {
     /// The number of rows (for conversations, of active ones), and whether there are more than that.
     pub(super) fn count(self, shown: &ScreenData) -> Option<(u64, bool)> {
         fn of<T>(answer: &PaneResult<T>) -> Option<(u64, bool)> {
-            let told = answer.as_ref()?.as_ref().ok()?;
-            Some((told.count as u64, told.more))
+            let list = answer.as_ref()?.as_ref().ok()?;
+            Some((list.count as u64, list.more))
         }
         let figures = &shown.figures;
         match self {
@@ -122,7 +122,7 @@ fn rows<T>(
 ) -> Option<Result<Vec<PaneRow>, &str>> {
     let answer = answer.as_ref()?;
     Some(match answer {
-        Ok(told) => Ok(told.items.iter().map(row).collect()),
+        Ok(list) => Ok(list.items.iter().map(row).collect()),
         Err(why) => Err(why),
     })
 }
@@ -133,27 +133,20 @@ fn text(text: impl Into<String>) -> (PaneCell, Highlight) {
 
 fn inbox(inbox: &InboxRow, shown: &ScreenData) -> PaneRow {
     let mark = |wrong: bool, mark: Highlight| if wrong { mark } else { Highlight::Plain };
-    let history = shown.depths.get(&inbox.name);
-    let history = history.map(|depths| depths.iter().copied().collect());
+    let waiting = mark(inbox.ready > 0, Highlight::Notable);
+    let unread = mark(inbox.consumers == 0, Highlight::Bad);
+    let depths = shown.depths.get(&inbox.name);
+    let history = depths.into_iter().flatten().copied().collect();
     PaneRow {
         key: inbox.name.clone(),
         cells: vec![
             text(&inbox.name),
-            (
-                PaneCell::Count(inbox.ready),
-                mark(inbox.ready > 0, Highlight::Notable),
-            ),
+            (PaneCell::Count(inbox.ready), waiting),
             (PaneCell::Count(inbox.unacked), Highlight::Plain),
-            (
-                PaneCell::Count(inbox.consumers),
-                mark(inbox.consumers == 0, Highlight::Bad),
-            ),
+            (PaneCell::Count(inbox.consumers), unread),
             (PaneCell::Rate(inbox.published_per_second), Highlight::Plain),
             (PaneCell::Rate(inbox.delivered_per_second), Highlight::Plain),
-            (
-                PaneCell::History(history.unwrap_or_default()),
-                Highlight::Notable,
-            ),
+            (PaneCell::History(history), Highlight::Notable),
         ],
     }
 }
@@ -164,6 +157,7 @@ fn person(person: &ResidentRow) -> PaneRow {
         Some(dialect) => text(dialect),
         None => text("–"),
     };
+    let inbox = person.inbox.as_deref().unwrap_or("–");
     let busy = if person.busy > 0 {
         Highlight::Good
     } else {
@@ -177,10 +171,7 @@ fn person(person: &ResidentRow) -> PaneRow {
             (PaneCell::Ago(person.since), Highlight::Plain),
             (PaneCell::Ago(person.last_seen), Highlight::Plain),
             (PaneCell::Count(person.busy as u64), busy),
-            (
-                PaneCell::Text(person.inbox.clone().unwrap_or_else(|| "–".to_owned())),
-                Highlight::Faint,
-            ),
+            (PaneCell::Text(inbox.to_owned()), Highlight::Faint),
         ],
     }
 }

@@ -81,31 +81,31 @@ impl ApiClient {
     }
 
     /// Sends updates for the current query, indefinitely.
-    pub(super) async fn tell(
+    pub(super) async fn follow(
         &self,
         wanted: watch::Receiver<BoardQuery>,
         news: mpsc::Sender<ServerUpdate>,
     ) {
         tokio::join!(
-            self.tell_figures(wanted.clone(), &news),
-            self.tell_lines(wanted, &news)
+            self.poll_figures(wanted.clone(), &news),
+            self.follow_lines(wanted, &news)
         );
     }
 
-    async fn tell_figures(
+    async fn poll_figures(
         &self,
         mut wanted: watch::Receiver<BoardQuery>,
         news: &mpsc::Sender<ServerUpdate>,
     ) {
         loop {
             let wish = wanted.borrow_and_update().clone();
-            let told = match self.figures(&wish).await {
+            let update = match self.figures(&wish).await {
                 Ok(figures) => ServerUpdate::Figures(Box::new(figures)),
                 Err(RequestError::Away(why) | RequestError::Refused(why)) => {
                     ServerUpdate::Away(why)
                 }
             };
-            if news.send(told).await.is_err() {
+            if news.send(update).await.is_err() {
                 return;
             }
             tokio::select! {
@@ -180,7 +180,7 @@ impl ApiClient {
         &self,
         world: &WorldRow,
         wish: &BoardQuery,
-        told: &WorldSnapshot,
+        figures: &WorldSnapshot,
     ) -> RequestResult<PaneRows<ResidentRow>> {
         if !world.has_bots() {
             let path = format!("api/worlds/{}/characters", world.name);
@@ -188,9 +188,9 @@ impl ApiClient {
             let items = cast(
                 &world.name,
                 characters.items,
-                items(&told.inboxes),
-                items(&told.talks),
-                items(&told.roles),
+                items(&figures.inboxes),
+                items(&figures.talks),
+                items(&figures.roles),
             );
             return Ok(PaneRows {
                 count: items.len(),
@@ -219,14 +219,14 @@ impl ApiClient {
         Ok(bots)
     }
 
-    async fn tell_lines(
+    async fn follow_lines(
         &self,
         mut wanted: watch::Receiver<BoardQuery>,
         news: &mpsc::Sender<ServerUpdate>,
     ) {
         loop {
-            let talk = wanted.borrow_and_update().ear.clone();
-            let upstreams = wanted.wait_for(|wanted| wanted.ear != talk);
+            let talk = wanted.borrow_and_update().followed.clone();
+            let switched = wanted.wait_for(|wanted| wanted.followed != talk);
             let listening = async {
                 let Some(talk) = &talk else {
                     return std::future::pending().await;
@@ -236,13 +236,15 @@ impl ApiClient {
                     self.listen(talk, news).await
                 {
                     // If the receiver is gone the user has quit, and this task ends too.
-                    let _ = news.send(ServerUpdate::Deaf(talk.clone(), why)).await;
+                    let _ = news
+                        .send(ServerUpdate::Interrupted(talk.clone(), why))
+                        .await;
                     tokio::time::sleep(EVERY).await;
                 }
                 std::future::pending::<()>().await;
             };
             tokio::select! {
-                moved = upstreams => if moved.is_err() { return },
+                moved = switched => if moved.is_err() { return },
                 () = listening => {}
             }
         }
@@ -257,9 +259,9 @@ impl ApiClient {
         let path = format!("api/conversations/{id}/messages");
         let query = [("after", after.as_str())];
         let before: PaneRows<MessageRow> = self.part(&path, &query, ROWS_MAX).await?;
-        tell(news, ServerUpdate::Said(id.to_owned(), before.items)).await?;
+        send(news, ServerUpdate::Said(id.to_owned(), before.items)).await?;
         if !talk.goes_on() {
-            return tell(news, ServerUpdate::Over(id.to_owned())).await;
+            return send(news, ServerUpdate::Over(id.to_owned())).await;
         }
         let mut bytes = stream.bytes_stream();
         let mut parser = SseParser::default();
@@ -268,7 +270,7 @@ impl ApiClient {
             for event in events.map_err(|error| RequestError::Away(error.to_string()))? {
                 if let Some(heard) = heard(id, &event) {
                     let over = matches!(heard, ServerUpdate::Over(_));
-                    tell(news, heard).await?;
+                    send(news, heard).await?;
                     if over {
                         return Ok(());
                     }
@@ -358,7 +360,7 @@ fn heard(id: &str, event: &SseEvent) -> Option<ServerUpdate> {
     }
 }
 
-async fn tell(news: &mpsc::Sender<ServerUpdate>, what: ServerUpdate) -> RequestResult<()> {
+async fn send(news: &mpsc::Sender<ServerUpdate>, what: ServerUpdate) -> RequestResult<()> {
     let gone = |_| RequestError::Away("nobody listens any more".to_owned());
     news.send(what).await.map_err(gone)
 }
@@ -366,7 +368,7 @@ async fn tell(news: &mpsc::Sender<ServerUpdate>, what: ServerUpdate) -> RequestR
 /// Treats a refusal as an answer to show; only an unavailable server is an error.
 fn answer<T>(asked: RequestResult<PaneRows<T>>) -> RequestResult<PaneResult<T>> {
     match asked {
-        Ok(told) => Ok(Some(Ok(Arc::new(told)))),
+        Ok(list) => Ok(Some(Ok(Arc::new(list)))),
         Err(RequestError::Refused(why)) => Ok(Some(Err(why))),
         Err(away) => Err(away),
     }
@@ -374,7 +376,7 @@ fn answer<T>(asked: RequestResult<PaneRows<T>>) -> RequestResult<PaneResult<T>> 
 
 fn items<T>(answer: &PaneResult<T>) -> &[T] {
     match answer {
-        Some(Ok(told)) => &told.items,
+        Some(Ok(list)) => &list.items,
         _ => &[],
     }
 }

@@ -18,7 +18,7 @@ fn noon() -> DateTime<Utc> {
     "2026-01-31T12:00:00Z".parse().unwrap()
 }
 
-fn told<T>(items: Vec<T>) -> Option<Result<Arc<PaneRows<T>>, String>> {
+fn pane<T>(items: Vec<T>) -> Option<Result<Arc<PaneRows<T>>, String>> {
     let count = items.len();
     Some(Ok(Arc::new(PaneRows {
         items,
@@ -90,12 +90,12 @@ fn figures() -> WorldSnapshot {
             live_viewers: 2,
             messages_lost: 0,
         }),
-        inboxes: told(vec![
+        inboxes: pane(vec![
             inbox("abc123", 0, 1),
             inbox("def456", 7, 1),
             inbox("xyz789", 2, 0),
         ]),
-        people: told(vec![
+        people: pane(vec![
             person("abc123", 1, false),
             person("def456", 1, false),
             person("parrot", 0, true),
@@ -108,7 +108,7 @@ fn figures() -> WorldSnapshot {
             count: 1,
             more: false,
         }))),
-        roles: told(vec![role]),
+        roles: pane(vec![role]),
         world,
     }
 }
@@ -119,7 +119,7 @@ fn board() -> Board {
         let mut figures = figures();
         let inboxes = vec![inbox("abc123", 0, 1), inbox("def456", ready, 1)];
         let last = vec![inbox("xyz789", 2, 0)];
-        figures.inboxes = told([inboxes, last].concat());
+        figures.inboxes = pane([inboxes, last].concat());
         board.take(ServerUpdate::Figures(Box::new(figures)), noon());
     }
     board
@@ -185,7 +185,7 @@ fn a_wide_terminal_shows_more_rc20() {
 fn one_listens_to_a_conversation_and_comes_back_rc20d() {
     let mut board = board();
     press(&mut board, "3\n");
-    assert_eq!(board.wanted().ear.as_deref(), Some("one"));
+    assert_eq!(board.wanted().followed.as_deref(), Some("one"));
     let long = "What a queue! It goes round the house, twice, and nobody at its end remembers what it is for.";
     let lines = vec![said(1, "abc123", "Hello?"), said(2, "def456", long)];
     board.take(ServerUpdate::Said("one".to_owned(), lines), noon());
@@ -197,7 +197,7 @@ fn one_listens_to_a_conversation_and_comes_back_rc20d() {
     board.take(ServerUpdate::Over("one".to_owned()), noon());
     assert!(screen(&board, 80, 14).contains("they have finished"));
     press(&mut board, "\u{1b}");
-    assert_eq!(board.wanted().ear, None);
+    assert_eq!(board.wanted().followed, None);
     assert_eq!(board.tab, Tab::Talks);
 }
 
@@ -205,8 +205,8 @@ fn one_listens_to_a_conversation_and_comes_back_rc20d() {
 fn who_can_not_listen_for_now_is_told_why() {
     let mut board = board();
     press(&mut board, "3\n");
-    let deaf = ServerUpdate::Deaf("one".to_owned(), "connection refused".to_owned());
-    board.take(deaf, noon());
+    let interruption = ServerUpdate::Interrupted("one".to_owned(), "connection refused".to_owned());
+    board.take(interruption, noon());
     assert!(screen(&board, 80, 14).contains("nothing is heard: connection refused"));
     board.take(ServerUpdate::Said("one".to_owned(), Vec::new()), noon());
     assert!(screen(&board, 80, 14).contains("listening"));
@@ -254,7 +254,7 @@ fn a_held_screen_stands_still_and_catches_up() {
     let before = screen(&board, 80, 14);
     assert!(before.contains("held"));
     let mut later = figures();
-    later.inboxes = told(vec![inbox("newcomer", 0, 1)]);
+    later.inboxes = pane(vec![inbox("newcomer", 0, 1)]);
     board.take(ServerUpdate::Figures(Box::new(later)), noon());
     assert_eq!(screen(&board, 80, 14), before);
     press(&mut board, "p");
@@ -315,9 +315,9 @@ fn no_size_of_a_terminal_and_no_words_break_the_screen() {
 fn called(name: &str) -> WorldSnapshot {
     let mut figures = figures();
     figures.world.title = name.to_owned();
-    figures.inboxes = told(vec![inbox(name, 1, 1)]);
-    figures.people = told(vec![person(name, 1, false)]);
-    figures.talks = told(vec![talk("one", [name, name], "ACTIVE")]);
+    figures.inboxes = pane(vec![inbox(name, 1, 1)]);
+    figures.people = pane(vec![person(name, 1, false)]);
+    figures.talks = pane(vec![talk("one", [name, name], "ACTIVE")]);
     figures.roles = Some(Err(name.to_owned()));
     figures
 }

@@ -7,12 +7,12 @@ use std::collections::{HashSet, VecDeque};
 const LINES_MAX: usize = 500;
 
 /// The lines received of a followed conversation.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct LiveTranscript {
     pub(super) talk: ConversationRow,
     pub(super) over: bool,
     /// Why no lines are arriving for now.
-    pub(super) deaf: Option<Refused>,
+    pub(super) interruption: Option<Refused>,
     /// How many lines the view is scrolled back.
     back: usize,
     lines: VecDeque<MessageRow>,
@@ -25,18 +25,14 @@ impl LiveTranscript {
     pub(super) fn new(talk: ConversationRow) -> Self {
         Self {
             over: !talk.goes_on(),
-            deaf: None,
             talk,
-            back: 0,
-            lines: VecDeque::new(),
-            heard: HashSet::new(),
-            unseen: 0,
+            ..Self::default()
         }
     }
 
     /// Adds lines in the order they were said, skipping duplicates.
     pub(super) fn hear(&mut self, lines: Vec<MessageRow>, held: bool) {
-        self.deaf = None;
+        self.interruption = None;
         for said in lines {
             if !self.heard.insert(said.id.clone()) {
                 continue;
@@ -88,35 +84,35 @@ mod tests {
 
     #[test]
     fn lines_are_heard_once_and_the_oldest_are_forgotten() {
-        let mut ear = LiveTranscript::new(ConversationRow::default());
-        ear.hear((0..LINES_MAX).map(said).collect(), false);
-        ear.hear((LINES_MAX - 5..LINES_MAX + 5).map(said).collect(), false);
-        let ids: Vec<_> = ear.shown().map(|said| said.id.clone()).collect();
+        let mut transcript = LiveTranscript::new(ConversationRow::default());
+        transcript.hear((0..LINES_MAX).map(said).collect(), false);
+        transcript.hear((LINES_MAX - 5..LINES_MAX + 5).map(said).collect(), false);
+        let ids: Vec<_> = transcript.shown().map(|said| said.id.clone()).collect();
         let expected: Vec<_> = (5..LINES_MAX + 5).map(|n| n.to_string()).collect();
         assert_eq!(ids, expected);
     }
 
     #[test]
     fn who_reads_earlier_lines_stays_there_while_others_come() {
-        let mut ear = LiveTranscript::new(ConversationRow::default());
-        ear.hear((0..10).map(said).collect(), false);
-        ear.scroll(3);
-        ear.hear(vec![said(10)], false);
-        assert_eq!(ear.back(), 4);
-        ear.scroll(isize::MAX);
-        assert_eq!(ear.back(), 10, "the first line");
-        ear.scroll(isize::MIN);
-        ear.hear(vec![said(11)], false);
-        assert_eq!(ear.back(), 0);
+        let mut transcript = LiveTranscript::new(ConversationRow::default());
+        transcript.hear((0..10).map(said).collect(), false);
+        transcript.scroll(3);
+        transcript.hear(vec![said(10)], false);
+        assert_eq!(transcript.back(), 4);
+        transcript.scroll(isize::MAX);
+        assert_eq!(transcript.back(), 10, "the first line");
+        transcript.scroll(isize::MIN);
+        transcript.hear(vec![said(11)], false);
+        assert_eq!(transcript.back(), 0);
     }
 
     #[test]
     fn a_held_screen_shows_nothing_new_until_it_catches_up() {
-        let mut ear = LiveTranscript::new(ConversationRow::default());
-        ear.hear(vec![said(1)], false);
-        ear.hear(vec![said(2), said(3)], true);
-        assert_eq!(ear.shown().count(), 1);
-        ear.catch_up();
-        assert_eq!(ear.shown().count(), 3);
+        let mut transcript = LiveTranscript::new(ConversationRow::default());
+        transcript.hear(vec![said(1)], false);
+        transcript.hear(vec![said(2), said(3)], true);
+        assert_eq!(transcript.shown().count(), 1);
+        transcript.catch_up();
+        assert_eq!(transcript.shown().count(), 3);
     }
 }

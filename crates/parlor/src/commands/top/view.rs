@@ -62,8 +62,8 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
     } else {
         now
     };
-    match &board.ear {
-        Some(ear) => draw_ear(frame, ear, pane),
+    match &board.transcript {
+        Some(transcript) => draw_transcript(frame, transcript, pane),
         None => draw_pane(frame, board, then, pane),
     }
     frame.render_widget(foot(board), keys);
@@ -250,26 +250,26 @@ fn style(mark: Highlight) -> Style {
     }
 }
 
-fn draw_ear(frame: &mut Frame<'_>, ear: &LiveTranscript, area: Rect) {
+fn draw_transcript(frame: &mut Frame<'_>, transcript: &LiveTranscript, area: Rect) {
     let [head, said] = Layout::vertical([Constraint::Length(2), Constraint::Min(1)]).areas(area);
-    let topic = ear.talk.topic.as_deref().unwrap_or("this and that");
-    let state = match &ear.deaf {
-        _ if ear.over => "they have finished".dim(),
+    let topic = transcript.talk.topic.as_deref().unwrap_or("this and that");
+    let state = match &transcript.interruption {
+        _ if transcript.over => "they have finished".dim(),
         Some(why) => format!("nothing is heard: {}", plain(why)).red().bold(),
         None => "listening".green(),
     };
     let title = Line::from(vec![
         state,
         "  ".into(),
-        plain(&ear.talk.participants.join(", ")).bold(),
+        plain(&transcript.talk.participants.join(", ")).bold(),
         format!(", about {}", plain(topic)).into(),
     ]);
     frame.render_widget(title, head);
-    let lines: Vec<_> = ear.shown().collect();
+    let lines: Vec<_> = transcript.shown().collect();
     if lines.is_empty() {
         return frame.render_widget("Nobody has said a word yet.".dim(), said);
     }
-    let (until, after) = lines.split_at(lines.len() - ear.back());
+    let (until, after) = lines.split_at(lines.len() - transcript.back());
     let width = usize::from(said.width);
     let rows = |lines: &[&MessageRow]| -> Vec<_> {
         lines.iter().flat_map(|line| wrapped(line, width)).collect()
@@ -350,7 +350,7 @@ fn foot(board: &Board) -> Line<'static> {
         ]);
     }
     let mut parts = Vec::new();
-    if !filter.is_empty() && board.ear.is_none() {
+    if !filter.is_empty() && board.transcript.is_none() {
         parts.push(format!("/{filter} ").yellow().bold());
     }
     if let Some(with) = board.with.as_ref().filter(|_| board.tab == Tab::Talks) {
@@ -365,7 +365,7 @@ fn foot(board: &Board) -> Line<'static> {
 
 /// The keys available now. A narrow terminal cuts off the last ones.
 fn keys(board: &Board) -> Vec<(&'static str, &'static str)> {
-    let mut keys = match (&board.ear, board.tab) {
+    let mut keys = match (&board.transcript, board.tab) {
         (Some(_), _) => vec![("Esc", "back"), ("Up", "earlier"), ("End", "latest")],
         (None, Tab::Talks) => vec![("Enter", "listen")],
         (None, Tab::People) => vec![("Enter", "talks")],
@@ -377,7 +377,7 @@ fn keys(board: &Board) -> Vec<(&'static str, &'static str)> {
         ("Tab", "panes"),
         ("p", "hold"),
     ]);
-    if board.ear.is_none() {
+    if board.transcript.is_none() {
         keys.extend([("/", "filter"), ("s", "sort")]);
         keys.extend((board.shown().figures.worlds.len() > 1).then_some(("w", "next world")));
     }
