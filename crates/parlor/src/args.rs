@@ -65,7 +65,6 @@ pub(crate) struct SettingsArgs {
     pub(crate) log_format: Option<LogFormat>,
 }
 
-/// Form of the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum LogFormat {
@@ -88,7 +87,6 @@ pub(crate) enum OpsSetting {
     Off,
 }
 
-/// Form of a transcript.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum TranscriptFormat {
     /// For people
@@ -97,7 +95,6 @@ pub(crate) enum TranscriptFormat {
     Jsonl,
 }
 
-/// Form of an export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ExportFormat {
     /// One JSON object a line

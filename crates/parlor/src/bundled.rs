@@ -4,7 +4,6 @@ use include_dir::{Dir, include_dir};
 
 pub(crate) static BUNDLED: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../worlds");
 
-/// The text of a bundled file.
 pub(crate) fn text(file: &str) -> Option<&'static str> {
     BUNDLED
         .get_file(file)

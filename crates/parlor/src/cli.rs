@@ -7,7 +7,6 @@ use crate::commands;
 use clap::{Parser, Subcommand};
 use std::path::PathBuf;
 
-/// A server for worlds of AI characters
 #[derive(Debug, Parser)]
 #[command(
     name = "parlor",

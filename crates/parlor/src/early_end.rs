@@ -30,9 +30,7 @@ pub(crate) struct EarlyEnd {
 }
 
 enum Reason {
-    /// The play can't be printed.
-    Unprinted(anyhow::Error),
-    /// No more calls are allowed.
+    OutputFailed(anyhow::Error),
     CallsSpent(u64),
 }
 
@@ -49,7 +47,7 @@ impl EarlyEnd {
     /// Takes the result of printing a line; the first failure ends the play.
     pub(crate) fn printed(&self, written: Result<()>) {
         if let Err(error) = written {
-            self.end(Reason::Unprinted(error));
+            self.end(Reason::OutputFailed(error));
         }
     }
 
@@ -69,7 +67,7 @@ impl EarlyEnd {
             played = reader::while_read(play) => played,
         };
         match self.reason.lock().take() {
-            Some(Reason::Unprinted(error)) => {
+            Some(Reason::OutputFailed(error)) => {
                 return Err(error.context("the play can't be printed"));
             }
             Some(Reason::CallsSpent(max)) => {

@@ -15,7 +15,6 @@ const ROLES_MAX: u32 = 1_000;
 
 /// A world that exists.
 pub(crate) struct KnownWorld {
-    /// Its slug.
     pub(crate) name: Slug,
     /// The world as loaded from its file; `None` if the file is not available.
     pub(crate) file: Option<Arc<World>>,

@@ -18,12 +18,10 @@ pub(crate) fn colours(stream: &impl IsTerminal) -> bool {
 /// Renders lines for people.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Terminal {
-    /// With colours.
     pub(crate) colours: bool,
 }
 
 impl Terminal {
-    /// For standard output.
     pub(crate) fn stdout() -> Self {
         Self {
             colours: colours(&std::io::stdout()),
@@ -193,7 +191,6 @@ fn tag(id: ConversationId) -> String {
     id.to_string().chars().take(4).collect()
 }
 
-/// A conversation as Markdown.
 pub(crate) fn markdown(conversation: &Conversation, messages: &[Message]) -> String {
     let title = conversation
         .participants

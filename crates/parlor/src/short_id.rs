@@ -42,7 +42,6 @@ pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Resul
     only(text, found)
 }
 
-/// True where an id begins with this.
 pub(crate) fn begins(id: ConversationId, text: &str) -> bool {
     id.to_string().starts_with(&text.to_lowercase())
 }

@@ -48,7 +48,6 @@ pub(crate) struct WithFiles {
     pub(crate) world: Arc<World>,
     /// The world file's name, for messages.
     pub(crate) file: String,
-    /// Its text.
     pub(crate) text: String,
     /// The files that it names.
     pub(crate) files: BTreeMap<String, Vec<u8>>,

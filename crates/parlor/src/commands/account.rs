@@ -25,7 +25,6 @@ use std::io::{BufRead, IsTerminal, Read, Stdin};
 /// Most bytes of a password read from standard input.
 const PASSWORD_READ_MAX: u64 = 4 * PASSWORD_CHARS_MAX as u64 + 2;
 
-/// What to do with accounts.
 #[derive(Debug, Subcommand)]
 pub(crate) enum AccountCommand {
     /// Show the accounts there are, by username
@@ -87,7 +86,6 @@ pub(crate) struct AccountCreateArgs {
     json: bool,
 }
 
-/// Runs an `account` subcommand.
 pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Result<ExitStatus> {
     let cache = resolve::cache(&config.settings)?;
     let store = open_store(config).await?;

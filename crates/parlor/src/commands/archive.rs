@@ -27,7 +27,6 @@ const PAGE: u32 = 5_000;
 const PARTS_MAX: u32 = 1_000;
 const FORM: u32 = 1;
 
-/// What to archive, or to put back.
 #[derive(Debug, Args)]
 pub(crate) struct ArchiveArgs {
     /// Months that were over by this day (UTC)
@@ -56,7 +55,6 @@ struct ArchiveHeader {
     messages: u64,
 }
 
-/// Archives or restores messages.
 pub(crate) async fn run(config: &Config, args: ArchiveArgs) -> anyhow::Result<ExitStatus> {
     let store = open_store(config).await?;
     match (&args.restore, args.before) {

@@ -4,7 +4,6 @@ use std::io::{IsTerminal, Write, stderr};
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
-/// Width of the bar.
 const BAR_CHARS: usize = 30;
 /// How often a bar is redrawn.
 pub(crate) const DRAWN_EVERY: Duration = Duration::from_millis(100);

@@ -11,7 +11,6 @@ use parlor_ports::bus::Bus;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Lists, replays or drops.
 pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<ExitStatus> {
     let name = match &which {
         DeadLetters::List { which, .. } => &which.world,

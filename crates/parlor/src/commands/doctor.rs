@@ -56,12 +56,10 @@ pub(crate) struct DoctorArgs {
     json: bool,
 }
 
-/// One check.
 #[derive(Debug, Serialize)]
 struct Finding {
     check: &'static str,
     ok: bool,
-    /// What was seen.
     detail: String,
     /// What to do about it; empty when all is well.
     remedy: String,

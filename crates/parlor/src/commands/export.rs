@@ -31,7 +31,6 @@ pub(crate) struct ExportArgs {
     audience: bool,
 }
 
-/// A line of JSON Lines.
 #[derive(Serialize)]
 struct ExportedMessage<'a> {
     #[serde(flatten)]

@@ -31,7 +31,6 @@ const SEED_DEFAULT: u64 = 7;
 /// When companions talk if the world has no schedule.
 const TIMES: [&str; 2] = ["0 6 * * *", "0 18 * * *"];
 
-/// What to play.
 #[derive(Debug, Args)]
 pub(crate) struct ForecastArgs {
     /// A world file, or the name of a bundled world

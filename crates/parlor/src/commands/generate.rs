@@ -32,7 +32,6 @@ const ROLES_MAX: u32 = 1_000;
 /// People read at a time in a dry run.
 const READ_AT_ONCE: u32 = 1_000;
 
-/// What to generate.
 #[derive(Debug, Args)]
 pub(crate) struct GenerateArgs {
     /// A world file, or the name of a bundled world

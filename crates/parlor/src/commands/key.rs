@@ -19,7 +19,6 @@ const TRIES_MAX: usize = 8;
 /// The longest lifetime of a key that expires.
 const EXPIRES_DAYS_MAX: i64 = 36_500;
 
-/// What to do with keys.
 #[derive(Debug, Subcommand)]
 pub(crate) enum KeyCommand {
     /// Make a key and print it, this once: it is kept nowhere
@@ -61,7 +60,6 @@ pub(crate) struct KeyCreateArgs {
     json: bool,
 }
 
-/// Makes, lists or revokes.
 pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<ExitStatus> {
     let store = open_store(config).await?;
     let done = match command {

@@ -15,7 +15,6 @@ use uuid::Uuid;
 
 /// The name under which this command's searches are logged.
 const SEARCHER: &str = "parlor knows";
-/// Most searches listed.
 const SEARCHES_MAX: u32 = 1_000;
 /// Characters of a line that the tree shows.
 const SHOWN_CHARS_MAX: usize = 200;

@@ -9,7 +9,6 @@ use parlor_model::world::check;
 use std::io::Write;
 use std::path::PathBuf;
 
-/// Prints a JSON Schema.
 pub(crate) fn schema(what: SchemaKind) -> anyhow::Result<ExitStatus> {
     let schema = match what {
         SchemaKind::World => check::schema(&worlds::vocabulary()),
@@ -77,7 +76,6 @@ fn title_of(slug: &str) -> String {
     })
 }
 
-/// Prints a completion script.
 pub(crate) fn completions(
     shell: clap_complete::Shell,
     mut command: clap::Command,

@@ -35,7 +35,6 @@ pub(crate) struct PromptArgs {
     json: bool,
 }
 
-/// Prints the prompt.
 pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<ExitStatus> {
     let store = open_store(config).await?;
     let conversation = crate::short_id::conversation(&*store, &args.conversation).await?;

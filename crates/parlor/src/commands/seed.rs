@@ -17,7 +17,6 @@ use uuid::Uuid;
 const WRITTEN_AT_ONCE: u64 = 1_000;
 const SEED_DEFAULT: u64 = 7;
 
-/// Whom to make.
 #[derive(Debug, Args)]
 pub(crate) struct SeedArgs {
     /// A world file, or the name of a bundled world
@@ -37,7 +36,6 @@ pub(crate) struct SeedArgs {
     coins: u32,
 }
 
-/// Creates the people and their companions.
 pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitStatus> {
     let world = worlds::load(&args.world)?;
     // A world whose companions could never talk is refused before anything is written.
@@ -89,7 +87,6 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
     Ok(ExitStatus::Well)
 }
 
-/// Describes the people to create.
 struct People<'a> {
     world: &'a World,
     rules: &'a CompanionRules,

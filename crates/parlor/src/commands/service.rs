@@ -33,7 +33,6 @@ enum ServiceManager {
     Launchd,
 }
 
-/// How the server is started.
 struct ServiceStart {
     user: String,
     directory: String,

@@ -58,7 +58,9 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
         None => bundled(),
     };
     let wanted = UsageFilter {
-        world: only.as_ref().map(|(name, _)| name), days: args.days, today: SystemClock.now().date_naive(),
+        world: only.as_ref().map(|(name, _)| name),
+        days: args.days,
+        today: SystemClock.now().date_naive(),
     };
     let report = usage::report(&*store, &limits, wanted).await?;
     store.close().await;

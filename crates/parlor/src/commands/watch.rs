@@ -37,7 +37,6 @@ pub(crate) struct WatchArgs {
     count: Option<u64>,
 }
 
-/// What is followed.
 struct WatchTarget {
     url: String,
     query: Vec<(&'static str, String)>,
@@ -46,7 +45,6 @@ struct WatchTarget {
     left: Option<u64>,
 }
 
-/// One server-sent event.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct SseEvent {
     pub(crate) id: Option<String>,

@@ -16,7 +16,6 @@ use uuid::Uuid;
 
 const SECRET_BYTES: usize = 32;
 
-/// What to do with webhooks.
 #[derive(Debug, Subcommand)]
 pub(crate) enum WebhookCommand {
     /// Have an address told of lines, moods and endings, and print the secret that signs them
@@ -46,7 +45,6 @@ pub(crate) enum WebhookCommand {
     },
 }
 
-/// Adds, lists or removes.
 pub(crate) async fn run(config: &Config, command: WebhookCommand) -> anyhow::Result<ExitStatus> {
     let store = open_store(config).await?;
     let done = match command {

@@ -150,16 +150,13 @@ pub(crate) struct Settings {
     pub(crate) prices: BTreeMap<String, TokenPrice>,
     /// What is logged.
     pub(crate) log: String,
-    /// Form of the log.
     pub(crate) log_format: LogFormat,
     /// Where a server's log goes; none: to standard error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) log_file: Option<PathBuf>,
     /// The maximum combined size of the log file and its predecessor, in bytes.
     pub(crate) log_bytes_max: u64,
-    /// Limits on incoming requests.
     pub(crate) limits: Limits,
-    /// Tuning parameters of the adapters.
     pub(crate) tuning: Tuning,
 }
 
@@ -205,7 +202,6 @@ type Environment = BTreeMap<String, (String, &'static str)>;
 
 /// Settings with the origin of each.
 pub(crate) struct Config {
-    /// The values.
     pub(crate) settings: Settings,
     figment: Figment,
     env: Environment,

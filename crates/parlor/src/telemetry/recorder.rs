@@ -148,7 +148,6 @@ impl EncodeMetric for MetricSample {
     }
 }
 
-/// Creates the storage for each metric's values.
 #[derive(Debug)]
 struct MetricStorage;
 

@@ -9,7 +9,6 @@ use quick_xml::events::{BytesStart, Event};
 use quick_xml::name::ResolveResult;
 use std::borrow::Cow;
 
-/// Topics of one source, at most.
 pub(crate) const TOPICS_MAX: usize = 1_000;
 /// Longest topic, in characters.
 const TOPIC_CHARS_MAX: usize = 200;

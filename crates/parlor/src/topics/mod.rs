@@ -71,7 +71,6 @@ pub(crate) fn source(
 /// Gets topics from one of the world's language models.
 struct ModelSource {
     mind: Option<Arc<dyn DecisionModel>>,
-    /// What the world is about.
     about: String,
     /// The categories that the world has weights for.
     categories: Vec<String>,

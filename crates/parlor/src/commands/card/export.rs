@@ -12,7 +12,6 @@ use std::io::{ErrorKind, Write};
 use std::path::Path;
 use std::sync::Arc;
 
-/// Writes the card.
 pub(super) async fn run(config: &Config, args: &CardExportArgs) -> anyhow::Result<ExitStatus> {
     let card = find(config, &args.who, &args.world).await?;
     match &args.form.png {

@@ -135,7 +135,6 @@ fn with_remedy(error: &CardImportError) -> String {
     format!("{error}: {remedy}")
 }
 
-/// Prints who is in a world's catalogue.
 pub(super) async fn list(config: &Config, args: &ListArgs) -> anyhow::Result<ExitStatus> {
     let store = open_store(config).await?;
     let world = known_world::find(&*store, &args.world).await?.name;
@@ -178,7 +177,6 @@ fn line(world: &Slug, one: &CatalogueListing, as_json: bool) -> String {
     format!("{}  {}  {changed}{picture}{own}", one.address, one.name)
 }
 
-/// Removes a character from a world's catalogue.
 pub(super) async fn remove(config: &Config, args: &RemoveArgs) -> anyhow::Result<ExitStatus> {
     let store = open_store(config).await?;
     let world = known_world::find(&*store, &args.world).await?.name;

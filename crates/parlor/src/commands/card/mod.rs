@@ -18,7 +18,6 @@ use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-/// What to do.
 #[derive(Debug, Subcommand)]
 pub(crate) enum CardCommand {
     /// Show what card files hold
@@ -43,7 +42,6 @@ pub(crate) enum CardCommand {
     Export(CardExportArgs),
 }
 
-/// `parlor card show`.
 #[derive(Debug, Args)]
 pub(crate) struct ShowArgs {
     /// Card files: JSON, PNG or CHARX; also lorebooks
@@ -54,7 +52,6 @@ pub(crate) struct ShowArgs {
     json: bool,
 }
 
-/// `parlor card import`.
 #[derive(Debug, Args)]
 pub(crate) struct CardImportArgs {
     /// Card files: JSON, PNG or CHARX
@@ -75,7 +72,6 @@ pub(crate) struct CardImportArgs {
     replace: bool,
 }
 
-/// `parlor card list`.
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
     /// Of which world: a world file, or a world's name
@@ -86,7 +82,6 @@ pub(crate) struct ListArgs {
     json: bool,
 }
 
-/// `parlor card remove`.
 #[derive(Debug, Args)]
 pub(crate) struct RemoveArgs {
     /// Who: a slug or a name, as the list shows them
@@ -97,7 +92,6 @@ pub(crate) struct RemoveArgs {
     world: String,
 }
 
-/// `parlor card export`.
 #[derive(Debug, Args)]
 pub(crate) struct CardExportArgs {
     /// Who: a slug or a name of the cast or the catalogue; or a card file
@@ -113,7 +107,6 @@ pub(crate) struct CardExportArgs {
     out: Option<PathBuf>,
 }
 
-/// The form of an exported card.
 #[derive(Debug, Args)]
 #[group(required = true, multiple = false)]
 struct CardFormat {
@@ -125,10 +118,6 @@ struct CardFormat {
     json: bool,
 }
 
-/// Runs a `card` subcommand.
-///
-/// # Errors
-/// Fails if a file can't be read or written or is not a card, or if the store is unavailable.
 pub(crate) async fn run(config: &Config, command: CardCommand) -> anyhow::Result<ExitStatus> {
     match command {
         CardCommand::Show(args) => show::run(&args.files, args.json),
@@ -139,7 +128,6 @@ pub(crate) async fn run(config: &Config, command: CardCommand) -> anyhow::Result
     }
 }
 
-/// The card in a file.
 fn read_card(path: &Path) -> anyhow::Result<Card> {
     let bytes = read_file(path)?;
     parlor_import::card::read_card(&bytes).with_context(|| format!("'{}'", path.display()))
@@ -162,7 +150,6 @@ fn read_cards(path: &Path) -> anyhow::Result<Vec<(String, Result<Card, CardError
     Ok(named.collect())
 }
 
-/// The lorebook in a file.
 fn read_lorebook(path: &Path) -> anyhow::Result<Lorebook> {
     let bytes = read_file(path)?;
     parlor_import::card::read_lorebook(&bytes).with_context(|| format!("'{}'", path.display()))

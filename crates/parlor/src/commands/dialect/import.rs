@@ -2,7 +2,7 @@
 
 use super::output::{size, usage};
 use super::train::{self, explain};
-use super::{DialectImportArgs, FormatArg, MadeKind};
+use super::{DialectImportArgs, FormatArg, ImportKind};
 use crate::ExitStatus;
 use crate::output::{create_private, say, unreadable, unwritable};
 use crate::render::plural;
@@ -21,7 +21,6 @@ use std::path::{Path, PathBuf};
 
 /// The file with the people's names in a Slack export.
 const SLACK_USERS: &str = "users.json";
-/// Most people listed.
 const PEOPLE_LISTED: usize = 20;
 
 /// Reads the exports, reports what they hold, and writes the dialect if one was requested.
@@ -33,7 +32,7 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
     if collection.is_empty() {
         bail!("there are no messages in it: export a chat in which somebody writes");
     }
-    let who = args.how.who.as_deref();
+    let who = args.learning.who.as_deref();
     let who = who.map(|who| find(&collection, who)).transpose()?;
     let pseudonyms = args.pseudonyms.then(|| {
         let names = collection
@@ -65,13 +64,12 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
         collection = collection.concealed(pseudonyms.as_ref(), args.redact)?;
     }
     match kind {
-        MadeKind::Replay => replay(collection, who.as_deref(), out, args),
-        MadeKind::Markov => markov(collection, who.as_deref(), out, args),
+        ImportKind::Replay => replay(collection, who.as_deref(), out, args),
+        ImportKind::Markov => markov(collection, who.as_deref(), out, args),
     }?;
     Ok(ExitStatus::Well)
 }
 
-/// A file that was read.
 struct ReadFile {
     path: PathBuf,
     format: ChatFormat,
@@ -140,7 +138,7 @@ fn replay(
         collection.keep_only(who);
     }
     let failed = || unwritable(out);
-    let mut file = BufWriter::new(create_private(out, args.how.force)?);
+    let mut file = BufWriter::new(create_private(out, args.learning.force)?);
     let written = collection
         .write_plain(&mut file, DIALECT_BYTES_MAX)
         .with_context(failed)?;
@@ -171,7 +169,7 @@ fn markov(
     out: &Path,
     args: &DialectImportArgs,
 ) -> anyhow::Result<()> {
-    let mut trainer = Trainer::new(args.how.order());
+    let mut trainer = Trainer::new(args.learning.order());
     for (name, text) in collection.iter() {
         if who.is_none_or(|who| who == name) {
             trainer.add(text);
@@ -180,12 +178,11 @@ fn markov(
     drop(collection);
     let (bytes, learnt) = trainer.finish()?;
     if args.json {
-        return Ok(create_private(out, args.how.force)?.write_all(&pack(&bytes))?);
+        return Ok(create_private(out, args.learning.force)?.write_all(&pack(&bytes))?);
     }
-    train::write(out, &bytes, &learnt, args.how.force)
+    train::write(out, &bytes, &learnt, args.learning.force)
 }
 
-/// What was found.
 struct ImportReport<'a> {
     args: &'a DialectImportArgs,
     files: &'a [ReadFile],

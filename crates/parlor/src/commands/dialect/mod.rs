@@ -11,7 +11,6 @@ use parlor_dialect::markov::MarkovOrder;
 use parlor_import::chat::ChatFormat;
 use std::path::PathBuf;
 
-/// What to do.
 #[derive(Debug, Subcommand)]
 pub(crate) enum DialectCommand {
     /// Train a markov dialect from texts or chat exports
@@ -31,7 +30,6 @@ pub(crate) enum DialectCommand {
     Try(TryArgs),
 }
 
-/// `parlor dialect train`.
 #[derive(Debug, Args)]
 pub(crate) struct TrainArgs {
     /// Texts or chat exports
@@ -41,13 +39,12 @@ pub(crate) struct TrainArgs {
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]
-    how: HowArgs,
+    learning: LearningArgs,
     /// What the files are
     #[arg(long, value_enum, default_value = "auto")]
     format: FormatArg,
 }
 
-/// `parlor dialect import`.
 #[derive(Debug, Args)]
 pub(crate) struct DialectImportArgs {
     /// Chat exports
@@ -55,12 +52,12 @@ pub(crate) struct DialectImportArgs {
     files: Vec<PathBuf>,
     /// What to make of them; without it they are only looked into
     #[arg(long = "as", value_enum, requires = "out", value_name = "KIND")]
-    kind: Option<MadeKind>,
+    kind: Option<ImportKind>,
     /// Where the dialect goes
     #[arg(long, requires = "kind", value_name = "FILE")]
     out: Option<PathBuf>,
     #[command(flatten)]
-    how: HowArgs,
+    learning: LearningArgs,
     /// The name of who made an export of SMS or Signal, which does not tell it
     #[arg(long, default_value = "Me", value_name = "NAME")]
     me: String,
@@ -78,9 +75,9 @@ pub(crate) struct DialectImportArgs {
     json: bool,
 }
 
-/// What both have.
+/// What `train` and `import` share.
 #[derive(Debug, Args)]
-pub(crate) struct HowArgs {
+pub(crate) struct LearningArgs {
     /// How many words the next one depends on: 1 to 4 (for markov) [default: 2, or 4 for a language
     /// that is written without spaces]
     #[arg(long, value_parser = clap::value_parser!(u8).range(1..=4))]
@@ -93,13 +90,12 @@ pub(crate) struct HowArgs {
     force: bool,
 }
 
-impl HowArgs {
+impl LearningArgs {
     fn order(&self) -> Option<MarkovOrder> {
         self.order.and_then(MarkovOrder::new)
     }
 }
 
-/// `parlor dialect try`.
 #[derive(Debug, Args)]
 pub(crate) struct TryArgs {
     /// The dialect's file
@@ -121,9 +117,8 @@ pub(crate) struct TryArgs {
     lines: u32,
 }
 
-/// What an import makes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(crate) enum MadeKind {
+pub(crate) enum ImportKind {
     /// The lines as they stand
     Replay,
     /// A chain of their words

@@ -18,14 +18,13 @@ const BUFFER_BYTES: usize = 64 << 10;
 /// The signature of a ZIP archive.
 const ZIP: &[u8] = b"PK\x03\x04";
 
-/// Trains and writes.
 pub(super) fn run(args: &TrainArgs) -> anyhow::Result<ExitStatus> {
-    let mut trainer = Trainer::new(args.how.order());
+    let mut trainer = Trainer::new(args.learning.order());
     for path in &args.files {
         learn(&mut trainer, path, args).with_context(|| path.display().to_string())?;
     }
     let (bytes, learnt) = trainer.finish()?;
-    write(&args.out, &bytes, &learnt, args.how.force)?;
+    write(&args.out, &bytes, &learnt, args.learning.force)?;
     Ok(ExitStatus::Well)
 }
 
@@ -78,7 +77,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
         _ => false,
     };
     if is_text {
-        if args.how.who.is_some() {
+        if args.learning.who.is_some() {
             bail!("--who needs a chat export, and this is a text");
         }
         for paragraph in parlor_import::chat::paragraphs(input) {
@@ -86,7 +85,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
         }
         return Ok(());
     }
-    let who = args.how.who.as_deref().map(str::to_lowercase);
+    let who = args.learning.who.as_deref().map(str::to_lowercase);
     let mut found = false;
     let options = ReadOptions {
         format: args.format.format(),
@@ -106,7 +105,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
     for note in messages.notes() {
         eprintln!("note: {}: {note}", path.display());
     }
-    match (&args.how.who, found) {
+    match (&args.learning.who, found) {
         (Some(who), false) => bail!(
             "nobody in it is called '{who}': 'parlor dialect import {}' lists the people",
             path.display()

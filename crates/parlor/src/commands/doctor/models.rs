@@ -15,7 +15,6 @@ use std::time::Instant;
 
 /// The check's name in the report.
 const CHECK: &str = "llm";
-/// Most models asked.
 const ASKED_MAX: usize = 20;
 
 /// A model, and a world that may ask it.

@@ -9,7 +9,6 @@ use parlor_model::world::InboxKind;
 use parlor_ports::presence::{Presence, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
 
-/// Most roles read.
 pub(super) const ROLES_MAX: u32 = 10_000;
 /// The role of a server in which everything runs.
 const ALL: &str = "all";

@@ -23,7 +23,6 @@ pub(super) const COPY: &str = "experiment.toml";
 pub(super) const REPORT: &str = "report.html";
 const DESCRIPTION: &str = "odd.md";
 
-/// Forms of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ResultFormat {
     /// Tables as comma-separated values
@@ -36,14 +35,10 @@ pub(crate) enum ResultFormat {
     Html,
 }
 
-/// A file's name and digest.
 #[derive(Debug, Serialize)]
 pub(super) struct FileDigest {
-    /// Its name.
     pub(super) file: String,
-    /// SHA-256 of its bytes.
     pub(super) sha256: String,
-    /// How many rows a table has.
     #[serde(skip_serializing_if = "Option::is_none")]
     rows: Option<u64>,
 }
@@ -130,7 +125,6 @@ impl Export {
         })
     }
 
-    /// Adds a run.
     pub(super) fn add(&mut self, run: &FinishedRun<'_>) -> anyhow::Result<()> {
         for open in &mut self.sheets {
             let (sheet, rows) = (&mut open.sheet, &mut open.rows);

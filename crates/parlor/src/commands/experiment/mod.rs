@@ -19,7 +19,6 @@ use crate::args::SettingsArgs;
 use clap::Subcommand;
 pub(crate) use read::{is_experiment, problems};
 
-/// What to do with experiments.
 #[derive(Debug, Subcommand)]
 pub(crate) enum ExperimentCommand {
     /// Run an experiment and write its results
@@ -34,7 +33,6 @@ pub(crate) enum ExperimentCommand {
     Interview(interview::InterviewArgs),
 }
 
-/// Runs a command.
 pub(crate) async fn run(
     command: ExperimentCommand,
     flags: &SettingsArgs,

@@ -14,7 +14,6 @@ use std::io::{BufWriter, Write};
 use std::path::Path;
 use thrift::Struct;
 
-/// Rows of a row group.
 const GROUP_ROWS: usize = 128 * 1024;
 /// What a file begins and ends with.
 const MAGIC: &[u8; 4] = b"PAR1";
@@ -159,7 +158,6 @@ fn pack(packed: &mut Vec<u32>, width: u8, out: &mut Vec<u8>) {
     }
 }
 
-/// A file that is being written.
 pub(super) struct Parquet {
     out: BufWriter<File>,
     written: i64,

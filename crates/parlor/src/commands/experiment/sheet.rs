@@ -8,7 +8,6 @@ use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
 
-/// Writes the rows of a table to a file.
 pub(super) trait TableWriter: Send {
     /// Adds a row; it has a cell for each column.
     fn row(&mut self, cells: &[Cell<'_>]) -> anyhow::Result<()>;
@@ -73,7 +72,6 @@ pub(super) fn as_text(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// A new file.
 pub(super) fn create(path: &Path) -> anyhow::Result<File> {
     File::create(path).with_context(|| unwritable(path))
 }

@@ -14,7 +14,6 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-/// What the readers saw.
 #[derive(Debug, Default, Clone)]
 pub(super) struct ReaderTotals {
     /// Messages that the first reader saw of the whole world.

@@ -6,18 +6,15 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// What was counted so far.
 #[derive(Debug, Default)]
 pub(super) struct LoadCounters {
     answers: Vec<Duration>,
     failures: BTreeMap<String, u64>,
 }
 
-/// What is printed.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct LoadReport {
-    /// Conversations that were started.
     started: u64,
     /// How many of those ended.
     ended: u64,

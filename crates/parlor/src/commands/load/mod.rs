@@ -22,7 +22,6 @@ use tokio::task::JoinSet;
 /// The timeout of one request.
 const ANSWER_WITHIN: Duration = Duration::from_secs(30);
 
-/// What is asked of an installation.
 #[derive(Debug, Args)]
 pub(crate) struct LoadArgs {
     #[command(flatten)]

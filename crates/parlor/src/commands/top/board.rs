@@ -29,13 +29,11 @@ pub(super) struct BoardQuery {
     pub(super) followed: Option<String>,
 }
 
-/// An update from the server.
 #[derive(Debug)]
 pub(super) enum ServerUpdate {
     Figures(Box<WorldSnapshot>),
     /// Lines of a conversation, in order.
     Said(String, Vec<MessageRow>),
-    /// A conversation is over.
     Over(String),
     /// A conversation can't be followed for now, and why.
     Interrupted(String, Refused),
@@ -187,7 +185,6 @@ impl Board {
         latest.at = now;
     }
 
-    /// Handles a key press.
     pub(super) fn press(&mut self, key: KeyEvent) {
         let control = key.modifiers.contains(KeyModifiers::CONTROL);
         if control && key.code == KeyCode::Char('c') {

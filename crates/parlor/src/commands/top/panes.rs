@@ -4,7 +4,6 @@ use super::facts::{ConversationRow, InboxRow, PaneResult, ResidentRow, RoleRow, 
 use super::table::{Highlight, PaneCell, PaneColumn, PaneRow};
 use ratatui::layout::Constraint::{self, Fill, Length};
 
-/// A pane.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum Tab {
     #[default]

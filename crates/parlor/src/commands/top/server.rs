@@ -31,17 +31,14 @@ const OVER: usize = 50;
 /// Earlier lines fetched on starting to follow a conversation.
 const EARLIER_LINES: u64 = 300;
 
-/// Why there is no answer.
 enum RequestError {
     /// The server is unavailable.
     Away(String),
-    /// The server refused the request.
     Refused(Refused),
 }
 
 type RequestResult<T> = Result<T, RequestError>;
 
-/// A server.
 pub(super) struct ApiClient {
     client: Client,
     base: Url,

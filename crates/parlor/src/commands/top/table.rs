@@ -20,7 +20,6 @@ pub(super) enum PaneCell {
     History(Vec<u64>),
 }
 
-/// How a cell is highlighted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum Highlight {
     #[default]
@@ -35,7 +34,6 @@ pub(super) enum Highlight {
     Bad,
 }
 
-/// A column.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct PaneColumn {
     pub(super) title: &'static str,
@@ -60,7 +58,6 @@ impl PaneCell {
         matches!(self, Self::Count(_) | Self::Rate(_) | Self::History(_))
     }
 
-    /// The cell's text.
     pub(super) fn show(&self, now: DateTime<Utc>) -> String {
         match self {
             Self::Text(text) => plain(text),

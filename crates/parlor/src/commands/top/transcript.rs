@@ -56,7 +56,6 @@ impl LiveTranscript {
         self.back = self.back.saturating_add_signed(by).min(last);
     }
 
-    /// How many lines the view is scrolled back.
     pub(super) fn back(&self) -> usize {
         self.back
     }

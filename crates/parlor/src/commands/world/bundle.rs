@@ -24,7 +24,6 @@ const FILE_BYTES_MAX: usize = 64 << 20;
 const RATIO_MAX: u64 = 1_000;
 /// Most files that a world names.
 const FILES_MAX: usize = 10_000;
-/// The world file.
 const WORLD: &str = "world.toml";
 /// The settings file that this program reads from its working directory.
 const SETTINGS: &str = "parlor.toml";
@@ -40,11 +39,9 @@ pub(super) struct WorldBundle {
     pub(super) text: String,
     /// The files that the world file names, keyed by the paths that it uses.
     pub(super) files: BTreeMap<String, Vec<u8>>,
-    /// The catalogue.
     pub(super) catalogue: BTreeMap<Slug, BundledCharacter>,
 }
 
-/// A character of the catalogue.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct BundledCharacter {
     /// The card, as JSON.
@@ -147,7 +144,6 @@ impl WorldBundle {
     }
 }
 
-/// What a file of a bundle is.
 enum BundleEntry {
     World,
     File(String),

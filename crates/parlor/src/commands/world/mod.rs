@@ -9,7 +9,6 @@ use crate::config::Config;
 use clap::{Args, Subcommand};
 use std::path::PathBuf;
 
-/// What to do.
 #[derive(Debug, Subcommand)]
 pub(crate) enum WorldCommand {
     /// Pack a world into one file: its file, dialects, cards, pictures, and its catalogue
@@ -24,7 +23,6 @@ pub(crate) enum WorldCommand {
     Import(WorldImportArgs),
 }
 
-/// `parlor world export`.
 #[derive(Debug, Args)]
 pub(crate) struct WorldExportArgs {
     /// A world file, or the name of a bundled world
@@ -44,7 +42,6 @@ pub(crate) struct WorldExportArgs {
     force: bool,
 }
 
-/// `parlor world import`.
 #[derive(Debug, Args)]
 pub(crate) struct WorldImportArgs {
     /// What `parlor world export` wrote
@@ -60,10 +57,6 @@ pub(crate) struct WorldImportArgs {
     force: bool,
 }
 
-/// Runs a `world` subcommand.
-///
-/// # Errors
-/// Fails if a world or a file can't be read or written, or if the store is unavailable.
 pub(crate) async fn run(config: &Config, command: WorldCommand) -> anyhow::Result<ExitStatus> {
     match command {
         WorldCommand::Export(args) => pack::run(config, &args).await,

@@ -16,7 +16,6 @@ use std::fmt;
 use std::io::BufWriter;
 use std::path::PathBuf;
 
-/// Packs the world.
 pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Result<ExitStatus> {
     let source = worlds::load_with_files(&args.world)?;
     let world = source.world;

@@ -62,7 +62,6 @@ fn priced(spending: ModelSpending, price: Option<&ThinkingPrice>) -> ModelSpendi
     }
 }
 
-/// The models of a study.
 pub(crate) struct StudyModels {
     /// One for each condition.
     models: Vec<ChosenModel>,

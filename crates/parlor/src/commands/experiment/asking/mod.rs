@@ -51,7 +51,6 @@ struct CallBooks {
     reused: u64,
 }
 
-/// What to do about a question.
 enum CallVerdict {
     Kept(String),
     Ask,
