@@ -12,24 +12,24 @@ pub(crate) struct SettingsArgs {
     /// Settings file [default: parlor.toml, if there is one]
     #[arg(long, global = true, value_name = "FILE", env = "PARLOR_CONFIG")]
     pub(crate) config: Option<PathBuf>,
-    /// Where messages travel: embedded, amqp://.., or kafka://..
+    /// Message bus: embedded, amqp://.., or kafka://..
     #[arg(long, global = true, value_name = "URL")]
     pub(crate) bus: Option<String>,
-    /// What stands before every queue, topic, exchange and group there, so that servers with stores of their own
-    /// can share a broker: ann.
+    /// Prefix of every queue, topic, exchange and group on the bus, so that servers with separate stores
+    /// can share a broker (such as "ann.")
     #[arg(long, global = true, value_name = "TEXT")]
     pub(crate) bus_prefix: Option<String>,
-    /// Where things are kept: sqlite, sqlite:FILE, postgres://.., or memory (they are not)
+    /// Database: sqlite, sqlite:FILE, postgres://.., or memory (keeps nothing)
     #[arg(long, global = true, value_name = "URL")]
     pub(crate) store: Option<String>,
-    /// What may be forgotten: memory, or redis://..
+    /// Cache: memory, or redis://..
     #[arg(long, global = true, value_name = "URL")]
     pub(crate) cache: Option<String>,
     /// Language model of worlds that name none: auto (a key in the environment decides), none (no
     /// model at all), gemini:MODEL, openai:MODEL[@http://host/v1], anthropic:MODEL or ollama:MODEL
     #[arg(long, global = true, value_name = "MODEL")]
     pub(crate) llm: Option<String>,
-    /// Directory for what the embedded default writes
+    /// Directory for the SQLite database and the server's other files
     #[arg(long, global = true, value_name = "DIR")]
     pub(crate) data_dir: Option<PathBuf>,
     /// Pause between lines: 0, 30ms, 1s, ..
@@ -47,20 +47,20 @@ pub(crate) struct SettingsArgs {
     /// Where people sign in, when that is another process: HOST:PORT of the role auth [default: here]
     #[arg(long, global = true, value_name = "HOST:PORT")]
     pub(crate) auth_addr: Option<String>,
-    /// Where the characters that people talk with are looked after, when that is another process:
+    /// Where the characters that people chat with are managed, when that is another process:
     /// HOST:PORT of the role characters [default: in the gateway]
     #[arg(long, global = true, value_name = "HOST:PORT")]
     pub(crate) characters_addr: Option<String>,
-    /// Where a gateway hands people on who talk with characters: HOST:PORT of a chat-ws
+    /// Where a gateway forwards people who chat with characters: HOST:PORT of a chat-ws
     #[arg(long, global = true, value_name = "HOST:PORT")]
     pub(crate) chat_addr: Option<String>,
     /// Who may stop and start roles, replay and drop dead letters over HTTP [default: loopback]
     #[arg(long, global = true, value_name = "WHO")]
     pub(crate) ops: Option<OpsSetting>,
-    /// What is logged, by level or target (warn, info, parlor_bus=debug, ..)
+    /// Log filter, by level or target (warn, info, parlor_bus=debug, ..)
     #[arg(long, global = true, value_name = "FILTER")]
     pub(crate) log: Option<String>,
-    /// Form of the log
+    /// Log format
     #[arg(long, global = true, value_name = "FORM")]
     pub(crate) log_format: Option<LogFormat>,
 }
@@ -79,9 +79,9 @@ pub(crate) enum LogFormat {
 #[serde(rename_all = "lowercase")]
 #[serde(rename = "Ops")]
 pub(crate) enum OpsSetting {
-    /// Whoever may call the server
+    /// Anybody who can reach the server
     Open,
-    /// Who calls from this machine, and by no proxy
+    /// Callers on this machine, unless they come through a proxy
     Loopback,
     /// Nobody
     Off,
@@ -123,7 +123,7 @@ pub(crate) struct UpArgs {
     /// quicker under load. Default for a cast of more than 32: one for each processor, up to 8
     #[arg(long, requires = "split", value_name = "N", value_parser = clap::value_parser!(u32).range(1..=64))]
     pub(crate) workers: Option<u32>,
-    /// With --split: leave a role that ended as it is, instead of starting it again
+    /// With --split: don't restart a role that has ended
     #[arg(long, requires = "split")]
     pub(crate) no_restart: bool,
     /// Start no conversation until one is asked for, or somebody looks at the page
@@ -132,17 +132,17 @@ pub(crate) struct UpArgs {
     /// Start another conversation whenever none is going on, as `start = "always"` in a world file does
     #[arg(long, conflicts_with = "no_start")]
     pub(crate) keep_going: bool,
-    /// Where bots come and go: start so many. Default: what the world says
+    /// In a world with bots: how many to start. Default: what the world says
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(0..=1_000_000))]
     pub(crate) bots: Option<u32>,
     /// Print no lines, only the banner
     #[arg(long, short)]
     pub(crate) quiet: bool,
-    /// Record the run into this file, or go on with the recording in it; `parlor replay` plays it
+    /// Record the run into this file, or continue the recording in it; `parlor replay` plays it
     /// again without any model
     #[arg(long, value_name = "FILE", conflicts_with = "split")]
     pub(crate) record: Option<PathBuf>,
-    /// Let faults be switched on, for teaching: by `parlor fault`, on the page /ops, by [[faults]] in a world file
+    /// Allow faults to be switched on, for teaching: by `parlor fault`, on the page /ops, by [[faults]] in a world file
     #[arg(long, conflicts_with = "split")]
     pub(crate) faults: bool,
     /// Refuse to start when the store's schema is not up to date, instead of migrating it
@@ -157,8 +157,8 @@ pub(crate) struct RunArgs {
     /// World files, or names of bundled worlds
     #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
     pub(crate) worlds: Vec<String>,
-    /// For a character or a place: which (slug or name); left out: the whole cast, or all places. For a
-    /// bot: what it is called; left out: it names itself
+    /// For a character or a place: which one (slug or name); by default the whole cast, or all places. For a
+    /// bot: its name; by default it names itself
     #[arg(long = "name", value_name = "NAME")]
     pub(crate) names: Vec<String>,
     /// For bots: how many. Default: as many as are named, or one
@@ -174,16 +174,16 @@ pub(crate) struct RunArgs {
     /// Refuse to start when the store's schema is not up to date, instead of migrating it
     #[arg(long)]
     pub(crate) no_migrate: bool,
-    /// Say only where it listens, and what goes wrong
+    /// Print only the address it listens on, and problems
     #[arg(long, short)]
     pub(crate) quiet: bool,
     /// End when standard input is closed (so that a role does not outlive its supervisor)
     #[arg(long, hide = true)]
     pub(crate) until_stdin_closes: bool,
-    /// A supervisor's name for this process among the roles that tell of themselves
+    /// A supervisor's name for this process in the list of roles
     #[arg(long, hide = true)]
     pub(crate) place: Option<uuid::Uuid>,
-    /// How far other processes of this machine go first (0 to 19, as `nice` does)
+    /// Lower the priority of this process (0 to 19, as with `nice`)
     #[arg(long, hide = true, default_value_t = 0, value_parser = clap::value_parser!(i32).range(0..=19))]
     pub(crate) nice: i32,
     /// For jobs: start one conversation in worlds that only start on request, too
@@ -203,21 +203,21 @@ pub(crate) enum RoleName {
     Auth,
     /// Characters of a world
     Character,
-    /// Looks after the characters that people talk with: their gallery, making, changing and deleting
+    /// Lists, creates, changes and deletes the characters that people chat with
     Characters,
     /// Places of a world: who arrives, what happens there, who goes on
     Place,
     /// Bots of a world, which name themselves and come and go
     Bot,
-    /// Sees off bots of which nothing is heard any more
+    /// Removes bots whose heartbeats have stopped
     Directory,
-    /// Sends what was left behind
+    /// Sends what was left in the outbox
     Relay,
     /// Keeps worlds going
     Jobs,
-    /// Where people come in who talk with characters (WebSocket)
+    /// The WebSocket endpoint for people who chat with characters
     ChatWs,
-    /// Finds what characters answer to people
+    /// Writes the characters' answers to people
     Mind,
     /// Stores what characters answer, and hands it to chat-ws
     Dispatcher,
@@ -234,13 +234,13 @@ pub(crate) struct PlayArgs {
     /// With whom (slug or name)
     #[arg(long)]
     pub(crate) to: Option<String>,
-    /// About what
+    /// The topic
     #[arg(long)]
     pub(crate) topic: Option<String>,
     /// The first line
     #[arg(long)]
     pub(crate) message: Option<String>,
-    /// Form of the transcript
+    /// Transcript format
     #[arg(long, value_enum, default_value = "text")]
     pub(crate) format: TranscriptFormat,
     /// Record the run into this file; `parlor replay` plays it again without any model
@@ -254,7 +254,7 @@ pub(crate) struct PlayArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct TimeLapseArgs {
-    /// Instead of one conversation, let the whole world live for this many simulated hours
+    /// Instead of one conversation, simulate the whole world for this many hours
     #[arg(long, value_name = "HOURS", value_parser = number_up_to::<8_760>,
         conflicts_with_all = ["from", "to", "topic", "message", "record"])]
     pub(crate) hours: Option<f64>,
@@ -280,7 +280,7 @@ pub(crate) struct ReplayArgs {
     /// The recording
     #[arg(value_name = "FILE")]
     pub(crate) file: PathBuf,
-    /// Form of the transcript
+    /// Transcript format
     #[arg(long, value_enum, default_value = "text")]
     pub(crate) format: TranscriptFormat,
     /// Stop after this message: its id, or CONVERSATION:ORDER
@@ -289,10 +289,10 @@ pub(crate) struct ReplayArgs {
     /// Replay up to this message and let the characters speak anew from there (--seed, --llm)
     #[arg(long, value_name = "MESSAGE", conflicts_with = "until")]
     pub(crate) fork: Option<String>,
-    /// Replay what is there and go on where it broke off, in the same file
+    /// Replay the recording and continue where it broke off, in the same file
     #[arg(long, conflicts_with_all = ["until", "fork"])]
     pub(crate) resume: bool,
-    /// Use the recorded words also where the world or the program has changed
+    /// Use the recorded words even if the world or the program has changed
     #[arg(long)]
     pub(crate) lenient: bool,
     #[command(flatten)]
@@ -339,7 +339,7 @@ pub(crate) struct DeadLetterSelection {
     /// Ids, as the list shows them
     #[arg(required_unless_present = "all")]
     pub(crate) ids: Vec<String>,
-    /// All of the world's
+    /// All dead letters of the world
     #[arg(long, conflicts_with = "ids")]
     pub(crate) all: bool,
 }

@@ -38,12 +38,12 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor play friends --from ross --to rachel --seed 7\n  parlor play teahouse.toml --topic 'the rain' --format jsonl"
     )]
     Play(PlayArgs),
-    /// Replay a recorded run without any model, or take another turn from one of its messages
+    /// Replay a recorded run without any model, or fork it at one of its messages
     #[command(
         after_help = "Examples:\n  parlor play --record tale.jsonl --seed 7\n  parlor replay tale.jsonl\n  parlor replay tale.jsonl --fork CONVERSATION:4 --seed 8"
     )]
     Replay(ReplayArgs),
-    /// Check files of worlds and experiments and report everything that is wrong with them
+    /// Check world and experiment files and report everything that is wrong with them
     #[command(after_help = "Example:\n  parlor check teahouse.toml")]
     Check {
         /// World files, names of bundled worlds, or experiments' files
@@ -56,13 +56,13 @@ pub(crate) enum Command {
     /// Print a JSON Schema for editors
     #[command(after_help = "Example:\n  parlor schema world > world.schema.json")]
     Schema {
-        /// Of what
+        /// Which schema
         what: SchemaKind,
     },
-    /// Print the OpenAPI document of the HTTP API, as a server has it at /openapi.json
+    /// Print the OpenAPI document of the HTTP API, as a server serves it at /openapi.json
     #[command(after_help = "Example:\n  parlor openapi > openapi.json")]
     Openapi {
-        /// World files, or names of bundled worlds, whose trigger paths are to be in it
+        /// World files, or names of bundled worlds, whose trigger paths to include
         #[arg(value_name = "WORLD")]
         worlds: Vec<String>,
     },
@@ -76,7 +76,7 @@ pub(crate) enum Command {
         /// One character whom people talk with, in place of two who talk to each other
         #[arg(long)]
         chat: bool,
-        /// Replace the file if it is there
+        /// Replace the file if it exists
         #[arg(long)]
         force: bool,
     },
@@ -85,17 +85,17 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor watch\n  parlor watch --world friends --format jsonl | jq .text"
     )]
     Watch(commands::watch::WatchArgs),
-    /// Show what goes on at a running server: inboxes, who is there, conversations, roles
+    /// Show what is happening on a running server: inboxes, who is there, conversations, roles
     #[command(
         after_help = "Examples:\n  parlor top\n  parlor top http://staging:8000 --world chatter\n\nPress ? for the keys."
     )]
     Top(commands::top::TopArgs),
-    /// Tell who knows something, since when and from whom
+    /// Show who knows something, since when and from whom
     #[command(
         after_help = "Examples:\n  parlor knows meatball --world friends\n  parlor knows 'the blue door' --world teahouse.toml --format json"
     )]
     Knows(commands::knows::KnowsArgs),
-    /// Tell who speaks to whom, how often and how warmly
+    /// Show who speaks to whom, how often and how warmly
     #[command(
         after_help = "Examples:\n  parlor bonds --world friends\n  parlor bonds --world friends --every week --format graphml > friends.graphml"
     )]
@@ -106,30 +106,30 @@ pub(crate) enum Command {
         #[arg(long)]
         json: bool,
     },
-    /// Write everything that is kept into one file, while servers run
+    /// Back up the store into one file; servers may keep running
     #[command(
-        after_help = "Example:\n  parlor backup parlor-2026-01-31.backup\n\nOf PostgreSQL it is a dump that pg_restore reads too; its programs must be installed."
+        after_help = "Example:\n  parlor backup parlor-2026-01-31.backup\n\nWith PostgreSQL the file is a dump that pg_restore can read too; PostgreSQL's client programs must be installed."
     )]
     Backup {
-        /// A file that is not there yet
+        /// The file to write; it must not exist yet
         file: PathBuf,
     },
-    /// Put a backup into the store, and let its conversations go on
+    /// Restore a backup and resume its conversations
     #[command(
-        after_help = "Example:\n  parlor restore parlor-2026-01-31.backup --replace\n\nStop the servers first. A backup of SQLite also goes into PostgreSQL, and the other way round."
+        after_help = "Example:\n  parlor restore parlor-2026-01-31.backup --replace\n\nStop the servers first. A backup of SQLite can be restored into PostgreSQL, and the other way round."
     )]
     Restore(commands::backup::RestoreArgs),
-    /// Take months that are long over out of the store, into compressed JSON Lines, or put one back
+    /// Move old months of messages from the store into compressed JSON Lines, or put one back
     #[command(
         after_help = "Examples:\n  parlor archive --before 2026-01-01 --dir archive\n  parlor archive --restore archive/messages-2025-12.jsonl.gz"
     )]
     Archive(commands::archive::ArchiveArgs),
-    /// Start many conversations on a server of one's own, and say what it carries
+    /// Start many conversations on your own server, and measure how it copes
     #[command(
         after_help = "Examples:\n  parlor load --conversations 1000 --rate 50\n  parlor load --url http://staging:8000 --yes-i-own-this --readers 500 --json"
     )]
     Load(commands::load::LoadArgs),
-    /// Bring the store's schema up to date and declare the inboxes of worlds, then end
+    /// Bring the store's schema up to date and declare the worlds' inboxes, then exit
     #[command(
         after_help = "Example:\n  parlor migrate --world friends --bus amqp://localhost --store postgres://localhost/parlor"
     )]
@@ -140,12 +140,12 @@ pub(crate) enum Command {
         #[command(flatten)]
         server: ServerArgs,
     },
-    /// Check that everything a server needs is there, one line each with the remedy
+    /// Check that everything a server needs is there, and say how to fix what is not
     #[command(
         after_help = "Examples:\n  parlor doctor --bus amqp://localhost --store postgres://localhost/parlor\n  parlor doctor --world companions --chat-url http://localhost:8004 --token TOKEN"
     )]
     Doctor(commands::doctor::DoctorArgs),
-    /// Look after messages that could not be handled
+    /// List, replay or drop messages that could not be handled
     #[command(
         subcommand,
         after_help = "Examples:\n  parlor dead-letters list\n  parlor dead-letters replay --all"
@@ -161,31 +161,31 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor lesson\n  parlor lesson 2\n  parlor lesson check 2\n\nRabbitMQ, Kafka and PostgreSQL are those of --bus and --store, else the class's, else those of this machine."
     )]
     Lesson(commands::lesson::LessonArgs),
-    /// Print what lets a server start with the machine
+    /// Print a service file that starts a server at boot
     #[command(
         after_help = "Example:\n  parlor service systemd friends --keep-going | sudo tee /etc/systemd/system/parlor.service\n\nThe server runs as you, in this directory, with its parlor.toml and .env."
     )]
     Service(commands::service::ServiceArgs),
-    /// Let the companions of a world talk, now, once
+    /// Generate one run of conversations between a world's companions
     #[command(
         after_help = "Examples:\n  parlor seed chatlings --users 1000 && parlor generate chatlings\n  parlor generate chatlings --percent 5 --dry-run\n  parlor generate chatlings --resume\n  parlor generate chatlings --account marla --runaway Ember"
     )]
     Generate(commands::generate::GenerateArgs),
-    /// Play a year of companions with simulated people, and say what comes of a world's rules
+    /// Simulate a year of companions and their people, and show the effect of a world's rules
     #[command(
         after_help = "Examples:\n  parlor forecast chatlings\n  parlor forecast mine.toml --people 20 --days 90"
     )]
     Forecast(commands::forecast::ForecastArgs),
-    /// Make people with companions, for trials
+    /// Create people with companions, for testing
     #[command(after_help = "Example:\n  parlor seed chatlings --users 1000 --companions 8")]
     Seed(commands::seed::SeedArgs),
-    /// Make, list and revoke keys of worlds that are not open to everybody
+    /// Create, list and revoke API keys for worlds that are not open to everybody
     #[command(subcommand)]
     Key(commands::key::KeyCommand),
-    /// Have addresses told what happens in people's talks with characters
+    /// Add, list and remove webhooks, which are notified of events in people's chats
     #[command(subcommand)]
     Webhook(commands::webhook::WebhookCommand),
-    /// Show what language models were asked for, and what is left of the budgets
+    /// Show how much language models were used, and what is left of the budgets
     #[command(
         after_help = "Examples:\n  parlor usage\n  parlor usage --world friends --days 30 --json"
     )]
@@ -200,13 +200,13 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor export --world friends > friends.jsonl\n  parlor export CONVERSATION --format markdown"
     )]
     Export(commands::export::ExportArgs),
-    /// Make, list and change the accounts of people who sign in
+    /// Create, list and change the accounts of people who sign in
     #[command(subcommand)]
     Account(commands::account::AccountCommand),
-    /// Look at character cards, bring characters in, and take them along to other programs
+    /// Show, import and export character cards
     #[command(subcommand)]
     Card(commands::card::CardCommand),
-    /// Take a world along with all that belongs to it, as one file
+    /// Export or import a world and all that belongs to it as one file
     #[command(subcommand)]
     World(commands::world::WorldCommand),
     /// Make dialects out of texts and chats, and try them

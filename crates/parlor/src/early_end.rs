@@ -16,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 /// How often a play asks language models.
 #[derive(Debug, Clone, Copy, Args)]
 pub(crate) struct CallLimit {
-    /// Stop after so many calls to language models; 0: never
+    /// Stop after this many calls to language models; 0 for no limit
     #[arg(long, value_name = "N", default_value_t = 1_000)]
     pub(crate) max_calls: u64,
 }

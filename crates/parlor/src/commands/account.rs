@@ -27,45 +27,45 @@ const PASSWORD_READ_MAX: u64 = 4 * PASSWORD_CHARS_MAX as u64 + 2;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum AccountCommand {
-    /// Show the accounts there are, by username
+    /// List the accounts by username
     List {
         /// Print as JSON Lines
         #[arg(long)]
         json: bool,
     },
-    /// Make an account; the password is the first line of standard input
+    /// Create an account; the password is the first line of standard input
     #[command(
         after_help = "Examples:\n  parlor account create marla --admin\n  parlor account create marla --name 'Marla Quince' < password.txt"
     )]
     Create(AccountCreateArgs),
-    /// Make codes with each of which one person can sign up, where sign_up is "invitation"
+    /// Create single-use codes for signing up, for when sign_up is "invitation"
     #[command(after_help = "Example:\n  parlor account invite --count 20 --expires 7d")]
     Invite {
         /// How many
         #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=1_000))]
         count: u32,
-        /// After this time they are worth nothing: 12h, 30d, 8w, ..
+        /// How long they are valid: 12h, 30d, 8w, ..
         #[arg(long, value_name = "TIME", default_value = "30d", value_parser = super::key::lifetime)]
         expires: TimeDelta,
     },
-    /// Let somebody do what concerns others, or no more
+    /// Make somebody an administrator, or undo that
     Promote {
-        /// Whom
+        /// The account's username
         username: String,
-        /// Take the right back
+        /// Make them an ordinary user again
         #[arg(long)]
         undo: bool,
     },
     /// Set a new password, the first line of standard input, and sign the person out everywhere
     Password {
-        /// Whose
+        /// The account's username
         username: String,
     },
     /// Delete an account and all that belongs to it, for good
     Remove {
-        /// Whose
+        /// The account's username
         username: String,
-        /// Really
+        /// Confirm the deletion
         #[arg(long, required = true)]
         yes: bool,
     },
@@ -73,12 +73,12 @@ pub(crate) enum AccountCommand {
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct AccountCreateArgs {
-    /// By what the person signs in
+    /// The name that the person signs in with
     username: String,
-    /// What characters call the person; left out, they use no name
+    /// What characters call the person; without it they use no name
     #[arg(long)]
     name: Option<String>,
-    /// Let them do what concerns others
+    /// Make the person an administrator
     #[arg(long)]
     admin: bool,
     /// Print as JSON

@@ -29,7 +29,7 @@ const FORM: u32 = 1;
 
 #[derive(Debug, Args)]
 pub(crate) struct ArchiveArgs {
-    /// Months that were over by this day (UTC)
+    /// Archive the months that ended before this day (UTC)
     #[arg(
         long,
         value_name = "YYYY-MM-DD",
@@ -40,7 +40,7 @@ pub(crate) struct ArchiveArgs {
     /// Where the files go
     #[arg(long, value_name = "DIR", default_value = ".")]
     dir: PathBuf,
-    /// Put the messages of such a file back; what is there stays as it is
+    /// Put the messages of an archive back; messages in the store stay as they are
     #[arg(long, value_name = "FILE")]
     restore: Option<PathBuf>,
 }

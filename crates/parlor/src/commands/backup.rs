@@ -26,13 +26,13 @@ pub(crate) struct RestoreArgs {
     /// The backup
     #[arg(required_unless_present = "rouse")]
     file: Option<PathBuf>,
-    /// Restore nothing, only let conversations go on: after a restore by other means
+    /// Only resume conversations, after a restore by other means
     #[arg(long, conflicts_with_all = ["file", "replace"])]
     rouse: bool,
-    /// Files of worlds whose conversations are to go on; bundled worlds, and NAME.toml here, are found
+    /// World files whose conversations to resume; bundled worlds and NAME.toml in this directory are found anyway
     #[arg(long = "world", value_name = "WORLD")]
     worlds: Vec<String>,
-    /// Forget what the store holds
+    /// Replace what the store holds
     #[arg(long)]
     replace: bool,
 }

@@ -17,7 +17,7 @@ pub(crate) struct BondsArgs {
     /// The world: its name or its file
     #[arg(long)]
     world: String,
-    /// With figures for each such period (UTC)
+    /// Add figures for each hour, day or week (UTC)
     #[arg(long, value_enum)]
     every: Option<BondsPeriodArg>,
     /// Only lines from this day or time on
@@ -26,7 +26,7 @@ pub(crate) struct BondsArgs {
     /// Only lines before this day or time
     #[arg(long, value_name = "DAY", value_parser = BondsRequest::time)]
     until: Option<DateTime<Utc>>,
-    /// Form of what is printed
+    /// Output format
     #[arg(long, value_enum, default_value = "text")]
     format: BondsFormat,
 }

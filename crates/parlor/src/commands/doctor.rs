@@ -40,10 +40,10 @@ pub(crate) struct DoctorArgs {
     worlds: Vec<String>,
     #[command(flatten)]
     pub(crate) server: ServerArgs,
-    /// Address of the role chat-ws, where it is a process of its own
+    /// Address of the role chat-ws, if it runs as a separate process
     #[arg(long, value_name = "URL")]
     chat_url: Option<String>,
-    /// An access token: is it good, and does chat-ws take it
+    /// An access token: check that it is valid and that chat-ws accepts it
     #[arg(
         long,
         value_name = "TOKEN",

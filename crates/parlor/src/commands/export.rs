@@ -18,12 +18,12 @@ const PAGE: u32 = 200;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct ExportArgs {
-    /// A conversation's id or its beginning, or a world
+    /// A conversation's id or a prefix of it, or a world
     conversation: Option<String>,
     /// All conversations of a world
     #[arg(long, conflicts_with = "conversation")]
     world: Option<String>,
-    /// Form of the export
+    /// Export format
     #[arg(long, value_enum, default_value = "jsonl")]
     format: ExportFormat,
     /// Give each line its `audience`: everybody who said, heard or overheard it

@@ -15,7 +15,7 @@ const OFF: &str = "off";
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct FaultArgs {
-    /// delay, double, reorder, lose, cut, disk-full, slow or broker-away; `off` ends one, or all; nothing lists them
+    /// delay, double, reorder, lose, cut, disk-full, slow or broker-away; `off` ends one, or all; leave it out to list them
     #[arg(value_name = "FAULT", num_args = 0..=2)]
     words: Vec<String>,
     /// How long it lasts [default: 30s]
@@ -24,7 +24,7 @@ pub(crate) struct FaultArgs {
     /// How long delay, reorder, lose and slow hold a message
     #[arg(long, value_name = "TIME")]
     by: Option<String>,
-    /// Which share of the messages delay, double, reorder and lose hit: 0.25 is every fourth
+    /// The share of messages that delay, double, reorder and lose affect: 0.25 is one in four
     #[arg(long)]
     share: Option<f64>,
     #[command(flatten)]

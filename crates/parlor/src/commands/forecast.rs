@@ -36,10 +36,10 @@ pub(crate) struct ForecastArgs {
     /// A world file, or the name of a bundled world
     #[arg(default_value = "chatlings")]
     world: String,
-    /// So many people sign up on the first day
+    /// How many people sign up on the first day
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=100_000))]
     people: u32,
-    /// For so many days
+    /// How many days to simulate
     #[arg(long, value_name = "N", default_value_t = 365, value_parser = clap::value_parser!(u32).range(1..=3_660))]
     days: u32,
     /// The first day [default: the first of this year]

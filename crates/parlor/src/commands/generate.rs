@@ -37,7 +37,7 @@ pub(crate) struct GenerateArgs {
     /// A world file, or the name of a bundled world
     #[arg(default_value = "chatlings")]
     world: String,
-    /// At most so many people, in the order of their ids
+    /// At most this many people, in the order of their ids
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     users: Option<u64>,
     /// Only this share of the people: always the same ones, and more of them with a larger share
@@ -50,10 +50,10 @@ pub(crate) struct GenerateArgs {
     /// demonstrations
     #[arg(long, value_name = "COMPANION", requires = "account")]
     runaway: Option<String>,
-    /// Write nothing, only say what would come of it
+    /// Write nothing, only report what would be written
     #[arg(long, conflicts_with = "resume")]
     dry_run: bool,
-    /// Go on with the latest run; does nothing where it is finished
+    /// Resume the latest run; does nothing if it is finished
     #[arg(long, conflicts_with_all = ["users", "percent"])]
     resume: bool,
     /// Workers that share the run [default: 4, or 2 while a server uses the store]

@@ -21,18 +21,18 @@ const EXPIRES_DAYS_MAX: i64 = 36_500;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum KeyCommand {
-    /// Make a key and print it, this once: it is kept nowhere
+    /// Create a key and print it, only this once: it is not stored
     #[command(
         after_help = "Examples:\n  parlor key create --name 'Open WebUI'\n  parlor key create --world teahouse --expires 30d"
     )]
     Create(KeyCreateArgs),
-    /// Show the keys there are, newest first, without their secret parts
+    /// List the keys, newest first, without their secret parts
     List {
         /// Print as JSON Lines
         #[arg(long)]
         json: bool,
     },
-    /// Make a key useless for good
+    /// Revoke a key permanently
     #[command(after_help = "Example:\n  parlor key revoke pk-1a2b3c4d")]
     Revoke {
         /// The key's prefix, as the list shows it
@@ -49,10 +49,10 @@ pub(crate) struct KeyCreateArgs {
     /// [default: all worlds]
     #[arg(long = "world", value_name = "WORLD")]
     worlds: Vec<String>,
-    /// After this time it opens nothing: 12h, 30d, 8w, .. [default: never]
+    /// How long it is valid: 12h, 30d, 8w, .. [default: never]
     #[arg(long, value_name = "TIME", value_parser = lifetime)]
     expires: Option<TimeDelta>,
-    /// For your backend: whoever has it signs people in (POST /api/tokens)
+    /// For your backend: the key can sign people in (POST /api/tokens)
     #[arg(long, conflicts_with = "worlds")]
     people: bool,
     /// Print as JSON

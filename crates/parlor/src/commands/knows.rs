@@ -22,19 +22,19 @@ const TIME: &str = "%Y-%m-%d %H:%M:%S";
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct KnowsArgs {
-    /// Words that all stand in a line, in any order
+    /// Words that must all appear in a line, in any order
     #[arg(required_unless_present = "searches", value_name = "TEXT")]
     text: Vec<String>,
     /// The world: its name or its file
     #[arg(long, required_unless_present = "searches")]
     world: Option<String>,
-    /// Leave out what people said in chats and rooms; a search in that is logged
+    /// Leave out what people said in chats and rooms; searches that include it are logged
     #[arg(long)]
     public: bool,
     /// List who has searched what people said, and when
     #[arg(long, conflicts_with_all = ["text", "world", "public", "format"])]
     searches: bool,
-    /// Form of what is printed
+    /// Output format
     #[arg(long, value_enum, default_value = "text")]
     format: KnowsFormat,
 }

@@ -12,7 +12,7 @@ pub(crate) struct MigrateArgs {
     /// World files, or names of bundled worlds
     #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
     worlds: Vec<String>,
-    /// Change nothing, and fail where something is pending
+    /// Change nothing, and fail if a migration is pending
     #[arg(long)]
     check: bool,
     /// Take the worlds' queues and topics over from another store, which is gone for good

@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct PromptArgs {
-    /// A conversation's id, or its beginning
+    /// A conversation's id, or a prefix of it
     conversation: String,
     /// Who would speak (slug or name) [default: whose turn it is]
     #[arg(long = "for", value_name = "CHARACTER")]

@@ -22,16 +22,16 @@ pub(crate) struct SeedArgs {
     /// A world file, or the name of a bundled world
     #[arg(default_value = "chatlings")]
     world: String,
-    /// So many people, each time the same ones (those who are there stay as they are)
+    /// How many people; always the same ones, and those who exist already stay as they are
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u64).range(1..=10_000_000))]
     users: u64,
-    /// So many companions for each
+    /// How many companions each person gets
     #[arg(long, value_name = "N", default_value_t = 8, value_parser = clap::value_parser!(u64).range(1..=COMPANIONS_MAX as u64))]
     companions: u64,
-    /// Instead: give so many companions to the person with this username
+    /// Instead: give the companions to the person with this username
     #[arg(long, value_name = "USERNAME", conflicts_with = "users")]
     account: Option<String>,
-    /// Coins to give along to the person
+    /// Coins to give the person as well
     #[arg(long, value_name = "N", default_value_t = 0, requires = "account", value_parser = clap::value_parser!(u32).range(..=1_000_000))]
     coins: u32,
 }

@@ -28,10 +28,10 @@ pub(crate) struct UsageArgs {
     /// Only this world: a world file, or a world's name
     #[arg(long, value_name = "WORLD")]
     world: Option<String>,
-    /// For each person who talks with characters, in place of each world
+    /// Show usage per person instead of per world
     #[arg(long, conflicts_with = "world")]
     people: bool,
-    /// So many days, today among them (days of UTC)
+    /// Number of days, including today (UTC)
     #[arg(long, value_name = "N", default_value_t = 7, value_parser = clap::value_parser!(u32).range(1..=366))]
     days: u32,
     /// Print as JSON

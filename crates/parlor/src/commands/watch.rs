@@ -29,7 +29,7 @@ pub(crate) struct WatchArgs {
     /// Only this conversation
     #[arg(long)]
     conversation: Option<String>,
-    /// Form of what is printed
+    /// Output format
     #[arg(long, value_enum, default_value = "text")]
     format: TranscriptFormat,
     /// Stop after this many messages

@@ -18,27 +18,27 @@ const SECRET_BYTES: usize = 32;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum WebhookCommand {
-    /// Have an address told of lines, moods and endings, and print the secret that signs them
+    /// Post lines, moods and endings to a URL, and print the secret that signs them
     #[command(
         after_help = "Example:\n  parlor webhook add https://game.example/parlor --world companions"
     )]
     Add {
         /// Where each event is posted
         url: String,
-        /// Only of this world (a world file, or a world's name) [default: all worlds]
+        /// Only for this world (a world file, or a world's name) [default: all worlds]
         #[arg(long, value_name = "WORLD")]
         world: Option<String>,
         /// Print as JSON
         #[arg(long)]
         json: bool,
     },
-    /// Show the webhooks there are, without their secrets
+    /// List the webhooks, without their secrets
     List {
         /// Print as JSON Lines
         #[arg(long)]
         json: bool,
     },
-    /// Tell an address nothing more
+    /// Remove a webhook
     Remove {
         /// The webhook's id, as the list shows it
         id: Uuid,

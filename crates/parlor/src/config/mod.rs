@@ -95,7 +95,7 @@ pub(crate) struct Settings {
     pub(crate) llm_concurrency_max: usize,
     /// Addresses of models that world files may name.
     pub(crate) llm_endpoints: Vec<String>,
-    /// Directory for what the embedded default writes.
+    /// Directory for the SQLite database and the server's other files.
     pub(crate) data_dir: PathBuf,
     /// Makes a server with SQLite write as little as possible, for a memory card. This slows down a busy server.
     pub(crate) spare_disk: bool,

@@ -25,19 +25,19 @@ pub(crate) enum CardCommand {
         after_help = "Examples:\n  parlor card show marla.png\n  parlor card show *.charx --json"
     )]
     Show(ShowArgs),
-    /// Bring characters into a world's catalogue
+    /// Import characters into a world's catalogue
     #[command(
         after_help = "Examples:\n  parlor card import marla.png\n  parlor card import *.charx --world coast.toml\n  parlor card import marla-again.png --replace\n  parlor card import another-marla.png --as marla-of-the-hills\n  parlor card import marla.png --lorebook harbour.json"
     )]
     Import(CardImportArgs),
     /// Show who is in a world's catalogue
     List(ListArgs),
-    /// Take a character out of a world's catalogue
+    /// Remove a character from a world's catalogue
     #[command(after_help = "Example:\n  parlor card remove marla-quince")]
     Remove(RemoveArgs),
     /// Write a character as a card
     #[command(
-        after_help = "Examples:\n  parlor card export marla-quince --json > marla.json\n  parlor card export ross --png picture.png\n  parlor card export marla.charx --png picture.png --out marla.png\n\nThe card goes into the picture, in place of any that is in it. Without the picture's file, the\ncharacter's own is written there."
+        after_help = "Examples:\n  parlor card export marla-quince --json > marla.json\n  parlor card export ross --png picture.png\n  parlor card export marla.charx --png picture.png --out marla.png\n\nThe card is embedded in the picture, replacing any card in it. If the picture does not exist, the\ncharacter's own picture is written there."
     )]
     Export(CardExportArgs),
 }
@@ -57,24 +57,24 @@ pub(crate) struct CardImportArgs {
     /// Card files: JSON, PNG or CHARX
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// For which world: a world file, or the name of a bundled world
+    /// The world: a world file, or the name of a bundled world
     #[arg(long, default_value = "friends")]
     world: String,
-    /// Find the character by this slug, in place of one that is made from the name. So a second one of the same
-    /// name can come
+    /// Use this slug instead of one derived from the name, so that a second character of the same
+    /// name can be imported
     #[arg(long = "as", value_name = "SLUG")]
     slug: Option<Slug>,
-    /// A lorebook that joins the one of the card, in JSON of any program; may be given several times
+    /// A lorebook to add to the card's own, in any program's JSON; may be given several times
     #[arg(long = "lorebook", value_name = "FILE")]
     lorebooks: Vec<PathBuf>,
-    /// Put the card in the place of the character who has its name, or the slug that --as names
+    /// Replace the character who has the card's name, or the slug given by --as
     #[arg(long)]
     replace: bool,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
-    /// Of which world: a world file, or a world's name
+    /// The world: a world file, or a world's name
     #[arg(long, default_value = "friends")]
     world: String,
     /// Print as JSON Lines
@@ -87,7 +87,7 @@ pub(crate) struct RemoveArgs {
     /// Who: a slug or a name, as the list shows them
     #[arg(value_name = "SLUG")]
     who: String,
-    /// Of which world: a world file, or a world's name
+    /// The world: a world file, or a world's name
     #[arg(long, default_value = "friends")]
     world: String,
 }

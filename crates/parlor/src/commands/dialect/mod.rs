@@ -18,12 +18,12 @@ pub(crate) enum DialectCommand {
         after_help = "Examples:\n  parlor dialect train book.txt --out book.markov\n  parlor dialect train chat.txt --who Ann --order 3 --out ann.markov"
     )]
     Train(TrainArgs),
-    /// Look into chat exports, and make a replay or markov dialect of them
+    /// Inspect chat exports, and make a replay or markov dialect from them
     #[command(
         after_help = "Reads chats of WhatsApp, Telegram, Messenger, Instagram, Discord (by DiscordChatExporter), Signal, Slack,\nSillyTavern, SMS Backup & Restore and 'parlor export', and lines of the form 'name: text'.\n\nExamples:\n  parlor dialect import chat.txt\n  parlor dialect import chat.txt --pseudonyms --redact --as replay --out chat.replay\n  parlor dialect import users.json general/*.json"
     )]
     Import(DialectImportArgs),
-    /// Say some lines of a dialect's file
+    /// Print sample lines from a dialect's file
     #[command(
         after_help = "Examples:\n  parlor dialect try book.markov\n  parlor dialect try chat.replay --heard 'who ate my sandwich?' --seed 7"
     )]
@@ -40,7 +40,7 @@ pub(crate) struct TrainArgs {
     out: PathBuf,
     #[command(flatten)]
     learning: LearningArgs,
-    /// What the files are
+    /// Format of the files
     #[arg(long, value_enum, default_value = "auto")]
     format: FormatArg,
 }
@@ -50,7 +50,7 @@ pub(crate) struct DialectImportArgs {
     /// Chat exports
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// What to make of them; without it they are only looked into
+    /// The kind of dialect to make; without it the exports are only inspected
     #[arg(long = "as", value_enum, requires = "out", value_name = "KIND")]
     kind: Option<ImportKind>,
     /// Where the dialect goes
@@ -58,7 +58,7 @@ pub(crate) struct DialectImportArgs {
     out: Option<PathBuf>,
     #[command(flatten)]
     learning: LearningArgs,
-    /// The name of who made an export of SMS or Signal, which does not tell it
+    /// The name of the person who made an SMS or Signal export, which does not contain it
     #[arg(long, default_value = "Me", value_name = "NAME")]
     me: String,
     /// Give people made-up names, also where they are named in a message
@@ -67,7 +67,7 @@ pub(crate) struct DialectImportArgs {
     /// Take numbers, links, e-mail and postal addresses out of the messages
     #[arg(long)]
     redact: bool,
-    /// What the files are
+    /// Format of the files
     #[arg(long, value_enum, default_value = "auto")]
     format: FormatArg,
     /// Print what was found as JSON
@@ -85,7 +85,7 @@ pub(crate) struct LearningArgs {
     /// Only what this person says, by the name in the export
     #[arg(long, value_name = "NAME")]
     who: Option<String>,
-    /// Replace the file if it is there
+    /// Replace the file if it exists
     #[arg(long)]
     force: bool,
 }
@@ -141,7 +141,7 @@ pub(crate) enum TryKind {
 /// What a file is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum FormatArg {
-    /// Found out
+    /// Detect the format
     Auto,
     /// Text in sentences (only to train)
     Text,

@@ -29,7 +29,7 @@ pub(crate) enum ResultFormat {
     Csv,
     /// Tables as Apache Parquet: smaller, and with types
     Parquet,
-    /// Graphs: who follows whom, and the way of each post
+    /// Graphs: who follows whom, and how each post spread
     Graphml,
     /// A report with intervals and pictures, and a description of the model
     Html,

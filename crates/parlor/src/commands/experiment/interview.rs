@@ -34,7 +34,7 @@ pub(crate) struct InterviewArgs {
     /// The experiment's file
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// What is asked; each question by itself
+    /// The questions; each is asked separately
     #[arg(value_name = "QUESTION", required = true, num_args = 1..=100)]
     questions: Vec<String>,
     /// Whom to ask
@@ -45,7 +45,7 @@ pub(crate) struct InterviewArgs {
         required_unless_present = "sample"
     )]
     who: Vec<String>,
-    /// Or: so many accounts, drawn by the dice
+    /// Instead: ask this many accounts, drawn by the dice
     #[arg(long, value_name = "N", conflicts_with = "who", value_parser = clap::value_parser!(u32).range(1..))]
     sample: Option<u32>,
     /// When: 30m, 12h, 2d [default: at the end]
@@ -54,7 +54,7 @@ pub(crate) struct InterviewArgs {
     /// In which run, as the results number them
     #[arg(long, value_name = "N", default_value_t = 1)]
     run: u32,
-    /// The answers to choose from [default: free words]
+    /// The answers to choose from [default: free text]
     #[arg(long, value_name = "A,B", value_delimiter = ',')]
     options: Vec<String>,
     /// The ends of a scale of whole numbers

@@ -26,7 +26,7 @@ pub(crate) enum ExperimentCommand {
         after_help = "Examples:\n  parlor experiment run examples/experiments/correction.toml\n  parlor experiment run mine.toml --repeats 100 --format parquet --out results\n  parlor experiment run examples/experiments/town.toml --llm ollama:llama3.2 --estimate"
     )]
     Run(running::ExperimentArgs),
-    /// Ask accounts of a run something, at any moment of it
+    /// Put questions to the accounts of a run, at any moment in it
     #[command(
         after_help = "Example:\n  parlor experiment interview mine.toml --who ann --at 12h \"Why did you pass that on?\""
     )]

@@ -27,10 +27,10 @@ pub(crate) struct ExperimentArgs {
     /// Where the results go, a new directory [default: the experiment's name]
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Replace results that are there, and ask a model anew
+    /// Replace existing results, and ask the model again
     #[arg(long)]
     force: bool,
-    /// Replace results that are there, and ask only what has no reply among them yet
+    /// Replace existing results, and ask only the questions that have no reply there yet
     #[arg(long, conflicts_with = "force")]
     resume: bool,
     /// Print the calls, tokens and money that it would take; ask and write nothing
@@ -44,7 +44,7 @@ pub(crate) struct ExperimentArgs {
     /// The port of the page for participants, on 127.0.0.1 [default: a free one]
     #[arg(long, value_name = "PORT")]
     port: Option<u16>,
-    /// Forms of the results
+    /// Formats of the results
     #[arg(
         long,
         value_name = "FORMS",
@@ -59,7 +59,7 @@ pub(crate) struct ExperimentArgs {
     /// How often each combination of settings is run [default: as the file says]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     repeats: Option<u32>,
-    /// How many runs go on at a time [default: one for each processor]
+    /// How many runs execute at once [default: one for each processor]
     #[arg(long, value_name = "N")]
     threads: Option<NonZeroUsize>,
     /// Print no bar; the last line is the summary as JSON

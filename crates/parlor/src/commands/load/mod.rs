@@ -26,25 +26,25 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(30);
 pub(crate) struct LoadArgs {
     #[command(flatten)]
     pub(crate) server: crate::args::ServerArgs,
-    /// Which world's conversations
+    /// The world in which to start conversations
     #[arg(long, default_value = "friends")]
     pub(crate) world: String,
     /// Conversations to start
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub(crate) conversations: u32,
-    /// Conversations to start a second [default: as fast as they are taken]
+    /// Conversations to start per second [default: as fast as the server accepts them]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub(crate) rate: Option<u32>,
-    /// Requests on their way at the same time
+    /// Concurrent requests
     #[arg(long, value_name = "N", default_value_t = 32, value_parser = clap::value_parser!(u16).range(1..=4096))]
     pub(crate) at_once: u16,
-    /// Readers of live events, who watch meanwhile
+    /// Clients that follow the live events meanwhile
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=10_000))]
     pub(crate) readers: u16,
-    /// Wait at most so many seconds for the last of them to end
+    /// Wait at most this many seconds for the last conversation to end
     #[arg(long, value_name = "SECONDS", default_value_t = 300)]
     pub(crate) patience: u64,
-    /// A key, where the world is not open to everybody
+    /// An API key, if the world is not open to everybody
     #[arg(
         long,
         value_name = "KEY",
@@ -52,7 +52,7 @@ pub(crate) struct LoadArgs {
         hide_env_values = true
     )]
     pub(crate) key: Option<String>,
-    /// Load a server that is not on this machine: only one that is yours
+    /// Allow a server that is not on this machine; use it only on your own
     #[arg(long)]
     pub(crate) yes_i_own_this: bool,
     /// Print as JSON

@@ -38,7 +38,7 @@ const NEWS_MAX: usize = 64;
 
 #[derive(Debug, Args)]
 pub(crate) struct TopArgs {
-    /// The server's address, as --url
+    /// The server's address, the same as --url
     #[arg(value_name = "URL")]
     address: Option<String>,
     #[command(flatten)]
@@ -46,7 +46,7 @@ pub(crate) struct TopArgs {
     /// Begin with this world
     #[arg(long)]
     world: Option<String>,
-    /// Only there to say what prints JSON
+    /// Only prints which commands have JSON output
     #[arg(long, hide = true)]
     json: bool,
 }

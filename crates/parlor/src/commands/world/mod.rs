@@ -16,7 +16,7 @@ pub(crate) enum WorldCommand {
         after_help = "Examples:\n  parlor world export friends\n  parlor world export coast.toml --out coast.zip --no-catalogue"
     )]
     Export(WorldExportArgs),
-    /// Unpack a world, and bring its characters into the catalogue
+    /// Unpack a world, and import its characters into the catalogue
     #[command(
         after_help = "Example:\n  parlor world import coast.world.zip && parlor up coast/coast.toml"
     )]
@@ -37,7 +37,7 @@ pub(crate) struct WorldExportArgs {
     /// for everybody to meet where the file is imported
     #[arg(long, conflicts_with = "no_catalogue")]
     with_peoples_characters: bool,
-    /// Replace a file that is there
+    /// Replace the file if it exists
     #[arg(long)]
     force: bool,
 }
@@ -46,13 +46,13 @@ pub(crate) struct WorldExportArgs {
 pub(crate) struct WorldImportArgs {
     /// What `parlor world export` wrote
     file: PathBuf,
-    /// Make the world's directory here
+    /// Create the world's directory here
     #[arg(long, value_name = "DIR", default_value = ".")]
     dir: PathBuf,
     /// Leave the catalogue as it is
     #[arg(long)]
     no_catalogue: bool,
-    /// Replace files and characters that are there
+    /// Replace existing files and characters
     #[arg(long)]
     force: bool,
 }

@@ -4,16 +4,16 @@ use clap::Args;
 use parlor_experiments::Study;
 use std::ops::{AddAssign, SubAssign};
 
-/// Caps on what language models are asked. They count the replies that the results have already, too.
+/// Caps on the use of language models. Replies that are already in the results count too.
 #[derive(Debug, Clone, Copy, Default, Args)]
 pub(crate) struct CapArgs {
-    /// Stop before the results hold more replies of a model than these [default: as the file says]
+    /// Stop before the results hold more model replies than this [default: as the file says]
     #[arg(long, value_name = "N")]
     max_calls: Option<u64>,
-    /// Stop before these have more tokens, read and written
+    /// Stop before the replies use more tokens than this, read and written
     #[arg(long, value_name = "N")]
     max_tokens: Option<u64>,
-    /// Stop before they cost more, in the money of the prices
+    /// Stop before the replies cost more than this, in the currency of the prices
     #[arg(long, value_name = "MONEY", value_parser = money)]
     pub(super) max_cost: Option<f64>,
 }
