@@ -144,7 +144,7 @@ async fn what_is_no_backup_is_not_put_anywhere() {
     )
     .await;
     assert_eq!(refused.code, Some(2), "{}", refused.out);
-    assert!(refused.err.contains("no backup"), "{}", refused.err);
+    assert!(refused.err.contains("not a backup"), "{}", refused.err);
     assert!(!database(&scratch).exists());
 }
 

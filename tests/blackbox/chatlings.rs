@@ -541,7 +541,7 @@ async fn a_month_leaves_and_comes_back(town: Town) {
     assert_eq!(left.len(), all.len() - old.len());
     assert!(left.iter().all(|line| all.contains(line)));
     let again = ended(town.parlor(&command)).await.well();
-    assert!(again.contains("nothing that ended before"), "{again}");
+    assert!(again.contains("no month that ended before"), "{again}");
     let future = ["archive", "--before", "2999-01-01", "--dir", dir];
     assert_eq!(ended(town.parlor(&future)).await.code, Some(2));
     for _ in 0..2 {

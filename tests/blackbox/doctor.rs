@@ -137,7 +137,7 @@ async fn messages_are_not_consumed_cc66_cc67_cc68() {
     assert!(bound.bad("consumers").0.starts_with("nobody reads "));
     let (seen, remedy) = bound.bad("roles");
     assert!(
-        seen.contains("character rachel (nobody has told of it)"),
+        seen.contains("character rachel (it has never reported)"),
         "{seen}"
     );
     assert!(remedy.contains("parlor run"), "{remedy}");
@@ -227,7 +227,7 @@ async fn a_websocket_fails_cc69_cc70_cc71() {
     let apart = chat.doctor(&["--characters-addr=127.0.0.1:9"]).await;
     let (seen, _) = apart.bad("roles");
     assert!(
-        seen.ends_with("nobody is characters (nobody has told of it)"),
+        seen.ends_with("nobody is characters (it has never reported)"),
         "{seen}"
     );
 
@@ -271,7 +271,7 @@ async fn a_character_does_not_answer_cc73_cc74() {
             && !idle.0
             && idle.2.contains("parlor run mind")
             && !seen.0
-            && seen.1.ends_with("nobody is mind (nobody has told of it)")
+            && seen.1.ends_with("nobody is mind (it has never reported)")
     })
     .await;
     let _mind = chat.role("mind", &[]).await;
@@ -377,7 +377,7 @@ async fn a_place_of_a_travelling_world_is_down() {
     }
     for down in ["hut", "garden", "pitch", "town", "station"] {
         assert!(
-            seen.contains(&format!("place {} (nobody has told of it)", place(down))),
+            seen.contains(&format!("place {} (it has never reported)", place(down))),
             "{seen}"
         );
     }

@@ -38,7 +38,7 @@ pub(crate) fn make(dir: &Path) -> io::Result<()> {
             "choose one for Parlor alone with --data-dir".to_owned()
         };
         tracing::warn!(
-            "others may look into the data directory '{dir}' (its rights are {mode:o}), though not into the \
+            "others may look into the data directory '{dir}' (its permissions are {mode:o}), though not into the \
              files that Parlor makes there: {remedy}"
         );
     }

@@ -61,7 +61,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     let names: BTreeSet<_> = known.iter().map(Slug::as_str).chain(bundled).collect();
     let word = slug.as_ref().map_or(name, Slug::as_str);
     let help = suggest(word, "there are", names.iter().copied()).unwrap_or_default();
-    bail!("there is no world '{name}' ({help}): name one that never ran by its file")
+    bail!("there is no world '{name}' ({help}): if it has never run, give its file")
 }
 
 fn of_file(world: Arc<World>) -> KnownWorld {

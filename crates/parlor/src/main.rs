@@ -60,7 +60,7 @@ fn main() -> ExitCode {
     if let Command::Run(args) = &cli.command
         && let Err(error) = rustix::process::nice(args.nice)
     {
-        eprintln!("parlor: goes on as nice as it was: {error}");
+        eprintln!("parlor: can't lower its priority, and continues: {error}");
     }
     let runtime = match tokio::runtime::Builder::new_multi_thread()
         .enable_all()
@@ -68,7 +68,7 @@ fn main() -> ExitCode {
     {
         Ok(runtime) => runtime,
         Err(error) => {
-            eprintln!("parlor: no threads to be had: {error}");
+            eprintln!("parlor: threads can't be started: {error}");
             return ExitCode::from(2);
         }
     };

@@ -108,7 +108,7 @@ async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()
         bail!("--name: {NAME_RULE}");
     }
     if store.account_named(&username).await?.is_some() {
-        bail!("somebody has the username '{username}': choose another one");
+        bail!("the username '{username}' is taken: choose another one");
     }
     let password = read_password(&username)?;
     let hash = hash(password).await?;
@@ -176,11 +176,11 @@ struct HiddenInput(Termios);
 
 impl HiddenInput {
     fn off(stdin: &Stdin) -> anyhow::Result<Self> {
-        let shown = tcgetattr(stdin).context("the terminal can't be asked")?;
+        let shown = tcgetattr(stdin).context("the terminal's settings can't be read")?;
         let mut hidden = shown.clone();
         hidden.local_modes.remove(LocalModes::ECHO);
         tcsetattr(stdin, OptionalActions::Flush, &hidden)
-            .context("the terminal shows what is typed: give the password by a pipe")?;
+            .context("the terminal shows what is typed: pass the password through a pipe")?;
         Ok(Self(shown))
     }
 }
@@ -253,7 +253,7 @@ async fn find(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
     match store.account_named(&username).await? {
         Some((account, _)) => Ok(account),
         None => {
-            bail!("there is no account '{username}': 'parlor account list' shows those there are")
+            bail!("there is no account '{username}': 'parlor account list' lists them")
         }
     }
 }

@@ -70,7 +70,7 @@ async fn archive(store: &dyn Store, before: NaiveDate, dir: &Path) -> anyhow::Re
     let before: DateTime<Utc> = before.and_time(NaiveTime::MIN).and_utc();
     if before > SystemClock.now() {
         bail!(
-            "--before {} is not over: name a day of the past",
+            "--before {} is in the future: name a day in the past",
             before.date_naive()
         );
     }
@@ -78,7 +78,7 @@ async fn archive(store: &dyn Store, before: NaiveDate, dir: &Path) -> anyhow::Re
     let months = store.months_before(before).await?;
     if months.is_empty() {
         say(&format!(
-            "nothing that ended before {} is kept",
+            "the store has no month that ended before {}",
             before.date_naive()
         ))?;
     }
@@ -155,7 +155,7 @@ type ArchiveLines = Lines<BufReader<MultiGzDecoder<BufReader<File>>>>;
 fn open(path: &Path) -> anyhow::Result<(ArchiveHeader, ArchiveLines)> {
     let file = File::open(path).with_context(|| unreadable(path))?;
     let mut lines = BufReader::new(MultiGzDecoder::new(BufReader::new(file))).lines();
-    let none = || format!("'{}' is no archive of Parlor's", path.display());
+    let none = || format!("'{}' is not a Parlor archive", path.display());
     let first = lines.next().with_context(none)?.with_context(none)?;
     let head: ArchiveHeader = serde_json::from_str(&first).with_context(none)?;
     ensure!(
@@ -171,7 +171,7 @@ async fn restore(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
     let (head, lines) = open(path)?;
     ensure!(
         head.store == store.name(),
-        "'{}' is of a store of the kind {}, and this one is {}",
+        "'{}' comes from a {} store, and this one is {}",
         path.display(),
         head.store,
         store.name()

@@ -139,7 +139,7 @@ async fn report_other_worlds(store: &dyn Store, worlds: &[Arc<World>]) -> anyhow
         if !is_named && tally.active > 0 {
             eprintln!(
                 "note: conversations of {name} were going on, too: 'parlor restore --rouse --world \
-                 {name}' (or its file) lets them"
+                 {name}' (or its file) resumes them"
             );
         }
     }
@@ -153,13 +153,13 @@ fn to_sqlite(options: &SqliteOptions, file: &Path, replace: bool) -> anyhow::Res
     let is_dump = postgres::is_dump(file);
     if !is_dump && let Err(reason) = check_file(file) {
         bail!(
-            "'{}' is no backup of an SQLite store, nor of PostgreSQL: {reason}",
+            "'{}' is not a backup of SQLite or PostgreSQL: {reason}",
             file.display()
         );
     }
     if path.exists() && !replace {
         bail!(
-            "there is a database at '{}': stop the server and say --replace, which forgets what is in it",
+            "there is a database at '{}': stop the server and add --replace, which deletes what is in it",
             path.display()
         );
     }

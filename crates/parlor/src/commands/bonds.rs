@@ -51,9 +51,7 @@ enum BondsFormat {
 pub(crate) async fn run(config: &Config, args: BondsArgs) -> anyhow::Result<ExitStatus> {
     let store = open_store(config).await?;
     if !store.keeps_lines() {
-        bail!(
-            "this store keeps nothing of what is said, so there are no bonds to read: see --store"
-        );
+        bail!("this store does not keep what is said, so there are no bonds to read: see --store");
     }
     let world = known_world::find(&*store, &args.world).await?.name;
     let every = args.every.map(|every| match every {

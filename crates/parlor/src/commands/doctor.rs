@@ -307,7 +307,7 @@ async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Fi
         ),
         Ok(Ownership::Unknown(why)) => Finding::good(
             "owner",
-            format!("the bus does not tell whose {name} is: {why}"),
+            format!("the bus does not say who owns {name}: {why}"),
         ),
         Err(error) => Finding::bad("owner", error, "see the bus"),
     })

@@ -47,9 +47,7 @@ pub(crate) async fn run(config: &Config, args: ExportArgs) -> anyhow::Result<Exi
     }
     let store = open_store(config).await?;
     if !store.keeps_lines() {
-        bail!(
-            "this store keeps nothing of what is said, so there is nothing to export: see --store"
-        );
+        bail!("this store does not keep what is said, so there is nothing to export: see --store");
     }
     let mut out = BufWriter::new(std::io::stdout().lock());
     match (&args.conversation, &args.world) {
@@ -63,7 +61,7 @@ pub(crate) async fn run(config: &Config, args: ExportArgs) -> anyhow::Result<Exi
                 eprintln!("nothing has been said in {world} yet: the export is empty");
             }
         }
-        (None, None) => bail!("say what: a conversation's id, or --world NAME"),
+        (None, None) => bail!("say what to export: a conversation's id, or --world NAME"),
     }
     out.flush()?;
     Ok(ExitStatus::Well)

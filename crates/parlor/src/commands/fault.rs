@@ -70,7 +70,7 @@ pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatu
     let answer: Value = answer
         .json()
         .await
-        .with_context(|| format!("what answers at {url} is no Parlor"))?;
+        .with_context(|| format!("the server at {url} is not Parlor"))?;
     if answer["enabled"] != true {
         let detail = answer["detail"].as_str();
         bail!(plain(detail.unwrap_or(

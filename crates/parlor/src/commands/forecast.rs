@@ -164,7 +164,7 @@ impl Play<'_> {
         }
         let times = TIMES.map(str::to_owned);
         let schedule = Schedule::new(&times, "UTC", DEFAULT_BATCH);
-        schedule.map_err(|_| anyhow::anyhow!("these are times"))
+        schedule.map_err(|_| anyhow::anyhow!("the default schedule is invalid"))
     }
 
     fn role(&self, schedule: &Schedule) -> ScheduleRole {

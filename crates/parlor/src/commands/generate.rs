@@ -98,7 +98,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     }
     let run = if args.resume {
         let latest = store.runs(&world.name, 1).await?.pop();
-        latest.with_context(|| format!("world '{}' has no run to go on with", world.name))?
+        latest.with_context(|| format!("world '{}' has no run to resume", world.name))?
     } else {
         if let Some(source) = &source {
             producer.refresh_pool(&*store, &**source, new.at).await?;

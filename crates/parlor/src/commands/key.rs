@@ -117,7 +117,7 @@ fn show_once(key: &ApiKey, record: &KeyRecord, as_json: bool) -> anyhow::Result<
 
 fn random_key() -> anyhow::Result<ApiKey> {
     let mut bytes = [0; KEY_BYTES];
-    getrandom::fill(&mut bytes).context("the system gives no random bytes")?;
+    getrandom::fill(&mut bytes).context("the system provides no random bytes")?;
     Ok(ApiKey::of_random(bytes))
 }
 
@@ -183,14 +183,14 @@ async fn revoke(store: &dyn Store, text: &str) -> anyhow::Result<()> {
     let key = ApiKey::parse(text);
     let prefix = key.as_ref().map_or(text, ApiKey::prefix);
     if !store.revoke_key(prefix, SystemClock.now()).await? {
-        bail!("there is no key with this prefix: 'parlor key list' shows those there are");
+        bail!("there is no key with this prefix: 'parlor key list' lists them");
     }
     say(&format!("revoked: {prefix}"))
 }
 
 /// Parses a lifetime such as `12h`, `30d` or `8w`.
 pub(super) fn lifetime(text: &str) -> Result<TimeDelta, String> {
-    let wrong = || format!("'{text}' is no time: write a number and s, m, h, d or w (30d)");
+    let wrong = || format!("'{text}' is not a duration: write a number and s, m, h, d or w (30d)");
     let number = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
     let count: i64 = number.parse().map_err(|_| wrong())?;
     let seconds = match &text[number.len()..] {

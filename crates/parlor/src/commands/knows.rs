@@ -56,9 +56,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
         return Ok(ExitStatus::Well);
     }
     if !store.keeps_lines() {
-        bail!(
-            "this store keeps nothing of what is said, so there is nothing to search: see --store"
-        );
+        bail!("this store does not keep what is said, so there is nothing to search: see --store");
     }
     let world = known_world::find(&*store, &args.world.context("say where: --world NAME")?).await?;
     let text = args.text.join(" ");

@@ -61,7 +61,7 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
 fn world_of(conversation: &Conversation, file: Option<&str>) -> anyhow::Result<Arc<World>> {
     let name = conversation.world.as_str();
     worlds::load(file.unwrap_or(name)).with_context(|| {
-        format!("the conversation is of the world '{name}': name its file with --world FILE")
+        format!("the conversation belongs to the world '{name}': name its file with --world FILE")
     })
 }
 

@@ -36,7 +36,7 @@ pub(crate) async fn run(config: &Config, args: ReplayArgs) -> anyhow::Result<Exi
     let recording = recording::read(&args.file)?;
     if args.resume && recording.header.command != PLAY {
         bail!(
-            "a server's recording goes on with the server: parlor up {} --record {}",
+            "a server's recording is continued by the server: parlor up {} --record {}",
             recording.header.file,
             args.file.display()
         );

@@ -222,7 +222,7 @@ async fn start(
             }
         }
         RoleName::ChatWs => {
-            let deliveries = deliveries.context("a chat-ws listens for what is new")?;
+            let deliveries = deliveries.context("a chat-ws listens for updates")?;
             let parts = chat_parts(lifecycle, deliveries, &runner, &relay_handle, &cache);
             let room = chat::service(lifecycle, &settings, parts);
             chat_endpoint = Some(ChatEndpoint {

@@ -63,14 +63,14 @@ async fn add(
     as_json: bool,
 ) -> anyhow::Result<()> {
     if !is_url(&url) || url.contains(char::is_control) {
-        bail!("this is no address of a webhook: write https://host/path");
+        bail!("this is not a valid webhook URL: write https://host/path");
     }
     let world = match world {
         Some(name) => {
             let known = known_world::find(store, &name).await?;
             if known.file.is_some_and(|world| !world.has_chat()) {
                 bail!(
-                    "webhooks tell of people's talks, and nobody talks with the characters of '{}': \
+                    "webhooks report on people's chats, and nobody chats with the characters of '{}': \
                      GET /api/events follows what those say to each other",
                     known.name
                 );
@@ -80,7 +80,7 @@ async fn add(
         None => None,
     };
     let mut secret = vec![0; SECRET_BYTES];
-    getrandom::fill(&mut secret).context("the system gives no random bytes")?;
+    getrandom::fill(&mut secret).context("the system provides no random bytes")?;
     let webhook = Webhook {
         id: random_id(),
         url,
@@ -121,7 +121,7 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
 
 async fn remove(store: &dyn Store, id: Uuid) -> anyhow::Result<()> {
     if !store.remove_webhook(id).await? {
-        bail!("there is no webhook {id}: 'parlor webhook list' shows those there are");
+        bail!("there is no webhook {id}: 'parlor webhook list' lists them");
     }
     say(&format!("removed: {id}"))
 }

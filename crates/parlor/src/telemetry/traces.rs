@@ -46,7 +46,7 @@ pub(crate) fn install(service: &str, bus: &str) -> anyhow::Result<()> {
     let exporter = opentelemetry_otlp::SpanExporter::builder()
         .with_http()
         .build()
-        .context("traces can't be sent to where OTEL_EXPORTER_OTLP_ENDPOINT says")?;
+        .context("traces can't be sent to OTEL_EXPORTER_OTLP_ENDPOINT")?;
     let mut batches = BatchConfigBuilder::default();
     if variable("OTEL_BSP_MAX_QUEUE_SIZE").is_none() {
         batches = batches.with_max_queue_size(WAITING_MAX);

@@ -80,9 +80,9 @@ fn entries_of_json(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
         content_text: Option<String>,
         tags: Option<Vec<String>>,
     }
-    let feed: JsonFeed = serde_json::from_str(text).context("this is no JSON Feed")?;
+    let feed: JsonFeed = serde_json::from_str(text).context("this is not a JSON Feed")?;
     if !feed.version.contains("jsonfeed.org") {
-        bail!("this is JSON, but no JSON Feed");
+        bail!("this is JSON, but not a JSON Feed");
     }
     let entries = feed.items.into_iter().map(|item| TopicEntry {
         title: item
@@ -155,7 +155,9 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
     let (mut entries, mut open) = (Vec::new(), None::<OpenEntry>);
     let mut is_feed = false;
     loop {
-        let (namespace, event) = reader.read_resolved_event().context("the feed is no XML")?;
+        let (namespace, event) = reader
+            .read_resolved_event()
+            .context("the feed is not valid XML")?;
         let namespace = match namespace {
             ResolveResult::Bound(namespace) => Some(namespace.0.to_owned()),
             ResolveResult::Unknown(prefix) => Some(format!("{prefix:?}")),

@@ -190,7 +190,7 @@ async fn download(url: &str) -> anyhow::Result<Vec<u8>> {
         .await
         .and_then(reqwest::Response::error_for_status)
         .map_err(reqwest::Error::without_url)
-        .context("the feed can't be had")?;
+        .context("the feed can't be fetched")?;
     let mut bytes = Vec::new();
     while let Some(chunk) = response
         .chunk()

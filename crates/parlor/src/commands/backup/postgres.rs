@@ -30,8 +30,8 @@ pub(super) async fn load(store: &str, file: &Path, replace: bool) -> anyhow::Res
     command.arg("--no-privileges").arg(file);
     run("pg_restore", command).await.with_context(|| {
         format!(
-            "nothing was changed. Where {} is not empty, stop the servers and say --replace, which \
-             forgets what is in it",
+            "nothing was changed. Where {} is not empty, stop the servers and add --replace, which \
+             deletes what is in it",
             redact(store)
         )
     })
@@ -92,7 +92,10 @@ pub(super) fn read_data(
         .spawn()
         .with_context(|| not_installed("pg_restore"))?;
     let result = read(&mut BufReader::new(
-        child.stdout.take().context("pg_restore prints nothing")?,
+        child
+            .stdout
+            .take()
+            .context("the output of pg_restore can't be read")?,
     ));
     let ended = child.wait_with_output()?;
     // If `read` gave up first, `pg_restore` was killed by a signal.

@@ -111,19 +111,21 @@ async fn import_one(
 
 /// The note for a character that became public because its owner has no account here.
 pub(crate) fn for_everybody(name: &str) -> String {
-    format!("note: {name} was somebody's own, who has no account here: now everybody can meet them")
+    format!(
+        "note: {name} belonged to somebody who has no account here: now everybody can meet them"
+    )
 }
 
 /// Why a card was not imported, and what to do about it.
 fn with_remedy(error: &CardImportError) -> String {
     let remedy = match error {
         CardImportError::NameTaken { .. } => {
-            "say --replace to put this card in that one's place, or --as SLUG to have both"
+            "use --replace to replace that one with this card, or --as SLUG to have both"
         }
         CardImportError::SlugTaken(_) => {
-            "say --replace to put this card in that one's place, or choose another slug"
+            "use --replace to replace that one with this card, or choose another slug"
         }
-        CardImportError::Objection(Objection::Name { .. }) => "say --as SLUG to have both",
+        CardImportError::Objection(Objection::Name { .. }) => "use --as SLUG to have both",
         CardImportError::Objection(_) => "choose another slug with --as SLUG",
         CardImportError::NotTheirs(_) => "take that one out first with 'parlor card remove'",
         CardImportError::Full(_) => "take some out with 'parlor card remove'",

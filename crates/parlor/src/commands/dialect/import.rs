@@ -106,7 +106,12 @@ fn read(args: &DialectImportArgs) -> anyhow::Result<(Collection, Vec<ReadFile>)>
 fn names(users: &[&PathBuf]) -> anyhow::Result<HashMap<String, String>> {
     let mut names = HashMap::new();
     for path in users {
-        let context = || format!("'{}' has no people as Slack exports them", path.display());
+        let context = || {
+            format!(
+                "'{}' is not a list of people as Slack exports it",
+                path.display()
+            )
+        };
         let bytes = fs::read(path).with_context(|| unreadable(path))?;
         names.extend(slack_users(&bytes).with_context(context)?);
     }

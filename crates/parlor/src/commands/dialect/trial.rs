@@ -86,7 +86,7 @@ fn kind_of(bytes: &[u8]) -> anyhow::Result<TryKind> {
     {
         return Ok(TryKind::Grammar);
     }
-    bail!("this is no dialect's file that can be recognised: name its kind with --kind")
+    bail!("the kind of this dialect file can't be recognised: name its kind with --kind")
 }
 
 /// A world with two characters who speak the dialect.

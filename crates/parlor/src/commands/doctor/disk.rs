@@ -33,7 +33,7 @@ pub(super) fn finding(settings: &Settings) -> Option<Finding> {
         Finding::bad(
             "disk",
             format!("{name} can't be written: {error}"),
-            "ask as the user that the server runs as, or set --data-dir",
+            "run this as the user that the server runs as, or set --data-dir",
         )
     } else if free < FREE_MB_MIN {
         Finding::bad(

@@ -93,7 +93,7 @@ async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
     if let Ok(checked) = &read
         && let Ok(None) = store.granted(checked.person.sign_in, now).await
     {
-        let detail = "its signing in has ended";
+        let detail = "its sign-in has ended";
         return Finding::bad("token", detail, "sign in again (POST /login)");
     }
     match read {
@@ -113,7 +113,7 @@ async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
                 TokenError::UnknownKey => {
                     "it was made by another installation, or its key is long gone: sign in again"
                 }
-                _ => "it is no access token of this server: sign in (POST /login)",
+                _ => "it is not an access token of this server: sign in (POST /login)",
             };
             Finding::bad("token", error, remedy)
         }
@@ -145,7 +145,7 @@ async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
                 "{base}/ws answers {} instead of a WebSocket",
                 answer.status()
             );
-            let remedy = "see that what is between passes upgrades on, and PARLOR_ALLOWED_HOSTS";
+            let remedy = "check that proxies pass upgrades on, and check PARLOR_ALLOWED_HOSTS";
             return Finding::bad("chat-ws", detail, remedy);
         }
         Err(_) => return Finding::bad("chat-ws", format!("nobody answers at {base}"), start),
@@ -166,7 +166,7 @@ async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
         (Some(UNAUTHORIZED), Some(_)) => Finding::bad(
             "chat-ws",
             format!("{base} refuses this token"),
-            "see the line token; chat-ws must have the same store as the role that signs people in",
+            "see the line 'token'; chat-ws must have the same store as the role that signs people in",
         ),
         (code, _) => Finding::bad(
             "chat-ws",
@@ -205,11 +205,11 @@ async fn deliveries(known: &RunningRoles) -> Option<Finding> {
     if !bad.is_empty() {
         return Some(Finding::bad(
             "deliveries",
-            format!("can't tell chat-ws what is new at {}", bad.join(", ")),
+            format!("can't send updates to chat-ws at {}", bad.join(", ")),
             "set PARLOR_DELIVERIES and PARLOR_DELIVERIES_AT of chat-ws to an address that the others reach; \
              meanwhile answers come a second or two late",
         ));
     }
-    let detail = format!("chat-ws is told what is new at {}", good.join(", "));
+    let detail = format!("chat-ws receives updates at {}", good.join(", "));
     (!good.is_empty()).then(|| Finding::good("deliveries", detail))
 }

@@ -45,7 +45,7 @@ impl RunningRoles {
         let silent = seen.filter_map(|record| Some((self.now - record.seen_at?).num_seconds()));
         match silent.min() {
             Some(seconds) => format!("last heard of {seconds} s ago"),
-            None => "nobody has told of it".to_owned(),
+            None => "it has never reported".to_owned(),
         }
     }
 }
@@ -104,7 +104,7 @@ pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) 
         "roles",
         format!("{}: nobody is {}{more}", world.name, missing.join(", ")),
         format!(
-            "start them (`parlor run ROLE --world {}`), or see in the log of each why it ended",
+            "start them (`parlor run ROLE --world {}`), or see in their logs why they ended",
             world.name
         ),
     )

@@ -78,8 +78,9 @@ pub(crate) struct InterviewArgs {
 impl InterviewArgs {
     fn survey(&self, plan: &Experiment) -> anyhow::Result<Survey> {
         let at_ms = match &self.at {
-            Some(at) => millis(at)
-                .with_context(|| format!("--at: '{at}' is no time: write 90s, 30m, 12h or 2d"))?,
+            Some(at) => millis(at).with_context(|| {
+                format!("--at: '{at}' is not a duration: write 90s, 30m, 12h or 2d")
+            })?,
             None => plan.length_ms,
         };
         ensure!(

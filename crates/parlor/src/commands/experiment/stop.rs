@@ -47,7 +47,9 @@ impl StopSignal {
         tokio::spawn(async move {
             tokio::select! { _ = interrupt.recv() => {}, _ = terminate.recv() => {} }
             own.give(StopReason::Signal);
-            eprintln!("stopping: what is under way is finished and kept; once more stops at once");
+            eprintln!(
+                "stopping: what is under way is finished and kept; interrupt again to stop at once"
+            );
             tokio::select! { _ = interrupt.recv() => {}, _ = terminate.recv() => {} }
             std::process::exit(INTERRUPTED);
         });

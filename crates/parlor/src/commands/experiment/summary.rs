@@ -193,7 +193,7 @@ impl RunWarnings {
             .filter(|(place, _)| !done.contains(place))
         {
             let what = format!(
-                "'{}' was not done, as what it waits for did not come about",
+                "'{}' was not done, because its condition was never met",
                 one.name
             );
             *self.in_runs.entry(what).or_default() += 1;
@@ -201,7 +201,7 @@ impl RunWarnings {
         for (post, fate) in run.condition().experiment.posts.iter().zip(&outcome.posts) {
             let what = match fate.author {
                 None if post.when.is_some() && post.at_ms.is_some() => {
-                    "was not posted, as what it waits for did not come about"
+                    "was not posted, because its condition was never met"
                 }
                 None if post.at_ms.is_some() => "was not posted, as nobody fits 'who' and 'group'",
                 Some(author) if fate.reached == 0 && outcome.graph.followers(author).is_empty() => {
@@ -219,7 +219,7 @@ impl RunWarnings {
     pub(super) fn lines(&self, study: &Study) -> Vec<String> {
         let (runs, whole) = (runs::count(study), self.whole_runs);
         let stopped = (whole < runs).then(|| {
-            format!("{whole} of {runs} runs came to their end: only those are in the means, and the tables have others as far as they got")
+            format!("{whole} of {runs} runs finished: only those count in the means, and the tables have the others as far as they got")
         });
         let posts = self
             .in_runs

@@ -74,7 +74,7 @@ fn client_for(base: &Url) -> reqwest::ClientBuilder {
 pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let base: Url = url
         .parse()
-        .with_context(|| format!("'{url}' is no address"))?;
+        .with_context(|| format!("'{url}' is not a URL"))?;
     if !args.yes_i_own_this && !is_this_machine(&base) {
         bail!(
             "{base} is not this machine. Load costs its owner money and may take it down: if that is \

@@ -94,7 +94,7 @@ fn refuse_others(world: &World, args: &PlayArgs) -> anyhow::Result<()> {
     }
     if world.travels() || world.has_chat() {
         bail!(
-            "'{name}' lives on travel or on people, which --hours does not play: use `parlor up`"
+            "'{name}' depends on travel or on people, which --hours does not simulate: use `parlor up`"
         );
     }
     if args.lapse.bots.is_some() && !world.has_bots() {

@@ -71,8 +71,8 @@ pub(crate) async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> 
     let board = Board::new(args.world);
     let (wishes, wanted) = watch::channel(board.wanted());
     let (news, heard) = mpsc::channel(NEWS_MAX);
-    let lifecycle = Lifecycle::new().context("signals can't be heard")?;
-    let mut hang_up = signal(SignalKind::hangup()).context("signals can't be heard")?;
+    let lifecycle = Lifecycle::new().context("signal handlers can't be installed")?;
+    let mut hang_up = signal(SignalKind::hangup()).context("signal handlers can't be installed")?;
     let mut screen = Screen::open().context("the terminal can't be drawn on")?;
     // All in one task, so that if one of them panics the others end with it.
     tokio::select! {

@@ -84,7 +84,7 @@ impl Tab {
             Self::Inboxes => "The bus has no inboxes yet.",
             Self::People => "Nobody is there. `parlor run bot --world WORLD` brings one.",
             Self::Talks => "Nobody has talked yet.",
-            Self::Roles => "No role has list of itself yet.",
+            Self::Roles => "No role has reported yet.",
         }
     }
 

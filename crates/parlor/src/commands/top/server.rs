@@ -50,7 +50,7 @@ impl ApiClient {
         let base = Url::parse(&format!("{}/", url.trim_end_matches('/')))
             .ok()
             .filter(|base| matches!(base.scheme(), "http" | "https"))
-            .with_context(|| format!("'{url}' is no address like http://127.0.0.1:8000"))?;
+            .with_context(|| format!("'{url}' is not a URL like http://127.0.0.1:8000"))?;
         let client = Client::builder()
             .connect_timeout(ANSWER_TIME_MAX)
             .read_timeout(SILENCE_MAX)

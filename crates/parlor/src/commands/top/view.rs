@@ -169,7 +169,7 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
     let rows = match board.rows() {
         None => return frame.render_widget("Asking ..".dim(), area),
         Some(Err(why)) => {
-            let why = Paragraph::new(format!("Not to be had: {}", plain(why)));
+            let why = Paragraph::new(format!("Not available: {}", plain(why)));
             let why = why.wrap(Wrap::default());
             return frame.render_widget(why, area);
         }

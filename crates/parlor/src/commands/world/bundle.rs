@@ -83,7 +83,7 @@ impl WorldBundle {
     /// # Errors
     /// Fails if the bytes are not a bundle, or hold entries or sizes that no world needs.
     pub(super) fn read(bytes: &[u8]) -> anyhow::Result<Self> {
-        let mut zip = ZipArchive::new(Cursor::new(bytes)).context("it is no packed world")?;
+        let mut zip = ZipArchive::new(Cursor::new(bytes)).context("it is not a packed world")?;
         let most = 1 + FILES_MAX + 2 * usize::try_from(CATALOGUE_MAX).unwrap_or(usize::MAX);
         if zip.len() > most {
             bail!("it has more than {most} files");
@@ -99,11 +99,14 @@ impl WorldBundle {
             if file.is_dir() {
                 continue;
             }
-            let name = file.name().context("a name in it is no text")?.into_owned();
+            let name = file
+                .name()
+                .context("a name in it is not text")?
+                .into_owned();
             let shown: String = name.chars().filter(|c| !c.is_control()).take(100).collect();
             let place = BundleEntry::of(&name)
                 .filter(|_| file.is_file())
-                .with_context(|| format!("'{shown}' does not belong into a packed world"))?;
+                .with_context(|| format!("'{shown}' does not belong in a packed world"))?;
             if file.size() / RATIO_MAX > file.compressed_size() {
                 bail!("'{shown}' is packed more than {RATIO_MAX} times smaller than it is");
             }
@@ -130,7 +133,8 @@ impl WorldBundle {
                 }
             }
         }
-        let text = text.with_context(|| format!("it is no packed world: it has no '{WORLD}'"))?;
+        let text =
+            text.with_context(|| format!("it is not a packed world: it has no '{WORLD}'"))?;
         bundle.text =
             String::from_utf8(text).with_context(|| format!("'{WORLD}' is not UTF-8 text"))?;
         if let Some((slug, _)) = bundle
@@ -138,7 +142,7 @@ impl WorldBundle {
             .iter()
             .find(|(_, kept)| kept.card.is_empty())
         {
-            bail!("'{CATALOGUE}{slug}{PICTURE}' is the picture of nobody: there is no card");
+            bail!("'{CATALOGUE}{slug}{PICTURE}' is a picture without a card");
         }
         Ok(bundle)
     }

@@ -21,7 +21,7 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
     let world = source.world;
     if let Some(path) = source.files.keys().find(|path| !is_plain(path)) {
         bail!(
-            "'{path}' can't go along: name it by a path without parts that begin with a dot or are \
+            "'{path}' can't be packed: name it by a path without parts that begin with a dot or are \
              called parlor.toml"
         );
     }

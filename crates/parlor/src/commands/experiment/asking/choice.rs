@@ -87,7 +87,7 @@ impl StudyModels {
         let is_swept = study.swept.iter().any(|path| path == "thinking.model");
         ensure!(
             !is_swept || flags.llm.is_none(),
-            "[sweep] tries models, and --llm would put one in the place of all: leave it out"
+            "[sweep] tries models, and --llm would replace them all with one: leave it out"
         );
         let config = Config::load(flags)?;
         let default = models::spec(&config.settings, &config.keys()?)?;
@@ -137,7 +137,7 @@ impl StudyModels {
             }
             ensure!(
                 self.caps.max_cost.is_none() || model.price.is_some(),
-                "there is a cap in money, and {} has no price: write price = {{ in = 0.1, out = 0.4 }} (for a million tokens) under [thinking]",
+                "there is a cap on cost, and {} has no price: write price = {{ in = 0.1, out = 0.4 }} (for a million tokens) under [thinking]",
                 model.name
             );
         }
