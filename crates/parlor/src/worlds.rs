@@ -9,6 +9,7 @@ use parlor_model::world::check::{self, FileProblem, FileProblems, Vocabulary};
 use parlor_model::{World, encoding};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -266,17 +267,19 @@ pub(crate) fn read_text(path: &Path) -> anyhow::Result<String> {
 }
 
 pub(crate) fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
-    let context = || unreadable(path);
-    let file = std::fs::File::open(path).with_context(context)?;
+    read_at_most(path, FILE_BYTES_MAX)
+}
+
+/// A file's bytes; one with more than `max` is refused.
+pub(crate) fn read_at_most(path: &Path, max: u64) -> anyhow::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    file.take(FILE_BYTES_MAX + 1)
-        .read_to_end(&mut bytes)
-        .with_context(context)?;
-    if bytes.len() as u64 > FILE_BYTES_MAX {
+    let read = File::open(path).and_then(|file| file.take(max + 1).read_to_end(&mut bytes));
+    read.with_context(|| unreadable(path))?;
+    if bytes.len() as u64 > max {
         bail!(
-            "'{}' is larger than {} MiB",
+            "'{}' is too large: at most {} MiB are read",
             path.display(),
-            FILE_BYTES_MAX >> 20
+            max >> 20
         );
     }
     Ok(bytes)

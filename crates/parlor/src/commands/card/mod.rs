@@ -9,13 +9,11 @@ pub(crate) use show::printable_note;
 
 use crate::ExitStatus;
 use crate::config::Config;
-use crate::output::unreadable;
-use anyhow::{Context, bail};
+use crate::worlds::read_at_most;
+use anyhow::Context;
 use clap::{Args, Subcommand};
 use parlor_model::Slug;
 use parlor_model::card::{Card, CardError, Lorebook, limits};
-use std::fs::File;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
@@ -158,23 +156,4 @@ fn read_lorebook(path: &Path) -> anyhow::Result<Lorebook> {
 /// Reads a file, refusing one that is larger than a card may be.
 fn read_file(path: &Path) -> anyhow::Result<Vec<u8>> {
     read_at_most(path, limits::FILE_BYTES_MAX as u64)
-}
-
-/// A file's bytes; one with more than `max` is refused.
-pub(super) fn read_at_most(path: &Path, max: u64) -> anyhow::Result<Vec<u8>> {
-    let context = || unreadable(path);
-    let mut bytes = Vec::new();
-    File::open(path)
-        .with_context(context)?
-        .take(max + 1)
-        .read_to_end(&mut bytes)
-        .with_context(context)?;
-    if bytes.len() as u64 > max {
-        bail!(
-            "'{}' is too large: at most {} MiB are read",
-            path.display(),
-            max >> 20
-        );
-    }
-    Ok(bytes)
 }

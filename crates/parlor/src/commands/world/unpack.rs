@@ -2,7 +2,7 @@
 
 use super::WorldImportArgs;
 use super::bundle::{BUNDLE_BYTES_MAX, BundledCharacter, WorldBundle};
-use crate::commands::card::{for_everybody, read_at_most};
+use crate::commands::card::for_everybody;
 use crate::commands::open_store;
 use crate::config::Config;
 use crate::ids::random_id;
@@ -24,7 +24,7 @@ use std::sync::Arc;
 /// Unpacks the world. Nothing is written until all of it has been validated.
 pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Result<ExitStatus> {
     let shown = args.file.display();
-    let bytes = read_at_most(&args.file, BUNDLE_BYTES_MAX)?;
+    let bytes = worlds::read_at_most(&args.file, BUNDLE_BYTES_MAX)?;
     let context = || format!("'{shown}' can't be imported");
     let bundle = WorldBundle::read(&bytes).with_context(context)?;
     drop(bytes);
