@@ -16,11 +16,14 @@
 
 #[cfg(feature = "amqp")]
 pub mod amqp;
+#[cfg(any(feature = "amqp", feature = "kafka"))]
+mod broker;
 #[cfg(feature = "embedded")]
 pub mod embedded;
 pub mod faulty;
 #[cfg(feature = "kafka")]
 pub mod kafka;
+mod texts;
 
 #[cfg(feature = "amqp")]
 pub use amqp::AmqpBus;

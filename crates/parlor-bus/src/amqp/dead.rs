@@ -5,14 +5,13 @@ use super::link::{AmqpConnection, AmqpState};
 use super::look::{DeadLetterBrowser, UnackedLetter};
 use super::publish::{self, OUTAGE_MAX, OutgoingMessage, PublishResult};
 use super::wire::{AmqpMessage, header_texts, short};
+use crate::broker::{DeadLetterAction, NO_REASON};
+use crate::texts::listed_body;
 use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::bus::DeadLetter;
 use std::collections::HashSet;
 use std::sync::Arc;
-
-/// Byte limit for a body in a listing.
-const BODY_BYTES_MAX: usize = 2_000;
 
 /// [`parlor_ports::bus::Bus::dead_letters`].
 pub(super) async fn list(
@@ -44,13 +43,11 @@ fn letter(core: &AmqpState, world: &Slug, found: &UnackedLetter) -> DeadLetter {
     let now = core.clock.now();
     let mark = DeadMark::of(&found.parcel, now).unwrap_or_else(|| DeadMark {
         inbox: String::new(),
-        reason: "unknown: it was sent here directly".to_owned(),
+        reason: NO_REASON.to_owned(),
         at: now,
     });
     let mut headers = header_texts(&found.parcel.properties);
     headers.retain(|(name, _)| !TRACES.contains(&name.as_str()));
-    let mut body = String::from_utf8_lossy(&found.parcel.body).into_owned();
-    body.truncate(body.floor_char_boundary(BODY_BYTES_MAX));
     let DeadMark { inbox, reason, at } = mark;
     DeadLetter {
         id: found.id.clone(),
@@ -59,15 +56,8 @@ fn letter(core: &AmqpState, world: &Slug, found: &UnackedLetter) -> DeadLetter {
         reason,
         at,
         headers,
-        body,
+        body: listed_body(&found.parcel.body),
     }
-}
-
-/// What to do with a dead letter that is removed from the queue.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum DeadLetterAction {
-    Replay,
-    Drop,
 }
 
 /// Removes the letters with these ids (all if `ids` is empty) and returns the count. A letter that can't be

@@ -1,12 +1,10 @@
 //! The headers of a dead letter: why, where and when it was dead-lettered, and which letter it is a copy of.
 
 use super::wire::{self, AmqpMessage, as_count, as_text, long, short};
+use crate::broker::{AT, INBOX, REASON, REASON_BYTES_MAX, parse_time};
 use chrono::{DateTime, SecondsFormat, Utc};
 use lapin::types::{AMQPValue, FieldTable};
 
-const REASON: &str = "x-parlor-reason";
-const INBOX: &str = "x-parlor-inbox";
-const AT: &str = "x-parlor-at";
 /// The header the broker adds when another client's consumer rejects a message: a list of tables.
 const BROKER_DEATH: &str = "x-death";
 /// Set on a copy: the name of the letter it replaces. See [`super::look`].
@@ -30,8 +28,6 @@ pub(super) const TRACES: [&str; 13] = [
     "x-last-death-queue",
     "x-last-death-reason",
 ];
-/// Byte limit for the reason header. A header frame is small.
-const REASON_BYTES_MAX: usize = 2_000;
 
 /// Why, where and when a message was dead-lettered.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -68,11 +64,10 @@ impl DeadMark {
         let headers = parcel.properties.headers().as_ref()?.inner();
         let text = |name: &str| headers.get(name).and_then(as_text);
         if let Some(inbox) = text(INBOX) {
-            let at = text(AT).and_then(|at| DateTime::parse_from_rfc3339(at).ok());
             return Some(Self {
                 inbox: inbox.to_owned(),
                 reason: text(REASON).unwrap_or_default().to_owned(),
-                at: at.map_or(now, |at| at.with_timezone(&Utc)),
+                at: text(AT).and_then(parse_time).unwrap_or(now),
             });
         }
         let AMQPValue::FieldArray(deaths) = headers.get(BROKER_DEATH)? else {

@@ -89,8 +89,5 @@ pub(super) fn declaring(world: &str, error: &Error) -> PortError {
 }
 
 pub(super) fn closed() -> PortError {
-    PortError::terminal(
-        "RabbitMQ bus",
-        "it is closed: this process is shutting down",
-    )
+    crate::texts::closed("RabbitMQ bus")
 }

@@ -29,10 +29,10 @@ mod topology;
 mod version;
 mod wire;
 
+use crate::broker::DeadLetterAction;
 use async_trait::async_trait;
 use bytes::Bytes;
 use consume::AmqpSubscription;
-use dead::DeadLetterAction;
 use lapin::Channel;
 use lapin::options::{BasicQosOptions, QueueDeclareOptions};
 use lapin::types::FieldTable;

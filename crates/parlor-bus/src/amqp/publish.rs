@@ -4,6 +4,7 @@ use super::fault;
 use super::link::{AmqpConnection, AmqpState, Publisher};
 use super::topology::QueueRoute;
 use super::wire::{self, AmqpMessage};
+use crate::texts::undeclared;
 use futures::FutureExt;
 use lapin::PublisherConfirm;
 use lapin::options::BasicPublishOptions;
@@ -237,11 +238,6 @@ async fn patiently<T>(
 fn refused() -> PublishResult {
     let why = "the broker refused the message: the queue is full or broken, see its log";
     PublishResult::Failed(PortError::retryable("can't publish to RabbitMQ", why))
-}
-
-fn undeclared(inbox: &str) -> PortError {
-    let mend = "no topology declares it: declare its world first";
-    PortError::terminal(&format!("unknown inbox '{inbox}'"), mend)
 }
 
 fn unroutable(inbox: &str) -> PortError {

@@ -1,5 +1,6 @@
 //! Envelopes as AMQP messages: CloudEvents attributes as headers, JSON as body.
 
+use crate::broker::{TRACEPARENT, attribute};
 use bytes::Bytes;
 use lapin::BasicProperties;
 use lapin::types::{AMQPValue, FieldTable, LongString, ShortString};
@@ -10,8 +11,6 @@ use std::sync::Arc;
 
 /// The prefix we write before attribute names (CloudEvents AMQP binding).
 const PREFIX: &str = "cloudEvents:";
-/// The prefixes we accept: some clients can't write a colon.
-const PREFIXES: [&str; 4] = ["cloudevents:", "cloudevents_", "ce-", "ce_"];
 const ATTRIBUTES: [&str; 9] = [
     "specversion",
     "id",
@@ -23,7 +22,6 @@ const ATTRIBUTES: [&str; 9] = [
     TRACEPARENT,
     "order",
 ];
-const TRACEPARENT: &str = "traceparent";
 /// Delivery mode of a message that a broker keeps on disk.
 pub(super) const PERSISTENT: u8 = 2;
 
@@ -74,17 +72,6 @@ pub(super) fn decode(parcel: &AmqpMessage) -> Result<Arc<Envelope>, ForeignMessa
             body: parcel.body.clone(),
             reason: error.to_string(),
         })
-}
-
-/// The attribute that a header carries, without its prefix.
-fn attribute(header: &str) -> Option<&str> {
-    if header.eq_ignore_ascii_case(TRACEPARENT) {
-        return Some(header);
-    }
-    PREFIXES.iter().find_map(|prefix| {
-        let (head, tail) = header.split_at_checked(prefix.len())?;
-        head.eq_ignore_ascii_case(prefix).then_some(tail)
-    })
 }
 
 pub(super) fn header_texts(properties: &BasicProperties) -> Vec<(String, String)> {

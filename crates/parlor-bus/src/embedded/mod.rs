@@ -5,6 +5,7 @@
 
 mod queues;
 
+use crate::texts::{listed_body, undeclared};
 use async_trait::async_trait;
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -19,9 +20,6 @@ use parlor_ports::{PortError, PortResult};
 use queues::{PublishRefusal, Queues, WAITING_MAX};
 use std::sync::Arc;
 use tokio::sync::Notify;
-
-/// Maximum length, in bytes, of the dead-letter body that is kept for display.
-const BODY_BYTES_MAX: usize = 2_000;
 
 /// Fast, lightweight queues for running everything in one process.
 ///
@@ -244,7 +242,7 @@ impl EmbeddedSettler {
             reason,
             at: now,
             headers,
-            body: shortened(&envelope.data()),
+            body: listed_body(&envelope.data()),
         };
         let envelope = Arc::clone(envelope);
         let row = OutboxRow {
@@ -255,12 +253,6 @@ impl EmbeddedSettler {
         };
         self.store.keep_dead_letter(letter, Some(row)).await
     }
-}
-
-fn shortened(body: &[u8]) -> String {
-    let mut text = String::from_utf8_lossy(body).into_owned();
-    text.truncate(text.floor_char_boundary(BODY_BYTES_MAX));
-    text
 }
 
 fn refusal(out: &OutgoingEnvelope, why: PublishRefusal) -> PortError {
@@ -274,14 +266,6 @@ fn refusal(out: &OutgoingEnvelope, why: PublishRefusal) -> PortError {
     }
 }
 
-fn undeclared(inbox: &str) -> PortError {
-    let mend = "no topology declares it: declare its world first";
-    PortError::terminal(&format!("unknown inbox '{inbox}'"), mend)
-}
-
 fn closed() -> PortError {
-    PortError::terminal(
-        "embedded bus",
-        "it is closed: this process is shutting down",
-    )
+    crate::texts::closed("embedded bus")
 }

@@ -6,6 +6,8 @@ use super::fault;
 use super::publish::{self, OutgoingRecord};
 use super::scan::scan;
 use super::wire::{self, KafkaRecord, header_texts};
+use crate::broker::{AT, DeadLetterAction, INBOX, NO_REASON, REASON, REASON_BYTES_MAX, parse_time};
+use crate::texts::listed_body;
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::Slug;
 use parlor_ports::bus::{DeadLetter, Delivery, dead_letter_id};
@@ -14,15 +16,9 @@ use rdkafka::consumer::BaseConsumer;
 use rdkafka::error::KafkaError;
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-const REASON: &str = "x-parlor-reason";
-const INBOX: &str = "x-parlor-inbox";
-const AT: &str = "x-parlor-at";
 /// The record's original key.
 const KEY: &str = "x-parlor-key";
 const MARKS: [&str; 4] = [REASON, INBOX, AT, KEY];
-/// Byte limits for the reason header and for a body in a listing.
-const REASON_BYTES_MAX: usize = 2_000;
-const BODY_BYTES_MAX: usize = 2_000;
 /// The largest record that is kept whole, in bytes. Other producers may send records of the maximum size, which
 /// would no longer fit once our headers are added.
 const WHOLE_BYTES_MAX: usize = 900_000;
@@ -172,17 +168,9 @@ pub(super) async fn list(
 
 fn letter(world: &Slug, found: DeadRecord, now: DateTime<Utc>) -> DeadLetter {
     let parcel = found.parcel;
-    let at = parcel.text(AT);
-    let at = at.and_then(|at| DateTime::parse_from_rfc3339(at).ok());
-    let at = at.map_or(now, |at| at.with_timezone(&Utc));
-    let reason = parcel.text(REASON);
-    let reason = reason
-        .unwrap_or("unknown: it was sent here directly")
-        .to_owned();
+    let at = parcel.text(AT).and_then(parse_time).unwrap_or(now);
+    let reason = parcel.text(REASON).unwrap_or(NO_REASON).to_owned();
     let (parcel, inbox) = unmarked(parcel);
-    let body = parcel.body.as_deref().unwrap_or_default();
-    let mut body = String::from_utf8_lossy(body).into_owned();
-    body.truncate(body.floor_char_boundary(BODY_BYTES_MAX));
     DeadLetter {
         id: found.id,
         world: world.clone(),
@@ -190,15 +178,8 @@ fn letter(world: &Slug, found: DeadRecord, now: DateTime<Utc>) -> DeadLetter {
         reason,
         at,
         headers: header_texts(&parcel),
-        body,
+        body: listed_body(parcel.body.as_deref().unwrap_or_default()),
     }
-}
-
-/// What to do with a dead letter that is removed from the queue.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum DeadLetterAction {
-    Replay,
-    Drop,
 }
 
 /// Removes the letters with these ids (all if `ids` is empty) and returns the count. A letter that can't be

@@ -124,14 +124,7 @@ fn plain(error: &KafkaError) -> String {
 }
 
 pub(super) fn closed() -> PortError {
-    PortError::terminal("Kafka bus", "it is closed: this process is shutting down")
-}
-
-pub(super) fn undeclared(inbox: &str) -> PortError {
-    PortError::terminal(
-        "Kafka bus",
-        format!("inbox '{inbox}' is not declared: declare its world first"),
-    )
+    crate::texts::closed("Kafka bus")
 }
 
 #[cfg(test)]

@@ -31,10 +31,10 @@ mod watch;
 mod wire;
 
 use self::core::KafkaState;
+use crate::broker::DeadLetterAction;
 use async_trait::async_trait;
 use bytes::Bytes;
 use consume::KafkaSubscription;
-use dead::DeadLetterAction;
 use parlor_model::world::Topology;
 use parlor_model::{Clock, Slug};
 use parlor_ports::PortResult;

@@ -4,6 +4,7 @@ use super::config::PartitionKey;
 use super::core::{KafkaState, Watcher};
 use super::wire::{self, KafkaRecord};
 use super::{fault, topics};
+use crate::texts::undeclared;
 use parlor_model::Envelope;
 use parlor_ports::bus::OutgoingEnvelope;
 use parlor_ports::{PortError, PortResult};
@@ -38,7 +39,7 @@ pub(super) async fn publish(core: &KafkaState, batch: &[OutgoingEnvelope]) -> Ve
         let mut sent = send(core, sendings.collect()).await.into_iter();
         for (out, known) in part.iter().zip(known) {
             let outcome = if known { sent.next() } else { None };
-            results.push(outcome.unwrap_or_else(|| Err(fault::undeclared(&out.inbox))));
+            results.push(outcome.unwrap_or_else(|| Err(undeclared(&out.inbox))));
         }
     }
     results

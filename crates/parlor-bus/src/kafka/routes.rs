@@ -1,6 +1,6 @@
 //! The topics that were declared, and the world and consumer group of each.
 
-use super::fault;
+use crate::texts::undeclared;
 use parlor_model::Slug;
 use parlor_model::world::Topology;
 use parlor_ports::PortResult;
@@ -77,7 +77,7 @@ impl Topics {
     /// Records which group consumes these inboxes.
     pub(super) fn consumed_by(&mut self, inboxes: &[String], group: &str) -> PortResult<()> {
         if let Some(unknown) = inboxes.iter().find(|i| !self.routes.contains_key(*i)) {
-            return Err(fault::undeclared(unknown));
+            return Err(undeclared(unknown));
         }
         for inbox in inboxes {
             if let Some(route) = self.routes.get_mut(inbox) {

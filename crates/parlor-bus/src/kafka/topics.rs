@@ -3,6 +3,7 @@
 use super::config::ANSWER_MAX;
 use super::core::KafkaState;
 use super::fault;
+use crate::texts::undeclared;
 use parlor_model::Slug;
 use parlor_model::world::Topology;
 use parlor_ports::{PortError, PortResult};
@@ -109,7 +110,7 @@ pub(super) async fn declare_again(core: &KafkaState, inbox: &str) -> PortResult<
     let topology = core.topics.lock().topology_of(inbox).cloned();
     match topology {
         Some(topology) => declare(core, &topology).await,
-        None => Err(fault::undeclared(inbox)),
+        None => Err(undeclared(inbox)),
     }
 }
 

@@ -1,5 +1,6 @@
 //! Envelopes as Kafka records: the CloudEvents Kafka binding in binary mode, JSON as value.
 
+use crate::broker::{TRACEPARENT, attribute};
 use bytes::Bytes;
 use parlor_model::Envelope;
 use parlor_model::envelope::CONTENT_TYPE;
@@ -9,9 +10,6 @@ use std::sync::Arc;
 
 /// The prefix we write before attribute names (CloudEvents Kafka binding).
 const PREFIX: &str = "ce_";
-/// The prefixes we accept.
-const PREFIXES: [&str; 4] = ["ce_", "ce-", "cloudevents:", "cloudevents_"];
-const TRACEPARENT: &str = "traceparent";
 const CONTENT_TYPE_HEADER: &str = "content-type";
 
 /// A record in its wire form, byte for byte.
@@ -114,17 +112,6 @@ pub(super) fn decode(parcel: &KafkaRecord) -> Result<Arc<Envelope>, ForeignMessa
             body,
             reason: error.to_string(),
         })
-}
-
-/// The attribute that a header carries, without its prefix.
-fn attribute(header: &str) -> Option<&str> {
-    if header.eq_ignore_ascii_case(TRACEPARENT) {
-        return Some(header);
-    }
-    PREFIXES.iter().find_map(|prefix| {
-        let (head, tail) = header.split_at_checked(prefix.len())?;
-        head.eq_ignore_ascii_case(prefix).then_some(tail)
-    })
 }
 
 pub(super) fn header_texts(parcel: &KafkaRecord) -> Vec<(String, String)> {

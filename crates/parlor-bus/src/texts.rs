@@ -1,0 +1,22 @@
+//! Texts that are the same on every bus.
+
+use parlor_ports::PortError;
+
+/// Byte limit for a dead letter's body in a listing.
+const BODY_BYTES_MAX: usize = 2_000;
+
+/// The start of a dead letter's body, as a listing shows it.
+pub(crate) fn listed_body(body: &[u8]) -> String {
+    let mut text = String::from_utf8_lossy(body).into_owned();
+    text.truncate(text.floor_char_boundary(BODY_BYTES_MAX));
+    text
+}
+
+pub(crate) fn undeclared(inbox: &str) -> PortError {
+    let mend = "no topology declares it: declare its world first";
+    PortError::terminal(&format!("unknown inbox '{inbox}'"), mend)
+}
+
+pub(crate) fn closed(bus: &str) -> PortError {
+    PortError::terminal(bus, "it is closed: this process is shutting down")
+}
