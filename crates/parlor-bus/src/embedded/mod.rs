@@ -5,7 +5,7 @@
 
 mod queues;
 
-use crate::texts::{listed_body, undeclared};
+use crate::texts::listed_body;
 use async_trait::async_trait;
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -17,7 +17,7 @@ use parlor_ports::bus::{
 };
 use parlor_ports::store::OutboxStore;
 use parlor_ports::{PortError, PortResult};
-use queues::{PublishRefusal, Queues, WAITING_MAX};
+use queues::Queues;
 use std::sync::Arc;
 use tokio::sync::Notify;
 
@@ -26,7 +26,12 @@ use tokio::sync::Notify;
 /// Idle inboxes add no per-message cost: a subscription only visits inboxes that have messages, so it can listen to
 /// hundreds of thousands.
 pub struct EmbeddedBus {
-    queues: Arc<Mutex<Queues>>,
+    core: Arc<EmbeddedState>,
+}
+
+/// Shared by the bus and its subscriptions, whose deliveries it settles.
+struct EmbeddedState {
+    queues: Mutex<Queues>,
     store: Arc<dyn OutboxStore>,
     clock: Arc<dyn Clock>,
 }
@@ -35,11 +40,12 @@ impl EmbeddedBus {
     /// Creates an empty bus that keeps its dead letters in `store`.
     #[must_use]
     pub fn new(store: Arc<dyn OutboxStore>, clock: Arc<dyn Clock>) -> Self {
-        Self {
-            queues: Arc::default(),
+        let core = Arc::new(EmbeddedState {
+            queues: Mutex::default(),
             store,
             clock,
-        }
+        });
+        Self { core }
     }
 }
 
@@ -55,26 +61,13 @@ impl Bus for EmbeddedBus {
     }
 
     async fn declare(&self, topology: &Topology) -> PortResult<()> {
-        self.queues
-            .lock()
-            .declare(topology)
-            .map_err(|(inbox, world)| {
-                let context = format!(
-                    "can't declare inbox '{inbox}' of world '{}'",
-                    topology.world
-                );
-                let mend = "give one of them another queue template";
-                PortError::terminal(
-                    &context,
-                    format!("world '{world}' has an inbox of that name: {mend}"),
-                )
-            })
+        self.core.queues.lock().declare(topology)
     }
 
     async fn remove(&self, world: &Slug, inboxes: &[String]) -> PortResult<()> {
-        let dropped = self.queues.lock().remove(world, inboxes);
+        let dropped = self.core.queues.lock().remove(world, inboxes);
         // Otherwise their outbox rows would be resent after a restart.
-        self.store.clear_outbox(&dropped).await
+        self.core.store.clear_outbox(&dropped).await
     }
 
     fn forget(&self, _world: &Slug, _inboxes: &[String]) {
@@ -82,12 +75,8 @@ impl Bus for EmbeddedBus {
     }
 
     async fn publish(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
-        let mut queues = self.queues.lock();
-        let push = |out: &OutgoingEnvelope| {
-            queues
-                .push(&out.inbox, Arc::clone(&out.envelope))
-                .map_err(|why| refusal(out, why))
-        };
+        let mut queues = self.core.queues.lock();
+        let push = |out: &OutgoingEnvelope| queues.push(&out.inbox, Arc::clone(&out.envelope));
         batch.iter().map(push).collect()
     }
 
@@ -98,64 +87,48 @@ impl Bus for EmbeddedBus {
 
     async fn subscribe(&self, options: SubscribeOptions) -> PortResult<Box<dyn Subscription>> {
         let wake = Arc::new(Notify::new());
-        let mut queues = self.queues.lock();
-        if queues.is_closed() {
-            return Err(closed());
-        }
-        let attached = queues.attach(&options.inboxes, options.prefetch, Arc::clone(&wake));
-        let consumer = attached.map_err(|inbox| undeclared(&inbox))?;
-        let settler = Arc::new(EmbeddedSettler {
-            queues: Arc::clone(&self.queues),
-            store: Arc::clone(&self.store),
-            clock: Arc::clone(&self.clock),
-        });
+        let mut queues = self.core.queues.lock();
+        let consumer = queues.attach(&options.inboxes, options.prefetch, Arc::clone(&wake))?;
         Ok(Box::new(EmbeddedSubscription {
             consumer,
             wake,
-            settler,
+            core: Arc::clone(&self.core),
         }))
     }
 
     async fn inboxes(&self, names: &[String]) -> PortResult<Vec<InboxStatus>> {
-        let queues = self.queues.lock();
+        let queues = self.core.queues.lock();
         Ok(names.iter().map(|name| queues.status(name)).collect())
     }
 
     async fn ping(&self) -> PortResult<()> {
-        if self.queues.lock().is_closed() {
-            Err(closed())
-        } else {
-            Ok(())
-        }
+        self.core.queues.lock().check_open()
     }
 
     async fn dead_letters(&self, world: &Slug, limit: usize) -> PortResult<Vec<DeadLetter>> {
-        self.store
-            .dead_letters(world, u32::try_from(limit).unwrap_or(u32::MAX))
-            .await
+        let limit = u32::try_from(limit).unwrap_or(u32::MAX);
+        self.core.store.dead_letters(world, limit).await
     }
 
     async fn replay_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64> {
-        self.store
-            .take_dead_letters(world, ids, true, self.clock.now())
-            .await
+        let (store, now) = (&self.core.store, self.core.clock.now());
+        store.take_dead_letters(world, ids, true, now).await
     }
 
     async fn drop_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64> {
-        self.store
-            .take_dead_letters(world, ids, false, self.clock.now())
-            .await
+        let (store, now) = (&self.core.store, self.core.clock.now());
+        store.take_dead_letters(world, ids, false, now).await
     }
 
     async fn close(&self) {
-        self.queues.lock().close();
+        self.core.queues.lock().close();
     }
 }
 
 struct EmbeddedSubscription {
     consumer: u64,
     wake: Arc<Notify>,
-    settler: Arc<EmbeddedSettler>,
+    core: Arc<EmbeddedState>,
 }
 
 #[async_trait]
@@ -163,10 +136,8 @@ impl Subscription for EmbeddedSubscription {
     async fn next(&mut self, max: usize) -> PortResult<Vec<Delivery>> {
         loop {
             {
-                let mut queues = self.settler.queues.lock();
-                if queues.is_closed() {
-                    return Err(closed());
-                }
+                let mut queues = self.core.queues.lock();
+                queues.check_open()?;
                 let deliveries = queues.take(self.consumer, max.max(1));
                 if !deliveries.is_empty() {
                     return Ok(deliveries);
@@ -178,24 +149,18 @@ impl Subscription for EmbeddedSubscription {
     }
 
     fn settler(&self) -> Arc<dyn Settler> {
-        Arc::clone(&self.settler) as Arc<dyn Settler>
+        Arc::clone(&self.core) as Arc<dyn Settler>
     }
 }
 
 impl Drop for EmbeddedSubscription {
     fn drop(&mut self) {
-        self.settler.queues.lock().detach(self.consumer);
+        self.core.queues.lock().detach(self.consumer);
     }
 }
 
-struct EmbeddedSettler {
-    queues: Arc<Mutex<Queues>>,
-    store: Arc<dyn OutboxStore>,
-    clock: Arc<dyn Clock>,
-}
-
 #[async_trait]
-impl Settler for EmbeddedSettler {
+impl Settler for EmbeddedState {
     async fn settle(&self, ends: Vec<(Delivery, Verdict)>) -> PortResult<()> {
         let mut dead = Vec::new();
         {
@@ -222,7 +187,7 @@ impl Settler for EmbeddedSettler {
     }
 }
 
-impl EmbeddedSettler {
+impl EmbeddedState {
     async fn keep(&self, world: Slug, delivery: Delivery, reason: String) -> PortResult<()> {
         let Ok(envelope) = &delivery.content else {
             // Only envelopes can be published here.
@@ -253,19 +218,4 @@ impl EmbeddedSettler {
         };
         self.store.keep_dead_letter(letter, Some(row)).await
     }
-}
-
-fn refusal(out: &OutgoingEnvelope, why: PublishRefusal) -> PortError {
-    match why {
-        PublishRefusal::Undeclared => undeclared(&out.inbox),
-        PublishRefusal::Closed => closed(),
-        PublishRefusal::Full => PortError::retryable(
-            &format!("can't publish to inbox '{}'", out.inbox),
-            format!("{WAITING_MAX} envelopes wait already: is anybody consuming?"),
-        ),
-    }
-}
-
-fn closed() -> PortError {
-    crate::texts::closed("embedded bus")
 }

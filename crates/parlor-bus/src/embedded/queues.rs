@@ -1,16 +1,18 @@
 //! The queues of the embedded bus: plain data behind one lock. Nothing here blocks or awaits.
 
+use crate::texts::{closed, undeclared};
 use foldhash::{HashMap, HashMapExt, HashSet};
 use parlor_model::world::Topology;
 use parlor_model::{Envelope, EventId, Slug};
 use parlor_ports::bus::{Delivery, DeliveryToken, InboxStatus};
+use parlor_ports::{PortError, PortResult};
 use std::collections::VecDeque;
 use std::sync::Arc;
 use tokio::sync::Notify;
 
 /// Maximum number of envelopes queued across all inboxes. Reaching it means that nobody is consuming; the excess
 /// stays in the outbox.
-pub(super) const WAITING_MAX: usize = 1_000_000;
+const WAITING_MAX: usize = 1_000_000;
 /// An inbox with a larger capacity than this frees its buffer when it becomes empty.
 const IDLE_CAPACITY_MAX: usize = 64;
 
@@ -54,14 +56,6 @@ struct Consumer {
     wake: Arc<Notify>,
 }
 
-/// Why a publish was refused.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum PublishRefusal {
-    Undeclared,
-    Full,
-    Closed,
-}
-
 /// All inboxes and consumers.
 #[derive(Debug, Default)]
 pub(super) struct Queues {
@@ -82,19 +76,29 @@ impl Queues {
         self.counter
     }
 
-    pub(super) fn is_closed(&self) -> bool {
-        self.closed
+    pub(super) fn check_open(&self) -> PortResult<()> {
+        if self.closed {
+            return Err(closed("embedded bus"));
+        }
+        Ok(())
     }
 
-    /// Creates the missing inboxes. If one belongs to another world, creates nothing and returns that inbox and its
-    /// world.
-    pub(super) fn declare(&mut self, topology: &Topology) -> Result<(), (String, Slug)> {
-        let taken = topology.inboxes.iter().find_map(|binding| {
-            let inbox = &self.inboxes[*self.names.get(binding.inbox.as_str())?];
-            (inbox.world != topology.world).then(|| (binding.inbox.clone(), inbox.world.clone()))
-        });
-        if let Some(taken) = taken {
-            return Err(taken);
+    fn index_of(&self, inbox: &str) -> PortResult<usize> {
+        let at = self.names.get(inbox).copied();
+        at.ok_or_else(|| undeclared(inbox))
+    }
+
+    /// Creates the missing inboxes. If one belongs to another world, creates nothing.
+    pub(super) fn declare(&mut self, topology: &Topology) -> PortResult<()> {
+        let ours = &topology.world;
+        let bindings = topology.inboxes.iter();
+        let mut existing = bindings.filter_map(|binding| self.names.get(binding.inbox.as_str()));
+        if let Some(at) = existing.find(|at| self.inboxes[**at].world != *ours) {
+            let InboxQueue { name, world, .. } = &self.inboxes[*at];
+            let context = format!("can't declare inbox '{name}' of world '{ours}'");
+            let mend = "give one of them another queue template";
+            let why = format!("world '{world}' has an inbox of that name: {mend}");
+            return Err(PortError::terminal(&context, why));
         }
         for binding in &topology.inboxes {
             if self.names.contains_key(binding.inbox.as_str()) {
@@ -166,17 +170,13 @@ impl Queues {
         }
     }
 
-    pub(super) fn push(
-        &mut self,
-        inbox: &str,
-        envelope: Arc<Envelope>,
-    ) -> Result<(), PublishRefusal> {
-        if self.closed {
-            return Err(PublishRefusal::Closed);
-        }
-        let inbox = *self.names.get(inbox).ok_or(PublishRefusal::Undeclared)?;
+    pub(super) fn push(&mut self, name: &str, envelope: Arc<Envelope>) -> PortResult<()> {
+        self.check_open()?;
+        let inbox = self.index_of(name)?;
         if self.waiting >= WAITING_MAX {
-            return Err(PublishRefusal::Full);
+            let context = format!("can't publish to inbox '{name}'");
+            let why = format!("{WAITING_MAX} envelopes are already waiting: is anybody consuming?");
+            return Err(PortError::retryable(&context, why));
         }
         let seq = self.count();
         self.waiting += 1;
@@ -204,27 +204,26 @@ impl Queues {
         }
     }
 
-    /// Attaches a consumer, or fails with the name of the first undeclared inbox.
+    /// Attaches a consumer and returns its number.
     pub(super) fn attach(
         &mut self,
         names: &[String],
         prefetch: u16,
         wake: Arc<Notify>,
-    ) -> Result<u64, String> {
+    ) -> PortResult<u64> {
+        self.check_open()?;
         let mut inboxes = Vec::with_capacity(names.len());
         for name in names {
-            inboxes.push(*self.names.get(name.as_str()).ok_or_else(|| name.clone())?);
+            inboxes.push(self.index_of(name)?);
         }
         inboxes.sort_unstable();
         inboxes.dedup();
         let id = self.count();
-        let prefetch = usize::from(prefetch.max(1));
-        let (ready, unsettled) = (VecDeque::new(), HashMap::new());
         let consumer = Consumer {
             inboxes: inboxes.clone(),
-            prefetch,
-            ready,
-            unsettled,
+            prefetch: usize::from(prefetch.max(1)),
+            ready: VecDeque::new(),
+            unsettled: HashMap::new(),
             wake,
         };
         self.consumers.insert(id, consumer);
@@ -260,19 +259,14 @@ impl Queues {
         }
     }
 
-    fn put_back(&mut self, inbox: usize, waiting: QueuedEnvelope) {
+    fn put_back(&mut self, inbox: usize, mut waiting: QueuedEnvelope) {
         if self.inboxes[inbox].removed {
             return self.vacate(inbox);
         }
         let queue = &mut self.inboxes[inbox].waiting;
         let at = queue.partition_point(|other| other.seq < waiting.seq);
-        queue.insert(
-            at,
-            QueuedEnvelope {
-                redelivered: true,
-                ..waiting
-            },
-        );
+        waiting.redelivered = true;
+        queue.insert(at, waiting);
         self.waiting += 1;
         self.announce(inbox);
     }
@@ -280,14 +274,7 @@ impl Queues {
     /// Takes up to `max` deliveries, within the prefetch limit. Costs O(deliveries returned): each inbox in the
     /// ready list yields one and moves to the back.
     pub(super) fn take(&mut self, id: u64, max: usize) -> Vec<Delivery> {
-        let Self {
-            consumers,
-            inboxes,
-            counter,
-            waiting,
-            ..
-        } = self;
-        let Some(consumer) = consumers.get_mut(&id) else {
+        let Some(consumer) = self.consumers.get_mut(&id) else {
             return Vec::new();
         };
         let room = consumer
@@ -299,7 +286,7 @@ impl Queues {
             let Some(at) = consumer.ready.pop_front() else {
                 break;
             };
-            let inbox = &mut inboxes[at];
+            let inbox = &mut self.inboxes[at];
             let next = inbox.waiting.pop_front();
             let more = !inbox.waiting.is_empty();
             if more {
@@ -309,30 +296,27 @@ impl Queues {
             }
             let Some(next) = next else { continue };
             inbox.in_hand += 1;
-            *waiting -= 1;
-            *counter += 1;
+            self.waiting -= 1;
+            self.counter += 1;
             out.push(Delivery {
                 token: DeliveryToken {
                     epoch: id,
-                    tag: *counter,
+                    tag: self.counter,
                     lane: 0,
                 },
                 inbox: inbox.name.as_ref().to_owned(),
                 content: Ok(Arc::clone(&next.envelope)),
                 redelivered: next.redelivered,
             });
-            consumer.unsettled.insert(*counter, (at, next));
+            consumer.unsettled.insert(self.counter, (at, next));
         }
         out
     }
 
     /// The world of an unsettled delivery's inbox.
     pub(super) fn world_of(&self, token: DeliveryToken) -> Option<Slug> {
-        let (inbox, _) = self
-            .consumers
-            .get(&token.epoch)?
-            .unsettled
-            .get(&token.tag)?;
+        let consumer = self.consumers.get(&token.epoch)?;
+        let (inbox, _) = consumer.unsettled.get(&token.tag)?;
         Some(self.inboxes[*inbox].world.clone())
     }
 
