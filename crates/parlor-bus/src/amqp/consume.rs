@@ -3,7 +3,7 @@
 
 use super::fault::{self, NOT_FOUND};
 use super::link::{AmqpConnection, AmqpState};
-use super::publish::{OUTAGE_MAX, unknown};
+use super::publish::{OUTAGE_MAX, check_declared};
 use super::settle::{AmqpSettler, ConsumerChannel};
 use super::shared::ChannelSlot;
 use super::wire::{self, AmqpMessage, short};
@@ -60,7 +60,7 @@ enum ConsumerEvent {
 
 impl AmqpSubscription {
     pub(super) async fn open(core: &Arc<AmqpState>, options: SubscribeOptions) -> PortResult<Self> {
-        unknown(core, &options.inboxes)?;
+        check_declared(core, &options.inboxes)?;
         let settler = Arc::new(AmqpSettler {
             core: Arc::clone(core),
             lane: Mutex::new(None),
@@ -112,11 +112,8 @@ impl AmqpSubscription {
         if core.stalled.clear(self.number) {
             tracing::info!(bus = "amqp", group = %self.options.group, "messages are received again");
         }
-        *self.settler.lane.lock() = Some(ConsumerChannel::new(
-            consuming.epoch,
-            channel,
-            consuming.seat.is_some(),
-        ));
+        let lane = ConsumerChannel::new(consuming.epoch, channel, consuming.seat.is_some());
+        *self.settler.lane.lock() = Some(lane);
         self.consuming = Some(consuming);
         Ok(())
     }
@@ -142,14 +139,14 @@ impl AmqpSubscription {
 
     /// Converts a failed attempt into a port error. Lost connections are reported by the supervisor.
     fn refusal(&mut self, core: &AmqpState, error: &lapin::Error) -> PortError {
-        let told = fault::consuming(&self.options.group, error);
+        let refusal = fault::consuming(&self.options.group, error);
         if fault::code(error).is_some() {
             self.refused += 1;
             if self.refused > UNLUCKY_MAX {
-                core.stalled.note(self.number, told.clone());
+                core.stalled.note(self.number, refusal.clone());
             }
         }
-        told
+        refusal
     }
 
     /// Drops the inboxes that have been removed in the meantime.
@@ -362,16 +359,13 @@ async fn consume_alone(
         .collect()
         .await;
     let consumers = begun.into_iter().collect::<lapin::Result<Vec<_>>>()?;
-    let items = stream::select_all(consumers);
-    Ok((
-        ChannelConsumer {
-            session: Arc::clone(session),
-            epoch,
-            items,
-            seat: None,
-        },
-        channel,
-    ))
+    let consuming = ChannelConsumer {
+        session: Arc::clone(session),
+        epoch,
+        items: stream::select_all(consumers),
+        seat: None,
+    };
+    Ok((consuming, channel))
 }
 
 async fn consume_among_others(

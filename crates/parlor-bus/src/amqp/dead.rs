@@ -4,7 +4,7 @@ use super::dead_headers::{DeadMark, TRACES, returns, without_traces};
 use super::link::{AmqpConnection, AmqpState};
 use super::look::{DeadLetterBrowser, UnackedLetter};
 use super::publish::{self, OUTAGE_MAX, OutgoingMessage, PublishResult};
-use super::wire::{AmqpMessage, header_texts, short};
+use super::wire::{header_texts, short};
 use crate::broker::{DeadLetterAction, NO_REASON};
 use crate::texts::listed_body;
 use parlor_model::Slug;
@@ -98,20 +98,8 @@ async fn replay(
         tracing::warn!(bus = "amqp", id = %found.id, "a dead letter names no inbox: it stays");
         return Ok(false);
     };
-    let properties = found
-        .parcel
-        .properties
-        .clone()
-        .with_headers(without_traces(&found.parcel));
-    let parcel = AmqpMessage {
-        properties,
-        body: found.parcel.body.clone(),
-    };
-    let sending = OutgoingMessage {
-        exchange: short(""),
-        key: short(&mark.inbox),
-        parcel,
-    };
+    let parcel = found.parcel.with_headers(without_traces(&found.parcel));
+    let sending = OutgoingMessage::to_queue(short(&mark.inbox), parcel);
     match publish::send(session, &[sending]).await.pop() {
         Some(PublishResult::Confirmed) => Ok(true),
         Some(PublishResult::Failed(error)) => Err(error),

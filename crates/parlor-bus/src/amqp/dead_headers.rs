@@ -42,35 +42,29 @@ impl DeadMark {
     pub(super) fn put_on(&self, parcel: &AmqpMessage) -> AmqpMessage {
         let mut headers = without_traces(parcel);
         self.write(&mut headers);
-        let properties = parcel.properties.clone().with_headers(headers);
-        AmqpMessage {
-            properties: properties.with_delivery_mode(wire::PERSISTENT),
-            body: parcel.body.clone(),
-        }
+        let mut marked = parcel.with_headers(headers);
+        marked.properties = marked.properties.with_delivery_mode(wire::PERSISTENT);
+        marked
     }
 
     fn write(&self, headers: &mut FieldTable) {
         let end = self.reason.floor_char_boundary(REASON_BYTES_MAX);
         headers.insert(short(REASON), long(&self.reason[..end]));
         headers.insert(short(INBOX), long(self.inbox.clone()));
-        headers.insert(
-            short(AT),
-            long(self.at.to_rfc3339_opts(SecondsFormat::Micros, true)),
-        );
+        let at = self.at.to_rfc3339_opts(SecondsFormat::Micros, true);
+        headers.insert(short(AT), long(at));
     }
 
     /// Reads our mark, or else the broker's. `None` for a message that was never in an inbox.
     pub(super) fn of(parcel: &AmqpMessage, now: DateTime<Utc>) -> Option<Self> {
-        let headers = parcel.properties.headers().as_ref()?.inner();
-        let text = |name: &str| headers.get(name).and_then(as_text);
-        if let Some(inbox) = text(INBOX) {
+        if let Some(inbox) = parcel.text(INBOX) {
             return Some(Self {
                 inbox: inbox.to_owned(),
-                reason: text(REASON).unwrap_or_default().to_owned(),
-                at: text(AT).and_then(parse_time).unwrap_or(now),
+                reason: parcel.text(REASON).unwrap_or_default().to_owned(),
+                at: parcel.text(AT).and_then(parse_time).unwrap_or(now),
             });
         }
-        let AMQPValue::FieldArray(deaths) = headers.get(BROKER_DEATH)? else {
+        let AMQPValue::FieldArray(deaths) = parcel.header(BROKER_DEATH)? else {
             return None;
         };
         let AMQPValue::FieldTable(death) = deaths.as_slice().first()? else {
@@ -81,32 +75,27 @@ impl DeadMark {
             Some(AMQPValue::Timestamp(seconds)) => i64::try_from(*seconds).ok(),
             _ => None,
         };
-        let why = death
-            .get("reason")
-            .and_then(as_text)
-            .unwrap_or("unknown reason");
+        let at = at.and_then(|at| DateTime::from_timestamp(at, 0));
+        let why = death.get("reason").and_then(as_text);
+        let why = why.unwrap_or("unknown reason");
         Some(Self {
             inbox: as_text(death.get("queue")?)?.to_owned(),
             reason: format!("put aside by the broker: {why}"),
-            at: at
-                .and_then(|at| DateTime::from_timestamp(at, 0))
-                .unwrap_or(now),
+            at: at.unwrap_or(now),
         })
     }
 }
 
 /// How often a message was requeued, if the broker counts that.
 pub(super) fn returns(parcel: &AmqpMessage) -> u64 {
-    let headers = parcel.properties.headers().as_ref();
-    let count = headers.and_then(|headers| headers.inner().get(RETURNS));
-    count.and_then(as_count).unwrap_or(0)
+    parcel.header(RETURNS).and_then(as_count).unwrap_or(0)
 }
 
 /// A name that distinguishes letters with the same id: where and when the letter was dead-lettered. The broker's own
 /// timestamp has one-second resolution, which is only enough for envelopes.
 pub(super) fn name_of(parcel: &AmqpMessage, is_envelope: bool) -> Option<String> {
     copied_from(parcel).or_else(|| {
-        let is_ours = text_of(parcel, AT).is_some();
+        let is_ours = parcel.text(AT).is_some();
         let mark = DeadMark::of(parcel, DateTime::UNIX_EPOCH).filter(|_| is_ours || is_envelope)?;
         Some(format!("{} {}", mark.at.timestamp_micros(), mark.inbox))
     })
@@ -114,7 +103,7 @@ pub(super) fn name_of(parcel: &AmqpMessage, is_envelope: bool) -> Option<String>
 
 /// For a copy, the name of the letter it replaces.
 pub(super) fn copied_from(parcel: &AmqpMessage) -> Option<String> {
-    text_of(parcel, COPY)
+    parcel.text(COPY).map(str::to_owned)
 }
 
 /// Copies a letter, to replace the one with this name.
@@ -126,15 +115,7 @@ pub(super) fn copy(parcel: &AmqpMessage, name: Option<&str>) -> AmqpMessage {
     if let Some(name) = name {
         headers.insert(short(COPY), long(name));
     }
-    AmqpMessage {
-        properties: parcel.properties.clone().with_headers(headers),
-        body: parcel.body.clone(),
-    }
-}
-
-fn text_of(parcel: &AmqpMessage, header: &str) -> Option<String> {
-    let headers = parcel.properties.headers().as_ref()?.inner();
-    headers.get(header).and_then(as_text).map(str::to_owned)
+    parcel.with_headers(headers)
 }
 
 pub(super) fn without_traces(parcel: &AmqpMessage) -> FieldTable {

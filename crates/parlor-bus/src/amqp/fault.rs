@@ -28,25 +28,19 @@ pub(super) fn passing(context: &str, error: &Error) -> PortError {
 /// The error for a failed connection attempt. `address` contains no password.
 pub(super) fn connecting(address: &str, error: &Error) -> PortError {
     let context = format!("can't connect to RabbitMQ at {address}");
-    match code(error) {
-        Some(ACCESS_REFUSED) => PortError::terminal(
-            &context,
-            format!("{error}: check the user name and the password in the URL"),
-        ),
-        Some(INVALID_PATH | NOT_ALLOWED) => PortError::terminal(
-            &context,
-            format!(
-                "{error}: check the virtual host in the URL (%2f is '/') and the user's rights"
-            ),
-        ),
-        _ => PortError::retryable(
-            &context,
-            format!("{error}: check that it runs and that host and port are right"),
-        ),
-    }
+    let mend = match code(error) {
+        Some(ACCESS_REFUSED) => "check the user name and the password in the URL",
+        Some(INVALID_PATH | NOT_ALLOWED) => {
+            "check the virtual host in the URL (%2f is '/') and the user's rights"
+        }
+        _ => {
+            let mend = "check that it runs and that host and port are right";
+            return PortError::retryable(&context, format!("{error}: {mend}"));
+        }
+    };
+    PortError::terminal(&context, format!("{error}: {mend}"))
 }
 
-/// Consuming failed.
 pub(super) fn consuming(group: &str, error: &Error) -> PortError {
     let context = format!("can't consume as '{group}'");
     match code(error) {
@@ -66,7 +60,6 @@ pub(super) fn consuming(group: &str, error: &Error) -> PortError {
     }
 }
 
-/// Declaring failed.
 pub(super) fn declaring(world: &str, error: &Error) -> PortError {
     let context = format!("can't declare the queues of world '{world}'");
     match code(error) {

@@ -38,7 +38,7 @@ pub(super) const PUBLISHERS_MAX: usize = 4;
 
 /// State shared by all parts of one bus.
 pub(super) struct AmqpState {
-    uri: AMQPUri,
+    pub(super) uri: AMQPUri,
     /// The URL without user and password.
     address: String,
     pub(super) clock: Arc<dyn Clock>,
@@ -188,10 +188,6 @@ impl AmqpState {
         })
     }
 
-    pub(super) fn uri(&self) -> &AMQPUri {
-        &self.uri
-    }
-
     /// Returns a number that is unique among this bus's subscriptions and consuming channels.
     pub(super) fn next_epoch(&self) -> u64 {
         self.epochs.fetch_add(1, Ordering::Relaxed) + 1
@@ -239,13 +235,10 @@ impl AmqpState {
     }
 
     fn silent(&self) -> PortError {
-        PortError::retryable(
-            &format!("can't connect to RabbitMQ at {}", self.address),
-            format!(
-                "no answer within {} s: check that it runs and is reachable",
-                CONNECT_MAX.as_secs()
-            ),
-        )
+        let context = format!("can't connect to RabbitMQ at {}", self.address);
+        let seconds = CONNECT_MAX.as_secs();
+        let why = format!("no answer within {seconds} s: check that it runs and is reachable");
+        PortError::retryable(&context, why)
     }
 
     /// Sleeps for a random fraction of the backoff (full jitter), and doubles the backoff.
@@ -279,12 +272,11 @@ impl AmqpState {
         };
         match found.unwrap_or_else(|| self.link.borrow().clone()) {
             ConnectionState::Up(session) => Ok(session),
-            ConnectionState::Down(reason) => Err(self.away(&reason)),
+            ConnectionState::Down(reason) => {
+                let context = format!("RabbitMQ at {} is unavailable", self.address);
+                Err(PortError::retryable(&context, reason))
+            }
         }
-    }
-
-    fn away(&self, reason: &str) -> PortError {
-        PortError::retryable(&format!("RabbitMQ at {} is away", self.address), reason)
     }
 
     /// Renews our claims. The broker may have lost the marks, or another store may have taken them during the
@@ -303,7 +295,7 @@ impl AmqpState {
     /// Reconnects, retrying indefinitely, and redeclares everything. `None` if the bus is closed meanwhile.
     async fn reconnect(&self) -> Option<Arc<AmqpConnection>> {
         let mut backoff = BACKOFF_MIN;
-        let mut is_told = false;
+        let mut has_warned = false;
         loop {
             self.pause(&mut backoff).await;
             if self.closing.is_cancelled() {
@@ -318,11 +310,11 @@ impl AmqpState {
             match attempt.await {
                 Ok(session) => return Some(session),
                 Err(error) => {
-                    if error.is_retryable() || is_told {
+                    if error.is_retryable() || has_warned {
                         tracing::debug!(bus = "amqp", error = %error, "still no connection");
                     } else {
                         tracing::warn!(bus = "amqp", error = %error, "refused; trying again");
-                        is_told = true;
+                        has_warned = true;
                     }
                     self.link
                         .send_replace(ConnectionState::Down(error.to_string().into()));

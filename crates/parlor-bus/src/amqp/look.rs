@@ -10,10 +10,11 @@ use super::dead_headers;
 use super::fault::{self, NOT_FOUND};
 use super::link::{AmqpConnection, AmqpState};
 use super::publish::{self, OutgoingMessage, PublishResult};
+use super::topology::inspect;
 use super::wire::{self, AmqpMessage, short};
 use lapin::Channel;
-use lapin::options::{BasicAckOptions, BasicGetOptions, BasicNackOptions, QueueDeclareOptions};
-use lapin::types::{FieldTable, ShortString};
+use lapin::options::{BasicAckOptions, BasicGetOptions, BasicNackOptions};
+use lapin::types::ShortString;
 use parlor_model::Slug;
 use parlor_ports::bus::dead_letter_id;
 use parlor_ports::{PortError, PortResult};
@@ -90,9 +91,7 @@ impl<'a> DeadLetterBrowser<'a> {
     ) -> PortResult<Option<Self>> {
         let queue = core.topologies.lock().dead_letters_of(world);
         let channel = session.connection.create_channel().await.map_err(failed)?;
-        let passive = QueueDeclareOptions::durable().passive();
-        let asked = channel.queue_declare(queue.clone(), passive, FieldTable::default());
-        match asked.await {
+        match inspect(&channel, queue.clone()).await {
             Ok(state) => Ok(Some(Self {
                 session,
                 channel,
@@ -189,11 +188,7 @@ impl<'a> DeadLetterBrowser<'a> {
         let _ = self.channel.basic_nack(0, options).await;
         let until = Instant::now() + RETURNING_MAX;
         while Instant::now() < until {
-            let passive = QueueDeclareOptions::durable().passive();
-            let asked =
-                self.channel
-                    .queue_declare(self.queue.clone(), passive, FieldTable::default());
-            match asked.await {
+            match inspect(&self.channel, self.queue.clone()).await {
                 Ok(state) if state.message_count() < self.stay => {}
                 _ => return,
             }
@@ -220,14 +215,8 @@ impl<'a> DeadLetterBrowser<'a> {
         let copy = |letter: &UnackedLetter| {
             // Two letters with the same name are distinct: neither may be mistaken for a copy of the other.
             let name = letter.name().filter(|name| names.get(name) == Some(&1));
-            OutgoingMessage {
-                exchange: short(""),
-                key: self.queue.clone(),
-                parcel: dead_headers::copy(
-                    &letter.parcel,
-                    name.as_ref().map(|(_, name)| name.as_str()),
-                ),
-            }
+            let name = name.as_ref().map(|(_, name)| name.as_str());
+            OutgoingMessage::to_queue(self.queue.clone(), dead_headers::copy(&letter.parcel, name))
         };
         let copies: Vec<_> = self.held.iter().map(copy).collect();
         for sent in publish::send(self.session, &copies).await {

@@ -33,9 +33,8 @@ use crate::broker::DeadLetterAction;
 use async_trait::async_trait;
 use bytes::Bytes;
 use consume::AmqpSubscription;
-use lapin::Channel;
-use lapin::options::{BasicQosOptions, QueueDeclareOptions};
-use lapin::types::FieldTable;
+use lapin::options::BasicQosOptions;
+use lapin::{Channel, Queue};
 use link::AmqpState;
 use parlor_model::world::Topology;
 use parlor_model::{Clock, Slug};
@@ -142,11 +141,7 @@ impl Bus for AmqpBus {
 
     async fn note(&self, to: &str, correlation: Option<&str>, body: Bytes) -> PortResult<()> {
         let session = self.core.session(Some(OUTAGE_MAX)).await?;
-        let sending = OutgoingMessage {
-            exchange: short(""),
-            key: short(to),
-            parcel: wire::note(correlation, body),
-        };
+        let sending = OutgoingMessage::to_queue(short(to), wire::note(correlation, body));
         match publish::send(&session, &[sending]).await.pop() {
             Some(PublishResult::Failed(error)) => Err(error),
             // Unroutable means the requester is gone.
@@ -168,28 +163,20 @@ impl Bus for AmqpBus {
                 Some(channel) => channel,
                 None => session.connection.create_channel().await.map_err(failed)?,
             };
-            let passive = QueueDeclareOptions::durable().passive();
-            let state = asking
-                .queue_declare(short(name), passive, FieldTable::default())
-                .await;
-            let (exists, ready, consumers) = match state {
+            let queue = match topology::inspect(&asking, short(name)).await {
                 Ok(queue) => {
                     channel = Some(asking);
-                    (
-                        true,
-                        queue.message_count().into(),
-                        queue.consumer_count().into(),
-                    )
+                    Some(queue)
                 }
                 // The broker closes the channel on this answer.
-                Err(error) if fault::code(&error) == Some(fault::NOT_FOUND) => (false, 0, 0),
+                Err(error) if fault::code(&error) == Some(fault::NOT_FOUND) => None,
                 Err(error) => return Err(failed(error)),
             };
             all.push(InboxStatus {
                 name: name.clone(),
-                exists,
-                ready,
-                consumers,
+                exists: queue.is_some(),
+                ready: queue.as_ref().map_or(0, Queue::message_count).into(),
+                consumers: queue.as_ref().map_or(0, Queue::consumer_count).into(),
             });
         }
         Ok(all)
@@ -208,7 +195,7 @@ impl Bus for AmqpBus {
     }
 
     async fn server_report(&self) -> PortResult<ServerReport> {
-        Ok(match version::ask(self.core.uri()).await {
+        Ok(match version::ask(&self.core.uri).await {
             Some(version) => ServerReport::of("RabbitMQ", &version, OLDEST),
             None => ServerReport::default(),
         })

@@ -34,15 +34,12 @@ pub(super) async fn claim(
         ..Default::default()
     };
     let declared = channel.exchange_declare(short(mark), ExchangeKind::Fanout, options, arguments);
-    match declared.await {
-        Ok(()) => {}
-        Err(error) => {
-            return match fault::code(&error) {
-                Some(PRECONDITION_FAILED) => Ok(Ownership::Theirs),
-                Some(ACCESS_REFUSED) => Ok(Ownership::Unknown(error.to_string())),
-                _ => Err(failed(error)),
-            };
-        }
+    if let Err(error) = declared.await {
+        return match fault::code(&error) {
+            Some(PRECONDITION_FAILED) => Ok(Ownership::Theirs),
+            Some(ACCESS_REFUSED) => Ok(Ownership::Unknown(error.to_string())),
+            _ => Err(failed(error)),
+        };
     }
     if store.passing {
         let options = QueueDeclareOptions::exclusive();

@@ -31,6 +31,17 @@ pub(super) struct OutgoingMessage {
     pub(super) parcel: AmqpMessage,
 }
 
+impl OutgoingMessage {
+    /// Addresses a queue by its name, through the default exchange.
+    pub(super) fn to_queue(queue: ShortString, parcel: AmqpMessage) -> Self {
+        Self {
+            exchange: wire::short(""),
+            key: queue,
+            parcel,
+        }
+    }
+}
+
 /// The outcome of publishing one message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum PublishResult {
@@ -42,28 +53,31 @@ pub(super) enum PublishResult {
 
 /// [`parlor_ports::bus::Bus::publish`].
 pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
-    let routes: Vec<Option<Arc<QueueRoute>>> = {
+    let routes: Vec<(usize, Arc<QueueRoute>)> = {
         let topologies = core.topologies.lock();
-        batch
-            .iter()
-            .map(|out| topologies.route(&out.inbox))
-            .collect()
+        let route = |at: usize| Some((at, topologies.route(&batch[at].inbox)?));
+        (0..batch.len()).filter_map(route).collect()
     };
     let mut results: Vec<PortResult<()>> = batch
         .iter()
         .map(|out| Err(undeclared(&out.inbox)))
         .collect();
-    let known: Vec<usize> = (0..batch.len())
-        .filter(|at| routes[*at].is_some())
-        .collect();
-    if known.is_empty() {
+    if routes.is_empty() {
         return results;
     }
-    let outcomes = match core.session(Some(OUTAGE_MAX)).await {
-        Ok(session) => send_known(core, &session, batch, &routes, &known).await,
-        Err(error) => vec![PublishResult::Failed(error); known.len()],
+    let encode = |(at, route): &(usize, Arc<QueueRoute>)| OutgoingMessage {
+        exchange: route.exchange.clone(),
+        key: route.key.clone(),
+        parcel: wire::encode(&batch[*at].envelope),
     };
-    for (at, sent) in known.into_iter().zip(outcomes) {
+    let outcomes = match core.session(Some(OUTAGE_MAX)).await {
+        Ok(session) => {
+            let sendings = routes.iter().map(encode).collect();
+            send_persistently(core, &session, sendings).await
+        }
+        Err(error) => vec![PublishResult::Failed(error); routes.len()],
+    };
+    for ((at, _), sent) in routes.into_iter().zip(outcomes) {
         results[at] = match sent {
             PublishResult::Confirmed => Ok(()),
             PublishResult::Unroutable => Err(unroutable(&batch[at].inbox)),
@@ -71,26 +85,6 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
         };
     }
     results
-}
-
-async fn send_known(
-    core: &AmqpState,
-    session: &Arc<AmqpConnection>,
-    batch: &[OutgoingEnvelope],
-    routes: &[Option<Arc<QueueRoute>>],
-    known: &[usize],
-) -> Vec<PublishResult> {
-    let prepare = |at: &usize| {
-        let route = routes[*at].as_ref()?;
-        let (exchange, key) = (route.exchange.clone(), route.key.clone());
-        Some(OutgoingMessage {
-            exchange,
-            key,
-            parcel: wire::encode(&batch[*at].envelope),
-        })
-    };
-    let sendings = known.iter().filter_map(prepare).collect();
-    send_persistently(core, session, sendings).await
 }
 
 /// Sends the messages. Unroutable ones are retried once, after redeclaring the topology.
@@ -246,7 +240,7 @@ fn unroutable(inbox: &str) -> PortError {
 }
 
 /// Fails if one of the inboxes is not declared by any topology.
-pub(super) fn unknown(core: &AmqpState, inboxes: &[String]) -> PortResult<()> {
+pub(super) fn check_declared(core: &AmqpState, inboxes: &[String]) -> PortResult<()> {
     let topologies = core.topologies.lock();
     let missing = inboxes
         .iter()

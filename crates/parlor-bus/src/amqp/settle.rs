@@ -3,11 +3,12 @@
 use super::dead_headers::DeadMark;
 use super::link::AmqpState;
 use super::publish::{self, OUTAGE_MAX, OutgoingMessage, PublishResult};
-use super::wire::{AmqpMessage, short};
+use super::shared::REQUEUE_ONE;
+use super::wire::AmqpMessage;
 use async_trait::async_trait;
 use futures::FutureExt;
 use lapin::Channel;
-use lapin::options::{BasicAckOptions, BasicNackOptions};
+use lapin::options::BasicAckOptions;
 use parking_lot::Mutex;
 use parlor_ports::bus::{Delivery, Settler, Verdict};
 use parlor_ports::{PortError, PortResult};
@@ -69,10 +70,7 @@ impl Tags {
         if self.is_shared {
             return 0;
         }
-        let taken = self
-            .taken
-            .first_key_value()
-            .map_or(u64::MAX, |(tag, _)| *tag);
+        let taken = self.taken.keys().next().map_or(u64::MAX, |tag| *tag);
         let gap = self.gaps.first().map_or(u64::MAX, |tag| *tag);
         taken.min(gap).min(self.seen + 1)
     }
@@ -141,11 +139,7 @@ impl ConsumerChannel {
 
     fn release(&mut self, tag: u64) {
         if self.tags.taken.remove(&tag).is_some() {
-            let options = BasicNackOptions {
-                multiple: false,
-                requeue: true,
-            };
-            let _ = self.channel.basic_nack(tag, options).now_or_never();
+            let _ = self.channel.basic_nack(tag, REQUEUE_ONE).now_or_never();
         }
     }
 }
@@ -232,11 +226,7 @@ impl AmqpSettler {
             reason,
             at: self.core.clock.now(),
         };
-        OutgoingMessage {
-            exchange: short(""),
-            key: queue,
-            parcel: mark.put_on(parcel),
-        }
+        OutgoingMessage::to_queue(queue, mark.put_on(parcel))
     }
 
     /// Publishes the dead letters, then acknowledges the deliveries. Releases any whose publish failed.
@@ -269,12 +259,10 @@ impl AmqpSettler {
 }
 
 fn not_kept(sent: PublishResult) -> PortError {
+    let context = "can't keep a dead letter";
     match sent {
-        PublishResult::Failed(error) => PortError::retryable("can't keep a dead letter", error),
-        _ => PortError::retryable(
-            "can't keep a dead letter",
-            "its queue is missing: declare the world again",
-        ),
+        PublishResult::Failed(error) => PortError::retryable(context, error),
+        _ => PortError::retryable(context, "its queue is missing: declare the world again"),
     }
 }
 

@@ -27,8 +27,7 @@ const CONSUMERS_MAX: usize = 4_096;
 const PREFETCH_MAX: u16 = 64;
 /// How long the broker may take to cancel a consumer.
 const LEAVING_MAX: Duration = Duration::from_secs(10);
-/// Requeues a single message.
-const GIVEN_BACK: BasicNackOptions = BasicNackOptions {
+pub(super) const REQUEUE_ONE: BasicNackOptions = BasicNackOptions {
     multiple: false,
     requeue: true,
 };
@@ -127,7 +126,7 @@ impl ChannelSlot {
             }
             let mut waiting = pin!(waiting);
             while let Some(tag) = waiting.next().await {
-                self.channel.basic_nack(tag, GIVEN_BACK).await?;
+                self.channel.basic_nack(tag, REQUEUE_ONE).await?;
             }
             Ok::<_, lapin::Error>(())
         };

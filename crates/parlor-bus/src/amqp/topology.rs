@@ -8,7 +8,7 @@ use lapin::options::{
     QueueDeleteOptions,
 };
 use lapin::types::{AMQPValue, FieldTable, MAX_SHORT_STRING_LENGTH, ShortString};
-use lapin::{Channel, Connection};
+use lapin::{Channel, Connection, Queue};
 use parking_lot::Mutex;
 use parlor_model::Slug;
 use parlor_model::world::{Binding, ExchangeKind, Topology};
@@ -78,10 +78,7 @@ impl Topologies {
         }
         self.routes = routes(&self.all);
     }
-}
 
-impl Topologies {
-    /// Forgets inboxes of a world.
     pub(super) fn forget(&mut self, world: &Slug, inboxes: &[String]) {
         let gone: HashSet<&String> = inboxes.iter().collect();
         for topology in self.all.iter_mut().filter(|t| t.world == *world) {
@@ -183,14 +180,19 @@ async fn declare_dead_letters(
     match declared.await {
         Err(error) if fault::code(&error) == Some(fault::PRECONDITION_FAILED) => {
             let another = connection.create_channel().await?;
-            let options = options.passive();
-            another
-                .queue_declare(name, options, FieldTable::default())
-                .await?;
+            inspect(&another, name).await?;
             Ok(another)
         }
         declared => declared.map(|_| channel),
     }
+}
+
+/// Asks for a queue's counts without creating it. If it is missing, the broker closes the channel.
+pub(super) async fn inspect(channel: &Channel, queue: ShortString) -> lapin::Result<Queue> {
+    let passive = QueueDeclareOptions::durable().passive();
+    channel
+        .queue_declare(queue, passive, FieldTable::default())
+        .await
 }
 
 /// Deletes queues along with their messages.
@@ -227,10 +229,8 @@ async fn declare_inbox(
     // Messages rejected by another client's consumer are dead-lettered too.
     let mut arguments = FieldTable::default();
     arguments.insert(short("x-dead-letter-exchange"), long(""));
-    arguments.insert(
-        short("x-dead-letter-routing-key"),
-        long(topology.dead_letters.clone()),
-    );
+    let dead_letters = long(topology.dead_letters.clone());
+    arguments.insert(short("x-dead-letter-routing-key"), dead_letters);
     if topology.passing {
         arguments.insert(short("x-expires"), AMQPValue::LongUInt(FORGOTTEN_MS));
     }
@@ -242,14 +242,9 @@ async fn declare_inbox(
         return Ok(());
     }
     let (exchange, key) = (short(&topology.exchange), short(&binding.key));
+    let (options, arguments) = (QueueBindOptions::default(), FieldTable::default());
     channel
-        .queue_bind(
-            queue,
-            exchange,
-            key,
-            QueueBindOptions::default(),
-            FieldTable::default(),
-        )
+        .queue_bind(queue, exchange, key, options, arguments)
         .await
 }
 
@@ -258,18 +253,15 @@ fn check_names(topology: &Topology) -> PortResult<()> {
     let too_long = inboxes
         .chain([&topology.exchange, &topology.dead_letters])
         .find(|name| name.len() > MAX_SHORT_STRING_LENGTH);
-    too_long.map_or(Ok(()), |name| {
-        let context = format!("can't declare the queues of world '{}'", topology.world);
-        let start: String = name.chars().take(60).collect();
-        let mend = format!(
-            "'{start}..' has {} bytes, AMQP allows {MAX_SHORT_STRING_LENGTH}",
-            name.len()
-        );
-        Err(PortError::terminal(
-            &context,
-            format!("{mend}: shorten the template in [routing]"),
-        ))
-    })
+    let Some(name) = too_long else {
+        return Ok(());
+    };
+    let context = format!("can't declare the queues of world '{}'", topology.world);
+    let start: String = name.chars().take(60).collect();
+    let bytes = name.len();
+    let why = format!("'{start}..' has {bytes} bytes, AMQP allows {MAX_SHORT_STRING_LENGTH}");
+    let mend = "shorten the template in [routing]";
+    Err(PortError::terminal(&context, format!("{why}: {mend}")))
 }
 
 fn kind_of(kind: ExchangeKind) -> lapin::ExchangeKind {

@@ -32,6 +32,25 @@ pub(super) struct AmqpMessage {
     pub(super) body: Bytes,
 }
 
+impl AmqpMessage {
+    pub(super) fn header(&self, name: &str) -> Option<&AMQPValue> {
+        self.properties.headers().as_ref()?.inner().get(name)
+    }
+
+    /// A header's value, if it is a string.
+    pub(super) fn text(&self, name: &str) -> Option<&str> {
+        self.header(name).and_then(as_text)
+    }
+
+    /// A copy with other headers and the same body.
+    pub(super) fn with_headers(&self, headers: FieldTable) -> Self {
+        Self {
+            properties: self.properties.clone().with_headers(headers),
+            body: self.body.clone(),
+        }
+    }
+}
+
 pub(super) fn encode(envelope: &Envelope) -> AmqpMessage {
     let mut headers = FieldTable::default();
     for (name, value) in envelope.attributes() {
@@ -59,12 +78,7 @@ pub(super) fn decode(parcel: &AmqpMessage) -> Result<Arc<Envelope>, ForeignMessa
             found[at] = as_text(value);
         }
     }
-    let look_up = |name| {
-        ATTRIBUTES
-            .iter()
-            .position(|a| *a == name)
-            .and_then(|at| found[at])
-    };
+    let look_up = |name| found[ATTRIBUTES.iter().position(|a| *a == name)?];
     Envelope::decode(look_up, &parcel.body)
         .map(Arc::new)
         .map_err(|error| ForeignMessage {
@@ -89,11 +103,9 @@ fn with_reply(properties: &BasicProperties) -> Vec<(String, String)> {
         ("correlation-id", properties.correlation_id()),
     ];
     for (name, value) in asked {
-        headers.extend(
-            value
-                .as_ref()
-                .map(|value| (name.to_owned(), value.to_string())),
-        );
+        if let Some(value) = value {
+            headers.push((name.to_owned(), value.to_string()));
+        }
     }
     headers
 }
@@ -107,7 +119,6 @@ pub(super) fn note(correlation: Option<&str>, body: Bytes) -> AmqpMessage {
     AmqpMessage { properties, body }
 }
 
-/// A header's value, if it is a string.
 pub(super) fn as_text(value: &AMQPValue) -> Option<&str> {
     match value {
         AMQPValue::LongString(text) => std::str::from_utf8(text.as_bytes()).ok(),
