@@ -64,7 +64,7 @@ pub(super) struct KafkaSubscription {
 
 impl KafkaSubscription {
     pub(super) fn open(core: &Arc<KafkaState>, options: SubscribeOptions) -> PortResult<Self> {
-        core.open()?;
+        core.check_open()?;
         core.topics
             .lock()
             .consumed_by(&options.inboxes, &options.group)?;
@@ -93,7 +93,7 @@ impl KafkaSubscription {
         std::thread::Builder::new()
             .name("kafka-consumer".to_owned())
             .spawn(move || {
-                let _told_when_gone = ended;
+                let _signals_end = ended;
                 // Dropped before the guard above, so it has left its group when the end is signalled.
                 let consumer = consumer;
                 poll(&polling, &consumer, &runtime);
@@ -112,7 +112,7 @@ impl Subscription for KafkaSubscription {
     async fn next(&mut self, max: usize) -> PortResult<Vec<Delivery>> {
         let shared = &self.shared;
         loop {
-            shared.core.open()?;
+            shared.core.check_open()?;
             if let Some(error) = shared.failed.lock().clone() {
                 return Err(error);
             }
@@ -212,14 +212,11 @@ fn wait_for_room(shared: &ConsumerState) -> bool {
 
 /// Pauses or resumes all assigned partitions. Returns false on failure.
 fn hold(consumer: &BaseConsumer<RebalanceListener>, stop: bool) -> bool {
-    let told = consumer.assignment().and_then(|all| {
-        if stop {
-            consumer.pause(&all)
-        } else {
-            consumer.resume(&all)
-        }
-    });
-    told.is_ok()
+    match consumer.assignment() {
+        Ok(all) if stop => consumer.pause(&all).is_ok(),
+        Ok(all) => consumer.resume(&all).is_ok(),
+        Err(_) => false,
+    }
 }
 
 fn trouble(shared: &ConsumerState, error: &KafkaError, runtime: &Handle) -> PortResult<()> {

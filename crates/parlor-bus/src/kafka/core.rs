@@ -37,14 +37,14 @@ pub(super) struct KafkaState {
     pub(super) closing: CancellationToken,
     /// Tracks the subscriptions' threads, through one waiting task each.
     pub(super) consuming: TaskTracker,
-    pub(super) refusal: Arc<Mutex<Option<String>>>,
+    watcher: Watcher,
     pub(super) reading_dead_letters: tokio::sync::Mutex<()>,
     pub(super) observers: Observers,
     epochs: AtomicU64,
 }
 
 /// Receives a client's error and log callbacks.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(super) struct Watcher {
     /// The last authentication or certificate error.
     refusal: Arc<Mutex<Option<String>>>,
@@ -75,12 +75,9 @@ fn producer(settings: &KafkaSettings, watcher: Watcher) -> KafkaResult<FuturePro
 impl KafkaState {
     pub(super) fn new(url: &str, clock: Arc<dyn Clock>) -> PortResult<Self> {
         let settings = KafkaSettings::parse(url)?;
-        let refusal = Arc::new(Mutex::new(None));
-        let watcher = Watcher {
-            refusal: Arc::clone(&refusal),
-        };
+        let watcher = Watcher::default();
         let creating = |error: KafkaError| fault::creating(&error);
-        let producer = producer(&settings, watcher).map_err(creating)?;
+        let producer = producer(&settings, watcher.clone()).map_err(creating)?;
         let admin = settings.admin().create().map_err(creating)?;
         let asker = settings.reader().create().map_err(creating)?;
         Ok(Self {
@@ -92,7 +89,7 @@ impl KafkaState {
             topics: Mutex::new(Topics::default()),
             closing: CancellationToken::new(),
             consuming: TaskTracker::new(),
-            refusal,
+            watcher,
             reading_dead_letters: tokio::sync::Mutex::new(()),
             observers: Observers::default(),
             epochs: AtomicU64::new(0),
@@ -114,10 +111,7 @@ impl KafkaState {
         if current.client().fatal_error().is_none() {
             return;
         }
-        let watcher = Watcher {
-            refusal: Arc::clone(&self.refusal),
-        };
-        match producer(&self.settings, watcher) {
+        match producer(&self.settings, self.watcher.clone()) {
             Ok(next) => {
                 tracing::warn!(bus = "kafka", %code, reason, "the producer gave up: another sends on");
                 *current = next;
@@ -132,7 +126,7 @@ impl KafkaState {
         self.epochs.fetch_add(1, Ordering::Relaxed) + 1
     }
 
-    pub(super) fn open(&self) -> PortResult<()> {
+    pub(super) fn check_open(&self) -> PortResult<()> {
         if self.closing.is_cancelled() {
             Err(fault::closed())
         } else {
@@ -142,12 +136,11 @@ impl KafkaState {
 
     /// Checks that a broker can be reached.
     pub(super) async fn find(&self) -> PortResult<()> {
-        let answer = self.ask(|asker| asker.client().fetch_metadata(Some(PROBE), CONNECT_MAX));
-        let Err(error) = answer.await else {
+        let Err(error) = self.probe(CONNECT_MAX).await else {
             return Ok(());
         };
         let context = format!("can't connect to Kafka at {}", self.settings.brokers);
-        if let Some(reason) = self.refusal.lock().clone() {
+        if let Some(reason) = self.watcher.refusal.lock().clone() {
             let hint = "check user, password and security.protocol in the URL";
             return Err(PortError::terminal(&context, format!("{reason}: {hint}")));
         }
@@ -157,23 +150,24 @@ impl KafkaState {
 
     pub(super) async fn ping(&self) -> PortResult<()> {
         const PING_MAX: Duration = Duration::from_secs(2);
-        self.open()?;
-        let answer = self.ask(|asker| asker.client().fetch_metadata(Some(PROBE), PING_MAX));
-        answer
-            .await
-            .map(|_| ())
-            .map_err(|error| fault::of("Kafka does not answer", &error))
+        self.check_open()?;
+        let answer = self.probe(PING_MAX).await;
+        answer.map_err(|error| fault::of("Kafka does not answer", &error))
     }
 
-    /// Runs a blocking request on the blocking thread pool.
-    pub(super) async fn ask<T: Send + 'static>(
+    /// Asks for a topic that exists on any cluster with a consumer, since listing all topics is expensive.
+    async fn probe(&self, patience: Duration) -> KafkaResult<()> {
+        let (asker, topic) = (Arc::clone(&self.asker), Some("__consumer_offsets"));
+        blocking(move || asker.client().fetch_metadata(topic, patience).map(drop)).await
+    }
+
+    /// Runs `read` on the blocking thread pool, with a new client that can scan a topic.
+    pub(super) async fn with_reader<T: Send + 'static>(
         &self,
-        question: impl FnOnce(&BaseConsumer) -> Result<T, KafkaError> + Send + 'static,
-    ) -> Result<T, KafkaError> {
-        let asker = Arc::clone(&self.asker);
-        tokio::task::spawn_blocking(move || question(&asker))
-            .await
-            .unwrap_or(Err(KafkaError::Canceled))
+        read: impl FnOnce(&BaseConsumer) -> KafkaResult<T> + Send + 'static,
+    ) -> KafkaResult<T> {
+        let config = self.settings.reader();
+        blocking(move || read(&config.create()?)).await
     }
 
     pub(super) async fn close(&self) {
@@ -196,5 +190,10 @@ impl KafkaState {
     }
 }
 
-/// A topic that exists on any cluster with a consumer. Used as a probe, since listing all is expensive.
-const PROBE: &str = "__consumer_offsets";
+/// Runs a request on the blocking thread pool.
+pub(super) async fn blocking<T: Send + 'static>(
+    request: impl FnOnce() -> KafkaResult<T> + Send + 'static,
+) -> KafkaResult<T> {
+    let answer = tokio::task::spawn_blocking(request).await;
+    answer.unwrap_or(Err(KafkaError::Canceled))
+}

@@ -3,9 +3,9 @@
 
 use super::core::KafkaState;
 use super::fault;
-use super::publish::{self, OutgoingRecord};
+use super::publish::{self, OutgoingRecord, send_one};
 use super::scan::scan;
-use super::wire::{self, KafkaRecord, header_texts};
+use super::wire::{self, KafkaRecord, header, header_texts};
 use crate::broker::{AT, DeadLetterAction, INBOX, NO_REASON, REASON, REASON_BYTES_MAX, parse_time};
 use crate::texts::listed_body;
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -84,16 +84,11 @@ fn marked(
     }
     reason.truncate(reason.floor_char_boundary(REASON_BYTES_MAX));
     let at = at.to_rfc3339_opts(SecondsFormat::Micros, true);
-    let marks = [
-        (REASON, reason.into_bytes()),
-        (INBOX, delivery.inbox.as_bytes().to_vec()),
-        (AT, at.into_bytes()),
-    ];
-    let marks = marks.map(|(name, value)| (name.to_owned(), Some(value)));
-    parcel.headers.extend(marks);
-    if let Some(key) = parcel.key.take() {
-        parcel.headers.push((KEY.to_owned(), Some(key)));
-    }
+    let headers = &mut parcel.headers;
+    headers.push(header(REASON, reason));
+    headers.push(header(INBOX, delivery.inbox.as_str()));
+    headers.push(header(AT, at));
+    headers.extend(parcel.key.take().map(|key| header(KEY, key)));
     parcel.key = Some(format!("{}/{id}", delivery.inbox).into_bytes());
     // A record without a value would be a tombstone.
     parcel.body.get_or_insert_default();
@@ -114,18 +109,12 @@ fn unmarked(mut parcel: KafkaRecord) -> (KafkaRecord, Option<String>) {
 
 /// All letters of a world, oldest first.
 async fn look(core: &KafkaState, world: &Slug) -> PortResult<(String, Vec<DeadRecord>)> {
-    core.open()?;
+    core.check_open()?;
     let topic = core.topics.lock().dead_letters_of(world);
     let context = format!("can't look into the dead letters '{topic}'");
-    let (config, name) = (core.settings.reader(), topic.clone());
-    let reading = tokio::task::spawn_blocking(move || {
-        let reader: BaseConsumer = config.create()?;
-        read(&reader, &name)
-    });
-    let found = reading.await.unwrap_or(Err(KafkaError::Canceled));
-    found
-        .map(|found| (topic, found))
-        .map_err(|error| fault::of(&context, &error))
+    let name = topic.clone();
+    let found = core.with_reader(move |reader| read(reader, &name)).await;
+    Ok((topic, found.map_err(|error| fault::of(&context, &error))?))
 }
 
 fn read(reader: &BaseConsumer, topic: &str) -> Result<Vec<DeadRecord>, KafkaError> {
@@ -215,10 +204,4 @@ pub(super) async fn take_out(
         count += 1;
     }
     Ok(count)
-}
-
-async fn send_one(core: &KafkaState, topic: &str, parcel: KafkaRecord) -> PortResult<()> {
-    let sending = OutgoingRecord { topic, parcel };
-    let sent = publish::send(core, vec![sending]).await.pop();
-    sent.unwrap_or_else(|| Err(fault::closed()))
 }

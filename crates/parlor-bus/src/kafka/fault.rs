@@ -2,7 +2,7 @@
 
 use super::config::ANSWER_MAX;
 use parlor_ports::PortError;
-use rdkafka::error::{KafkaError, RDKafkaErrorCode};
+use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -10,8 +10,7 @@ use std::time::{Duration, Instant};
 const AGAIN_AFTER: Duration = Duration::from_millis(50);
 
 /// Whether retrying with the same settings is pointless.
-fn is_final(code: RDKafkaErrorCode) -> bool {
-    use RDKafkaErrorCode as Code;
+fn is_final(code: Code) -> bool {
     matches!(
         code,
         Code::Authentication
@@ -30,8 +29,7 @@ fn is_final(code: RDKafkaErrorCode) -> bool {
 
 /// Whether a partition or group temporarily has no leader or coordinator, because it was just created or its broker
 /// changed.
-fn is_passing(code: RDKafkaErrorCode) -> bool {
-    use RDKafkaErrorCode as Code;
+fn is_passing(code: Code) -> bool {
     matches!(
         code,
         Code::NotLeaderForPartition
@@ -44,8 +42,7 @@ fn is_passing(code: RDKafkaErrorCode) -> bool {
 }
 
 /// Whether the error means that a topic was removed in the meantime.
-fn is_gone(code: RDKafkaErrorCode) -> bool {
-    use RDKafkaErrorCode as Code;
+pub(super) fn is_gone(code: Code) -> bool {
     matches!(
         code,
         Code::UnknownTopicOrPartition | Code::UnknownTopic | Code::UnknownPartition
@@ -66,7 +63,7 @@ pub(super) fn until_settled<T>(
 }
 
 fn again_while<T>(
-    passing: impl Fn(RDKafkaErrorCode) -> bool,
+    passing: impl Fn(Code) -> bool,
     mut ask: impl FnMut() -> Result<T, KafkaError>,
 ) -> Result<T, KafkaError> {
     let until = Instant::now() + ANSWER_MAX;
@@ -84,16 +81,14 @@ fn again_while<T>(
     }
 }
 
-/// Converts the error of a failed call.
 pub(super) fn of(context: &str, error: &KafkaError) -> PortError {
     match error.rdkafka_error_code() {
-        Some(code) if is_final(code) => PortError::terminal(context, plain(error)),
-        _ => PortError::retryable(context, plain(error)),
+        Some(code) => of_code(context, code),
+        None => PortError::retryable(context, error),
     }
 }
 
-/// Converts the error code with which a broker refused a topic.
-pub(super) fn of_code(context: &str, code: RDKafkaErrorCode) -> PortError {
+pub(super) fn of_code(context: &str, code: Code) -> PortError {
     if is_final(code) {
         PortError::terminal(context, code)
     } else {
@@ -135,21 +130,15 @@ mod tests {
     fn what_passes_is_asked_again_and_nothing_else() {
         let mut answers = vec![
             Ok(7),
-            Err(KafkaError::OffsetFetch(
-                RDKafkaErrorCode::NotLeaderForPartition,
-            )),
-            Err(KafkaError::MetadataFetch(
-                RDKafkaErrorCode::LeaderNotAvailable,
-            )),
+            Err(KafkaError::OffsetFetch(Code::NotLeaderForPartition)),
+            Err(KafkaError::MetadataFetch(Code::LeaderNotAvailable)),
         ];
         let asked = until_led(|| answers.pop().unwrap());
         assert_eq!(asked, Ok(7));
         let mut count = 0;
         let asked: Result<(), _> = until_led(|| {
             count += 1;
-            Err(KafkaError::OffsetFetch(
-                RDKafkaErrorCode::TopicAuthorizationFailed,
-            ))
+            Err(KafkaError::OffsetFetch(Code::TopicAuthorizationFailed))
         });
         assert!(asked.is_err());
         assert_eq!(count, 1);
@@ -158,9 +147,7 @@ mod tests {
     fn a_topic_that_went_between_two_questions_is_looked_for_again() {
         let mut answers = vec![
             Ok(7),
-            Err(KafkaError::OffsetFetch(
-                RDKafkaErrorCode::UnknownTopicOrPartition,
-            )),
+            Err(KafkaError::OffsetFetch(Code::UnknownTopicOrPartition)),
         ];
         assert_eq!(until_settled(|| answers.pop().unwrap()), Ok(7));
     }

@@ -33,7 +33,7 @@ pub(super) struct Commit {
 }
 
 /// All lanes of a subscription.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Lanes {
     epoch: u64,
     lanes: HashMap<u32, AssignedPartition>,
@@ -50,13 +50,8 @@ impl Lanes {
     pub(super) fn new(epoch: u64, prefetch: u16) -> Self {
         Self {
             epoch,
-            lanes: HashMap::new(),
-            by_place: HashMap::new(),
-            next_lane: 0,
-            waiting: VecDeque::new(),
-            waiting_bytes: 0,
-            out: 0,
             prefetch: usize::from(prefetch.max(1)),
+            ..Self::default()
         }
     }
 
@@ -85,14 +80,11 @@ impl Lanes {
     }
 
     pub(super) fn revoke_all(&mut self) {
-        *self = Self {
-            lanes: HashMap::new(),
-            by_place: HashMap::new(),
-            waiting: VecDeque::new(),
-            waiting_bytes: 0,
-            out: 0,
-            ..*self
-        };
+        self.lanes.clear();
+        self.by_place.clear();
+        self.waiting.clear();
+        self.waiting_bytes = 0;
+        self.out = 0;
     }
 
     pub(super) fn receive(&mut self, place: &TopicPartition, offset: i64, parcel: KafkaRecord) {

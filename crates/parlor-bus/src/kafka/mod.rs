@@ -111,12 +111,7 @@ impl Bus for KafkaBus {
     }
 
     async fn note(&self, to: &str, correlation: Option<&str>, body: Bytes) -> PortResult<()> {
-        let sending = publish::OutgoingRecord {
-            topic: to,
-            parcel: wire::note(correlation, body),
-        };
-        let sent = publish::send(&self.core, vec![sending]).await;
-        sent.into_iter().next().unwrap_or(Ok(()))
+        publish::send_one(&self.core, to, wire::note(correlation, body)).await
     }
 
     async fn subscribe(&self, options: SubscribeOptions) -> PortResult<Box<dyn Subscription>> {

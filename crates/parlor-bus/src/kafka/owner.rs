@@ -2,15 +2,14 @@
 //! once, the one whose record comes first owns them, until a later record releases the claim.
 
 use super::core::KafkaState;
-use super::publish::{self, OutgoingRecord};
+use super::publish::send_one;
 use super::scan::scan;
 use super::wire::KafkaRecord;
 use super::{fault, topics};
 use parlor_ports::bus::Ownership;
 use parlor_ports::store::StoreIdentity;
 use parlor_ports::{PortError, PortResult};
-use rdkafka::consumer::BaseConsumer;
-use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
+use rdkafka::error::RDKafkaErrorCode as Code;
 
 /// The value of a record that releases the claim.
 const NOBODYS: &[u8] = b"nobody's";
@@ -44,12 +43,11 @@ pub(super) async fn owner(
     mark: &str,
     store: &StoreIdentity,
 ) -> PortResult<Ownership> {
-    core.open()?;
-    let (config, topic) = (core.settings.reader(), mark.to_owned());
-    let reading = tokio::task::spawn_blocking(move || {
-        let reader: BaseConsumer = config.create()?;
+    core.check_open()?;
+    let topic = mark.to_owned();
+    let reading = core.with_reader(move |reader| {
         let mut owner = None;
-        scan(&reader, &topic, |_, record| {
+        scan(reader, &topic, |_, record| {
             let said = record.body.unwrap_or_default();
             if said == NOBODYS {
                 owner = None;
@@ -59,7 +57,7 @@ pub(super) async fn owner(
         })?;
         Ok(owner)
     });
-    let owner = match reading.await.unwrap_or(Err(KafkaError::Canceled)) {
+    let owner = match reading.await {
         Ok(owner) => owner,
         Err(error) if error.rdkafka_error_code() == Some(Code::TopicAuthorizationFailed) => {
             let why = format!("the user may not read the topic '{mark}'");
@@ -92,17 +90,6 @@ async fn write(core: &KafkaState, mark: &str, said: Vec<u8>) -> PortResult<()> {
         headers: Vec::new(),
         body: Some(said.into()),
     };
-    let sent = publish::send(
-        core,
-        vec![OutgoingRecord {
-            topic: mark,
-            parcel,
-        }],
-    )
-    .await;
-    let sent = sent
-        .into_iter()
-        .next()
-        .unwrap_or_else(|| Err(fault::closed()));
+    let sent = send_one(core, mark, parcel).await;
     sent.map_err(|error| PortError::retryable(WHAT, error))
 }

@@ -58,7 +58,7 @@ pub(super) async fn send(
     core: &KafkaState,
     sendings: Vec<OutgoingRecord<'_>>,
 ) -> Vec<PortResult<()>> {
-    if let Err(error) = core.open() {
+    if let Err(error) = core.check_open() {
         return vec![Err(error); sendings.len()];
     }
     let producer = core.producer();
@@ -97,6 +97,15 @@ pub(super) async fn send(
         }
     }
     results
+}
+
+pub(super) async fn send_one(
+    core: &KafkaState,
+    topic: &str,
+    parcel: KafkaRecord,
+) -> PortResult<()> {
+    let mut sent = send(core, vec![OutgoingRecord { topic, parcel }]).await;
+    sent.pop().unwrap_or_else(|| Err(fault::closed()))
 }
 
 fn enqueue(

@@ -54,7 +54,6 @@ impl Topics {
         }
     }
 
-    /// Forgets inboxes of a world.
     pub(super) fn forget(&mut self, world: &Slug, inboxes: &[String]) {
         for inbox in inboxes {
             self.routes.remove(inbox);
@@ -98,15 +97,15 @@ impl Topics {
     }
 
     /// The group that consumes an inbox: ours, or else the one that other processes use by convention.
-    pub(super) fn groups_of(&self, inbox: &str) -> Vec<String> {
+    pub(super) fn group_of(&self, inbox: &str) -> Option<String> {
         let route = self.routes.get(inbox);
         if let Some(group) = route.and_then(|route| route.group.clone()) {
-            return vec![group];
+            return Some(group);
         }
         let place = inbox.strip_suffix("-messages");
         let place = place.map(|place| format!("{place}-group"));
         let cast = route.map(|route| route.cast_group.to_string());
-        place.or(cast).into_iter().collect()
+        place.or(cast)
     }
 
     pub(super) fn dead_letters_of(&self, world: &Slug) -> String {

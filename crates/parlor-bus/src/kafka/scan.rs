@@ -17,14 +17,8 @@ pub(super) fn scan(
 ) -> Result<(), KafkaError> {
     let (low, end) = match fault::until_led(|| reader.fetch_watermarks(topic, 0, ANSWER_MAX)) {
         Ok(marks) => marks,
-        Err(error) => {
-            return match error.rdkafka_error_code() {
-                Some(
-                    Code::UnknownTopic | Code::UnknownTopicOrPartition | Code::UnknownPartition,
-                ) => Ok(()),
-                _ => Err(error),
-            };
-        }
+        Err(error) if error.rdkafka_error_code().is_some_and(fault::is_gone) => return Ok(()),
+        Err(error) => return Err(error),
     };
     if low >= end {
         return Ok(());

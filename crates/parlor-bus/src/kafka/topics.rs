@@ -8,7 +8,7 @@ use parlor_model::Slug;
 use parlor_model::world::Topology;
 use parlor_ports::{PortError, PortResult};
 use rdkafka::admin::{AdminOptions, NewTopic, TopicReplication};
-use rdkafka::error::RDKafkaErrorCode;
+use rdkafka::error::RDKafkaErrorCode as Code;
 use std::time::Duration;
 
 /// Maximum number of topics created in one request.
@@ -19,7 +19,7 @@ const NAME_BYTES_MAX: usize = 249;
 
 /// [`parlor_ports::bus::Bus::declare`].
 pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResult<()> {
-    core.open()?;
+    core.check_open()?;
     let context = format!("can't declare the topics of world '{}'", topology.world);
     let mut names: Vec<&str> = topology.inboxes.iter().map(|b| b.inbox.as_str()).collect();
     names.push(&topology.dead_letters);
@@ -43,7 +43,7 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
         let results = core.admin.create_topics(&topics, &options).await;
         for result in results.map_err(|error| fault::of(&context, &error))? {
             match result {
-                Ok(_) | Err((_, RDKafkaErrorCode::TopicAlreadyExists)) => {}
+                Ok(_) | Err((_, Code::TopicAlreadyExists)) => {}
                 Err((name, code)) => {
                     return Err(fault::of_code(&format!("{context}: topic '{name}'"), code));
                 }
@@ -67,22 +67,22 @@ fn log<'a>(core: &KafkaState, name: &'a str) -> NewTopic<'a> {
 }
 
 /// Creates a compacted single-partition topic if it is missing.
-pub(super) async fn create_log(core: &KafkaState, name: &str) -> Result<(), RDKafkaErrorCode> {
+pub(super) async fn create_log(core: &KafkaState, name: &str) -> Result<(), Code> {
     let (topics, options) = ([log(core, name)], options());
     let asked = core.admin.create_topics(&topics, &options).await;
     let asked = asked.map_err(|error| {
         let code = error.rdkafka_error_code();
-        code.unwrap_or(RDKafkaErrorCode::OperationTimedOut)
+        code.unwrap_or(Code::OperationTimedOut)
     })?;
     match asked.into_iter().next() {
-        Some(Err((_, code))) if code != RDKafkaErrorCode::TopicAlreadyExists => Err(code),
+        Some(Err((_, code))) if code != Code::TopicAlreadyExists => Err(code),
         _ => Ok(()),
     }
 }
 
 /// [`parlor_ports::bus::Bus::remove`].
 pub(super) async fn remove(core: &KafkaState, world: &Slug, inboxes: &[String]) -> PortResult<()> {
-    core.open()?;
+    core.check_open()?;
     core.topics.lock().forget(world, inboxes);
     let context = format!("can't delete topics of world '{world}'");
     let options = options();
@@ -91,11 +91,7 @@ pub(super) async fn remove(core: &KafkaState, world: &Slug, inboxes: &[String]) 
         let results = core.admin.delete_topics(&names, &options).await;
         for result in results.map_err(|error| fault::of(&context, &error))? {
             match result {
-                Ok(_)
-                | Err((
-                    _,
-                    RDKafkaErrorCode::UnknownTopic | RDKafkaErrorCode::UnknownTopicOrPartition,
-                )) => {}
+                Ok(_) | Err((_, Code::UnknownTopic | Code::UnknownTopicOrPartition)) => {}
                 Err((name, code)) => {
                     return Err(fault::of_code(&format!("{context}: topic '{name}'"), code));
                 }

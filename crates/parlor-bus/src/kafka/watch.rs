@@ -1,7 +1,7 @@
 //! The depth and consumer count of inboxes: a group's lag and its members.
 
 use super::config::ANSWER_MAX;
-use super::core::KafkaState;
+use super::core::{KafkaState, blocking};
 use super::fault;
 use super::observers::OBSERVERS_MAX;
 use super::offsets::settled_above;
@@ -22,24 +22,17 @@ pub(super) async fn inboxes(
     core: &Arc<KafkaState>,
     names: &[String],
 ) -> PortResult<Vec<InboxStatus>> {
-    core.open()?;
+    core.check_open()?;
     let (asking, names) = (Arc::clone(core), names.to_vec());
-    let asked =
-        tokio::task::spawn_blocking(move || fault::until_settled(|| look(&asking, &names))).await;
-    asked
-        .unwrap_or(Err(KafkaError::Canceled))
-        .map_err(|error| fault::of("can't ask about inboxes", &error))
+    let asked = blocking(move || fault::until_settled(|| look(&asking, &names))).await;
+    asked.map_err(|error| fault::of("can't ask about inboxes", &error))
 }
 
 fn look(core: &KafkaState, names: &[String]) -> Result<Vec<InboxStatus>, KafkaError> {
     let partitions = partitions(core, names)?;
     let all = |offset: Offset| -> Result<HashMap<(String, i32), Offset>, KafkaError> {
-        let list = list(
-            partitions
-                .iter()
-                .map(|(name, count)| (name.as_str(), *count)),
-            offset,
-        )?;
+        let inboxes = partitions.iter().map(|(name, n)| (name.as_str(), *n));
+        let list = list(inboxes, offset)?;
         if list.count() == 0 {
             return Ok(HashMap::new());
         }
@@ -53,12 +46,10 @@ fn look(core: &KafkaState, names: &[String]) -> Result<Vec<InboxStatus>, KafkaEr
     let mut by_group: HashMap<String, Vec<(&str, i32)>> = HashMap::new();
     let mut strays = Vec::new();
     for (name, count) in &partitions {
-        let groups = core.topics.lock().groups_of(name);
-        if groups.is_empty() {
-            strays.push((name.as_str(), *count));
-        }
-        for group in groups {
-            by_group.entry(group).or_default().push((name, *count));
+        let group = core.topics.lock().group_of(name);
+        match group {
+            Some(group) => by_group.entry(group).or_default().push((name, *count)),
+            None => strays.push((name.as_str(), *count)),
         }
     }
     if !strays.is_empty() {
@@ -198,8 +189,8 @@ fn members<'a>(
         // group is known to consume.
         let topics = subscribed(member.metadata().unwrap_or_default());
         for &(name, _) in inboxes {
-            let told = topics.as_ref().map(|topics| topics.contains(&name));
-            if told.unwrap_or_else(|| ours(name)) {
+            let is_listed = topics.as_ref().map(|topics| topics.contains(&name));
+            if is_listed.unwrap_or_else(|| ours(name)) {
                 *counts.entry(name).or_default() += 1;
             }
         }

@@ -66,18 +66,21 @@ impl KafkaRecord {
     }
 }
 
+pub(super) fn header(
+    name: impl Into<String>,
+    value: impl Into<Vec<u8>>,
+) -> (String, Option<Vec<u8>>) {
+    (name.into(), Some(value.into()))
+}
+
 pub(super) fn encode(envelope: &Envelope, key: String) -> KafkaRecord {
-    let text = |value: &str| Some(value.as_bytes().to_vec());
     let mut headers: Vec<_> = envelope
         .attributes()
         .into_iter()
-        .map(|(name, value)| (format!("{PREFIX}{name}"), text(&value)))
+        .map(|(name, value)| header(format!("{PREFIX}{name}"), value))
         .collect();
-    headers.push((
-        TRACEPARENT.to_owned(),
-        text(&envelope.traceparent.to_string()),
-    ));
-    headers.push((CONTENT_TYPE_HEADER.to_owned(), text(CONTENT_TYPE)));
+    headers.push(header(TRACEPARENT, envelope.traceparent.to_string()));
+    headers.push(header(CONTENT_TYPE_HEADER, CONTENT_TYPE));
     KafkaRecord {
         key: Some(key.into_bytes()),
         headers,
@@ -87,9 +90,8 @@ pub(super) fn encode(envelope: &Envelope, key: String) -> KafkaRecord {
 
 /// Builds a plain message that is not an envelope.
 pub(super) fn note(correlation: Option<&str>, body: Bytes) -> KafkaRecord {
-    let text = |value: &str| Some(value.as_bytes().to_vec());
-    let mut headers = vec![(CONTENT_TYPE_HEADER.to_owned(), text(CONTENT_TYPE))];
-    headers.extend(correlation.map(|id| ("correlation-id".to_owned(), text(id))));
+    let mut headers = vec![header(CONTENT_TYPE_HEADER, CONTENT_TYPE)];
+    headers.extend(correlation.map(|id| header("correlation-id", id)));
     KafkaRecord {
         key: None,
         headers,
