@@ -8,7 +8,6 @@ use parlor_ports::cache::{
     Cache, CacheCapabilities, CounterValue, LINES_KEPT, LINES_MAX, SessionHolder,
 };
 use std::collections::{BTreeMap, HashMap};
-use std::hash::Hash;
 use std::time::{Duration, Instant};
 
 /// Maximum total size of the cached lines, in bytes.
@@ -67,9 +66,9 @@ impl Histories {
 
     /// Evicts sessions other than `latest` until the rest fit.
     fn make_room(&mut self, latest: ConversationId, now: Instant) {
-        let ended: Vec<_> = keys_where(&self.sessions, |history| history.until <= now);
-        let others: Vec<_> = keys_where(&self.sessions, |_| true);
-        for id in ended.into_iter().chain(others) {
+        let ended = self.sessions.iter().filter(|(_, one)| one.until <= now);
+        let in_turn: Vec<_> = ended.chain(&self.sessions).map(|(id, _)| *id).collect();
+        for id in in_turn {
             // Leave headroom for the next lines.
             if self.bytes <= LINES_BYTES_MAX / 8 * 7 {
                 return;
@@ -114,17 +113,15 @@ impl Cache for MemoryCache {
         count: u32,
     ) -> PortResult<Option<Vec<SessionLine>>> {
         let count = count.min(through);
-        let histories = self.lines.lock();
-        let Some(history) = histories.sessions.get(&session) else {
-            return Ok((count == 0).then(Vec::new));
-        };
-        let first = through - count + 1;
         if count == 0 {
             return Ok(Some(Vec::new()));
         }
-        if history.until <= Instant::now() {
+        let histories = self.lines.lock();
+        let history = histories.sessions.get(&session);
+        let Some(history) = history.filter(|history| history.until > Instant::now()) else {
             return Ok(None);
-        }
+        };
+        let first = through - count + 1;
         let lines: Vec<_> = history.lines.range(first..=through).collect();
         Ok((lines.len() == count as usize)
             .then(|| lines.into_iter().map(|(_, line)| line.clone()).collect()))
@@ -209,11 +206,6 @@ impl Cache for MemoryCache {
 
 fn weight(line: &SessionLine) -> usize {
     LINE_BYTES + line.text.len()
-}
-
-fn keys_where<K: Copy + Eq + Hash, V>(map: &HashMap<K, V>, is: impl Fn(&V) -> bool) -> Vec<K> {
-    let chosen = map.iter().filter(|(_, value)| is(value));
-    chosen.map(|(key, _)| *key).collect()
 }
 
 #[cfg(test)]

@@ -242,8 +242,8 @@ impl Cache for RedisCache {
 
     async fn server_report(&self) -> PortResult<ServerReport> {
         let hello = server::hello();
-        let told: HashMap<String, Value> = self.link.call("tell its version", &hello).await?;
-        let text = |name: &str| match told.get(name) {
+        let reply: HashMap<String, Value> = self.link.call("tell its version", &hello).await?;
+        let text = |name: &str| match reply.get(name) {
             Some(Value::BulkString(text)) => String::from_utf8_lossy(text).into_owned(),
             _ => String::new(),
         };

@@ -63,15 +63,6 @@ impl RedisLink {
         what: &str,
         call: &impl RedisRequest,
     ) -> PortResult<T> {
-        self.within_time(what, async |mut connection| call.on(&mut connection).await)
-            .await
-    }
-
-    async fn within_time<T>(
-        &self,
-        what: &str,
-        call: impl AsyncFnOnce(RedisConnection) -> Result<T, RedisError>,
-    ) -> PortResult<T> {
         let failed = |cause: &dyn std::fmt::Display| {
             // Truncated, because a pipeline reports one error per command.
             let cause: String = cause.to_string().chars().take(CAUSE_CHARS_MAX).collect();
@@ -82,9 +73,9 @@ impl RedisLink {
         }
         let mut used = None;
         let called = timeout(CALL_TIME_MAX, async {
-            let (connection, epoch) = self.connection().await?;
+            let (mut connection, epoch) = self.connection().await?;
             used = Some(epoch);
-            call(connection).await
+            call.on(&mut connection).await
         })
         .await;
         let error = match called {

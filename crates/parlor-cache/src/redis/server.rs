@@ -101,8 +101,8 @@ pub(super) fn hello() -> Cmd {
 
 /// Whether the node reports being in a cluster. One that refuses `HELLO` counts as standalone.
 async fn is_of_cluster(connection: &mut MultiplexedConnection) -> bool {
-    let told: RedisResult<HashMap<String, Value>> = hello().query_async(connection).await;
-    let mode = told.ok().and_then(|mut told| told.remove("mode"));
+    let reply: RedisResult<HashMap<String, Value>> = hello().query_async(connection).await;
+    let mode = reply.ok().and_then(|mut reply| reply.remove("mode"));
     matches!(mode, Some(Value::BulkString(mode)) if mode == b"cluster")
 }
 
