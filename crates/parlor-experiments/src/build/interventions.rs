@@ -1,6 +1,6 @@
 //! Builds and validates the interventions.
 
-use super::{Builder, Mistake};
+use super::Builder;
 use crate::file::{InterventionTable, What, WhenTable};
 use crate::plan::{
     Correction, CrowdTrigger, Experiment, Intervention, InterventionAction, Pick, TrackedPost,
@@ -10,10 +10,8 @@ impl Builder<'_> {
     /// Adds the interventions to the experiment. Corrections are added as posts.
     pub(super) fn interventions(&mut self, experiment: &mut Experiment) {
         let file = self.file;
-        self.once(
-            "interventions",
-            file.interventions.iter().map(|one| one.name.as_str()),
-        );
+        let names = file.interventions.iter().map(|one| one.name.as_str());
+        self.once("interventions", names);
         let mut done = Vec::with_capacity(file.interventions.len());
         for (index, table) in file.interventions.iter().enumerate() {
             let at = format!("/interventions/{index}");
@@ -60,23 +58,14 @@ impl Builder<'_> {
             self.needs_opinions(at.clone());
         } else if !counts {
             let help = "add passed_on, reached, likes, depth, opinion_above or opinion_below";
-            self.mistakes
-                .push(Mistake::at(&at, "'when' waits for nothing").or(help));
+            self.report(&at, "'when' waits for nothing", help);
         }
-        let only = self
-            .file
-            .posts
-            .first()
-            .filter(|_| self.file.posts.len() == 1);
-        let name = when
-            .post
-            .as_ref()
-            .or(table.post.as_ref())
-            .or(only.map(|post| &post.name));
+        let posts = &self.file.posts;
+        let only = (posts.len() == 1).then(|| &posts[0].name);
+        let name = when.post.as_ref().or(table.post.as_ref()).or(only);
         if counts && name.is_none() {
-            let mistake = Mistake::at(&at, "'when' does not say which post is counted");
-            self.mistakes
-                .push(mistake.or("add post = \"..\" with a name of [[posts]]"));
+            let help = "add post = \"..\" with a name of [[posts]]";
+            self.report(&at, "'when' does not say which post is counted", help);
         }
         let delay = when
             .delay
@@ -150,12 +139,9 @@ impl Builder<'_> {
         let who = self.who(experiment, table.who.as_deref(), group, None, at);
         if matches!(who.pick, Pick::Account(_)) && who.pick == experiment.posts.get(post)?.who.pick
         {
-            let mistake = Mistake::at(
-                format!("{at}/who"),
-                "the author of the post would correct it",
-            );
-            self.mistakes
-                .push(mistake.or("name somebody else, or write \"most-followed\""));
+            let message = "the author of the post would correct it";
+            let help = "name somebody else, or write \"most-followed\"";
+            self.report(format!("{at}/who"), message, help);
         }
         Some(TrackedPost {
             name: table.name.clone(),
@@ -214,14 +200,12 @@ impl Builder<'_> {
             ("appeal", table.appeal.is_some()),
             ("stance", table.stance.is_some()),
         ];
-        for (key, _) in written
-            .iter()
-            .filter(|(key, is)| *is && !keys.contains(key))
-        {
-            let message = format!("what = \"{what}\" has no use for '{key}'");
-            let help = format!("it goes by {}", keys.join(", "));
-            self.mistakes
-                .push(Mistake::at(format!("{at}/{key}"), message).or(help));
+        for (key, is_written) in written {
+            if is_written && !keys.contains(&key) {
+                let message = format!("what = \"{what}\" has no use for '{key}'");
+                let help = format!("it goes by {}", keys.join(", "));
+                self.report(format!("{at}/{key}"), message, help);
+            }
         }
     }
 }

@@ -33,17 +33,12 @@ pub(super) struct Mistake {
 }
 
 impl Mistake {
-    pub(super) fn at(pointer: impl Into<String>, message: impl Into<String>) -> Self {
+    pub(super) fn without_help(pointer: &str, message: String) -> Self {
         Self {
-            pointer: pointer.into(),
-            message: message.into(),
+            pointer: pointer.to_owned(),
+            message,
             help: None,
         }
-    }
-
-    pub(super) fn or(mut self, help: impl Into<String>) -> Self {
-        self.help = Some(help.into());
-        self
     }
 }
 
@@ -99,13 +94,8 @@ impl<'a> Builder<'a> {
             surveys: Vec::new(),
             ends_with_survey: false,
         };
-        if let Some(topic) = self
-            .file
-            .behaviour
-            .opinion
-            .as_ref()
-            .and_then(|rules| rules.topic.as_ref())
-        {
+        let opinion = self.file.behaviour.opinion.as_ref();
+        if let Some(topic) = opinion.and_then(|rules| rules.topic.as_ref()) {
             self.topic("/behaviour/opinion/topic".to_owned(), topic);
         }
         let by_default = if self.names_thresholds() {
@@ -125,13 +115,30 @@ impl<'a> Builder<'a> {
         }
     }
 
+    fn report(
+        &mut self,
+        pointer: impl Into<String>,
+        message: impl Into<String>,
+        help: impl Into<String>,
+    ) {
+        self.mistakes.push(Mistake {
+            pointer: pointer.into(),
+            message: message.into(),
+            help: Some(help.into()),
+        });
+    }
+
+    fn unusable(&mut self, pointer: &str, file: &str, reason: &str) {
+        let message = format!("'{file}' can't be used: {reason}");
+        self.mistakes.push(Mistake::without_help(pointer, message));
+    }
+
     fn every(&mut self) -> u64 {
         let every = self.span("/experiment/every", &self.file.experiment.every);
         let length = u64::from(self.file.experiment.hours) * 3_600_000;
         if every.is_some_and(|every| every == 0 || length / every > MEASURED_MAX) {
             let message = format!("that is more than {MEASURED_MAX} measurements");
-            let mistake = Mistake::at("/experiment/every", message).or("measure less often");
-            self.mistakes.push(mistake);
+            self.report("/experiment/every", message, "measure less often");
         }
         every.unwrap_or(1).max(1)
     }
@@ -141,10 +148,8 @@ impl<'a> Builder<'a> {
         let corrections = file.interventions.iter();
         let corrections = corrections.filter(|one| one.what == What::Correct);
         let names = file.posts.iter().map(|post| post.name.as_str());
-        self.once(
-            "posts",
-            names.chain(corrections.map(|one| one.name.as_str())),
-        );
+        let names = names.chain(corrections.map(|one| one.name.as_str()));
+        self.once("posts", names);
         let mut posts = Vec::with_capacity(file.posts.len());
         for (index, table) in file.posts.iter().enumerate() {
             let at = format!("/posts/{index}");
@@ -154,16 +159,11 @@ impl<'a> Builder<'a> {
     }
 
     fn post(&mut self, experiment: &Experiment, table: &PostTable, at: &str) -> TrackedPost {
+        let group = table.group.as_deref();
         TrackedPost {
             name: table.name.clone(),
             at_ms: self.moment(&format!("{at}/at"), &table.at),
-            who: self.who(
-                experiment,
-                Some(&table.who),
-                table.group.as_deref(),
-                None,
-                at,
-            ),
+            who: self.who(experiment, Some(&table.who), group, None, at),
             when: None,
             topic: self.topic(format!("{at}/topic"), &table.topic),
             stance: self.stance(table.stance, at),
@@ -177,12 +177,9 @@ impl<'a> Builder<'a> {
 
     fn seeds(&mut self, experiment: &Experiment, table: &PostTable, at: &str) -> u32 {
         if table.seeds >= experiment.accounts {
-            let message = format!(
-                "there are only {} accounts besides the author",
-                experiment.accounts - 1
-            );
-            self.mistakes
-                .push(Mistake::at(format!("{at}/seeds"), message).or("write fewer"));
+            let others = experiment.accounts - 1;
+            let message = format!("there are only {others} accounts besides the author");
+            self.report(format!("{at}/seeds"), message, "write fewer");
         }
         table.seeds
     }
@@ -196,9 +193,8 @@ impl<'a> Builder<'a> {
 
     fn needs_opinions(&mut self, pointer: String) {
         if self.file.behaviour.opinion.is_none() {
-            let mistake = Mistake::at(pointer, "nobody has an opinion in this experiment");
-            self.mistakes
-                .push(mistake.or("add the table [behaviour.opinion]"));
+            let message = "nobody has an opinion in this experiment";
+            self.report(pointer, message, "add the table [behaviour.opinion]");
         }
     }
 
@@ -207,7 +203,7 @@ impl<'a> Builder<'a> {
         let names = self.file.posts.iter().map(|post| post.name.as_str());
         let found = names.clone().position(|one| one == name);
         if found.is_none() {
-            self.unknown(pointer, "post", name, "the posts", names);
+            self.unknown(pointer, "post", name, names);
         }
         found
     }
@@ -219,15 +215,13 @@ impl<'a> Builder<'a> {
         name: Option<&str>,
         at: &str,
     ) -> Option<usize> {
-        let (name, groups) = (
-            name?,
-            experiment.groups.iter().map(|group| group.name.as_str()),
-        );
+        let name = name?;
+        let groups = experiment.groups.iter().map(|group| group.name.as_str());
         let place = groups
             .clone()
             .position(|one| people::is_same_name(one, name));
         if place.is_none() {
-            self.unknown(format!("{at}/group"), "group", name, "the groups", groups);
+            self.unknown(format!("{at}/group"), "group", name, groups);
         }
         place
     }
@@ -245,26 +239,17 @@ impl<'a> Builder<'a> {
             let names: Vec<String> = (0..experiment.accounts.min(10_000))
                 .map(|one| experiment.name_of(one))
                 .collect();
-            let like = suggest(
-                name,
-                "",
-                others
-                    .iter()
-                    .copied()
-                    .chain(names.iter().map(String::as_str)),
-            );
-            let help = like
-                .filter(|like| like.starts_with("did you mean"))
-                .unwrap_or_else(|| {
-                    let others: String = others
-                        .iter()
-                        .map(|other| format!("\"{other}\", "))
-                        .collect();
-                    format!("write {others}a name such as \"{}\"", experiment.name_of(0))
-                });
+            let candidates = others
+                .iter()
+                .copied()
+                .chain(names.iter().map(String::as_str));
+            let like =
+                suggest(name, "", candidates).filter(|like| like.starts_with("did you mean"));
+            let others: String = others.iter().map(|one| format!("\"{one}\", ")).collect();
+            let example = format!("write {others}a name such as \"{}\"", experiment.name_of(0));
             let short: String = name.chars().take(60).collect();
-            self.mistakes
-                .push(Mistake::at(pointer, format!("there is no account '{short}'")).or(help));
+            let message = format!("there is no account '{short}'");
+            self.report(pointer, message, like.unwrap_or(example));
         }
         account
     }
@@ -290,9 +275,8 @@ impl<'a> Builder<'a> {
         let place = self.group_named(experiment, group, at);
         if place.is_some() && matches!(pick, Pick::Account(_)) {
             let message = "somebody who is named can't be looked for in a group";
-            self.mistakes.push(
-                Mistake::at(format!("{at}/group"), message).or("take out 'group', or write a rule"),
-            );
+            let help = "take out 'group', or write a rule";
+            self.report(format!("{at}/group"), message, help);
         }
         AccountSelection {
             pick,
@@ -327,14 +311,12 @@ impl<'a> Builder<'a> {
             if count > max {
                 let message = format!("so many accounts make {count:.0} {key} in this time");
                 let help = format!("at most {max:.0} fit: lower '{key}_per_hour'");
-                let pointer = format!("/feed/{key}_per_hour");
-                self.mistakes.push(Mistake::at(pointer, message).or(help));
+                self.report(format!("/feed/{key}_per_hour"), message, help);
             }
         }
         if experiment.accounts as usize * experiment.topics.len() > INTERESTS_MAX {
             let message = "so many accounts can't have so many interests";
-            self.mistakes
-                .push(Mistake::at("/groups", message).or("have fewer topics"));
+            self.report("/groups", message, "have fewer topics");
         }
     }
 
@@ -347,8 +329,7 @@ impl<'a> Builder<'a> {
         let hours = self.file.experiment.hours;
         if moment.is_some_and(|ms| ms >= u64::from(hours) * 3_600_000) {
             let message = format!("the experiment is over after {hours} hours");
-            self.mistakes
-                .push(Mistake::at(pointer, message).or("write an earlier time, or more 'hours'"));
+            self.report(pointer, message, "write an earlier time, or more 'hours'");
         }
         moment
     }
@@ -357,10 +338,8 @@ impl<'a> Builder<'a> {
         let span = millis(text);
         if span.is_none() {
             let short: String = text.chars().take(40).collect();
-            self.mistakes.push(
-                Mistake::at(pointer, format!("'{short}' is no time"))
-                    .or("write 90s, 30m, 12h or 2d"),
-            );
+            let message = format!("'{short}' is no time");
+            self.report(pointer, message, "write 90s, 30m, 12h or 2d");
         }
         span
     }
@@ -368,10 +347,8 @@ impl<'a> Builder<'a> {
     /// Checks that a key required by this kind of intervention is present.
     fn needed<T>(&mut self, value: Option<T>, key: &str, sample: &str, at: &str) -> Option<T> {
         if value.is_none() {
-            self.mistakes.push(
-                Mistake::at(at, format!("this intervention has no '{key}'"))
-                    .or(format!("add the line {key} = {sample}")),
-            );
+            let message = format!("this intervention has no '{key}'");
+            self.report(at, message, format!("add the line {key} = {sample}"));
         }
         value
     }
@@ -381,14 +358,13 @@ impl<'a> Builder<'a> {
         pointer: String,
         kind: &str,
         name: &str,
-        all: &str,
         names: impl IntoIterator<Item = &'n str> + Clone,
     ) {
         let short: String = name.chars().take(60).collect();
         self.mistakes.push(Mistake {
             pointer,
             message: format!("there is no {kind} '{short}'"),
-            help: suggest(name, all, names),
+            help: suggest(name, &format!("the {kind}s"), names),
         });
     }
 
@@ -398,19 +374,13 @@ impl<'a> Builder<'a> {
         for (index, name) in names.enumerate() {
             if !seen.insert(name) {
                 // A correction is listed among the interventions, not the posts.
-                let own = if list == "posts" {
-                    self.file.posts.len()
-                } else {
-                    usize::MAX
-                };
-                let pointer = if index < own {
-                    format!("/{list}/{index}/name")
-                } else {
+                let pointer = if list == "posts" && index >= self.file.posts.len() {
                     "/interventions".to_owned()
+                } else {
+                    format!("/{list}/{index}/name")
                 };
                 let message = format!("'{name}' is there twice");
-                self.mistakes
-                    .push(Mistake::at(pointer, message).or("give each a name of its own"));
+                self.report(pointer, message, "give each a name of its own");
             }
         }
     }

@@ -1,6 +1,6 @@
 //! The population: groups, profiles, and the topics that interest them.
 
-use super::{Builder, Mistake};
+use super::Builder;
 use crate::file::GroupTable;
 use crate::plan::{Experiment, PopulationGroup, Roster};
 use parlor_import::profiles::{LineFinding, plain_name};
@@ -26,32 +26,23 @@ impl Builder<'_> {
         };
         match self.files.profiles(file) {
             Ok(profiles) => self.profiles = profiles,
-            Err(reason) => {
-                let message = format!("'{file}' can't be used: {reason}");
-                self.mistakes.push(Mistake::at("/population/file", message));
-            }
+            Err(reason) => self.unusable("/population/file", file, &reason),
         }
         self.profiles.is_some()
     }
 
     /// The number of accounts, unless a graph determines it.
     pub(super) fn accounts(&self) -> u32 {
-        let count = self
-            .profiles
-            .as_ref()
-            .map(|profiles| profiles.accounts.len());
-        count.map_or(self.file.population.accounts, |count| {
-            u32::try_from(count).unwrap_or(u32::MAX)
-        })
+        match &self.profiles {
+            Some(profiles) => u32::try_from(profiles.accounts.len()).unwrap_or(u32::MAX),
+            None => self.file.population.accounts,
+        }
     }
 
     /// Every topic that someone is interested in, plus the empty topic for posts that name none.
     pub(super) fn topics(&self) -> Vec<String> {
-        let interests = self
-            .file
-            .groups
-            .iter()
-            .flat_map(|group| group.interests.keys());
+        let groups = &self.file.groups;
+        let interests = groups.iter().flat_map(|group| group.interests.keys());
         let mut topics: BTreeSet<String> = interests.cloned().collect();
         let own = self.profiles.iter().flat_map(|profiles| &profiles.topics);
         let new: Vec<_> = own
@@ -76,8 +67,8 @@ impl Builder<'_> {
             let add =
                 format!("add interests = {{ \"{name}\" = 0.5 }} to a group, or take 'topic' out");
             let help = suggest(name, "the topics", known.clone()).filter(|_| known.count() > 0);
-            let mistake = Mistake::at(pointer, format!("nobody has an interest in '{name}'"));
-            self.mistakes.push(mistake.or(help.unwrap_or(add)));
+            let message = format!("nobody has an interest in '{name}'");
+            self.report(pointer, message, help.unwrap_or(add));
         }
         place.unwrap_or(0)
     }
@@ -98,8 +89,7 @@ impl Builder<'_> {
         self.once("groups", tables.iter().map(|group| group.name.as_str()));
         if tables.iter().all(|group| group.share <= 0.0) {
             let message = "nobody belongs to any group";
-            self.mistakes
-                .push(Mistake::at("/groups/0/share", message).or("write a share above 0"));
+            self.report("/groups/0/share", message, "write a share above 0");
         }
         let group = |group: GroupTable| PopulationGroup {
             share: group.share,
@@ -117,12 +107,8 @@ impl Builder<'_> {
 
     /// The profiles with their groups and topics looked up.
     pub(super) fn roster(&self, groups: &[PopulationGroup]) -> Option<Roster> {
-        let (file, profiles) = self
-            .file
-            .population
-            .file
-            .as_ref()
-            .zip(self.profiles.clone())?;
+        let file = self.file.population.file.as_ref()?;
+        let profiles = self.profiles.clone()?;
         let names = groups.iter().map(|group| &group.name);
         let places: Vec<_> = profiles
             .groups
@@ -136,11 +122,8 @@ impl Builder<'_> {
             let help = like.map_or(add.to_owned(), |like| {
                 format!("{like}; or {add}").replace("?;", "?")
             });
-            Some(LineFinding::new(
-                own.line,
-                format!("there is no group '{name}'"),
-                help,
-            ))
+            let message = format!("there is no group '{name}'");
+            Some(LineFinding::new(own.line, message, help))
         });
         self.files.blame(file, unknown.collect());
         let topics = profiles
@@ -156,13 +139,7 @@ impl Builder<'_> {
 
     /// Reports accounts that lack a persona when others have one: a model would invent one for them.
     pub(super) fn personas(&self, experiment: &Experiment) {
-        let Some((file, roster)) = self
-            .file
-            .population
-            .file
-            .as_ref()
-            .zip(experiment.roster.as_ref())
-        else {
+        let (Some(file), Some(roster)) = (&self.file.population.file, &experiment.roster) else {
             return;
         };
         let accounts = &roster.profiles.accounts;
@@ -193,15 +170,11 @@ impl Builder<'_> {
 
     /// Whether anybody is given a threshold.
     pub(super) fn names_thresholds(&self) -> bool {
-        let behaviour = &self.file.behaviour;
+        let (behaviour, groups) = (&self.file.behaviour, &self.file.groups);
         let mut own = self.profiles.iter().flat_map(|profiles| &profiles.accounts);
         behaviour.threshold > 0.0
             || behaviour.sources > 1
-            || self
-                .file
-                .groups
-                .iter()
-                .any(|group| group.threshold.is_some())
+            || groups.iter().any(|group| group.threshold.is_some())
             || own.any(|own| own.threshold.is_some())
     }
 }

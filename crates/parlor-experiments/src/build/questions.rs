@@ -1,9 +1,10 @@
 //! Builds and validates the thinking accounts, the participants and the surveys.
 
-use super::{Builder, Mistake};
+use super::Builder;
 use crate::file::{AccountState, ParticipantsTable, QuestionTable, SurveyTable, ThinkingTable};
 use crate::plan::Experiment;
 use crate::questions::{AccountSample, AnswerForm, Participants, Survey, SurveyQuestion, Thinking};
+use crate::span::millis;
 use std::collections::BTreeSet;
 
 /// The default time to wait for a person, in milliseconds.
@@ -22,10 +23,8 @@ impl Builder<'_> {
         if let Some(table) = &file.participants {
             experiment.participants = Some(self.participants(experiment, table));
         }
-        self.once(
-            "survey",
-            file.survey.iter().map(|survey| survey.name.as_str()),
-        );
+        let names = file.survey.iter().map(|survey| survey.name.as_str());
+        self.once("survey", names);
         for (index, table) in file.survey.iter().enumerate() {
             let survey = self.survey(experiment, table, &format!("/survey/{index}"));
             experiment.surveys.push(survey);
@@ -46,8 +45,7 @@ impl Builder<'_> {
         let is_drawn = table.share.is_some() || table.group.is_some();
         if !is_drawn && table.accounts.is_empty() && self.file.survey.is_empty() {
             let help = "add share = 0.05, a group or accounts; share = 0 if that is meant";
-            self.mistakes
-                .push(Mistake::at(at, "nobody thinks").or(help));
+            self.report(at, "nobody thinks", help);
         }
         let takes = table
             .takes
@@ -74,9 +72,8 @@ impl Builder<'_> {
     fn participants(&mut self, experiment: &Experiment, table: &ParticipantsTable) -> Participants {
         let at = "/participants";
         if table.count.is_none() && table.accounts.is_empty() {
-            let mistake = Mistake::at(at, "no account is held for anybody");
-            self.mistakes
-                .push(mistake.or("add count = 3, or accounts with their names"));
+            let help = "add count = 3, or accounts with their names";
+            self.report(at, "no account is held for anybody", help);
         }
         self.enough(experiment, table.count, "/participants/count".to_owned());
         let is_drawn = table.count.is_some() || table.group.is_some();
@@ -100,8 +97,7 @@ impl Builder<'_> {
     fn enough(&mut self, experiment: &Experiment, count: Option<u32>, pointer: String) {
         if count.is_some_and(|count| count > experiment.accounts) {
             let message = format!("there are only {} accounts", experiment.accounts);
-            self.mistakes
-                .push(Mistake::at(pointer, message).or("write fewer"));
+            self.report(pointer, message, "write fewer");
         }
     }
 
@@ -114,13 +110,9 @@ impl Builder<'_> {
         at: &str,
     ) -> Vec<u32> {
         if is_drawn && !names.is_empty() {
-            let mistake = Mistake::at(
-                format!("{at}/accounts"),
-                "those who are named can't be drawn as well",
-            );
-            self.mistakes.push(
-                mistake.or("keep either 'accounts' or what says how many and of which group"),
-            );
+            let message = "those who are named can't be drawn as well";
+            let help = "keep either 'accounts' or what says how many and of which group";
+            self.report(format!("{at}/accounts"), message, help);
         }
         let accounts = names.iter().enumerate().filter_map(|(index, name)| {
             self.account_named(experiment, format!("{at}/accounts/{index}"), name, &[])
@@ -129,20 +121,10 @@ impl Builder<'_> {
     }
 
     fn survey(&mut self, experiment: &Experiment, table: &SurveyTable, at: &str) -> Survey {
-        let times = table
-            .at
-            .iter()
-            .enumerate()
-            .filter(|(_, time)| *time != "never");
-        let times = times.filter_map(|(index, time)| {
-            let pointer = format!("{at}/at/{index}");
+        let times = table.at.iter().enumerate().filter_map(|(index, time)| {
             // A survey may be the last thing that happens.
-            let is_end = crate::span::millis(time) == Some(experiment.length_ms);
-            if is_end {
-                Some(experiment.length_ms)
-            } else {
-                self.moment(&pointer, time)
-            }
+            let end = millis(time).filter(|ms| *ms == experiment.length_ms);
+            end.or_else(|| self.moment(&format!("{at}/at/{index}"), time))
         });
         let at_ms: BTreeSet<u64> = times.collect();
         let names = table
@@ -169,13 +151,11 @@ impl Builder<'_> {
         };
         if asked * at_ms.len() * questions.len() > ANSWERS_MAX {
             let message = format!("that may make more than {ANSWERS_MAX} answers");
-            self.mistakes
-                .push(Mistake::at(at, message).or("write a smaller 'sample'"));
+            self.report(at, message, "write a smaller 'sample'");
         }
         if table.only_thinking && self.file.thinking.is_none() && self.file.participants.is_none() {
-            let mistake = Mistake::at(format!("{at}/only_thinking"), "nobody thinks");
-            self.mistakes
-                .push(mistake.or("add [thinking], or take this line out"));
+            let help = "add [thinking], or take this line out";
+            self.report(format!("{at}/only_thinking"), "nobody thinks", help);
         }
         Survey {
             name: table.name.clone(),
@@ -193,20 +173,15 @@ impl Builder<'_> {
         at: &str,
     ) -> SurveyQuestion {
         if table.state.is_none() && table.text.trim().is_empty() {
-            let mistake = Mistake::at(at, "this question has no words");
-            self.mistakes
-                .push(mistake.or("add text = \"..\", or a 'state'"));
+            let help = "add text = \"..\", or a 'state'";
+            self.report(at, "this question has no words", help);
         }
         if table.state.is_some() && !(table.options.is_empty() && table.scale.is_empty()) {
-            let mistake = Mistake::at(
-                format!("{at}/state"),
-                "what is read off an account has no options and no scale",
-            );
-            self.mistakes.push(mistake.or("take them out, or 'state'"));
+            let message = "what is read off an account has no options and no scale";
+            self.report(format!("{at}/state"), message, "take them out, or 'state'");
         }
         let form = AnswerForm::new(&table.options, &table.scale);
-        let form =
-            form.map_err(|(message, help)| self.mistakes.push(Mistake::at(at, message).or(help)));
+        let form = form.map_err(|(message, help)| self.report(at, message, help));
         SurveyQuestion {
             name: table.name.clone(),
             text: table.text.clone(),
@@ -229,22 +204,15 @@ impl Builder<'_> {
             self.needs_opinions(format!("{at}/state"));
             return 0;
         }
+        let Some(name) = &table.post else {
+            let message = "this question does not say which post it is about";
+            self.report(format!("{at}/state"), message, "add post = \"..\"");
+            return 0;
+        };
         let names = experiment.posts.iter().map(|post| post.name.as_str());
-        let place = names
-            .clone()
-            .position(|name| Some(name) == table.post.as_deref());
-        match (&table.post, place) {
-            (_, Some(_)) => {}
-            (Some(name), None) => {
-                self.unknown(format!("{at}/post"), "post", name, "the posts", names)
-            }
-            (None, None) => {
-                let mistake = Mistake::at(
-                    format!("{at}/state"),
-                    "this question does not say which post it is about",
-                );
-                self.mistakes.push(mistake.or("add post = \"..\""));
-            }
+        let place = names.clone().position(|one| one == name);
+        if place.is_none() {
+            self.unknown(format!("{at}/post"), "post", name, names);
         }
         place.unwrap_or(0)
     }
