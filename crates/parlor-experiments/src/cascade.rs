@@ -100,12 +100,8 @@ impl Cascade {
         for place in (1..all).rev() {
             let here = below[place];
             below[self.sharers[place].parent as usize] += here;
-            #[expect(clippy::cast_precision_loss, reason = "at most a million each")]
-            {
-                sum += here as f64 * (all as u64 - here) as f64;
-            }
+            sum += here as f64 * (all as u64 - here) as f64;
         }
-        #[expect(clippy::cast_precision_loss, reason = "at most a million each")]
         let pairs = all as f64 * (all - 1) as f64 / 2.0;
         sum / pairs
     }

@@ -218,7 +218,6 @@ fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Me
     })
 }
 
-#[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
 fn of_crowd(outcome: &RunOutcome) -> Vec<(Measure, f64)> {
     let sum = |of: fn(&Diet) -> u64| outcome.diet.iter().map(of).sum::<u64>() as f64;
     let seen = sum(|diet| diet.seen);
@@ -246,10 +245,6 @@ fn of_crowd(outcome: &RunOutcome) -> Vec<(Measure, f64)> {
 }
 
 /// For each question at each time, the mean or each option's share, among those who answered.
-#[expect(
-    clippy::cast_precision_loss,
-    reason = "at most millions of answers, and a year"
-)]
 fn of_surveys(plan: &Experiment, outcome: &RunOutcome) -> Vec<(Measure, f64)> {
     let mut asked: BTreeMap<_, Vec<f64>> = BTreeMap::new();
     for answer in &outcome.answers {

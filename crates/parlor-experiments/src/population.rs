@@ -45,7 +45,6 @@ impl Population {
             let spread = if has_own { 0.0 } else { plan.spread };
             for interest in &plan.groups[group].interests {
                 let own = (tastes.unit() * 2.0 - 1.0) * spread;
-                #[expect(clippy::cast_possible_truncation, reason = "from -1 to 1")]
                 interests.push((interest + own).clamp(-1.0, 1.0) as f32);
             }
             if let Some((roster, own)) = profile {
@@ -57,9 +56,7 @@ impl Population {
         }
         let mut sum = 0.0;
         let active = members.iter().zip(&plan.groups).map(|(members, group)| {
-            #[expect(clippy::cast_precision_loss, reason = "at most a million")]
-            let count = members.len() as f64;
-            sum += count * group.activity;
+            sum += members.len() as f64 * group.activity;
             sum
         });
         let mut people = Self {

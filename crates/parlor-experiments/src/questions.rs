@@ -50,12 +50,6 @@ impl AccountSample {
     }
 
     /// How many to draw out of `among`. A positive share draws at least one.
-    #[expect(
-        clippy::cast_precision_loss,
-        clippy::cast_possible_truncation,
-        clippy::cast_sign_loss,
-        reason = "a part of at most a million"
-    )]
     pub(crate) fn size(&self, among: usize) -> usize {
         let part = (among as f64 * self.share).round() as usize;
         let part = part.max(usize::from(self.share > 0.0));

@@ -23,11 +23,6 @@ pub fn millis(text: &str) -> Option<u64> {
     if !(0.0..=HOURS_MAX).contains(&hours) {
         return None;
     }
-    #[expect(
-        clippy::cast_possible_truncation,
-        clippy::cast_sign_loss,
-        reason = "from 0 to a year"
-    )]
     Some((hours * 3_600_000.0).round() as u64)
 }
 

@@ -286,7 +286,6 @@ impl<'a> Builder<'a> {
     }
 
     /// Checks that the expected posts, reads and interests fit the limits.
-    #[expect(clippy::cast_precision_loss, reason = "an estimate")]
     fn room(&mut self, experiment: &Experiment) {
         let whole: f64 = experiment.groups.iter().map(|group| group.share).sum();
         let active = experiment.groups.iter().map(|g| g.share * g.activity);

@@ -22,7 +22,6 @@ pub(crate) struct Opinions {
     stances: Vec<Option<f32>>,
 }
 
-#[expect(clippy::cast_possible_truncation, reason = "from -1 to 1")]
 fn bounded(opinion: f64) -> f32 {
     opinion.clamp(-1.0, 1.0) as f32
 }
@@ -97,7 +96,6 @@ impl Opinions {
         self.sum += self.of(reader) - before;
     }
 
-    #[expect(clippy::cast_precision_loss, reason = "at most a million")]
     pub(super) fn mean(&self) -> f64 {
         self.sum / self.now.len() as f64
     }

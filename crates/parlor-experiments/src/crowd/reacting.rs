@@ -120,7 +120,6 @@ impl Crowd<'_> {
             let off = dice.roll("experiment.threshold").unit() * 2.0 - 1.0;
             group.threshold + off * self.plan.behaviour.threshold_spread
         });
-        #[expect(clippy::cast_precision_loss, reason = "at most a million")]
         let followed = self.graph.followed(reader).len().max(1) as f64;
         f64::from(sources) / followed >= threshold
     }

@@ -129,7 +129,6 @@ impl Crowd<'_> {
     }
 
     fn rank(&self, reader: u32, offered: &OfferedPosts, at_ms: u64, order: &mut RankTournament) {
-        #[expect(clippy::cast_precision_loss, reason = "at most a year")]
         let age_ms = |act: &PostEvent| at_ms.saturating_sub(act.at_ms).cast_signed() as f64;
         if self.rules.by == By::Time {
             return order.enter(offered.acts.iter().map(|act| -age_ms(act)));

@@ -22,10 +22,6 @@ pub(super) fn ties(accounts: u32, degree: u32, roll: &mut Roll) -> Vec<AccountPa
     let (mut row, mut column) = (1_u64, -1.0_f64);
     loop {
         column += 1.0 + ((1.0 - roll.unit()).ln() / left_out).floor();
-        #[expect(
-            clippy::cast_precision_loss,
-            reason = "rows are accounts, at most a million"
-        )]
         while column >= row as f64 && row < u64::from(accounts) {
             column -= row as f64;
             row += 1;
@@ -33,11 +29,7 @@ pub(super) fn ties(accounts: u32, degree: u32, roll: &mut Roll) -> Vec<AccountPa
         if row >= u64::from(accounts) {
             return ties;
         }
-        #[expect(
-            clippy::cast_possible_truncation,
-            clippy::cast_sign_loss,
-            reason = "a column is an account before the row's"
-        )]
+        // The column is an account before the row's, so it fits.
         ties.push((row as u32, column as u32));
     }
 }

@@ -84,7 +84,6 @@ fn points(curve: &MeanCurve) -> Vec<[f64; 4]> {
     let points = kept.filter_map(|(_, (at_ms, sum))| {
         let estimate = sum.estimate()?;
         let (low, high) = estimate.interval.unwrap_or((estimate.mean, estimate.mean));
-        #[expect(clippy::cast_precision_loss, reason = "at most a year")]
         Some([*at_ms as f64 / 3_600_000.0, estimate.mean, low, high])
     });
     points.collect()

@@ -1,8 +1,4 @@
 //! Networks as SVG: the follow graph, and a post's cascade.
-#![expect(
-    clippy::cast_precision_loss,
-    reason = "counts of accounts, as coordinates"
-)]
 
 use super::{COLOURS, colour, figure, key};
 use crate::graph::Graph;

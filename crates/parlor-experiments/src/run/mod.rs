@@ -91,11 +91,6 @@ struct Simulation<'a> {
     answers: Vec<SurveyAnswer>,
 }
 
-#[expect(clippy::cast_precision_loss, reason = "at most a year of milliseconds")]
-fn real(at_ms: u64) -> f64 {
-    at_ms as f64
-}
-
 impl<'a> Simulation<'a> {
     fn new(plan: &'a Experiment, seed: u64, respondents: &'a dyn Respondents) -> Self {
         let (dice, crowd) = (Dice::new(seed, Uuid::nil()), Crowd::new(plan, seed));
@@ -129,7 +124,7 @@ impl<'a> Simulation<'a> {
             .deliberation
             .next_ms()
             .filter(|due_ms| *due_ms <= planned_ms);
-        if self.next < real(decided_ms.unwrap_or(planned_ms)) {
+        if self.next < decided_ms.unwrap_or(planned_ms) as f64 {
             self.happen();
         } else if let Some(due_ms) = decided_ms {
             self.now_ms = due_ms;
@@ -152,7 +147,7 @@ impl<'a> Simulation<'a> {
             AgendaItem::Post(place) => self.launch(place, at_ms),
             AgendaItem::Intervention(place) => {
                 if self.intervene(place, at_ms) {
-                    self.next = real(at_ms) + self.pause();
+                    self.next = at_ms as f64 + self.pause();
                 }
             }
             AgendaItem::Wait(place) => self.agenda.arm(place),
@@ -200,11 +195,7 @@ impl<'a> Simulation<'a> {
         if self.plan.accounts > CACHED_ACCOUNTS_MAX && turn.is_multiple_of(LOOK_AHEAD as u64) {
             self.look_ahead();
         }
-        #[expect(
-            clippy::cast_possible_truncation,
-            clippy::cast_sign_loss,
-            reason = "milliseconds within the run"
-        )]
+        // Milliseconds within the run, so they fit.
         let at_ms = self.next as u64;
         self.now_ms = at_ms;
         let rules = self.crowd.rules();

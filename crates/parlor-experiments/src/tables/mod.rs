@@ -259,7 +259,6 @@ fn whole(number: impl TryInto<i64>) -> Cell<'static> {
     Cell::Whole(number.try_into().unwrap_or(i64::MAX))
 }
 
-#[expect(clippy::cast_precision_loss, reason = "at most a year of milliseconds")]
 fn seconds(at_ms: u64) -> f64 {
     at_ms as f64 / 1_000.0
 }

@@ -3,7 +3,6 @@
 use crate::plan::{AccountSelection, CrowdTrigger, Experiment, Pick};
 use crate::questions::AccountSample;
 
-#[expect(clippy::cast_precision_loss, reason = "at most a year")]
 pub(super) fn time(ms: u64) -> String {
     if ms.is_multiple_of(1_800_000) {
         format!("{} h", ms as f64 / 3_600_000.0)
