@@ -26,14 +26,11 @@ pub struct Cascade {
 impl Cascade {
     /// Adds an account that got the post from `from`. If `from` is not in the cascade, the author becomes its
     /// parent.
-    pub(super) fn add(&mut self, account: u32, from: u32, at_ms: u64) -> u32 {
+    pub(super) fn add(&mut self, account: u32, from: u32, at_ms: u64) {
         let parent = self.places.get(&from).copied().unwrap_or(0);
-        let depth = match self.sharers.get(parent as usize) {
-            Some(parent) => parent.depth + 1,
-            None => 0,
-        };
-        let place = u32::try_from(self.sharers.len()).unwrap_or(u32::MAX);
-        self.places.insert(account, place);
+        let above = self.sharers.get(parent as usize);
+        let depth = above.map_or(0, |above| above.depth + 1);
+        self.places.insert(account, self.scale());
         self.sharers.push(Sharer {
             account,
             parent,
@@ -44,7 +41,6 @@ impl Cascade {
             self.levels.push(0);
         }
         self.levels[depth as usize] += 1;
-        depth
     }
 
     /// Whether somebody wrote the post or passed it on.

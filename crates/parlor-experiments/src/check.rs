@@ -21,13 +21,10 @@ pub fn schema() -> Value {
             }
         }
     }
-    for place in [
-        "/properties/feed",
-        "/properties/experiment",
-        "/properties/behaviour",
-    ] {
+    for name in ["feed", "experiment", "behaviour"] {
         // Their defaults are given on the individual keys.
-        if let Some(table) = schema.pointer_mut(place).and_then(Value::as_object_mut) {
+        let table = schema.pointer_mut(&format!("/properties/{name}"));
+        if let Some(table) = table.and_then(Value::as_object_mut) {
             table.shift_remove("default");
         }
     }
@@ -64,13 +61,7 @@ pub fn load(
 
 fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &NamedFiles<'_>) -> Option<Study> {
     let json = form.json().clone();
-    let file = match parse(json.clone()) {
-        Ok(file) => file,
-        Err(mistake) => {
-            blame(form, mistake);
-            return None;
-        }
-    };
+    let file = parse(json.clone()).map_err(|one| blame(form, one)).ok()?;
     let name = Slug::new(file.experiment.name.as_str()).map_err(|invalid| {
         let help = Slug::of_name(&file.experiment.name).map(|slug| format!("for example '{slug}'"));
         form.blame("/experiment/name", invalid.to_string(), help);

@@ -5,7 +5,7 @@ use crate::plan::{Experiment, Study};
 use crate::questions::AnswerForm;
 use crate::statistics::{MeanEstimate, RunningMean};
 use indexmap::IndexMap;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The subject name for measures of the whole crowd. No post can have this name.
 pub(crate) const CROWD: &str = "(crowd)";
@@ -81,50 +81,31 @@ impl Comparison {
     }
 
     fn add_curves(&mut self, condition: usize, plan: &Experiment, outcome: &RunOutcome) {
-        let mut add = |measure: Measure, points: &mut dyn Iterator<Item = (u64, f64)>| {
-            let curve = self
-                .curves
-                .entry(measure)
-                .or_default()
-                .entry(condition)
-                .or_default();
+        let mut add = |about: &str, name: &str, points: &mut dyn Iterator<Item = (u64, f64)>| {
+            let curves = self.curves.entry(Measure::new(about, name)).or_default();
+            let curve = curves.entry(condition).or_default();
             points.for_each(|(at_ms, value)| curve.entry(at_ms).or_default().add(value));
         };
-        for (place, post) in plan
-            .posts
-            .iter()
-            .enumerate()
-            .filter(|(place, _)| outcome.posts[*place].author.is_some())
-        {
+        for (place, post) in plan.posts.iter().enumerate() {
+            if outcome.posts[place].author.is_none() {
+                continue;
+            }
             let samples = outcome.spread.iter().filter(|sample| sample.post == place);
             // A post has no reach until it is posted, and that time may differ between runs.
             let first_ms = samples.clone().next().map_or(0, |sample| sample.at_ms);
             let before = (0..)
                 .map(|n| (n * plan.every_ms, 0.0))
                 .take_while(|(at_ms, _)| *at_ms < first_ms);
-            let reached = samples
-                .clone()
-                .map(|sample| (sample.at_ms, sample.reached.into()));
-            add(
-                Measure::new(&post.name, "reached"),
-                &mut before.clone().chain(reached),
-            );
-            let scale = samples.map(|sample| (sample.at_ms, sample.scale.into()));
-            add(Measure::new(&post.name, "scale"), &mut before.chain(scale));
+            let reached = samples.clone().map(|one| (one.at_ms, one.reached.into()));
+            add(&post.name, "reached", &mut before.clone().chain(reached));
+            let scale = samples.map(|one| (one.at_ms, one.scale.into()));
+            add(&post.name, "scale", &mut before.chain(scale));
         }
         if !outcome.climate.is_empty() {
-            let all = outcome
-                .climate
-                .iter()
-                .filter(|sample| sample.group.is_none());
-            add(
-                Measure::new(CROWD, "opinion"),
-                &mut all.clone().map(|one| (one.at_ms, one.mean)),
-            );
-            add(
-                Measure::new(CROWD, "opinion_sd"),
-                &mut all.map(|one| (one.at_ms, one.sd)),
-            );
+            let all = outcome.climate.iter().filter(|one| one.group.is_none());
+            let mut means = all.clone().map(|one| (one.at_ms, one.mean));
+            add(CROWD, "opinion", &mut means);
+            add(CROWD, "opinion_sd", &mut all.map(|one| (one.at_ms, one.sd)));
         }
     }
 
@@ -132,11 +113,8 @@ impl Comparison {
     pub fn means(&self) -> impl Iterator<Item = (usize, &Measure, MeanEstimate)> {
         self.values.iter().flat_map(|(condition, measures)| {
             measures.iter().filter_map(|(measure, values)| {
-                Some((
-                    *condition,
-                    measure,
-                    MeanEstimate::of(values.values().copied())?,
-                ))
+                let estimate = MeanEstimate::of(values.values().copied())?;
+                Some((*condition, measure, estimate))
             })
         })
     }
@@ -144,10 +122,8 @@ impl Comparison {
     /// One measure under one condition.
     #[must_use]
     pub fn mean(&self, condition: usize, about: &str, name: &str) -> Option<MeanEstimate> {
-        let values = self
-            .values
-            .get(&condition)?
-            .get(&Measure::new(about, name))?;
+        let measures = self.values.get(&condition)?;
+        let values = measures.get(&Measure::new(about, name))?;
         MeanEstimate::of(values.values().copied())
     }
 
@@ -177,23 +153,15 @@ impl Comparison {
     }
 }
 
-fn baselines(study: &Study, condition: usize) -> Vec<usize> {
-    let (first, own) = (
-        &study.conditions[0].values,
-        &study.conditions[condition].values,
-    );
+fn baselines(study: &Study, condition: usize) -> BTreeSet<usize> {
+    let first = &study.conditions[0].values;
+    let own = &study.conditions[condition].values;
     let others = (0..own.len()).filter_map(|setting| {
         let mut values = own.clone();
         values[setting] = first[setting].clone();
         study.conditions.iter().position(|one| one.values == values)
     });
-    let mut all: Vec<usize> = others
-        .chain([0])
-        .filter(|other| *other != condition)
-        .collect();
-    all.sort_unstable();
-    all.dedup();
-    all
+    others.chain([0]).filter(|one| *one != condition).collect()
 }
 
 fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Measure, f64)> {
@@ -221,21 +189,15 @@ fn of_posts(plan: &Experiment, outcome: &RunOutcome) -> impl Iterator<Item = (Me
 fn of_crowd(outcome: &RunOutcome) -> Vec<(Measure, f64)> {
     let sum = |of: fn(&Diet) -> u64| outcome.diet.iter().map(of).sum::<u64>() as f64;
     let seen = sum(|diet| diet.seen);
+    let own_group = sum(|diet| diet.own_group);
     let mut measures = vec![
         ("seen", seen),
         ("liked", sum(|diet| diet.liked)),
         ("replied", sum(|diet| diet.replied)),
         ("reposted", sum(|diet| diet.reposted)),
-        (
-            "own_group_share",
-            sum(|diet| diet.own_group) / seen.max(1.0),
-        ),
+        ("own_group_share", own_group / seen.max(1.0)),
     ];
-    if let Some(last) = outcome
-        .climate
-        .iter()
-        .rfind(|sample| sample.group.is_none())
-    {
+    if let Some(last) = outcome.climate.iter().rfind(|one| one.group.is_none()) {
         measures.extend([("opinion", last.mean), ("opinion_sd", last.sd)]);
     }
     measures
@@ -248,39 +210,26 @@ fn of_crowd(outcome: &RunOutcome) -> Vec<(Measure, f64)> {
 fn of_surveys(plan: &Experiment, outcome: &RunOutcome) -> Vec<(Measure, f64)> {
     let mut asked: BTreeMap<_, Vec<f64>> = BTreeMap::new();
     for answer in &outcome.answers {
-        asked
-            .entry((answer.survey, answer.question, answer.at_ms))
-            .or_default()
-            .extend(answer.value);
+        if let Some(value) = answer.value {
+            let key = (answer.survey, answer.question, answer.at_ms);
+            asked.entry(key).or_default().push(value);
+        }
     }
     let mut measures = Vec::new();
-    for ((survey, question, at_ms), values) in
-        asked.into_iter().filter(|(_, values)| !values.is_empty())
-    {
+    for ((survey, question, at_ms), values) in asked {
         let (survey, count) = (&plan.surveys[survey], values.len() as f64);
         let question = &survey.questions[question];
-        let about = format!(
-            "{}.{}@{}h",
-            survey.name,
-            question.name,
-            at_ms as f64 / 3_600_000.0
-        );
+        let hours = at_ms as f64 / 3_600_000.0;
+        let about = format!("{}.{}@{hours}h", survey.name, question.name);
         let AnswerForm::Options(options) = &question.form else {
-            measures.push((
-                Measure::new(&about, "mean"),
-                values.iter().sum::<f64>() / count,
-            ));
+            let mean = values.iter().sum::<f64>() / count;
+            measures.push((Measure::new(&about, "mean"), mean));
             continue;
         };
         for (number, option) in (1_u32..).zip(options) {
-            let chosen = values
-                .iter()
-                .filter(|value| **value == f64::from(number))
-                .count();
-            measures.push((
-                Measure::new(&about, &format!("share:{option}")),
-                chosen as f64 / count,
-            ));
+            let chosen = values.iter().filter(|value| **value == f64::from(number));
+            let share = chosen.count() as f64 / count;
+            measures.push((Measure::new(&about, &format!("share:{option}")), share));
         }
     }
     measures

@@ -10,7 +10,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 /// Maximum number of problems reported per file at a time.
-const TOLD_MAX: usize = 20;
+const REPORTED_MAX: usize = 20;
 
 type ByName<K, T> = RefCell<HashMap<K, Result<T, String>>>;
 
@@ -77,24 +77,19 @@ impl<'a> NamedFiles<'a> {
     /// Records a file's problems, without duplicates.
     pub(super) fn blame(&self, file: &str, mut findings: Vec<LineFinding>) {
         findings.sort_by_key(|finding| finding.line);
-        if let Some(next) = findings.get(TOLD_MAX) {
-            let message = format!("and {} more from here on", findings.len() - TOLD_MAX);
+        if let Some(next) = findings.get(REPORTED_MAX) {
+            let message = format!("and {} more from here on", findings.len() - REPORTED_MAX);
             let rest = LineFinding::new(next.line, message, "mend those above, and check again");
-            findings.splice(TOLD_MAX.., [rest]);
+            findings.splice(REPORTED_MAX.., [rest]);
         }
         let mut problems = self.problems.borrow_mut();
-        for LineFinding {
-            line,
-            message,
-            help,
-        } in findings
-        {
+        for finding in findings {
             let problem = FileProblem {
                 file: self.path(file),
-                line,
+                line: finding.line,
                 column: 1,
-                message,
-                help: Some(help),
+                message: finding.message,
+                help: Some(finding.help),
             };
             if !problems.contains(&problem) {
                 problems.push(problem);
@@ -104,12 +99,8 @@ impl<'a> NamedFiles<'a> {
 
     /// Records a note (not an error) about a line of a file.
     pub(super) fn note_at(&self, file: &str, note: &LineFinding) {
-        let LineFinding {
-            line,
-            message,
-            help,
-        } = note;
-        self.keep(format!("{}:{line}: {message} ({help})", self.path(file)));
+        let place = format!("{}:{}", self.path(file), note.line);
+        self.keep(format!("{place}: {} ({})", note.message, note.help));
     }
 
     /// Records a note (not an error) about the experiment.

@@ -2,7 +2,7 @@
 
 use crate::build::Mistake;
 use crate::file::{ExperimentFile, feed_defaults};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// Deserializes a file that matches the schema.
 pub(super) fn parse(mut json: Value) -> Result<ExperimentFile, Mistake> {
@@ -18,14 +18,9 @@ pub(super) fn overlay(mut base: Value, changes: &Value) -> Value {
         return base;
     };
     for (key, change) in changes {
-        let before = base.get(key).cloned().unwrap_or_default();
         base[key] = if change.is_object() {
-            let before = if before.is_object() {
-                before
-            } else {
-                Value::Object(serde_json::Map::new())
-            };
-            overlay(before, change)
+            let before = base.get(key).filter(|before| before.is_object());
+            overlay(before.cloned().unwrap_or_else(|| json!({})), change)
         } else {
             change.clone()
         };

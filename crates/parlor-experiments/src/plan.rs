@@ -4,7 +4,7 @@ use crate::file::{Behaviour, GraphKind};
 use crate::questions::{Participants, Survey, Thinking};
 use parlor_engine::settings::feed::Feed;
 use parlor_import::network::EdgeList;
-use parlor_import::profiles::Profiles;
+use parlor_import::profiles::{AccountProfile, Profiles};
 use parlor_model::Slug;
 use serde::Serialize;
 use serde_json::Value;
@@ -282,23 +282,24 @@ impl Experiment {
         let place = match (&self.roster, &self.follows.edges) {
             (Some(roster), _) => return roster.profiles.find(name),
             (None, Some(edges)) => edges.names.iter().position(|one| one == name)?,
-            (None, None) => name
-                .strip_prefix('a')?
-                .parse::<usize>()
-                .ok()?
-                .checked_sub(1)?,
+            (None, None) => {
+                let number: usize = name.strip_prefix('a')?.parse().ok()?;
+                number.checked_sub(1)?
+            }
         };
         let account = u32::try_from(place).ok()?;
         (account < self.accounts && self.name_of(account) == name).then_some(account)
     }
 
     /// An account's profile, if a file provides one.
-    pub(crate) fn profile(&self, account: u32) -> Option<&parlor_import::profiles::AccountProfile> {
-        self.roster
-            .as_ref()?
-            .profiles
-            .accounts
-            .get(account as usize)
+    pub(crate) fn profile(&self, account: u32) -> Option<&AccountProfile> {
+        self.profiles().get(account as usize)
+    }
+
+    /// Empty unless a file provides profiles.
+    pub(crate) fn profiles(&self) -> &[AccountProfile] {
+        let roster = self.roster.as_ref();
+        roster.map_or(&[], |roster| &roster.profiles.accounts)
     }
 
     /// Whether the experiment needs a language model.

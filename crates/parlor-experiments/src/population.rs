@@ -68,14 +68,9 @@ impl Population {
             interests,
             topics: plan.topics.len(),
         };
-        let held = plan
-            .participants
-            .as_ref()
-            .map(|held| (&held.who, AccountKind::Person));
-        for (who, kind) in held
-            .into_iter()
-            .chain([(&plan.thinking.who, AccountKind::Model)])
-        {
+        let held = plan.participants.iter();
+        let held = held.map(|held| (&held.who, AccountKind::Person));
+        for (who, kind) in held.chain([(&plan.thinking.who, AccountKind::Model)]) {
             let mut roll = dice.roll(&format!("experiment.kind.{}", kind.name()));
             let is_free = |account: u32| people.kinds[account as usize] == AccountKind::Rules;
             for account in people.sample(who, is_free, &mut roll) {
@@ -183,18 +178,14 @@ impl Population {
 
 /// The cumulative activity by account; empty if no profile specifies activity.
 fn active_each(plan: &Experiment, groups: &[u16]) -> Vec<f64> {
-    let profiles = plan
-        .roster
-        .as_ref()
-        .map_or(&[][..], |roster| &roster.profiles.accounts);
+    let profiles = plan.profiles();
     if profiles.iter().all(|own| own.activity.is_none()) {
         return Vec::new();
     }
     let mut sum = 0.0;
     let each = profiles.iter().zip(groups).map(|(own, group)| {
-        sum += own
-            .activity
-            .unwrap_or(plan.groups[usize::from(*group)].activity);
+        let group = &plan.groups[usize::from(*group)];
+        sum += own.activity.unwrap_or(group.activity);
         sum
     });
     each.collect()

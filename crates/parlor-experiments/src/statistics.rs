@@ -64,21 +64,23 @@ impl MeanEstimate {
         Some(beyond(t, self.n - 1))
     }
 
+    /// The ends of the interval. For a single value, both are the mean.
+    pub(crate) fn ends(&self) -> (f64, f64) {
+        self.interval.unwrap_or((self.mean, self.mean))
+    }
+
     /// Formats as `12.3 [10.1, 14.5]`, with more decimals for smaller values.
     #[must_use]
     pub fn in_words(&self) -> String {
-        let size = self
-            .interval
-            .map_or(self.mean.abs(), |(low, high)| low.abs().max(high.abs()));
+        let (mean, (low, high)) = (self.mean, self.ends());
+        let size = low.abs().max(high.abs());
         let digits = [100.0, 10.0, 1.0]
             .iter()
             .filter(|step| size < **step && size > 0.0)
             .count();
         match self.interval {
-            Some((low, high)) => {
-                format!("{:.digits$} [{low:.digits$}, {high:.digits$}]", self.mean)
-            }
-            None => format!("{:.digits$}", self.mean),
+            Some(_) => format!("{mean:.digits$} [{low:.digits$}, {high:.digits$}]"),
+            None => format!("{mean:.digits$}"),
         }
     }
 }

@@ -166,32 +166,22 @@ fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)>
 
 /// Sets the value at `pointer`, creating any missing tables along the way.
 fn with(mut json: Value, pointer: &str, value: &Value) -> Value {
-    put(&mut json, pointer.trim_start_matches('/'), value);
+    let mut parts = pointer.trim_start_matches('/').split('/');
+    if let Some(setting) = parts.try_fold(&mut json, child) {
+        *setting = value.clone();
+    }
     json
 }
 
-fn put(node: &mut Value, pointer: &str, value: &Value) {
-    let (part, rest) = match pointer.split_once('/') {
-        Some((part, rest)) => (part, Some(rest)),
-        None => (pointer, None),
-    };
+/// Follows one part of a pointer. Anything but a list or a table is replaced by a table.
+fn child<'v>(node: &'v mut Value, part: &str) -> Option<&'v mut Value> {
     let key = part.replace("~1", "/").replace("~0", "~");
-    let next = match node {
-        Value::Array(list) => key
-            .parse()
-            .ok()
-            .and_then(|place: usize| list.get_mut(place)),
+    match node {
+        Value::Array(list) => list.get_mut(key.parse::<usize>().ok()?),
         Value::Object(table) => Some(table.entry(key).or_insert(Value::Null)),
         other => {
             *other = Value::Object(Map::new());
-            other
-                .as_object_mut()
-                .map(|table| table.entry(key).or_insert(Value::Null))
+            child(other, part)
         }
-    };
-    match (next, rest) {
-        (Some(next), Some(rest)) => put(next, rest, value),
-        (Some(next), None) => *next = value.clone(),
-        (None, _) => {}
     }
 }

@@ -174,23 +174,13 @@ impl<'a> Crowd<'a> {
     /// Publishes a tracked post, which `seeds` repost immediately.
     pub(super) fn launch(&mut self, author: u32, seeds: &[u32], place: usize, at_ms: u64) {
         let (tracked, plan) = (narrow(place), &self.plan.posts[place]);
+        let number = u32::from(tracked);
         let fate = &mut self.fates[place];
         (fate.author, fate.at_ms) = (Some(author), at_ms);
         fate.cascade.add(author, author, at_ms);
-        self.note(
-            at_ms,
-            CrowdEventKind::Post,
-            Some(author),
-            None,
-            Some(tracked.into()),
-        );
-        let post = self.post(
-            author,
-            plan.topic,
-            Some(tracked),
-            tracked.into(),
-            &plan.text,
-        );
+        let kind = CrowdEventKind::Post;
+        self.note(at_ms, kind, Some(author), None, Some(number));
+        let post = self.post(author, plan.topic, Some(tracked), number, &plan.text);
         self.watched[place].note_seen(author);
         self.watched[place].post = Some(post);
         self.spread(author, post, at_ms);
@@ -289,7 +279,6 @@ impl<'a> Crowd<'a> {
         }
     }
 
-    /// Records an event.
     pub(super) fn note(
         &mut self,
         at_ms: u64,

@@ -34,11 +34,8 @@ impl Opinions {
         let first = (0..).zip(groups).map(|(account, group)| {
             let drawn =
                 plan.groups[usize::from(*group)].opinion + (roll.unit() * 2.0 - 1.0) * rules.spread;
-            bounded(
-                plan.profile(account)
-                    .and_then(|own| own.opinion)
-                    .unwrap_or(drawn),
-            )
+            let own = plan.profile(account).and_then(|own| own.opinion);
+            bounded(own.unwrap_or(drawn))
         });
         let first: Vec<f32> = first.collect();
         let place = |name: &String| {

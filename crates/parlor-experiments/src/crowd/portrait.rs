@@ -21,23 +21,16 @@ impl Crowd<'_> {
         let plan = self.plan;
         let group = &plan.groups[usize::from(self.people.groups[account as usize])];
         let own = plan.profile(account).map(|own| &own.persona);
-        let topic = plan
-            .behaviour
-            .opinion
-            .as_ref()
-            .and_then(|rules| rules.topic.clone());
+        let persona = own.filter(|own| !own.is_empty()).unwrap_or(&group.persona);
+        let rules = plan.behaviour.opinion.as_ref();
+        let topic = rules.and_then(|rules| rules.topic.clone());
+        let opinion = self.opinions.as_ref().map(|all| all.of(account));
         AccountPortrait {
             name: plan.name_of(account),
-            persona: own
-                .filter(|own| !own.is_empty())
-                .unwrap_or(&group.persona)
-                .clone(),
+            persona: persona.clone(),
             group: (plan.groups.len() > 1).then(|| group.name.clone()),
             interests: self.strongest_interests(account),
-            opinion: self
-                .opinions
-                .as_ref()
-                .map(|all| (topic.unwrap_or_default(), all.of(account))),
+            opinion: opinion.map(|opinion| (topic.unwrap_or_default(), opinion)),
             seen: self.remembered(account),
             wrote: self.wrote.get(&account).cloned().unwrap_or_default(),
         }
@@ -63,13 +56,9 @@ impl Crowd<'_> {
             .collect();
         seen.sort_unstable();
         let latest = seen[seen.len().saturating_sub(SEEN_MAX)..].iter();
+        let has_shared = |place: usize| self.fates[place].cascade.has(account);
         latest
-            .map(|(post, place)| {
-                (
-                    self.post_in_words(*post),
-                    self.fates[*place].cascade.has(account),
-                )
-            })
+            .map(|(post, place)| (self.post_in_words(*post), has_shared(*place)))
             .collect()
     }
 
@@ -88,10 +77,7 @@ impl Crowd<'_> {
             via: None,
             topic: self.plan.topics[usize::from(post.topic)].clone(),
             text: self.words.get(&number).cloned(),
-            stance: self
-                .opinions
-                .as_ref()
-                .and_then(|opinions| opinions.stance(number)),
+            stance: self.opinions.as_ref().and_then(|all| all.stance(number)),
         }
     }
 
@@ -100,10 +86,8 @@ impl Crowd<'_> {
         if text.is_empty() {
             return None;
         }
-        let (text, wrote) = (
-            Arc::<str>::from(text),
-            self.wrote.entry(account).or_default(),
-        );
+        let text = Arc::<str>::from(text);
+        let wrote = self.wrote.entry(account).or_default();
         if wrote.len() == WROTE_MAX {
             wrote.remove(0);
         }

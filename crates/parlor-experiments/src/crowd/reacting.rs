@@ -94,10 +94,8 @@ impl Crowd<'_> {
             times >= behaviour.sources && self.is_over_threshold(reader, times)
         } else if times > 1 {
             let reinforced = behaviour.reinforcement.powf(f64::from(times - 1));
-            dice.chance(
-                "experiment.again",
-                self.rules.repost * (1.0 + interest) * reinforced,
-            )
+            let chance = self.rules.repost * (1.0 + interest) * reinforced;
+            dice.chance("experiment.again", chance)
         } else {
             return first;
         };
@@ -110,10 +108,7 @@ impl Crowd<'_> {
 
     /// Whether `sources` is a large enough share of those a reader follows (Granovetter 1978, Watts 2002).
     fn is_over_threshold(&self, reader: u32, sources: u32) -> bool {
-        let own = self
-            .plan
-            .profile(reader)
-            .and_then(|profile| profile.threshold);
+        let own = self.plan.profile(reader).and_then(|own| own.threshold);
         let threshold = own.unwrap_or_else(|| {
             let group = &self.plan.groups[usize::from(self.people.groups[reader as usize])];
             let dice = Dice::new(self.seed, key(THRESHOLD, 0, 1, reader));
@@ -164,9 +159,9 @@ impl Crowd<'_> {
         self.fates[place].reached += 1;
         self.fates[place].corrected += u32::from(corrected);
         if let Some(correction) = self.plan.posts[place].corrects {
-            let told = self.was_shown(reader, correction.post)
+            let is_first_correction = self.was_shown(reader, correction.post)
                 && !self.was_shown_correction(reader, correction.post);
-            self.fates[correction.post].corrected += u32::from(told);
+            self.fates[correction.post].corrected += u32::from(is_first_correction);
         }
         self.watched[place].note_seen(reader);
         1
@@ -236,9 +231,7 @@ impl Crowd<'_> {
             match kind {
                 CrowdEventKind::Like => fate.likes += 1,
                 CrowdEventKind::Reply => fate.replies += 1,
-                _ => {
-                    fate.cascade.add(reader, act.by, at_ms);
-                }
+                _ => fate.cascade.add(reader, act.by, at_ms),
             }
             self.note(at_ms, kind, Some(reader), Some(act.by), Some(place.into()));
         }

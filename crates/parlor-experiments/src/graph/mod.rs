@@ -99,13 +99,10 @@ impl Graph {
         self.followed.iter().map(Vec::len).sum()
     }
 
-    /// Adds or removes a follow. Returns false if nothing changed.
-    pub(super) fn set(&mut self, follower: u32, followed: u32, follows: bool) -> bool {
-        if follower == followed {
-            return false;
-        }
-        let one = change(&mut self.followed[follower as usize], followed, follows);
-        one && change(&mut self.followers[followed as usize], follower, follows)
+    /// Adds or removes a follow between two different accounts.
+    pub(super) fn set(&mut self, follower: u32, followed: u32, follows: bool) {
+        change(&mut self.followed[follower as usize], followed, follows);
+        change(&mut self.followers[followed as usize], follower, follows);
     }
 }
 
@@ -117,16 +114,15 @@ pub(super) fn draw_first(among: &mut [u32], count: usize, roll: &mut Roll) {
     }
 }
 
-/// Inserts a number into a sorted list, or removes it. Returns false if nothing changed.
-fn change(list: &mut Vec<u32>, number: u32, is_in: bool) -> bool {
+/// Inserts a number into a sorted list, or removes it.
+fn change(list: &mut Vec<u32>, number: u32, is_in: bool) {
     match (list.binary_search(&number), is_in) {
         (Err(place), true) => list.insert(place, number),
         (Ok(place), false) => {
             list.remove(place);
         }
-        _ => return false,
+        _ => {}
     }
-    true
 }
 
 /// Turns ties into follows: in both directions with probability `mutual`, otherwise in one.

@@ -32,11 +32,8 @@ impl ChartAxis {
         let high = if high - low > 1e-9 { high } else { low + 1.0 };
         let rough = (high - low) / 6.0;
         let unit = 10_f64.powf(rough.log10().floor());
-        let step = unit
-            * [1.0, 2.0, 5.0]
-                .into_iter()
-                .find(|times| times * unit >= rough)
-                .unwrap_or(10.0);
+        let is_enough = |times: &f64| times * unit >= rough;
+        let step = unit * [1.0, 2.0, 5.0].into_iter().find(is_enough).unwrap_or(10.0);
         Self {
             low: (low / step).floor() * step,
             high: (high / step).ceil() * step,
@@ -83,7 +80,7 @@ fn points(curve: &MeanCurve) -> Vec<[f64; 4]> {
         .filter(|(place, _)| place % step == 0 || place + 1 == curve.len());
     let points = kept.filter_map(|(_, (at_ms, sum))| {
         let estimate = sum.estimate()?;
-        let (low, high) = estimate.interval.unwrap_or((estimate.mean, estimate.mean));
+        let (low, high) = estimate.ends();
         Some([*at_ms as f64 / 3_600_000.0, estimate.mean, low, high])
     });
     points.collect()
@@ -124,15 +121,9 @@ pub(super) fn curves(study: &Study, measure: &Measure, all: &BTreeMap<usize, Mea
     } else {
         ""
     };
-    figure(
-        &title,
-        (WIDTH, HEIGHT),
-        &drawing,
-        &format!(
-            "<b>{}</b>, mean and 95% interval{some}<br>{keys}",
-            escape(&title)
-        ),
-    )
+    let name = escape(&title);
+    let caption = format!("<b>{name}</b>, mean and 95% interval{some}<br>{keys}");
+    figure(&title, (WIDTH, HEIGHT), &drawing, &caption)
 }
 
 /// Charts the differences in one measure, each as a dot on its interval.
@@ -142,52 +133,31 @@ pub(super) fn differences(
     all: &[PairedDifference<'_>],
 ) -> String {
     let all = &all[..all.len().min(BARS_MAX)];
-    let ends = |one: &PairedDifference<'_>| {
-        one.estimate
-            .interval
-            .unwrap_or((one.estimate.mean, one.estimate.mean))
-    };
-    let across = ChartAxis::around(
-        all.iter().flat_map(|one| <[f64; 2]>::from(ends(one))),
-        (200.0, WIDTH - 20.0),
-    );
+    let ends = all.iter().map(|one| one.estimate.ends());
+    let across = ChartAxis::around(ends.flat_map(<[f64; 2]>::from), (200.0, WIDTH - 20.0));
     let foot = all.iter().fold(14.0, |foot, _| foot + 24.0);
     let mut drawing = across.below(foot, "difference");
-    drawing += &format!(
-        r##"<path d="M{:.1} 10V{foot}" stroke="#333"/>"##,
-        across.at(0.0)
-    );
+    let zero = across.at(0.0);
+    drawing += &format!(r##"<path d="M{zero:.1} 10V{foot}" stroke="#333"/>"##);
     let values = |condition: usize| {
-        study.conditions[condition]
-            .values
-            .iter()
-            .map(text_of)
-            .collect::<Vec<_>>()
-            .join(", ")
+        let values = study.conditions[condition].values.iter();
+        values.map(text_of).collect::<Vec<_>>().join(", ")
     };
     for (row, one) in (1..).zip(all) {
-        let (y, (low, high), colour) = (f64::from(row) * 24.0, ends(one), colour(one.condition));
-        let label = shorten(
-            &format!("{} − {}", values(one.condition), values(one.against)),
-            32,
-        );
+        let (y, colour) = (f64::from(row) * 24.0, colour(one.condition));
+        let (low, high) = one.estimate.ends();
+        let label = format!("{} − {}", values(one.condition), values(one.against));
         drawing += &format!(
             r#"<text x="190" y="{}" text-anchor="end">{}</text><path d="M{:.1} {y}H{:.1}" stroke="{colour}" stroke-width="2"/><circle cx="{:.1}" cy="{y}" r="4" fill="{colour}"/>"#,
             y + 4.0,
-            escape(&label),
+            escape(shorten(&label, 32)),
             across.at(low),
             across.at(high),
             across.at(one.estimate.mean)
         );
     }
     let title = format!("{}: {}", measure.about, measure.name);
-    figure(
-        &title,
-        (WIDTH, foot + 42.0),
-        &drawing,
-        &format!(
-            "<b>{}</b>, paired difference and 95% interval",
-            escape(&title)
-        ),
-    )
+    let name = escape(&title);
+    let caption = format!("<b>{name}</b>, paired difference and 95% interval");
+    figure(&title, (WIDTH, foot + 42.0), &drawing, &caption)
 }

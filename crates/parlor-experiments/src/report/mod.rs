@@ -139,42 +139,33 @@ fn condition_name(study: &Study, condition: usize) -> String {
         .unwrap_or_else(|| "all runs".to_owned())
 }
 
-/// The first of `rows` holds the headings.
-fn table(caption: &str, rows: &[Vec<String>]) -> String {
-    let row = |(number, cells): (usize, &Vec<String>)| {
-        let tag = if number == 0 { "th" } else { "td" };
-        let cells: String = cells
-            .iter()
-            .map(|cell| format!("<{tag}>{}</{tag}>", escape(cell)))
-            .collect();
-        format!("<tr>{cells}</tr>\n")
+fn table(caption: &str, headings: &[&str], mut rows: impl Iterator<Item = Vec<String>>) -> String {
+    let first = rows.by_ref().take(ROWS_MAX);
+    let body: String = first.map(|cells| table_row("td", &cells)).collect();
+    let more = match rows.next() {
+        Some(_) => " (the first rows; the result tables have all)",
+        None => "",
     };
-    let shown: String = rows
-        .iter()
-        .take(ROWS_MAX + 1)
-        .enumerate()
-        .map(row)
-        .collect();
-    let more = if rows.len() > ROWS_MAX + 1 {
-        " (the first rows; the result tables have all)"
-    } else {
-        ""
-    };
+    let (caption, head) = (escape(caption), table_row("th", headings));
     format!(
-        "<div class=\"wide\"><table><caption>{}{more}</caption>\n{shown}</table></div>\n",
-        escape(caption)
+        "<div class=\"wide\"><table><caption>{caption}{more}</caption>\n{head}{body}</table></div>\n"
     )
+}
+
+fn table_row(tag: &str, cells: &[impl AsRef<str>]) -> String {
+    let cells: String = cells
+        .iter()
+        .map(|cell| format!("<{tag}>{}</{tag}>", escape(cell.as_ref())))
+        .collect();
+    format!("<tr>{cells}</tr>\n")
 }
 
 /// One table per post and question, and one for the crowd, with conditions as rows and measures as columns.
 fn means(study: &Study, comparison: &Comparison) -> String {
     let mut subjects: IndexMap<&str, IndexMap<usize, IndexMap<&str, String>>> = IndexMap::new();
     for (condition, measure, estimate) in comparison.means() {
-        let row = subjects
-            .entry(&measure.about)
-            .or_default()
-            .entry(condition)
-            .or_default();
+        let conditions = subjects.entry(&measure.about).or_default();
+        let row = conditions.entry(condition).or_default();
         row.entry("runs").or_insert_with(|| estimate.n.to_string());
         row.insert(&measure.name, estimate.in_words().replace(" [", "\n["));
     }
@@ -184,10 +175,8 @@ fn means(study: &Study, comparison: &Comparison) -> String {
             .values()
             .flat_map(|row| row.keys().copied())
             .collect();
-        let headings = std::iter::once("condition")
-            .chain(names.iter().copied())
-            .map(str::to_owned)
-            .collect();
+        let mut headings = vec!["condition"];
+        headings.extend(&names);
         let rows = conditions.iter().map(|(condition, row)| {
             let cells = names
                 .iter()
@@ -196,22 +185,17 @@ fn means(study: &Study, comparison: &Comparison) -> String {
                 .chain(cells)
                 .collect()
         });
-        table(
-            about,
-            &std::iter::once(headings).chain(rows).collect::<Vec<_>>(),
-        )
+        table(about, &headings, rows)
     });
     tables.collect()
 }
 
 fn differences(study: &Study, comparison: &Comparison) -> String {
     let mut measures: IndexMap<&Measure, Vec<PairedDifference<'_>>> = IndexMap::new();
-    for one in comparison
-        .differences(study)
-        .into_iter()
-        .filter(|one| one.measure.is_headline())
-    {
-        measures.entry(one.measure).or_default().push(one);
+    for one in comparison.differences(study) {
+        if one.measure.is_headline() {
+            measures.entry(one.measure).or_default().push(one);
+        }
     }
     if measures.is_empty() {
         return String::new();
@@ -223,24 +207,20 @@ fn differences(study: &Study, comparison: &Comparison) -> String {
         "pairs",
         "difference",
         "p",
-    ]
-    .map(str::to_owned)
-    .to_vec();
+    ];
     let rows = measures.values().flatten().map(|one| {
-        let p = one.estimate.p().map(|p| {
-            if p < 0.001 {
-                "< 0.001".to_owned()
-            } else {
-                format!("{p:.3}")
-            }
-        });
+        let p = match one.estimate.p() {
+            Some(p) if p < 0.001 => "< 0.001".to_owned(),
+            Some(p) => format!("{p:.3}"),
+            None => String::new(),
+        };
         vec![
             study.label_of(one.condition),
             study.label_of(one.against),
             format!("{}: {}", one.measure.about, one.measure.name),
             one.estimate.n.to_string(),
             one.estimate.in_words(),
-            p.unwrap_or_default(),
+            p,
         ]
     });
     let charts = measures
@@ -251,9 +231,6 @@ fn differences(study: &Study, comparison: &Comparison) -> String {
         "<p>A repetition has the same crowd under every condition, so conditions are compared repetition by repetition \
          (paired t-test, two-sided, not corrected for the number of comparisons).</p>\n{}{}",
         figures(charts),
-        table(
-            "Paired differences",
-            &std::iter::once(headings).chain(rows).collect::<Vec<_>>()
-        )
+        table("Paired differences", &headings, rows)
     )
 }

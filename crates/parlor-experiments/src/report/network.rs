@@ -7,6 +7,7 @@ use foldhash::HashMap;
 use parlor_model::text::grouped;
 use quick_xml::escape::escape;
 use std::f64::consts::TAU;
+use std::iter::zip;
 
 const SIZE: f64 = 500.0;
 /// Maximum number of accounts drawn in a network.
@@ -34,33 +35,23 @@ pub(super) fn follows(run: &FinishedRun<'_>) -> String {
     let ties = ties_among(graph, &accounts);
     let most = graph.followers(accounts[0]).len().max(1) as f64;
     let places = lay_out(accounts.len(), &ties);
-    let drawn = accounts
-        .iter()
-        .zip(places)
-        .map(|(account, at)| DrawnAccount {
-            account: *account,
-            at,
-            radius: 2.0 + 6.0 * (graph.followers(*account).len() as f64 / most).sqrt(),
-        });
+    let drawn = zip(&accounts, places).map(|(account, at)| DrawnAccount {
+        account: *account,
+        at,
+        radius: 2.0 + 6.0 * (graph.followers(*account).len() as f64 / most).sqrt(),
+    });
+    let drawn: Vec<_> = drawn.collect();
     let part = if accounts.len() < count as usize {
         format!(
             "the {NODES_MAX} most followed of {} accounts",
-            grouped(count as usize)
+            grouped(count)
         )
     } else {
         format!("all {count} accounts")
     };
-    let about = format!(
-        "at the beginning of run {}: {part}, larger with more followers",
-        run.number
-    );
-    draw(
-        run,
-        &drawn.collect::<Vec<_>>(),
-        &ties,
-        "Who follows whom",
-        &about,
-    )
+    let number = run.number;
+    let about = format!("at the beginning of run {number}: {part}, larger with more followers");
+    draw(run, &drawn, &ties, "Who follows whom", &about)
 }
 
 /// Pairs of indices into `accounts` where one account follows the other.
@@ -93,10 +84,8 @@ fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
     for round in 0..ROUNDS {
         let mut moves: Vec<(f64, f64)> = places.iter().map(|(x, y)| (-x * 1.5, -y * 1.5)).collect();
         let mut push = |one: usize, other: usize, force: &dyn Fn(f64) -> f64| {
-            let (x, y) = (
-                places[one].0 - places[other].0,
-                places[one].1 - places[other].1,
-            );
+            let x = places[one].0 - places[other].0;
+            let y = places[one].1 - places[other].1;
             let force = force((x * x + y * y).max(1e-9));
             moves[one] = (moves[one].0 + x * force, moves[one].1 + y * force);
             moves[other] = (moves[other].0 - x * force, moves[other].1 - y * force);
@@ -131,14 +120,7 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
         leaves[place] = leaves[place].max(1.0);
         leaves[sharer.parent as usize] += leaves[place];
     }
-    let depth = f64::from(
-        sharers
-            .iter()
-            .map(|sharer| sharer.depth)
-            .max()
-            .unwrap_or(0)
-            .max(1),
-    );
+    let depth = sharers.iter().map(|one| one.depth).fold(1, u32::max);
     // For each node, where the sector of its next child starts.
     let mut free = vec![0.0; sharers.len()];
     let mut drawn = vec![DrawnAccount {
@@ -146,23 +128,19 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
         at: (0.0, 0.0),
         radius: 6.0,
     }];
+    let mut ties = Vec::new();
     for (place, sharer) in sharers.iter().enumerate().skip(1) {
         free[place] = free[sharer.parent as usize];
         free[sharer.parent as usize] += leaves[place];
         let (sin, cos) = ((free[place] + leaves[place] / 2.0) / leaves[0] * TAU).sin_cos();
-        let out = f64::from(sharer.depth) / depth;
+        let out = f64::from(sharer.depth) / f64::from(depth);
         drawn.push(DrawnAccount {
             account: sharer.account,
             at: (out * cos, out * sin),
             radius: 2.5,
         });
+        ties.push((sharer.parent as usize, place));
     }
-    let ties: Vec<_> = sharers
-        .iter()
-        .enumerate()
-        .skip(1)
-        .map(|(place, one)| (one.parent as usize, place))
-        .collect();
     let first = if sharers.len() < all.len() {
         format!("the first {SHARERS_MAX} of ")
     } else {
@@ -204,19 +182,10 @@ fn draw(
         let name = plan.name_of(one.account);
         format!(r#"<circle cx="{x:.0}" cy="{y:.0}" r="{:.1}" fill="{colour}"><title>{}</title></circle>"#, one.radius, escape(&name))
     }));
-    let groups = plan
-        .groups
-        .iter()
-        .enumerate()
-        .take(COLOURS.len())
-        .filter(|_| plan.groups.len() > 1);
-    let keys: String = groups
-        .map(|(place, group)| key(place, &group.name))
-        .collect();
-    figure(
-        title,
-        (SIZE, SIZE),
-        &drawing,
-        &format!("<b>{}</b> {}<br>{keys}", escape(title), escape(about)),
-    )
+    let mut caption = format!("<b>{}</b> {}<br>", escape(title), escape(about));
+    if plan.groups.len() > 1 {
+        let groups = plan.groups.iter().enumerate().take(COLOURS.len());
+        caption.extend(groups.map(|(place, group)| key(place, &group.name)));
+    }
+    figure(title, (SIZE, SIZE), &drawing, &caption)
 }

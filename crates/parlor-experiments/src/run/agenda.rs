@@ -15,6 +15,7 @@ pub(super) enum AgendaItem {
     Measure,
 }
 
+#[derive(Default)]
 pub(super) struct RunAgenda {
     length_ms: u64,
     timed: BinaryHeap<Reverse<(u64, AgendaItem)>>,
@@ -26,38 +27,36 @@ pub(super) struct RunAgenda {
 impl RunAgenda {
     /// The last measurement is scheduled at the end of the run.
     pub(super) fn of(plan: &Experiment) -> Self {
-        let posts = plan.posts.iter().enumerate();
-        let posts = posts
-            .filter_map(|(place, post)| Some((post.at_ms?, post.when, AgendaItem::Post(place))));
-        let interventions = plan.interventions.iter().enumerate();
-        let interventions = interventions
-            .map(|(place, one)| (one.at_ms, one.when, AgendaItem::Intervention(place)));
-        let surveys = plan.surveys.iter().enumerate();
-        let surveys = surveys.flat_map(|(place, one)| {
-            one.at_ms
-                .iter()
-                .map(move |at_ms| (*at_ms, None, AgendaItem::Survey(place)))
-        });
-        let times = (1..=plan.measurements()).map(|n| (n * plan.every_ms).min(plan.length_ms));
-        let measures = times.map(|at_ms| (at_ms, None, AgendaItem::Measure));
-        let mut conditional = Vec::new();
-        let timed = posts
-            .chain(interventions)
-            .chain(surveys)
-            .chain(measures)
-            .map(|(at_ms, when, item)| {
-                let Some(when) = when else {
-                    return Reverse((at_ms, item));
-                };
-                conditional.push((when, item));
-                Reverse((at_ms, AgendaItem::Wait(conditional.len() - 1)))
-            });
-        Self {
+        let mut agenda = Self {
             length_ms: plan.length_ms,
-            timed: timed.collect(),
-            conditional,
-            armed: Vec::new(),
+            ..Self::default()
+        };
+        for (place, post) in plan.posts.iter().enumerate() {
+            if let Some(at_ms) = post.at_ms {
+                agenda.add(at_ms, post.when, AgendaItem::Post(place));
+            }
         }
+        for (place, one) in plan.interventions.iter().enumerate() {
+            agenda.add(one.at_ms, one.when, AgendaItem::Intervention(place));
+        }
+        for (place, survey) in plan.surveys.iter().enumerate() {
+            for at_ms in &survey.at_ms {
+                agenda.add(*at_ms, None, AgendaItem::Survey(place));
+            }
+        }
+        for n in 1..=plan.measurements() {
+            let at_ms = (n * plan.every_ms).min(plan.length_ms);
+            agenda.add(at_ms, None, AgendaItem::Measure);
+        }
+        agenda
+    }
+
+    fn add(&mut self, at_ms: u64, when: Option<CrowdTrigger>, mut item: AgendaItem) {
+        if let Some(when) = when {
+            self.conditional.push((when, item));
+            item = AgendaItem::Wait(self.conditional.len() - 1);
+        }
+        self.timed.push(Reverse((at_ms, item)));
     }
 
     pub(super) fn next_ms(&self) -> Option<u64> {

@@ -31,10 +31,12 @@ struct OpenDecision {
 }
 
 /// The decisions of a run.
+#[derive(Default)]
 pub(super) struct Deliberation {
     /// The accounts reserved for people, sorted.
     seats: Vec<u32>,
-    is_unused: bool,
+    /// Every account is rule-driven.
+    pub(super) is_unused: bool,
     /// Oldest first. The leading entries correspond to `answers`, the rest to `unasked`.
     open: VecDeque<OpenDecision>,
     answers: VecDeque<CrowdAnswer>,
@@ -51,17 +53,8 @@ impl Deliberation {
         Self {
             seats: held.map(|(account, _)| account).collect(),
             is_unused: kinds.iter().all(|kind| *kind == AccountKind::Rules),
-            open: VecDeque::new(),
-            answers: VecDeque::new(),
-            unasked: Vec::new(),
-            made: 0,
-            records: Vec::new(),
+            ..Self::default()
         }
-    }
-
-    /// Whether every account is rule-driven.
-    pub(super) fn is_unused(&self) -> bool {
-        self.is_unused
     }
 
     /// When the next decision takes effect.
@@ -179,10 +172,8 @@ impl Simulation<'_> {
             } else {
                 String::new()
             };
-            if self
-                .crowd
-                .carry_out(decision.account, *act, deed, &text, self.now_ms)
-            {
+            let (reader, at_ms) = (decision.account, self.now_ms);
+            if self.crowd.carry_out(reader, *act, deed, &text, at_ms) {
                 let post = &self.crowd.posts[act.post as usize];
                 self.deliberation.records.push(DecisionRecord {
                     action: deed.name(),

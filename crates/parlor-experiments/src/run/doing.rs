@@ -19,16 +19,11 @@ impl Simulation<'_> {
             draw_first(&mut seeds, post.seeds as usize, &mut roll);
             seeds.truncate(post.seeds as usize);
         } else if post.seeds > 0 {
-            let is_named = matches!(post.who.pick, Pick::Account(_));
-            let who = AccountSelection {
-                pick: if is_named {
-                    Pick::Random
-                } else {
-                    post.who.pick
-                },
-                count: post.seeds,
-                ..post.who
-            };
+            let mut who = post.who;
+            who.count = post.seeds;
+            if matches!(who.pick, Pick::Account(_)) {
+                who.pick = Pick::Random;
+            }
             seeds = self.pick(&who, &[author], "seeds", &post.name);
         }
         self.crowd.launch(author, &seeds, place, at_ms);

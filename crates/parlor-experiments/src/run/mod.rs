@@ -179,11 +179,9 @@ impl<'a> Simulation<'a> {
     fn look_ahead(&self) {
         let mut clock = self.clock.clone();
         let accounts: [u32; LOOK_AHEAD] = std::array::from_fn(|_| {
-            let (_what, who, _pause) = (
-                clock.bits(),
-                self.crowd.people.next(&mut clock),
-                clock.bits(),
-            );
+            let _what = clock.bits();
+            let who = self.crowd.people.next(&mut clock);
+            let _pause = clock.bits();
             who
         });
         self.crowd.prefetch(&accounts);
@@ -202,13 +200,11 @@ impl<'a> Simulation<'a> {
         let posting = rules.posts_per_hour / (rules.posts_per_hour + rules.reads_per_hour);
         let posts = self.clock.chance(posting);
         let who = self.crowd.people.next(&mut self.clock);
-        let by_rules = self.deliberation.is_unused()
+        let by_rules = self.deliberation.is_unused
             || self.crowd.people.kinds[who as usize] == AccountKind::Rules;
         if posts {
-            let (topic, number) = (
-                self.crowd.people.topic(who, &mut self.topics),
-                self.occasions,
-            );
+            let topic = self.crowd.people.topic(who, &mut self.topics);
+            let number = self.occasions;
             self.occasions += 1;
             if by_rules {
                 self.crowd.chat(who, topic, number, "", at_ms);

@@ -19,24 +19,17 @@ impl Simulation<'_> {
         };
         let sample = people.sample(&survey.who, fits, &mut roll);
         for accounts in sample.chunks(BATCH_MAX / survey.questions.len().max(1)) {
-            let pairs = accounts.iter().flat_map(|account| {
-                survey
-                    .questions
-                    .iter()
-                    .enumerate()
-                    .map(|one| (*account, one))
-            });
-            let asked = pairs
-                .clone()
-                .filter(|(_, (_, question))| question.state.is_none());
-            let asked: Vec<_> = asked
-                .map(|(account, (_, one))| {
-                    self.question(
-                        account,
-                        CrowdTask::Answer(one.text.clone(), one.form.clone()),
-                    )
-                })
-                .collect();
+            let questions = || survey.questions.iter().enumerate();
+            let pairs = accounts
+                .iter()
+                .flat_map(|account| questions().map(|one| (*account, one)));
+            let mut asked = Vec::new();
+            for (account, (_, one)) in pairs.clone() {
+                if one.state.is_none() {
+                    let task = CrowdTask::Answer(one.text.clone(), one.form.clone());
+                    asked.push(self.question(account, task));
+                }
+            }
             let replies = if asked.is_empty() {
                 Some(Vec::new())
             } else {
@@ -65,19 +58,15 @@ impl Simulation<'_> {
     }
 
     fn read_off(&self, answer: &mut SurveyAnswer, state: AccountState, post: usize) {
+        let (crowd, account) = (&self.crowd, answer.account);
         let is_so = match state {
             AccountState::Opinion => {
-                answer.value = self
-                    .crowd
-                    .opinions
-                    .as_ref()
-                    .map(|all| all.of(answer.account));
+                answer.value = crowd.opinions.as_ref().map(|all| all.of(account));
                 return;
             }
-            AccountState::Saw => self.crowd.was_shown(answer.account, post),
+            AccountState::Saw => crowd.was_shown(account, post),
             AccountState::PassedOn => {
-                self.crowd.was_shown(answer.account, post)
-                    && self.crowd.fates[post].cascade.has(answer.account)
+                crowd.was_shown(account, post) && crowd.fates[post].cascade.has(account)
             }
         };
         answer.text = if is_so { "yes" } else { "no" }.to_owned();
@@ -85,13 +74,11 @@ impl Simulation<'_> {
     }
 
     fn note_reply(&self, answer: &mut SurveyAnswer, question: &SurveyQuestion, reply: CrowdAnswer) {
-        let is_person = self.crowd.people.kinds[answer.account as usize] == AccountKind::Person;
-        answer.by = if is_person {
-            AccountKind::Person
-        } else {
-            AccountKind::Model
-        }
-        .name();
+        // The model also answers for accounts that follow the rules.
+        answer.by = match self.crowd.people.kinds[answer.account as usize] {
+            AccountKind::Rules => AccountKind::Model.name(),
+            kind => kind.name(),
+        };
         match reply {
             CrowdAnswer::Words(text) => {
                 (answer.value, answer.text) = (question.form.value_of(&text), text)

@@ -4,7 +4,7 @@
 mod columns;
 mod rows;
 
-use crate::comparison::Comparison;
+use crate::comparison::{Comparison, Measure};
 use crate::outcome::FinishedRun;
 use crate::plan::{Study, text_of};
 use crate::statistics::MeanEstimate;
@@ -172,54 +172,36 @@ impl Table {
         comparison: &Comparison,
         take: &mut Take<'_, E>,
     ) -> Result<(), E> {
-        let figures = |estimate: &MeanEstimate| {
-            let (low, high) = estimate.interval.unzip();
-            let reals = [Some(estimate.mean), estimate.sd, low, high];
-            [
-                &[whole(estimate.n)][..],
-                &reals.map(|real| real.map_or(Cell::Empty, Cell::Real)),
-            ]
-            .concat()
-        };
         if self == Self::Summary {
             for (condition, measure, estimate) in comparison.means() {
-                let start = [
-                    whole(condition + 1),
-                    Cell::Text(&measure.about),
-                    Cell::Text(&measure.name),
-                ];
-                with_settings(
-                    study,
-                    condition,
-                    &[&start[..], &figures(&estimate)].concat(),
-                    &[],
-                    take,
-                )?;
+                let mut row = vec![whole(condition + 1)];
+                row.extend(figures(measure, &estimate));
+                with_settings(study, condition, &row, &[], take)?;
             }
         } else if self == Self::Differences {
             for one in comparison.differences(study) {
-                let (about, name) = (
-                    Cell::Text(&one.measure.about),
-                    Cell::Text(&one.measure.name),
-                );
-                let start = [
-                    whole(one.condition + 1),
-                    whole(one.against + 1),
-                    about,
-                    name,
-                ];
-                let p = one.estimate.p().map_or(Cell::Empty, Cell::Real);
-                with_settings(
-                    study,
-                    one.condition,
-                    &[&start[..], &figures(&one.estimate), &[p]].concat(),
-                    &[],
-                    take,
-                )?;
+                let mut row = vec![whole(one.condition + 1), whole(one.against + 1)];
+                row.extend(figures(one.measure, &one.estimate));
+                row.push(real(one.estimate.p()));
+                with_settings(study, one.condition, &row, &[], take)?;
             }
         }
         Ok(())
     }
+}
+
+/// The cells from `about` to `high`, which the summary and the differences have in common.
+fn figures<'a>(measure: &'a Measure, estimate: &MeanEstimate) -> [Cell<'a>; 7] {
+    let (low, high) = estimate.interval.unzip();
+    [
+        Cell::Text(&measure.about),
+        Cell::Text(&measure.name),
+        whole(estimate.n),
+        Cell::Real(estimate.mean),
+        real(estimate.sd),
+        real(low),
+        real(high),
+    ]
 }
 
 /// Passes `take` a row made of `before`, the condition's settings, and `behind`.
@@ -257,6 +239,10 @@ fn holds(study: &Study, place: usize) -> Holds {
 
 fn whole(number: impl TryInto<i64>) -> Cell<'static> {
     Cell::Whole(number.try_into().unwrap_or(i64::MAX))
+}
+
+fn real(number: Option<f64>) -> Cell<'static> {
+    number.map_or(Cell::Empty, Cell::Real)
 }
 
 fn seconds(at_ms: u64) -> f64 {

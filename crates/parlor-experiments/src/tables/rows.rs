@@ -1,6 +1,6 @@
 //! The rows that a run adds to each table.
 
-use super::{Cell, Take, hours, seconds, whole, with_settings};
+use super::{Cell, Take, hours, real, seconds, whole, with_settings};
 use crate::outcome::{CrowdEventKind, FinishedRun};
 use crate::plan::Condition;
 
@@ -15,6 +15,10 @@ fn text(text: &str) -> Cell<'_> {
     } else {
         Cell::Text(text)
     }
+}
+
+fn name_or_empty(name: Option<&String>) -> Cell<'_> {
+    name.map_or(Cell::Empty, |name| Cell::Text(name))
 }
 
 impl FinishedRun<'_> {
@@ -54,7 +58,7 @@ impl FinishedRun<'_> {
             take(&[
                 whole(self.number),
                 Cell::Text(&post.name),
-                corrects.map_or(Cell::Empty, |post| Cell::Text(&post.name)),
+                name_or_empty(corrects.map(|post| &post.name)),
                 Cell::Text(&plan.name_of(author)),
                 hours(fate.at_ms),
                 Cell::Text(&plan.topics[post.topic]),
@@ -136,9 +140,6 @@ impl FinishedRun<'_> {
     pub(super) fn events<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
         let plan = &self.condition().experiment;
         let name = |account: Option<u32>| account.map(|account| plan.name_of(account));
-        pub(super) fn cell(name: &Option<String>) -> Cell<'_> {
-            name.as_deref().map_or(Cell::Empty, Cell::Text)
-        }
         for event in &self.outcome.events {
             let about = event.about.map(|about| about as usize);
             let about = about.and_then(|about| match event.kind {
@@ -149,9 +150,9 @@ impl FinishedRun<'_> {
                 whole(self.number),
                 Cell::Real(seconds(event.at_ms)),
                 Cell::Text(event.kind.name()),
-                cell(&name(event.account)),
-                cell(&name(event.other)),
-                about.map_or(Cell::Empty, |name| Cell::Text(name)),
+                name_or_empty(name(event.account).as_ref()),
+                name_or_empty(name(event.other).as_ref()),
+                name_or_empty(about),
             ])?;
         }
         Ok(())
@@ -183,8 +184,7 @@ impl FinishedRun<'_> {
             take(&[
                 whole(self.number),
                 hours(one.at_ms),
-                one.group
-                    .map_or(Cell::Empty, |group| Cell::Text(&plan.groups[group].name)),
+                name_or_empty(one.group.map(|group| &plan.groups[group].name)),
                 whole(one.accounts),
                 Cell::Real(one.mean),
                 Cell::Real(one.sd),
@@ -198,6 +198,7 @@ impl FinishedRun<'_> {
     pub(super) fn decisions<E>(&self, take: &mut Take<'_, E>) -> Result<(), E> {
         let plan = &self.condition().experiment;
         for one in &self.outcome.decisions {
+            let author = one.author.map(|author| plan.name_of(author));
             take(&[
                 whole(self.number),
                 whole(one.number),
@@ -205,15 +206,9 @@ impl FinishedRun<'_> {
                 Cell::Text(&plan.name_of(one.account)),
                 Cell::Text(self.outcome.kinds[one.account as usize].name()),
                 Cell::Text(one.action),
-                text(
-                    &one.author
-                        .map(|author| plan.name_of(author))
-                        .unwrap_or_default(),
-                ),
-                one.tracked
-                    .map_or(Cell::Empty, |post| Cell::Text(&plan.posts[post].name)),
-                one.topic
-                    .map_or(Cell::Empty, |topic| text(&plan.topics[topic])),
+                text(&author.unwrap_or_default()),
+                name_or_empty(one.tracked.map(|post| &plan.posts[post].name)),
+                text(one.topic.map_or("", |topic| &plan.topics[topic])),
                 text(&one.text),
             ])?;
         }
@@ -224,19 +219,18 @@ impl FinishedRun<'_> {
         let plan = &self.condition().experiment;
         for one in &self.outcome.answers {
             let survey = &plan.surveys[one.survey];
+            let group = self.outcome.groups[one.account as usize];
             take(&[
                 whole(self.number),
                 Cell::Text(&survey.name),
                 hours(one.at_ms),
                 Cell::Text(&plan.name_of(one.account)),
-                Cell::Text(
-                    &plan.groups[usize::from(self.outcome.groups[one.account as usize])].name,
-                ),
+                Cell::Text(&plan.groups[usize::from(group)].name),
                 Cell::Text(&survey.questions[one.question].name),
                 Cell::Text(one.by),
                 Cell::Text(one.status),
                 text(&one.text),
-                one.value.map_or(Cell::Empty, Cell::Real),
+                real(one.value),
             ])?;
         }
         Ok(())

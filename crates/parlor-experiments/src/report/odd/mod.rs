@@ -5,13 +5,10 @@ mod phrases;
 mod submodels;
 
 use crate::file::GraphKind;
-use crate::plan::{
-    Condition, Experiment, Intervention, InterventionAction, Study, TrackedPost, text_of,
-};
-use crate::questions::AnswerForm;
+use crate::plan::{Experiment, Intervention, InterventionAction, Study, TrackedPost, text_of};
 use crate::timeline::{READ_MAX, UNREAD_MAX};
 use parlor_model::text::grouped;
-use phrases::{sample, time, when, who};
+use phrases::{question, sample, time, when, who};
 use quick_xml::escape::escape;
 use submodels::{behaviour, reading, thinking};
 
@@ -55,11 +52,10 @@ impl ModelDescription {
         let mut text = format!("# The model of {}, by the ODD protocol\n", self.name);
         for (title, statements) in &self.elements {
             text += &format!("\n## {title}\n\n");
-            text.extend(
-                statements
-                    .iter()
-                    .map(|one| format!("- {}\n", one.chars().map(plain).collect::<String>())),
-            );
+            for statement in statements {
+                let statement: String = statement.chars().map(plain).collect();
+                text += &format!("- {statement}\n");
+            }
         }
         text
     }
@@ -77,10 +73,10 @@ impl ModelDescription {
 }
 
 fn purpose(study: &Study) -> Vec<String> {
-    let mut all: Vec<String> = Some(study.about.clone())
-        .filter(|about| !about.is_empty())
-        .into_iter()
-        .collect();
+    let mut all = Vec::new();
+    if !study.about.is_empty() {
+        all.push(study.about.clone());
+    }
     all.push(format!(
         "The model (Parlor {}) shows how posts spread in a network of accounts that follow each other. It is judged by \
          how many a post reaches and by the size, depth, breadth and structural virality of its cascade. Its settings are \
@@ -93,10 +89,8 @@ fn purpose(study: &Study) -> Vec<String> {
             .iter()
             .map(|one| text_of(&one.values[place]))
             .collect();
-        all.push(format!(
-            "Varied: {path} over {}.",
-            Vec::from_iter(values).join(", ")
-        ));
+        let values = Vec::from_iter(values).join(", ");
+        all.push(format!("Varied: {path} over {values}."));
     }
     if !study.swept.is_empty() {
         all.push(format!(
@@ -141,10 +135,8 @@ fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
         .stance
         .map(|stance| format!(", stance {stance}"))
         .unwrap_or_default();
-    let (when, who) = (
-        when(plan, post.at_ms?, post.when.as_ref()),
-        who(plan, &post.who),
-    );
+    let when = when(plan, post.at_ms?, post.when.as_ref());
+    let who = who(plan, &post.who);
     let (name, topic, appeal) = (&post.name, &plan.topics[post.topic], post.appeal);
     Some(format!(
         "{when}, {who} posts {name} (topic '{topic}', appeal {appeal}{stance}){}.{seeds}",
@@ -168,23 +160,15 @@ fn intervening(plan: &Experiment, one: &Intervention) -> String {
         }
         InterventionAction::Feed(changes) => format!("the feed changes to {changes}"),
     };
-    format!(
-        "{}, {what} ({}).",
-        when(plan, one.at_ms, one.when.as_ref()),
-        one.name
-    )
+    let when = when(plan, one.at_ms, one.when.as_ref());
+    format!("{when}, {what} ({}).", one.name)
 }
 
 fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
     // Describe each post and intervention as in the first condition that has it.
     let mut planned = indexmap::IndexMap::new();
-    for (
-        place,
-        Condition {
-            experiment: plan, ..
-        },
-    ) in study.conditions.iter().enumerate()
-    {
+    for (place, condition) in study.conditions.iter().enumerate() {
+        let plan = &condition.experiment;
         let posts = plan
             .posts
             .iter()
@@ -194,14 +178,10 @@ fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
             .iter()
             .map(|one| ((false, &one.name), intervening(plan, one)));
         for (key, text) in posts.chain(done) {
-            let labelled = || {
-                if place == 0 {
-                    text
-                } else {
-                    format!("With {}: {text}", study.label_of(place))
-                }
-            };
-            planned.entry(key).or_insert_with(labelled);
+            planned.entry(key).or_insert_with(|| match place {
+                0 => text,
+                _ => format!("With {}: {text}", study.label_of(place)),
+            });
         }
     }
     let acting = format!(
@@ -235,19 +215,7 @@ fn concepts(study: &Study, plan: &Experiment) -> Vec<String> {
     ];
     for survey in &plan.surveys {
         let times: Vec<_> = survey.at_ms.iter().map(|at_ms| time(*at_ms)).collect();
-        let questions = survey
-            .questions
-            .iter()
-            .map(|one| match (&one.state, &one.form) {
-                (Some(_), _) => format!("{} (read off the account's state)", one.name),
-                (_, AnswerForm::Free) => format!("\"{}\"", one.text),
-                (_, AnswerForm::Options(options)) => {
-                    format!("\"{}\" ({})", one.text, options.join(" / "))
-                }
-                (_, AnswerForm::Scale(least, most)) => {
-                    format!("\"{}\" ({least} to {most})", one.text)
-                }
-            });
+        let questions: Vec<_> = survey.questions.iter().map(question).collect();
         all.push(format!(
             "Survey {}: the same panel ({}{}) at {}, without effect on it: {}.",
             survey.name,
@@ -258,7 +226,7 @@ fn concepts(study: &Study, plan: &Experiment) -> Vec<String> {
                 ""
             },
             times.join(", "),
-            questions.collect::<Vec<_>>().join("; ")
+            questions.join("; ")
         ));
     }
     all
@@ -286,12 +254,9 @@ fn initialisation(plan: &Experiment) -> Vec<String> {
         ),
     ];
     all.extend(plan.groups.iter().map(|group| {
-        let interests = plan
-            .topics
-            .iter()
-            .zip(&group.interests)
-            .filter(|(_, interest)| **interest != 0.0);
+        let interests = plan.topics.iter().zip(&group.interests);
         let mut figures: String = interests
+            .filter(|(_, interest)| **interest != 0.0)
             .map(|(topic, interest)| format!(", interest in {topic} {interest}"))
             .collect();
         if plan.behaviour.opinion.is_some() {
@@ -300,33 +265,25 @@ fn initialisation(plan: &Experiment) -> Vec<String> {
         if plan.behaviour.has_thresholds() {
             figures += &format!(", threshold {}", group.threshold);
         }
-        let is_listed = plan
-            .roster
-            .as_ref()
-            .is_some_and(|roster| !roster.groups.is_empty());
-        let members = if is_listed {
-            "members by the profiles".to_owned()
-        } else {
-            format!("share {}", group.share)
+        let members = match &plan.roster {
+            Some(roster) if !roster.groups.is_empty() => "members by the profiles".to_owned(),
+            _ => format!("share {}", group.share),
         };
-        format!(
-            "Group {}: {members}, activity {}{figures}.",
-            group.name, group.activity
-        )
+        let (name, activity) = (&group.name, group.activity);
+        format!("Group {name}: {members}, activity {activity}{figures}.")
     }));
     all
 }
 
 fn inputs(plan: &Experiment) -> Vec<String> {
-    let profiles = plan
-        .roster
-        .iter()
-        .map(|roster| format!("Profiles: {}.", roster.profiles.summary()));
-    let network = plan
-        .follows
-        .edges
-        .iter()
-        .map(|edges| format!("Network: {}.", edges.summary()));
+    let mut all = Vec::new();
+    if let Some(roster) = &plan.roster {
+        all.push(format!("Profiles: {}.", roster.profiles.summary()));
+    }
+    if let Some(edges) = &plan.follows.edges {
+        all.push(format!("Network: {}.", edges.summary()));
+    }
     let rest = "No time series drives the model. manifest.json has every setting, and the SHA-256 of each file that was read.";
-    profiles.chain(network).chain([rest.to_owned()]).collect()
+    all.push(rest.to_owned());
+    all
 }

@@ -1,7 +1,7 @@
 //! Phrases that describe an experiment's times and accounts.
 
 use crate::plan::{AccountSelection, CrowdTrigger, Experiment, Pick};
-use crate::questions::AccountSample;
+use crate::questions::{AccountSample, AnswerForm, SurveyQuestion};
 
 pub(super) fn time(ms: u64) -> String {
     if ms.is_multiple_of(1_800_000) {
@@ -45,6 +45,16 @@ pub(super) fn sample(plan: &Experiment, who: &AccountSample) -> String {
     }
 }
 
+pub(super) fn question(question: &SurveyQuestion) -> String {
+    let SurveyQuestion { name, text, .. } = question;
+    match &question.form {
+        _ if question.state.is_some() => format!("{name} (read off the account's state)"),
+        AnswerForm::Free => format!("\"{text}\""),
+        AnswerForm::Options(options) => format!("\"{text}\" ({})", options.join(" / ")),
+        AnswerForm::Scale(least, most) => format!("\"{text}\" ({least} to {most})"),
+    }
+}
+
 pub(super) fn when(plan: &Experiment, at_ms: u64, when: Option<&CrowdTrigger>) -> String {
     let Some(when) = when else {
         return format!("At {}", time(at_ms));
@@ -64,9 +74,6 @@ pub(super) fn when(plan: &Experiment, at_ms: u64, when: Option<&CrowdTrigger>) -
     let opinions =
         opinions.filter_map(|(limit, side)| Some(format!("the mean opinion is {side} {}", limit?)));
     let all = counts.chain(opinions).collect::<Vec<_>>().join(" and ");
-    format!(
-        "{} after the first moment from {} on at which {all}",
-        time(when.delay_ms),
-        time(at_ms)
-    )
+    let (delay, start) = (time(when.delay_ms), time(at_ms));
+    format!("{delay} after the first moment from {start} on at which {all}")
 }
