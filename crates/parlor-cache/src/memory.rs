@@ -12,7 +12,6 @@ use std::time::{Duration, Instant};
 
 /// Maximum total size of the cached lines, in bytes.
 const LINES_BYTES_MAX: usize = 256 << 20;
-/// Maximum number of counters.
 const COUNTERS_MAX: usize = 100_000;
 /// Approximate size of a line, excluding its text.
 const LINE_BYTES: usize = 160;

@@ -5,13 +5,11 @@ use std::collections::HashMap;
 /// An account that shared a post. The first one is its author.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Sharer {
-    /// The account.
     pub account: u32,
     /// The index in the cascade of the account it got the post from. The author points to itself.
     pub parent: u32,
     /// The number of hops from the author.
     pub depth: u32,
-    /// When, in milliseconds.
     pub at_ms: u64,
 }
 

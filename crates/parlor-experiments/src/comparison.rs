@@ -38,11 +38,9 @@ impl Measure {
 /// How much higher a measure is under one condition than under another, in the same crowds.
 #[derive(Debug, Clone)]
 pub struct PairedDifference<'a> {
-    /// The condition being compared.
     pub condition: usize,
     /// The baseline condition.
     pub against: usize,
-    /// What is compared.
     pub measure: &'a Measure,
     /// The mean of the per-repetition differences.
     pub estimate: MeanEstimate,
@@ -58,7 +56,6 @@ pub struct Comparison {
     values: BTreeMap<usize, IndexMap<Measure, BTreeMap<u32, f64>>>,
     /// By measure and condition.
     pub(crate) curves: IndexMap<Measure, BTreeMap<usize, MeanCurve>>,
-    /// How many runs there are.
     pub(crate) runs: u32,
 }
 

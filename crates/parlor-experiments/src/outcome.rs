@@ -24,7 +24,6 @@ pub struct RunOutcome {
     pub events: Vec<CrowdEvent>,
     /// What each group was shown of each topic and how it reacted, indexed by group and then topic.
     pub diet: Vec<Diet>,
-    /// The total number of feed reads.
     pub reads: u64,
     /// The number of untracked posts.
     pub chatter: u64,
@@ -36,24 +35,19 @@ pub struct RunOutcome {
     pub climate: Vec<OpinionSample>,
     /// What language models and people did.
     pub decisions: Vec<DecisionRecord>,
-    /// The answers to surveys.
     pub answers: Vec<SurveyAnswer>,
     /// The end time in milliseconds; earlier than planned if the run was stopped.
     pub ended_ms: u64,
-    /// Whether it was stopped.
     pub is_stopped: bool,
 }
 
 /// Opinion statistics for a set of accounts at one point in time.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct OpinionSample {
-    /// When, in milliseconds.
     pub at_ms: u64,
     /// The group, or `None` for the whole crowd.
     pub group: Option<usize>,
-    /// The number of accounts covered.
     pub accounts: u32,
-    /// Their mean opinion.
     pub mean: f64,
     /// The standard deviation of their opinions.
     pub sd: f64,
@@ -70,7 +64,6 @@ pub struct DecisionRecord {
     pub number: u32,
     /// When it took effect, in milliseconds.
     pub at_ms: u64,
-    /// The account it was taken for.
     pub account: u32,
     /// The action's name in the results.
     pub action: &'static str,
@@ -78,20 +71,15 @@ pub struct DecisionRecord {
     pub author: Option<u32>,
     /// That post's index, if it is tracked.
     pub tracked: Option<usize>,
-    /// What the post is about.
     pub topic: Option<usize>,
-    /// The text that was written.
     pub text: String,
 }
 
-/// An answer to a question of a survey.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SurveyAnswer {
     /// The survey's index.
     pub survey: usize,
-    /// When, in milliseconds.
     pub at_ms: u64,
-    /// Who was asked.
     pub account: u32,
     /// The question's index in the survey.
     pub question: usize,
@@ -99,7 +87,6 @@ pub struct SurveyAnswer {
     pub by: &'static str,
     /// `answered`, `unreadable` or `absent`.
     pub status: &'static str,
-    /// The answer in words.
     pub text: String,
     /// The answer as a number, if it is numeric.
     pub value: Option<f64>,
@@ -108,9 +95,7 @@ pub struct SurveyAnswer {
 /// What an account did.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Deeds {
-    /// Posts of its own.
     pub posted: u32,
-    /// Posts that it reposted.
     pub reposted: u32,
     /// Posts that it was shown.
     pub seen: u32,
@@ -129,26 +114,20 @@ pub struct PostOutcome {
     pub reached: u32,
     /// How many of them saw a correction of it as well, before or after.
     pub corrected: u32,
-    /// How many liked it.
     pub likes: u32,
-    /// The number of replies.
     pub replies: u32,
 }
 
 /// How far a post had spread at one point in time.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ReachSample {
-    /// When, in milliseconds.
     pub at_ms: u64,
-    /// Which post.
     pub post: usize,
     /// How many had seen it.
     pub reached: u32,
     /// How many of them had seen a correction.
     pub corrected: u32,
-    /// How many had liked it.
     pub likes: u32,
-    /// How many had replied.
     pub replies: u32,
     /// The size of the cascade: the author plus all reposters.
     pub scale: u32,
@@ -169,15 +148,11 @@ pub struct Diet {
     pub seen: u64,
     /// How many of those were written by a member of the same group.
     pub own_group: u64,
-    /// Liked.
     pub liked: u64,
-    /// Replied to.
     pub replied: u64,
-    /// Reposted.
     pub reposted: u64,
 }
 
-/// The kinds of event in a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum CrowdEventKind {
     /// Somebody publishes a tracked post.
@@ -186,19 +161,12 @@ pub enum CrowdEventKind {
     Saw,
     /// Somebody sees it once more, from somebody else.
     SawAgain,
-    /// Somebody reposts it.
     Repost,
-    /// Somebody replies.
     Reply,
-    /// Somebody likes it.
     Like,
-    /// One account starts following another.
     Follow,
-    /// One account stops following another.
     Unfollow,
-    /// An account is muted.
     Mute,
-    /// An intervention is applied.
     Intervention,
 }
 
@@ -221,12 +189,9 @@ impl CrowdEventKind {
     }
 }
 
-/// Something that happened.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CrowdEvent {
-    /// When, in milliseconds.
     pub at_ms: u64,
-    /// The kind of event.
     pub kind: CrowdEventKind,
     /// The account that acted or was acted on.
     pub account: Option<u32>,
@@ -239,7 +204,6 @@ pub struct CrowdEvent {
 /// A finished run, and its position in the study.
 #[derive(Debug, Clone, Copy)]
 pub struct FinishedRun<'a> {
-    /// The study.
     pub study: &'a Study,
     /// Its number, from 1.
     pub number: u32,
@@ -247,6 +211,5 @@ pub struct FinishedRun<'a> {
     pub condition: usize,
     /// Which repetition, from 0.
     pub repeat: u32,
-    /// The run's results.
     pub outcome: &'a RunOutcome,
 }

@@ -13,11 +13,9 @@ use std::sync::Arc;
 /// The experiment in a file, with all the conditions to compare.
 #[derive(Debug, Clone, Serialize)]
 pub struct Study {
-    /// What it is called.
     pub name: Slug,
     /// The research question.
     pub about: String,
-    /// Seed of the dice.
     pub seed: u64,
     /// How many times each condition is run.
     pub repeats: u32,
@@ -64,19 +62,14 @@ pub struct Condition {
 /// One crowd, and what happens to it.
 #[derive(Debug, Clone, Serialize)]
 pub struct Experiment {
-    /// The simulated duration, in milliseconds.
     pub length_ms: u64,
     /// How often the spread of posts is measured, in milliseconds.
     pub every_ms: u64,
-    /// How many accounts there are.
     pub accounts: u32,
     /// The maximum deviation of an account's interest from its group's.
     pub spread: f64,
-    /// The groups that make up the population.
     pub groups: Vec<PopulationGroup>,
-    /// What posts are about.
     pub topics: Vec<String>,
-    /// Who follows whom.
     pub follows: GraphPlan,
     /// The initial rules for posting and reading.
     pub feed: Feed,
@@ -86,13 +79,9 @@ pub struct Experiment {
     pub interventions: Vec<Intervention>,
     /// Whether to record who saw which tracked post.
     pub record_exposure: bool,
-    /// Thresholds, repeated exposure, opinions.
     pub behaviour: Behaviour,
-    /// The accounts that a language model decides for.
     pub thinking: Thinking,
-    /// Accounts reserved for people.
     pub participants: Option<Participants>,
-    /// Questionnaires.
     pub surveys: Vec<Survey>,
     /// The accounts' profiles, if they come from a file.
     #[serde(skip)]
@@ -126,9 +115,7 @@ pub struct CrowdTrigger {
     pub likes: u32,
     /// Its cascade is at least this deep.
     pub depth: u32,
-    /// The mean opinion is above this.
     pub opinion_above: Option<f64>,
-    /// The mean opinion is below this.
     pub opinion_below: Option<f64>,
     /// The delay between the trigger and the action, in milliseconds.
     pub delay_ms: u64,
@@ -137,7 +124,6 @@ pub struct CrowdTrigger {
 /// A group of similar accounts.
 #[derive(Debug, Clone, Serialize)]
 pub struct PopulationGroup {
-    /// What it is called.
     pub name: String,
     /// Its size relative to the other groups.
     pub share: f64,
@@ -156,7 +142,6 @@ pub struct PopulationGroup {
 /// How the follow graph is generated.
 #[derive(Debug, Clone, Serialize)]
 pub struct GraphPlan {
-    /// The graph model.
     pub kind: GraphKind,
     /// The mean number of ties per account.
     pub degree: u32,
@@ -174,17 +159,14 @@ pub struct GraphPlan {
 /// A post whose spread is tracked.
 #[derive(Debug, Clone, Serialize)]
 pub struct TrackedPost {
-    /// What it is called.
     pub name: String,
     /// When it is posted, in milliseconds; `None` = never.
     pub at_ms: Option<u64>,
     /// A trigger that must also fire, at or after `at_ms`.
     pub when: Option<CrowdTrigger>,
-    /// Who posts it.
     pub who: AccountSelection,
     /// Its topic, as an index into [`Experiment::topics`].
     pub topic: usize,
-    /// What it says.
     pub text: String,
     /// Added to everybody's interest in the post's topic.
     pub appeal: f64,
@@ -194,11 +176,9 @@ pub struct TrackedPost {
     pub seeds: u32,
     /// Whether these are followers of its author.
     pub seeds_follow: bool,
-    /// What it corrects.
     pub corrects: Option<Correction>,
 }
 
-/// What a correction does.
 #[derive(Debug, Clone, Copy, Serialize)]
 pub struct Correction {
     /// The corrected post, as an index into [`Experiment::posts`].
@@ -211,37 +191,29 @@ pub struct Correction {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Pick {
-    /// At random.
     Random,
-    /// The accounts with the most followers.
     MostFollowed,
     /// The accounts with the fewest followers, excluding those with none.
     LeastFollowed,
-    /// A specific account.
     Account(u32),
 }
 
 /// A rule for selecting accounts.
 #[derive(Debug, Clone, Copy, Serialize)]
 pub struct AccountSelection {
-    /// How the accounts are picked.
     pub pick: Pick,
     /// Restricts the selection to this group.
     pub group: Option<usize>,
-    /// How many.
     pub count: u32,
 }
 
 /// An action taken at a given time.
 #[derive(Debug, Clone, Serialize)]
 pub struct Intervention {
-    /// What it is called.
     pub name: String,
-    /// When, in milliseconds.
     pub at_ms: u64,
     /// A trigger that must also fire, at or after `at_ms`.
     pub when: Option<CrowdTrigger>,
-    /// The action to take.
     pub act: InterventionAction,
 }
 
@@ -264,7 +236,6 @@ pub enum InterventionAction {
 }
 
 impl Experiment {
-    /// Returns an account's name.
     #[must_use]
     pub fn name_of(&self, account: u32) -> String {
         if let Some(profile) = self.profile(account) {
@@ -276,7 +247,6 @@ impl Experiment {
             .unwrap_or_else(|| format!("a{}", u64::from(account) + 1))
     }
 
-    /// The account that has this name.
     #[must_use]
     pub fn account_named(&self, name: &str) -> Option<u32> {
         let place = match (&self.roster, &self.follows.edges) {

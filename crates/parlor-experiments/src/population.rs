@@ -11,7 +11,6 @@ use parlor_model::dice::Roll;
 pub(super) struct Population {
     /// Each account's group.
     pub(super) groups: Vec<u16>,
-    /// Each group's members.
     members: Vec<Vec<u32>>,
     /// The cumulative activity of the groups' members, by group.
     active: Vec<f64>,
@@ -25,7 +24,6 @@ pub(super) struct Population {
 }
 
 impl Population {
-    /// Draws the accounts of an experiment.
     pub(super) fn draw(plan: &Experiment, dice: &Dice) -> Self {
         let mut sorter = dice.roll("experiment.groups");
         let mut tastes = dice.roll("experiment.interests");
@@ -124,12 +122,10 @@ impl Population {
         roll.pick(members).copied().unwrap_or(0)
     }
 
-    /// How much each topic interests an account.
     pub(super) fn interests_of(&self, account: u32) -> &[f32] {
         &self.interests[account as usize * self.topics..][..self.topics]
     }
 
-    /// How much a topic interests an account.
     pub(super) fn interest(&self, account: u32, topic: usize) -> f64 {
         let place = account as usize * self.topics + topic;
         self.interests.get(place).copied().unwrap_or(0.0).into()

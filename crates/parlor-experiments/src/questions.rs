@@ -9,11 +9,8 @@ use std::sync::Arc;
 /// Who decides for an account.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AccountKind {
-    /// The rules and the dice.
     Rules,
-    /// A language model.
     Model,
-    /// A person.
     Person,
 }
 
@@ -32,11 +29,9 @@ impl AccountKind {
 /// A sample of accounts: the named ones, or else a random draw.
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct AccountSample {
-    /// Explicitly named accounts.
     pub named: Vec<u32>,
     /// Draw only from this group.
     pub group: Option<usize>,
-    /// How many to draw.
     pub count: Option<u32>,
     /// The fraction to draw if there is no count.
     pub share: f64,
@@ -60,23 +55,17 @@ impl AccountSample {
 /// Which accounts a language model decides for, with its settings and budget.
 #[derive(Debug, Clone, Serialize)]
 pub struct Thinking {
-    /// The accounts that the model decides for.
     pub who: AccountSample,
     /// The model named in the file.
     pub model: Option<String>,
-    /// The sampling temperature.
     pub temperature: Option<f64>,
     /// Where and when the crowd lives.
     pub setting: String,
     /// The delay from reading to acting, in simulated milliseconds. Also applies to people.
     pub takes_ms: u64,
-    /// The price of the model's tokens.
     pub price: Option<ThinkingPrice>,
-    /// Maximum number of model calls.
     pub calls_max: Option<u64>,
-    /// Maximum number of tokens.
     pub tokens_max: Option<u64>,
-    /// Maximum total cost.
     pub cost_max: Option<f64>,
 }
 
@@ -99,7 +88,6 @@ impl Default for Thinking {
 /// Accounts reserved for people.
 #[derive(Debug, Clone, Serialize)]
 pub struct Participants {
-    /// The reserved accounts.
     pub who: AccountSample,
     /// The number of participants.
     pub seats: usize,
@@ -107,39 +95,29 @@ pub struct Participants {
     pub wait_ms: u64,
 }
 
-/// A questionnaire.
 #[derive(Debug, Clone, Serialize)]
 pub struct Survey {
-    /// What it is called.
     pub name: String,
     /// The times at which it is run, in milliseconds.
     pub at_ms: Vec<u64>,
-    /// The accounts that are asked.
     pub who: AccountSample,
     /// Excludes rule-driven accounts.
     pub only_thinking: bool,
-    /// The questions to ask.
     pub questions: Vec<SurveyQuestion>,
 }
 
-/// A question of a survey.
 #[derive(Debug, Clone, Serialize)]
 pub struct SurveyQuestion {
-    /// What it is called.
     pub name: String,
-    /// The wording of the question.
     pub text: String,
-    /// The form that an answer must take.
     pub form: AnswerForm,
     /// The account state to read instead of asking, and the post it refers to.
     pub state: Option<(AccountState, usize)>,
 }
 
-/// The form that an answer must take.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum AnswerForm {
-    /// Free text.
     Free,
     /// One of these.
     Options(Vec<String>),
@@ -171,14 +149,12 @@ pub struct CrowdQuestion {
     pub at_ms: u64,
     /// The account's state at that time.
     pub portrait: AccountPortrait,
-    /// The decision to make.
     pub task: CrowdTask,
 }
 
 /// Who an account is, and what it remembers.
 #[derive(Debug, Clone, Default)]
 pub struct AccountPortrait {
-    /// What it is called.
     pub name: String,
     /// The persona from its profile or its group.
     pub persona: String,
@@ -197,7 +173,6 @@ pub struct AccountPortrait {
 /// A post as somebody sees it.
 #[derive(Debug, Clone, Default)]
 pub struct ShownPost {
-    /// Who wrote it.
     pub author: String,
     /// The account whose repost brought it to the reader.
     pub via: Option<String>,
@@ -209,12 +184,10 @@ pub struct ShownPost {
     pub stance: Option<f64>,
 }
 
-/// The decision to make.
 #[derive(Debug, Clone)]
 pub enum CrowdTask {
     /// What to do with these posts.
     Read {
-        /// The timeline.
         posts: Vec<ShownPost>,
         /// How the rules would react to each post. Only for estimates; never shown.
         by_rules: Vec<Reaction>,
@@ -230,11 +203,8 @@ pub enum CrowdTask {
 /// What a reader can do with a post.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReaderDeed {
-    /// Like it.
     Like,
-    /// Reply to it.
     Reply,
-    /// Repost it.
     Repost,
     /// Follow its author.
     Follow,
@@ -274,16 +244,13 @@ impl ReaderDeed {
 pub struct ReaderAction {
     /// The zero-based index of the post.
     pub post: usize,
-    /// The action.
     pub deed: ReaderDeed,
     /// The text of a reply.
     pub text: String,
 }
 
-/// The answer to a question.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CrowdAnswer {
-    /// The reader's actions on a timeline.
     Actions(Vec<ReaderAction>),
     /// A post (empty to post nothing), or the answer to a question in the required form.
     Words(String),

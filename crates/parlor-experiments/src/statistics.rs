@@ -8,9 +8,7 @@ const CONFIDENCE: f64 = 0.95;
 /// The mean of some values, with its uncertainty.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct MeanEstimate {
-    /// How many values there are.
     pub n: u32,
-    /// Their mean.
     pub mean: f64,
     /// The sample standard deviation (with n - 1); `None` for a single value.
     pub sd: Option<f64>,

@@ -35,7 +35,6 @@ pub(super) struct Axis {
     values: Vec<Value>,
 }
 
-/// The swept settings.
 pub(super) struct Sweep {
     pub(super) axes: Vec<Axis>,
 }

@@ -70,7 +70,6 @@ impl Timelines {
         self.unread.entries[account as usize][usize::from(place)] = NONE;
     }
 
-    /// The latest acts overall.
     pub(super) fn latest(&self) -> impl Iterator<Item = u32> {
         let ring = self.latest.of(0);
         // This ring fills from the start, and nothing is ever removed.
@@ -94,7 +93,6 @@ impl Timelines {
         read.fold(false, |found, one| found | (*one == post))
     }
 
-    /// Records that an account has read a post.
     pub(super) fn note_read(&mut self, account: u32, post: u32) {
         self.read.put(account as usize, post);
     }

@@ -32,7 +32,6 @@ const UNLUCKY_MAX: u32 = 2;
 /// How long the broker may take to start the consumers before the subscription is reported as stalled.
 const BEGINNING_MAX: Duration = Duration::from_secs(10);
 
-/// [`parlor_ports::bus::Subscription`] on AMQP.
 pub(super) struct AmqpSubscription {
     number: u64,
     options: SubscribeOptions,

@@ -61,7 +61,6 @@ enum ConnectionState {
     Down(Arc<str>),
 }
 
-/// One connection.
 pub(super) struct AmqpConnection {
     pub(super) connection: Connection,
     /// Reserved for pings, since no other channel may be available.

@@ -52,10 +52,8 @@ use wire::short;
 
 /// The oldest server version that is tested.
 const OLDEST: &str = "3.10";
-/// How long `ping` waits.
 const PING_MAX: Duration = Duration::from_secs(2);
 
-/// A bus on RabbitMQ.
 pub struct AmqpBus {
     core: Arc<AmqpState>,
 }

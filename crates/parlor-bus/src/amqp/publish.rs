@@ -24,7 +24,6 @@ const CONFIRM_MAX: Duration = Duration::from_secs(10);
 /// Maximum number of messages in flight. A larger batch is sent in chunks.
 const IN_FLIGHT_MAX: usize = 1_024;
 
-/// A message and its destination.
 pub(super) struct OutgoingMessage {
     pub(super) exchange: ShortString,
     pub(super) key: ShortString,
@@ -42,7 +41,6 @@ impl OutgoingMessage {
     }
 }
 
-/// The outcome of publishing one message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum PublishResult {
     Confirmed,

@@ -44,7 +44,6 @@ struct Tags {
     is_shared: bool,
 }
 
-/// A frame to send.
 #[derive(Debug, PartialEq, Eq)]
 enum AckFrame {
     One(u64),

@@ -32,7 +32,6 @@ pub(super) const REQUEUE_ONE: BasicNackOptions = BasicNackOptions {
     requeue: true,
 };
 
-/// The shared channels of a connection.
 #[derive(Default)]
 pub(super) struct SharedChannels {
     all: tokio::sync::Mutex<Vec<SharedChannel>>,

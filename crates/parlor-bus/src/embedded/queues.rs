@@ -36,7 +36,6 @@ struct InboxQueue {
     removed: bool,
 }
 
-/// A consumer of an inbox.
 #[derive(Debug)]
 struct InboxConsumer {
     consumer: u64,

@@ -57,7 +57,6 @@ struct ConsumerState {
     group: String,
 }
 
-/// [`parlor_ports::bus::Subscription`] on Kafka.
 pub(super) struct KafkaSubscription {
     shared: Arc<ConsumerState>,
 }

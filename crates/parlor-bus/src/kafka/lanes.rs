@@ -6,10 +6,8 @@ use parlor_ports::bus::{Delivery, DeliveryToken};
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
-/// A partition of a topic.
 pub(super) type TopicPartition = (Arc<str>, i32);
 
-/// A record that was received and not settled.
 #[derive(Debug)]
 pub(super) struct UnsettledRecord {
     pub(super) parcel: KafkaRecord,

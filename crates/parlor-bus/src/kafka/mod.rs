@@ -45,7 +45,6 @@ use parlor_ports::bus::{
 use parlor_ports::store::StoreIdentity;
 use std::sync::Arc;
 
-/// A bus on Kafka.
 pub struct KafkaBus {
     core: Arc<KafkaState>,
 }

@@ -15,7 +15,6 @@ use std::collections::HashSet;
 /// Maximum number of records in flight. A larger batch is sent in chunks.
 const IN_FLIGHT_MAX: usize = 1_024;
 
-/// A record and its topic.
 pub(super) struct OutgoingRecord<'a> {
     pub(super) topic: &'a str,
     pub(super) parcel: KafkaRecord,

@@ -12,7 +12,6 @@ use redis::{
 };
 use std::collections::HashMap;
 
-/// A parsed address.
 #[derive(Clone)]
 pub(super) struct RedisAddress {
     info: ConnectionInfo,

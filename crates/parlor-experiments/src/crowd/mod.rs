@@ -59,7 +59,6 @@ struct PostTracker {
     seen: Vec<u64>,
     /// How often each account has seen it, if more than one exposure is possible.
     exposures: HashMap<u32, u32>,
-    /// Whether it is hidden from everyone.
     hidden: bool,
     /// The probability that a repost of it goes through.
     passes: f64,
@@ -82,7 +81,6 @@ impl PostTracker {
 pub(super) struct Crowd<'a> {
     plan: &'a Experiment,
     seed: u64,
-    /// The rules in force.
     rules: Feed,
     scorer: PostScorer,
     /// A reused buffer for the posts that a reader may be shown.
@@ -153,7 +151,6 @@ impl<'a> Crowd<'a> {
         &self.rules
     }
 
-    /// Replaces the feed rules from now on.
     pub(super) fn set_rules(&mut self, rules: Feed) {
         self.scorer = PostScorer::new(rules.weights);
         self.rules = rules;
@@ -237,7 +234,6 @@ impl<'a> Crowd<'a> {
         self.muted.get(account as usize).is_some_and(|muted| *muted)
     }
 
-    /// Makes one account follow or unfollow another.
     pub(super) fn set_follows(
         &mut self,
         follower: u32,
@@ -296,7 +292,6 @@ impl<'a> Crowd<'a> {
         });
     }
 
-    /// Whether a trigger's conditions are met.
     pub(super) fn meets(&self, when: &CrowdTrigger) -> bool {
         let is_far = when.post.is_none_or(|post| {
             let fate = &self.fates[post];

@@ -17,12 +17,10 @@ pub(super) type AccountPair = (u32, u32);
 pub struct Graph {
     /// For each account, the accounts it follows, sorted by number.
     followed: Vec<Vec<u32>>,
-    /// Each account's followers.
     followers: Vec<Vec<u32>>,
 }
 
 impl Graph {
-    /// Generates the graph that `plan` describes, using `dice`.
     #[must_use]
     pub fn draw(plan: &GraphPlan, accounts: u32, dice: &Dice) -> Self {
         if let Some(edges) = &plan.edges {
@@ -80,7 +78,6 @@ impl Graph {
         &self.followers[account as usize]
     }
 
-    /// Whether one follows another.
     #[must_use]
     pub fn follows(&self, follower: u32, followed: u32) -> bool {
         let list = &self.followed[follower as usize];

@@ -19,7 +19,6 @@ const SHARERS_MAX: usize = 1_000;
 /// The number of layout iterations.
 const ROUNDS: u32 = 80;
 
-/// An account in a picture.
 struct DrawnAccount {
     account: u32,
     at: (f64, f64),

@@ -17,7 +17,6 @@ const SHOWN_MAX: u32 = 10;
 /// Maximum number of questions in one batch.
 pub(super) const BATCH_MAX: usize = 4_096;
 
-/// What a decision is about.
 enum DecisionSubject {
     Timeline(Vec<PostEvent>),
     /// A topic, and the sequence number of this chance to post.
@@ -30,7 +29,6 @@ struct OpenDecision {
     subject: DecisionSubject,
 }
 
-/// The decisions of a run.
 #[derive(Default)]
 pub(super) struct Deliberation {
     /// The accounts reserved for people, sorted.

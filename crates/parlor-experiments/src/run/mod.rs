@@ -41,7 +41,6 @@ impl Study {
 }
 
 impl Experiment {
-    /// The number of measurements in a run.
     #[must_use]
     pub fn measurements(&self) -> u64 {
         self.length_ms.div_ceil(self.every_ms)

@@ -43,33 +43,22 @@ pub enum Table {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Holds {
-    /// Integers.
     Whole,
-    /// Floating-point numbers.
     Real,
-    /// Texts.
     Text,
 }
 
-/// A column.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Column {
-    /// Its heading.
     pub name: String,
-    /// Its data type.
     pub holds: Holds,
 }
 
-/// The value of one cell.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Cell<'a> {
-    /// Nothing.
     Empty,
-    /// An integer.
     Whole(i64),
-    /// A floating-point number.
     Real(f64),
-    /// A text.
     Text(&'a str),
 }
 
@@ -77,7 +66,6 @@ pub enum Cell<'a> {
 pub type Take<'t, E> = dyn FnMut(&[Cell<'_>]) -> Result<(), E> + 't;
 
 impl Table {
-    /// All of them.
     pub const ALL: [Self; 12] = [
         Self::Runs,
         Self::Posts,

@@ -41,7 +41,6 @@ impl ModelDescription {
         }
     }
 
-    /// As Markdown.
     #[must_use]
     pub fn markdown(&self) -> String {
         let plain = |c: char| match c {
