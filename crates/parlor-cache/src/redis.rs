@@ -242,7 +242,7 @@ impl Cache for RedisCache {
 
     async fn server_report(&self) -> PortResult<ServerReport> {
         let hello = server::hello();
-        let reply: HashMap<String, Value> = self.link.call("tell its version", &hello).await?;
+        let reply: HashMap<String, Value> = self.link.call("report its version", &hello).await?;
         let text = |name: &str| match reply.get(name) {
             Some(Value::BulkString(text)) => String::from_utf8_lossy(text).into_owned(),
             _ => String::new(),
@@ -252,11 +252,11 @@ impl Cache for RedisCache {
         let mut info = redis::cmd("INFO");
         info.arg("memory");
         // Not every user is allowed to run `INFO`.
-        let memory: PortResult<String> = self.link.call("tell of its memory", &info).await;
+        let memory: PortResult<String> = self.link.call("report its memory use", &info).await;
         if memory.is_ok_and(|memory| refuses_when_full(&memory)) {
             report.warn(
-                "when its memory is full it keeps nothing new",
-                "set maxmemory-policy to allkeys-lru: what is in a cache may go",
+                "when its memory is full it accepts nothing new",
+                "set maxmemory-policy to allkeys-lru: cached entries are safe to evict",
             );
         }
         Ok(report)

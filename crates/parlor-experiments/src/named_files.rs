@@ -79,7 +79,7 @@ impl<'a> NamedFiles<'a> {
         findings.sort_by_key(|finding| finding.line);
         if let Some(next) = findings.get(REPORTED_MAX) {
             let message = format!("and {} more from here on", findings.len() - REPORTED_MAX);
-            let rest = LineFinding::new(next.line, message, "mend those above, and check again");
+            let rest = LineFinding::new(next.line, message, "fix those above, and check again");
             findings.splice(REPORTED_MAX.., [rest]);
         }
         let mut problems = self.problems.borrow_mut();

@@ -62,7 +62,7 @@ impl Sweep {
                 }
             };
             if values.is_empty() {
-                form.blame(&here, "there is nothing to try", None);
+                form.blame(&here, "this setting has no values to try", None);
                 good = false;
             }
             for (index, value) in values.iter().enumerate().take(CONDITIONS_MAX) {
@@ -136,7 +136,7 @@ fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)>
     let mut parts = path.split('.');
     let table = parts.next().unwrap_or_default();
     if !TABLES.contains(&table) || !path.contains('.') {
-        let message = format!("'{path}' is no setting that can be tried");
+        let message = format!("'{path}' is not a setting that can be swept");
         let help = suggest(table, "it begins with one of", TABLES);
         return Err((message, help));
     }

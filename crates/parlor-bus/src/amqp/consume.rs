@@ -173,7 +173,7 @@ impl AmqpSubscription {
     }
 
     fn end(&mut self, reason: &str) {
-        tracing::info!(bus = "amqp", group = %self.options.group, reason, "consuming begins again");
+        tracing::info!(bus = "amqp", group = %self.options.group, reason, "restarting the consumers");
         self.leave();
     }
 

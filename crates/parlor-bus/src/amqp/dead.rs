@@ -95,7 +95,7 @@ async fn replay(
     found: &UnackedLetter,
 ) -> PortResult<bool> {
     let Some(mark) = DeadMark::of(&found.parcel, core.clock.now()) else {
-        tracing::warn!(bus = "amqp", id = %found.id, "a dead letter names no inbox: it stays");
+        tracing::warn!(bus = "amqp", id = %found.id, "a dead letter is kept because it names no inbox");
         return Ok(false);
     };
     let parcel = found.parcel.with_headers(without_traces(&found.parcel));
@@ -105,7 +105,7 @@ async fn replay(
         Some(PublishResult::Failed(error)) => Err(error),
         Some(PublishResult::Unroutable) | None => {
             let (id, inbox) = (&found.id, &mark.inbox);
-            tracing::warn!(bus = "amqp", %id, %inbox, "the inbox of a dead letter is gone: it stays");
+            tracing::warn!(bus = "amqp", %id, %inbox, "a dead letter is kept because its inbox is gone");
             Ok(false)
         }
     }

@@ -46,7 +46,7 @@ pub(super) fn consuming(group: &str, error: &Error) -> PortError {
     match code(error) {
         // Clears up when the other consumer leaves.
         Some(ACCESS_REFUSED) if error.to_string().contains("exclusive use") => {
-            let mend = "somebody else consumes it alone: end that consumer";
+            let mend = "another consumer has it exclusively: stop that consumer";
             PortError::retryable(&context, format!("{error}: {mend}"))
         }
         Some(ACCESS_REFUSED) => PortError::terminal(

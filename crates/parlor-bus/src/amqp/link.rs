@@ -140,7 +140,7 @@ impl AmqpConnection {
                 event = events.next() => match event {
                     Some(Event::Error(error)) => reason = error.to_string(),
                     Some(Event::ConnectionBlocked(why)) => {
-                        tracing::warn!(bus = "amqp", reason = %why, "the broker accepts nothing for now");
+                        tracing::warn!(bus = "amqp", reason = %why, "the broker is blocking publishers");
                     }
                     Some(Event::ConnectionUnblocked) => {
                         tracing::info!(bus = "amqp", "the broker accepts messages again");
@@ -284,7 +284,7 @@ impl AmqpState {
         let claims = self.claims.lock().clone();
         for (mark, store) in &claims {
             if owner::claim(&session.connection, mark, store).await? == Ownership::Theirs {
-                let why = format!("'{mark}' tells that its queues belong to another store now");
+                let why = format!("'{mark}' shows that its queues now belong to another store");
                 return Err(PortError::terminal("can't go on", why));
             }
         }

@@ -169,13 +169,13 @@ impl<'a> DeadLetterBrowser<'a> {
             && let Err(error) = self.renew_all().await
         {
             tracing::warn!(bus = "amqp", queue = %self.queue, error = %error,
-                "dead letters can't be renewed: the broker may delete them when they are looked at again and again");
+                "dead letters can't be renewed: the broker may delete them if they are listed repeatedly");
         }
         if !self.held.is_empty() {
             self.give_back().await;
         }
         if let Err(error) = self.channel.close(200, short("seen")).await {
-            tracing::debug!(bus = "amqp", error = %error, "the look into the dead letters ended early");
+            tracing::debug!(bus = "amqp", error = %error, "browsing the dead letters ended early");
         }
     }
 
@@ -239,7 +239,7 @@ impl<'a> DeadLetterBrowser<'a> {
 
     async fn acknowledge(&self, tag: u64, multiple: bool) -> PortResult<()> {
         let acknowledged = self.channel.basic_ack(tag, BasicAckOptions { multiple });
-        let context = "can't take out a dead letter";
+        let context = "can't remove a dead letter";
         acknowledged
             .await
             .map_err(|error| fault::passing(context, &error))
@@ -247,5 +247,5 @@ impl<'a> DeadLetterBrowser<'a> {
 }
 
 fn failed(error: lapin::Error) -> PortError {
-    fault::passing("can't look into the dead letters", &error)
+    fault::passing("can't read the dead letters", &error)
 }

@@ -84,5 +84,5 @@ pub(super) async fn disown(connection: &Connection, mark: &str) -> PortResult<()
 }
 
 fn failed(error: lapin::Error) -> PortError {
-    fault::passing("can't find out whose the queues are", &error)
+    fault::passing("can't find out which store owns the queues", &error)
 }

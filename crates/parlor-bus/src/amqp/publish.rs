@@ -233,7 +233,7 @@ fn refused() -> PublishResult {
 }
 
 fn unroutable(inbox: &str) -> PortError {
-    let mend = "its queue was declared again and still takes nothing: check its binding";
+    let mend = "its queue was declared again and still receives nothing: check its binding";
     PortError::terminal(&format!("can't publish to inbox '{inbox}'"), mend)
 }
 

@@ -81,7 +81,8 @@ impl Bus for EmbeddedBus {
     }
 
     async fn note(&self, to: &str, _correlation: Option<&str>, _body: Bytes) -> PortResult<()> {
-        let mend = "nobody can ask from outside of the embedded bus: use HTTP or a WebSocket";
+        let mend =
+            "the embedded bus takes no requests from other programs: use HTTP or a WebSocket";
         Err(PortError::terminal(&format!("no reply to '{to}'"), mend))
     }
 

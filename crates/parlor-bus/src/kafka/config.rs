@@ -54,7 +54,7 @@ impl KafkaSettings {
     pub(super) fn parse(url: &str) -> PortResult<Self> {
         let rest = url
             .strip_prefix("kafka://")
-            .ok_or_else(|| refused("it begins with another word than kafka://"))?;
+            .ok_or_else(|| refused("it does not begin with kafka://"))?;
         let (authority, query) = rest.split_once('?').unwrap_or((rest, ""));
         let authority = authority.trim_end_matches('/');
         let (user, brokers) = match authority.rsplit_once('@') {
@@ -97,7 +97,7 @@ impl KafkaSettings {
     fn set(&mut self, name: &str, value: String) -> PortResult<()> {
         let number = |max: i32| {
             let number = value.parse().ok().filter(|n| (1..=max).contains(n));
-            number.ok_or_else(|| refused(format_args!("{name} is a number from 1 to {max}")))
+            number.ok_or_else(|| refused(format_args!("{name} must be a number from 1 to {max}")))
         };
         match name {
             "partitions" => self.partitions = number(PARTITIONS_MAX)?,
@@ -106,18 +106,18 @@ impl KafkaSettings {
                 self.key = match value.as_str() {
                     "conversation" => PartitionKey::Conversation,
                     "inbox" => PartitionKey::Inbox,
-                    _ => return Err(refused("key is conversation or inbox")),
+                    _ => return Err(refused("key must be conversation or inbox")),
                 }
             }
             fixed if FIXED.contains(&fixed) => {
                 return Err(refused(format_args!(
-                    "{fixed} can't be set, for what Parlor promises rests on it"
+                    "{fixed} can't be set, because Parlor's guarantees depend on it"
                 )));
             }
             secret if !cfg!(feature = "kafka-tls") && needs_tls(secret, &value) => {
                 return Err(refused(format_args!(
                     "{secret} needs TLS, and this program was built without it for Kafka: build it \
-                     with '--features kafka-tls', where OpenSSL's headers are"
+                     with '--features kafka-tls', which needs OpenSSL's headers"
                 )));
             }
             _ => self.native.push((name.to_owned(), value)),
@@ -199,7 +199,7 @@ fn decoded(text: &str) -> PortResult<String> {
             continue;
         }
         let (Some(high), Some(low)) = (digit(rest.next()), digit(rest.next())) else {
-            return Err(refused("after '%' come two hexadecimal digits"));
+            return Err(refused("'%' must be followed by two hexadecimal digits"));
         };
         bytes.push(u8::try_from(high * 16 + low).unwrap_or_default());
     }

@@ -223,11 +223,11 @@ fn trouble(shared: &ConsumerState, error: &KafkaError, runtime: &Handle) -> Port
     let group = &shared.group;
     match error.rdkafka_error_code() {
         Some(Code::UnknownTopic | Code::UnknownTopicOrPartition) => {
-            tracing::warn!(bus = "kafka", group, error = %error, "a topic is gone: it is made again");
+            tracing::warn!(bus = "kafka", group, error = %error, "a topic is gone: creating it again");
             let topologies = shared.core.topics.lock().consumed(group);
             for topology in topologies {
                 if let Err(error) = runtime.block_on(topics::declare(&shared.core, &topology)) {
-                    tracing::warn!(bus = "kafka", group, error = %error, "it could not be made");
+                    tracing::warn!(bus = "kafka", group, error = %error, "can't create the topic");
                 }
             }
             Ok(())
@@ -238,7 +238,7 @@ fn trouble(shared: &ConsumerState, error: &KafkaError, runtime: &Handle) -> Port
             | Code::SaslAuthenticationFailed,
         ) => Err(fault::of(&format!("can't consume as '{group}'"), error)),
         _ => {
-            tracing::debug!(bus = "kafka", group, error = %error, "consuming goes on");
+            tracing::debug!(bus = "kafka", group, error = %error, "consuming continues");
             Ok(())
         }
     }
@@ -261,7 +261,7 @@ fn commit<C: ConsumerContext>(consumer: &BaseConsumer<C>, commits: &[Commit], mo
         }
     }
     if let Err(error) = consumer.commit(&list, mode) {
-        tracing::debug!(bus = "kafka", error = %error, "a commit failed: some records come again");
+        tracing::debug!(bus = "kafka", error = %error, "a commit failed: some records will be redelivered");
     }
 }
 

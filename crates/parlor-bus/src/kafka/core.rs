@@ -113,11 +113,11 @@ impl KafkaState {
         }
         match producer(&self.settings, self.watcher.clone()) {
             Ok(next) => {
-                tracing::warn!(bus = "kafka", %code, reason, "the producer gave up: another sends on");
+                tracing::warn!(bus = "kafka", %code, reason, "the producer failed: using a new one");
                 *current = next;
             }
             Err(error) => {
-                tracing::error!(bus = "kafka", error = %error, "no other producer could be made");
+                tracing::error!(bus = "kafka", error = %error, "can't create a new producer");
             }
         }
     }
@@ -179,13 +179,13 @@ impl KafkaState {
         {
             tracing::warn!(
                 bus = "kafka",
-                "a consumer does not end: its group notices later"
+                "a consumer did not stop in time: its group will notice later"
             );
         }
         let producer = self.producer();
         let flushed = tokio::task::spawn_blocking(move || producer.flush(ANSWER_MAX)).await;
         if let Ok(Err(error)) = flushed {
-            tracing::warn!(bus = "kafka", error = %error, "something was not confirmed at the end");
+            tracing::warn!(bus = "kafka", error = %error, "some records were not confirmed before closing");
         }
     }
 }

@@ -111,7 +111,7 @@ fn unmarked(mut parcel: KafkaRecord) -> (KafkaRecord, Option<String>) {
 async fn look(core: &KafkaState, world: &Slug) -> PortResult<(String, Vec<DeadRecord>)> {
     core.check_open()?;
     let topic = core.topics.lock().dead_letters_of(world);
-    let context = format!("can't look into the dead letters '{topic}'");
+    let context = format!("can't read the dead letters '{topic}'");
     let name = topic.clone();
     let found = core.with_reader(move |reader| read(reader, &name)).await;
     Ok((topic, found.map_err(|error| fault::of(&context, &error))?))
@@ -191,7 +191,7 @@ pub(super) async fn take_out(
             let (parcel, inbox) = unmarked(found.parcel);
             let known = |inbox: &String| core.topics.lock().route(inbox).is_some();
             let Some(inbox) = inbox.filter(known) else {
-                tracing::warn!(bus = "kafka", id = %found.id, "a dead letter names no inbox that is there: it stays");
+                tracing::warn!(bus = "kafka", id = %found.id, "a dead letter is kept because it names no declared inbox");
                 continue;
             };
             send_one(core, &inbox, parcel).await?;

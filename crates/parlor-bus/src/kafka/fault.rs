@@ -103,7 +103,7 @@ pub(super) fn creating(error: &KafkaError) -> PortError {
         KafkaError::ClientConfig(_, _, name, _) => PortError::terminal(
             context,
             format!(
-                "'{name}' is not known to librdkafka, or its value is not: see its CONFIGURATION \
+                "'{name}' or its value is unknown to librdkafka: see its CONFIGURATION \
                  page for names and values"
             ),
         ),

@@ -27,7 +27,7 @@ pub(super) async fn claim(
     }
     match topics::create_log(core, mark).await {
         Err(Code::TopicAuthorizationFailed | Code::ClusterAuthorizationFailed) => {
-            let why = format!("the user may not make the topic '{mark}'");
+            let why = format!("the user may not create the topic '{mark}'");
             return Ok(Ownership::Unknown(why));
         }
         Err(code) => return Err(fault::of_code(WHAT, code)),
@@ -80,7 +80,7 @@ pub(super) async fn disown(core: &KafkaState, mark: &str) -> PortResult<()> {
     write(core, mark, NOBODYS.to_vec()).await
 }
 
-const WHAT: &str = "can't find out whose the topics are";
+const WHAT: &str = "can't find out which store owns the topics";
 
 async fn write(core: &KafkaState, mark: &str, said: Vec<u8>) -> PortResult<()> {
     let now = core.clock.now().timestamp_micros();

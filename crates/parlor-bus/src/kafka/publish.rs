@@ -90,9 +90,9 @@ pub(super) async fn send(
         core.replace(&producer);
     }
     for topic in missing {
-        tracing::warn!(bus = "kafka", topic, "the topic is gone: it is made again");
+        tracing::warn!(bus = "kafka", topic, "the topic is gone: creating it again");
         if let Err(error) = topics::declare_again(core, topic).await {
-            tracing::warn!(bus = "kafka", topic, error = %error, "it could not be made");
+            tracing::warn!(bus = "kafka", topic, error = %error, "can't create the topic");
         }
     }
     results

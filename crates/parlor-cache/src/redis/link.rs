@@ -69,7 +69,7 @@ impl RedisLink {
             PortError::retryable(&format!("the cache can't {what}"), cause)
         };
         if self.is_shut() {
-            return Err(failed(&"it was away a moment ago"));
+            return Err(failed(&"it was unavailable a moment ago"));
         }
         let mut used = None;
         let called = timeout(CALL_TIME_MAX, async {
@@ -135,7 +135,7 @@ impl RedisLink {
         state.connection = None;
         state.shut_until = Some(Instant::now() + SHUT);
         if !std::mem::replace(&mut state.is_away, true) {
-            tracing::warn!(%error, "the cache is away; the store is asked instead");
+            tracing::warn!(%error, "the cache is unavailable; using the store instead");
         }
     }
 

@@ -51,7 +51,8 @@ impl Builder<'_> {
             self.report(at, "'degree' must be even in this kind of graph", help);
         } else if accounts as usize * degree as usize > FOLLOWS_MAX {
             let message = format!("that makes more than {FOLLOWS_MAX} follows");
-            self.report(at, message, "at most so many fit");
+            let help = "write a lower 'degree', or have fewer accounts";
+            self.report(at, message, help);
         }
     }
 }

@@ -203,7 +203,7 @@ impl Builder<'_> {
         for (key, is_written) in written {
             if is_written && !keys.contains(&key) {
                 let message = format!("what = \"{what}\" has no use for '{key}'");
-                let help = format!("it goes by {}", keys.join(", "));
+                let help = format!("its keys are {}", keys.join(", "));
                 self.report(format!("{at}/{key}"), message, help);
             }
         }

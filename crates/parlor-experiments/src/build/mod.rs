@@ -179,7 +179,7 @@ impl<'a> Builder<'a> {
         if table.seeds >= experiment.accounts {
             let others = experiment.accounts - 1;
             let message = format!("there are only {others} accounts besides the author");
-            self.report(format!("{at}/seeds"), message, "write fewer");
+            self.report(format!("{at}/seeds"), message, "write a lower number");
         }
         table.seeds
     }
@@ -274,7 +274,7 @@ impl<'a> Builder<'a> {
         };
         let place = self.group_named(experiment, group, at);
         if place.is_some() && matches!(pick, Pick::Account(_)) {
-            let message = "somebody who is named can't be looked for in a group";
+            let message = "a named account can't be combined with a group";
             let help = "take out 'group', or write a rule";
             self.report(format!("{at}/group"), message, help);
         }
@@ -308,13 +308,13 @@ impl<'a> Builder<'a> {
         let reads = most("reads_per_hour", experiment.feed.reads_per_hour);
         for (key, count, max) in [("posts", posts, POSTS_MAX), ("reads", reads, READS_MAX)] {
             if count > max {
-                let message = format!("so many accounts make {count:.0} {key} in this time");
+                let message = format!("these accounts would make {count:.0} {key} in this time");
                 let help = format!("at most {max:.0} fit: lower '{key}_per_hour'");
                 self.report(format!("/feed/{key}_per_hour"), message, help);
             }
         }
         if experiment.accounts as usize * experiment.topics.len() > INTERESTS_MAX {
-            let message = "so many accounts can't have so many interests";
+            let message = "there are too many topics for this number of accounts";
             self.report("/groups", message, "have fewer topics");
         }
     }
@@ -337,7 +337,7 @@ impl<'a> Builder<'a> {
         let span = millis(text);
         if span.is_none() {
             let short: String = text.chars().take(40).collect();
-            let message = format!("'{short}' is no time");
+            let message = format!("'{short}' is not a time");
             self.report(pointer, message, "write 90s, 30m, 12h or 2d");
         }
         span

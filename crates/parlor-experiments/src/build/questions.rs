@@ -73,7 +73,7 @@ impl Builder<'_> {
         let at = "/participants";
         if table.count.is_none() && table.accounts.is_empty() {
             let help = "add count = 3, or accounts with their names";
-            self.report(at, "no account is held for anybody", help);
+            self.report(at, "no account is reserved for participants", help);
         }
         self.enough(experiment, table.count, "/participants/count".to_owned());
         let is_drawn = table.count.is_some() || table.group.is_some();
@@ -97,7 +97,7 @@ impl Builder<'_> {
     fn enough(&mut self, experiment: &Experiment, count: Option<u32>, pointer: String) {
         if count.is_some_and(|count| count > experiment.accounts) {
             let message = format!("there are only {} accounts", experiment.accounts);
-            self.report(pointer, message, "write fewer");
+            self.report(pointer, message, "write a lower number");
         }
     }
 
@@ -110,8 +110,8 @@ impl Builder<'_> {
         at: &str,
     ) -> Vec<u32> {
         if is_drawn && !names.is_empty() {
-            let message = "those who are named can't be drawn as well";
-            let help = "keep either 'accounts' or what says how many and of which group";
+            let message = "accounts can be named or drawn at random, but not both";
+            let help = "keep either 'accounts' or the keys that give a number or a group";
             self.report(format!("{at}/accounts"), message, help);
         }
         let accounts = names.iter().enumerate().filter_map(|(index, name)| {
@@ -177,8 +177,9 @@ impl Builder<'_> {
             self.report(at, "this question has no words", help);
         }
         if table.state.is_some() && !(table.options.is_empty() && table.scale.is_empty()) {
-            let message = "what is read off an account has no options and no scale";
-            self.report(format!("{at}/state"), message, "take them out, or 'state'");
+            let message = "a question with a 'state' can't have options or a scale";
+            let help = "remove them, or remove 'state'";
+            self.report(format!("{at}/state"), message, help);
         }
         let form = AnswerForm::new(&table.options, &table.scale);
         let form = form.map_err(|(message, help)| self.report(at, message, help));
@@ -236,10 +237,10 @@ impl AnswerForm {
                 "a scale has two ends, the lower one first",
                 "for example 1 and 5",
             )),
-            ([_], []) => Err(("one option is no choice", "write two or more")),
+            ([_], []) => Err(("there is only one option", "write two or more")),
             (_, []) if distinct.len() < options.len() || distinct.contains("") => Err((
-                "an option is empty or there twice",
-                "give each words of its own",
+                "an option is empty or repeated",
+                "give each option a different text",
             )),
             (_, []) if length > OPTION_CHARS_MAX => Err((
                 "the options are too long",

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// By which rule somebody passes a post on that is followed.
+/// The rule by which somebody passes on a tracked post.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum SharingRule {
@@ -14,7 +14,7 @@ pub enum SharingRule {
     Threshold,
 }
 
-/// [behaviour]: how those who follow the rules take to the posts that are followed, and how opinions move.
+/// [behaviour]: how rule-driven accounts react to tracked posts, and how opinions move.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Behaviour {
@@ -23,19 +23,19 @@ pub struct Behaviour {
     #[schemars(with = "SharingRule")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule: Option<SharingRule>,
-    /// With "threshold": from which share of those whom they follow they must have seen it.
+    /// With "threshold": the share of the accounts they follow that they must have seen it from.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub threshold: f64,
     /// With "threshold": how far an account's threshold is from that of its group, at most, up or down.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub threshold_spread: f64,
-    /// With "threshold": from how many they must have seen it, whatever the share.
+    /// With "threshold": the number of accounts that they must have seen it from, whatever the share.
     #[schemars(range(min = 1, max = 1_000))]
     pub sources: u32,
-    /// With "chance": how often somebody is shown the same post at most, each time from another whom they follow.
+    /// With "chance": the most times that somebody is shown a post, each time from another account they follow.
     #[schemars(range(min = 1, max = 1_000))]
     pub exposures: u32,
-    /// With "chance": by how much the chance of passing it on is multiplied with each further exposure.
+    /// With "chance": the factor on the chance of passing it on, for each further exposure.
     #[schemars(range(min = 0.0, max = 100.0))]
     pub reinforcement: f64,
     /// Everybody has an opinion from -1 to 1, which moves with what they read.
@@ -75,12 +75,12 @@ impl Behaviour {
     }
 }
 
-/// [behaviour.opinion]: bounded confidence. A post speaks for its author's opinion, and moves readers who are
+/// [behaviour.opinion]: bounded confidence. A post expresses its author's opinion, and moves readers who are
 /// near enough towards it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct OpinionRules {
-    /// Only posts of this topic speak for an opinion. Default: all posts do.
+    /// Only posts on this topic express an opinion. Default: all posts do.
     #[schemars(with = "String", length(min = 1, max = 60))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub topic: Option<String>,
@@ -90,10 +90,10 @@ pub struct OpinionRules {
     /// How far from their own an opinion may be and still convince them; 2 is any.
     #[schemars(range(min = 0.0, max = 2.0))]
     pub confidence: f64,
-    /// Which part of the way they go towards a post that convinces them.
+    /// The fraction of the distance that they move towards a post that convinces them.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub rate: f64,
-    /// Which part of the distance they move away from a post that doesn't.
+    /// The fraction of the distance that they move away from a post that doesn't.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub backfire: f64,
     /// How much more a post interests whoever agrees with it, and less whoever holds the opposite.

@@ -28,11 +28,11 @@ const NAME: &str = "^[a-z0-9]+(-[a-z0-9]+)*$";
 #[schemars(title = "A Parlor experiment")]
 #[schemars(extend("$id" = SCHEMA_ID, "required" = ["experiment"]))]
 pub(super) struct ExperimentFile {
-    /// Its name, its dice, how long it is and how often it is repeated.
+    /// Its name, its seed, how long it is and how often it is repeated.
     pub(super) experiment: AboutTable,
     /// How many there are, or who they are.
     pub(super) population: PopulationTable,
-    /// What sorts of people there are. Default: one sort, whom nothing interests in particular.
+    /// The kinds of people. Default: one group with no particular interests.
     #[schemars(length(max = 50))]
     pub(super) groups: Vec<GroupTable>,
     /// Who follows whom.
@@ -41,29 +41,29 @@ pub(super) struct ExperimentFile {
     pub(super) feed: Feed,
     /// Thresholds, repeated exposure, and opinions that move.
     pub(super) behaviour: Behaviour,
-    /// For whom a language model decides and writes.
+    /// The accounts for which a language model decides and writes.
     #[schemars(with = "ThinkingTable")]
     pub(super) thinking: Option<ThinkingTable>,
-    /// Accounts that are held for people, who take part on a page.
+    /// Accounts that are reserved for people, who take part on a page.
     #[schemars(with = "ParticipantsTable")]
     pub(super) participants: Option<ParticipantsTable>,
     /// Questionnaires that are put to a sample at given times.
     #[schemars(length(max = 50))]
     pub(super) survey: Vec<SurveyTable>,
-    /// Posts whose way through the crowd is followed.
+    /// Posts whose spread through the crowd is tracked.
     #[schemars(length(max = 200))]
     pub(super) posts: Vec<PostTable>,
-    /// What is done at given times, or when something has come about.
+    /// What is done at given times, or when a condition is met.
     #[schemars(length(max = 200))]
     pub(super) interventions: Vec<InterventionTable>,
     /// Settings that are tried one after the other, each with the list of its values: "follows.degree" =
-    /// [4, 8, 16]. Entries of lists go by their names: "interventions.correction.at" = ["2h", "12h"]. Every
+    /// [4, 8, 16]. Entries of lists are addressed by name: "interventions.correction.at" = ["2h", "12h"]. Every
     /// combination is repeated as often as [experiment] says, with the same seeds.
     #[schemars(extend("maxProperties" = 10))]
     pub(super) sweep: BTreeMap<String, Vec<Value>>,
 }
 
-/// [experiment]: name, dice, length.
+/// [experiment]: name, seed, length.
 #[derive(Debug, Clone, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["name"]))]
@@ -71,7 +71,7 @@ pub(super) struct AboutTable {
     /// What it is called: lower-case letters, digits and single hyphens inside, at most 64.
     #[schemars(length(min = 1))]
     pub(super) name: String,
-    /// What it asks.
+    /// The research question.
     #[schemars(length(max = 2000))]
     pub(super) about: String,
     /// Seed of the dice: the same file and seed give the same results, to the byte.
@@ -84,7 +84,7 @@ pub(super) struct AboutTable {
     pub(super) hours: u32,
     /// How often the spread of posts is measured: "10m", "1h", "1d".
     pub(super) every: String,
-    /// Whether the events have a row for each time that somebody sees a post that is followed.
+    /// Whether the events have a row for each time that somebody sees a tracked post.
     pub(super) record_exposure: bool,
 }
 
@@ -106,7 +106,7 @@ impl Default for AboutTable {
 #[derive(Debug, Clone, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct PopulationTable {
-    /// How many accounts. With profiles or follows from a file it is those that are in it, whatever stands here.
+    /// How many accounts. With profiles or follows from a file, the file decides and this is ignored.
     #[schemars(range(min = 2, max = ACCOUNTS_MAX))]
     pub(super) accounts: u32,
     /// How far an account's interest in a topic is from that of its group, at most, up or down.
@@ -128,7 +128,7 @@ impl Default for PopulationTable {
     }
 }
 
-/// [[groups]]: a sort of people.
+/// [[groups]]: a kind of people.
 #[derive(Debug, Clone, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["name"]))]
@@ -142,14 +142,14 @@ pub(super) struct GroupTable {
     /// How often they post and read, compared with what [feed] says.
     #[schemars(range(min = 0.0, max = 100.0))]
     pub(super) activity: f64,
-    /// How much a topic interests them: from -1 (can't stand it) to 1 (love it). Others leave them cold.
+    /// How much a topic interests them: from -1 (can't stand it) to 1 (love it). Other topics count as 0.
     #[schemars(extend("maxProperties" = 50))]
     #[schemars(extend("additionalProperties" = json!({ "type": "number", "minimum": -1, "maximum": 1 })))]
     pub(super) interests: BTreeMap<String, f64>,
-    /// What a language model is told of members who have no persona of their own.
+    /// What a language model is told about members who have no persona of their own.
     #[schemars(length(max = 2000))]
     pub(super) persona: String,
-    /// With [behaviour.opinion]: around which opinion they begin, from -1 (against) to 1 (for).
+    /// With [behaviour.opinion]: the opinion around which they begin, from -1 (against) to 1 (for).
     #[schemars(range(min = -1.0, max = 1.0))]
     pub(super) opinion: f64,
     /// With rule = "threshold": their threshold. Default: that of [behaviour].
@@ -175,9 +175,9 @@ impl Default for GroupTable {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum GraphKind {
-    /// Everybody is as likely to follow everybody (Erdős and Rényi).
+    /// Every pair is equally likely to be tied (Erdős and Rényi).
     Random,
-    /// Who has many followers gets more (Barabási and Albert).
+    /// Accounts with many followers get more (Barabási and Albert).
     #[default]
     ScaleFree,
     /// Neighbours on a ring, and a few who are far away (Watts and Strogatz).
@@ -194,11 +194,11 @@ pub(super) struct FollowsTable {
     /// (a file). Default: "edges" where a file is named or the profiles say whom they follow, else "scale-free".
     #[schemars(with = "GraphKind")]
     pub(super) kind: Option<GraphKind>,
-    /// With how many others an account is tied, in the mean. Even, except with "random".
+    /// How many others an account is tied to, on average. Even, except with "random".
     #[schemars(range(min = 1, max = 1_000))]
     pub(super) degree: u32,
     /// The chance that two who are tied follow each other. Otherwise only one follows the other: the newer
-    /// account the older one in a "scale-free" graph, else as the dice have it.
+    /// account the older one in a "scale-free" graph, otherwise at random.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub(super) mutual: f64,
     /// In a "small-world" graph: the chance that a tie leads to somebody far away.
@@ -222,7 +222,7 @@ impl Default for FollowsTable {
     }
 }
 
-/// [[posts]]: a post that is followed through the crowd.
+/// [[posts]]: a post that is tracked through the crowd.
 #[derive(Debug, Clone, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["name"]))]
@@ -236,7 +236,7 @@ pub(super) struct PostTable {
     /// name.
     #[schemars(length(min = 1, max = 200))]
     pub(super) who: String,
-    /// Of which group who posts it must be.
+    /// The group that its author must belong to.
     #[schemars(with = "String")]
     pub(super) group: Option<String>,
     /// What it is about, one of the interests of the groups or profiles.
@@ -248,7 +248,7 @@ pub(super) struct PostTable {
     /// How much more (or less) it interests everybody than its topic does.
     #[schemars(range(min = -2.0, max = 2.0))]
     pub(super) appeal: f64,
-    /// With [behaviour.opinion]: which opinion it speaks for, -1 to 1. Default: that of its author.
+    /// With [behaviour.opinion]: the opinion it expresses, -1 to 1. Default: that of its author.
     #[schemars(with = "f64", range(min = -1.0, max = 1.0))]
     pub(super) stance: Option<f64>,
     /// How many others, picked as the author is, pass it on at once.
@@ -296,23 +296,23 @@ pub(super) enum What {
     Correct,
 }
 
-/// What must have come about: all that is named here.
+/// The conditions to wait for. All of them must be met.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct WhenTable {
     /// The post that is counted. Default: the one that the intervention is about.
     #[schemars(with = "String")]
     pub(super) post: Option<String>,
-    /// So many have passed it on, the author not counted.
+    /// At least this many have passed it on, not counting the author.
     #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
     pub(super) passed_on: Option<u32>,
-    /// So many have seen it.
+    /// At least this many have seen it.
     #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
     pub(super) reached: Option<u32>,
-    /// So many like it.
+    /// At least this many like it.
     #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
     pub(super) likes: Option<u32>,
-    /// It has gone so many steps from its author.
+    /// It has gone at least this many steps from its author.
     #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
     pub(super) depth: Option<u32>,
     /// The mean opinion is above this.
@@ -321,12 +321,12 @@ pub(super) struct WhenTable {
     /// The mean opinion is below this.
     #[schemars(with = "f64", range(min = -1.0, max = 1.0))]
     pub(super) opinion_below: Option<f64>,
-    /// How long it takes from then on: "30m", "2h". Default: no time.
+    /// The delay after the conditions are met: "30m", "2h". Default: none.
     #[schemars(with = "String")]
     pub(super) delay: Option<String>,
 }
 
-/// [[interventions]]: something that is done at a given time, or when something has come about.
+/// [[interventions]]: something that is done at a given time, or when a condition is met.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["name", "what"]))]
@@ -334,13 +334,13 @@ pub(super) struct InterventionTable {
     /// What it is called in the results: lower-case letters, digits and single hyphens inside.
     #[schemars(length(max = 60), extend("pattern" = NAME))]
     pub(super) name: String,
-    /// When: "30m", "12h", "2d"; "never" leaves it out, to compare with and without. Beside `when`: not before.
+    /// When: "30m", "12h", "2d"; "never" leaves it out, to compare with and without. With `when`: the earliest time.
     #[schemars(with = "String")]
     pub(super) at: Option<String>,
-    /// It is done once, as soon as this has come about: { post = "rumour", passed_on = 100 }.
+    /// It is done once, as soon as these conditions are met: { post = "rumour", passed_on = 100 }.
     #[schemars(with = "WhenTable")]
     pub(super) when: Option<WhenTable>,
-    /// "hide" (`post`: nobody sees it any more), "slow" (`chance`: so often a repost still comes about; of
+    /// "hide" (`post`: nobody sees it any more), "slow" (`chance`: how often a repost still goes through; of
     /// `post`, or of all), "mute" (`who`: nobody sees what they post), "follow" and "unfollow" (`who` gets or
     /// loses `followers`), "feed" (`feed`: other rules) or "correct" (`who` posts a correction of `post`).
     pub(super) what: What,
@@ -350,7 +350,7 @@ pub(super) struct InterventionTable {
     /// "random", "most-followed", "least-followed", or an account's name.
     #[schemars(with = "String", length(min = 1, max = 200))]
     pub(super) who: Option<String>,
-    /// Of which group they must be.
+    /// The group that they must belong to.
     #[schemars(with = "String")]
     pub(super) group: Option<String>,
     /// How many accounts. Default: 1.
@@ -359,7 +359,7 @@ pub(super) struct InterventionTable {
     /// How many followers each of them gets or loses.
     #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
     pub(super) followers: Option<u32>,
-    /// With "slow": how often a repost still comes about. With "correct": how often somebody who has seen the
+    /// With "slow": how often a repost still goes through. With "correct": how often somebody who has seen the
     /// correction takes it to heart, and neither likes nor passes on what it corrects. Default: 1.
     #[schemars(with = "f64", range(min = 0.0, max = 1.0))]
     pub(super) chance: Option<f64>,
@@ -373,7 +373,7 @@ pub(super) struct InterventionTable {
     /// post that it corrects.
     #[schemars(with = "f64", range(min = -2.0, max = 2.0))]
     pub(super) appeal: Option<f64>,
-    /// With "correct" and [behaviour.opinion]: which opinion it speaks for. Default: that of its author.
+    /// With "correct" and [behaviour.opinion]: the opinion it expresses. Default: that of its author.
     #[schemars(with = "f64", range(min = -1.0, max = 1.0))]
     pub(super) stance: Option<f64>,
 }

@@ -8,11 +8,11 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ThinkingPrice {
-    /// That the model reads.
+    /// The price of a million input tokens.
     #[serde(rename = "in")]
     #[schemars(range(min = 0.0, max = 1_000_000.0))]
     pub read: f64,
-    /// That it writes.
+    /// The price of a million output tokens.
     #[serde(rename = "out")]
     #[schemars(range(min = 0.0, max = 1_000_000.0))]
     pub written: f64,
@@ -22,19 +22,19 @@ pub struct ThinkingPrice {
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct ThinkingTable {
-    /// Which part of the crowd thinks, or of the group: 0.05 is one in twenty. Default with a group: all of it.
+    /// The share of the crowd, or of the group, that thinks: 0.05 is one in twenty. Default with a group: all of it.
     #[schemars(with = "f64", range(min = 0.0, max = 1.0))]
     pub(crate) share: Option<f64>,
-    /// Of which group they are.
+    /// The group that they belong to.
     #[schemars(with = "String")]
     pub(crate) group: Option<String>,
     /// Or their names.
     #[schemars(length(max = 10_000))]
     pub(crate) accounts: Vec<String>,
-    /// The model, as --llm names one: "ollama:llama3.2". --llm goes before it. Default: the setting 'llm'.
+    /// The model, as --llm names one: "ollama:llama3.2". --llm overrides it. Default: the setting 'llm'.
     #[schemars(with = "String", length(min = 1, max = 500))]
     pub(crate) model: Option<String>,
-    /// How freely it chooses its words. Default: as its provider has it.
+    /// How freely it chooses its words. Default: that of its provider.
     #[schemars(with = "f64", range(min = 0.0, max = 2.0))]
     pub(crate) temperature: Option<f64>,
     /// What every prompt says of the place and time in which the crowd lives.
@@ -46,10 +46,10 @@ pub(crate) struct ThinkingTable {
     /// What a million tokens cost: { in = 0.1, out = 0.4 }. Default: as the setting 'prices' says.
     #[schemars(with = "ThinkingPrice")]
     pub(crate) price: Option<ThinkingPrice>,
-    /// Stop before more replies than these are asked for, over all runs and with those that are kept.
+    /// Stop before asking for more replies than this, counting all runs and the replies that are kept.
     #[schemars(with = "u64")]
     pub(crate) calls_max: Option<u64>,
-    /// Stop before they have more tokens than these, read and written.
+    /// Stop before they use more tokens than this, input and output together.
     #[schemars(with = "u64")]
     pub(crate) tokens_max: Option<u64>,
     /// Stop before they cost more than this.
@@ -57,14 +57,14 @@ pub(crate) struct ThinkingTable {
     pub(crate) cost_max: Option<f64>,
 }
 
-/// [participants]: accounts that are held for people. Each gets a link to a page.
+/// [participants]: accounts that are reserved for people. Each gets a link to a page.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct ParticipantsTable {
-    /// How many accounts, drawn by the dice.
+    /// How many accounts, drawn at random.
     #[schemars(with = "u32", range(min = 1, max = 1_000))]
     pub(crate) count: Option<u32>,
-    /// Of which group they are.
+    /// The group that they belong to.
     #[schemars(with = "String")]
     pub(crate) group: Option<String>,
     /// Or their names.
@@ -89,7 +89,7 @@ pub(crate) struct SurveyTable {
     /// How many are asked. Default: all who fit.
     #[schemars(with = "u32", range(min = 1, max = ACCOUNTS_MAX))]
     pub(crate) sample: Option<u32>,
-    /// Of which group they are.
+    /// The group that they belong to.
     #[schemars(with = "String")]
     pub(crate) group: Option<String>,
     /// Only those who think, and people.
@@ -114,7 +114,7 @@ pub enum AccountState {
     PassedOn,
 }
 
-/// A question. Without options or a scale it is answered in free words.
+/// A question. Without options or a scale it is answered in free text.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["name"]))]

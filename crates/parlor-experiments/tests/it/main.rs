@@ -317,7 +317,7 @@ fn everything_that_is_wrong_is_told_with_its_place() {
         ),
         (
             "[[posts]]\nname = \"a\"\nat = \"soon\"\n",
-            "'soon' is no time",
+            "'soon' is not a time",
         ),
         (
             "[[posts]]\nname = \"a\"\nat = \"3d\"\n",
@@ -358,7 +358,7 @@ fn everything_that_is_wrong_is_told_with_its_place() {
         ),
         (
             "[sweep]\n\"experiment.seed\" = [1]\n",
-            "no setting that can be tried",
+            "not a setting that can be swept",
         ),
     ];
     for (rest, wrong) in meaning {
