@@ -29,8 +29,6 @@ pub struct Username(String);
 pub struct InvalidUsername;
 
 impl Username {
-    /// Validates and wraps `text`.
-    ///
     /// # Errors
     /// [`InvalidUsername`] if it contains an invalid character, or is too short or too long.
     pub fn new(text: impl Into<String>) -> Result<Self, InvalidUsername> {
@@ -69,7 +67,6 @@ impl Username {
         Self(format!("{GUEST_PREFIX}{}", id.0.simple()))
     }
 
-    /// True if this is a guest's username.
     #[must_use]
     pub fn is_guest(&self) -> bool {
         is_guest(&self.0)
@@ -126,7 +123,6 @@ impl From<Username> for String {
     }
 }
 
-/// What a person may do.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum AccountRole {
@@ -168,13 +164,10 @@ pub struct Account {
     pub username: Username,
     /// Their display name: one line of at most [`PERSON_NAME_CHARS_MAX`] characters.
     pub name: String,
-    /// What they may do.
     pub role: AccountRole,
     /// The balance they can spend.
     pub coins: u64,
-    /// When they signed up.
     pub created_at: DateTime<Utc>,
-    /// When they last signed in.
     pub last_login_at: Option<DateTime<Utc>>,
 }
 

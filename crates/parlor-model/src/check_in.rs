@@ -16,7 +16,6 @@ pub const LATE_MAX: TimeDelta = TimeDelta::hours(2);
 pub struct CheckIn {
     /// What the check-in should be about, in the person's words.
     pub reason: String,
-    /// The time of day.
     pub time: NaiveTime,
     /// The IANA name of the time zone for `time`.
     pub zone: String,

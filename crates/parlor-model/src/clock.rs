@@ -11,7 +11,6 @@ pub trait Clock: Send + Sync {
     fn now(&self) -> DateTime<Utc>;
 }
 
-/// The machine's clock.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct SystemClock;
 
@@ -37,7 +36,6 @@ pub struct ManualClock {
 }
 
 impl ManualClock {
-    /// A clock that shows `start`.
     #[must_use]
     pub fn new(start: DateTime<Utc>) -> Self {
         Self {
@@ -45,12 +43,10 @@ impl ManualClock {
         }
     }
 
-    /// Sets the clock, forwards or backwards.
     pub fn set(&self, to: DateTime<Utc>) {
         self.micros.store(to.timestamp_micros(), Ordering::SeqCst);
     }
 
-    /// Moves the clock forward.
     pub fn advance(&self, by: std::time::Duration) {
         let by = i64::try_from(by.as_micros()).unwrap_or(i64::MAX);
         self.micros.fetch_add(by, Ordering::SeqCst);

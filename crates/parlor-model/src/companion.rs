@@ -22,12 +22,9 @@ pub const TALKERS_MIN: usize = 2;
 )]
 #[serde(rename_all = "lowercase")]
 pub enum Mood {
-    /// The lowest rung.
     Unhappy,
-    /// In between.
     #[default]
     Neutral,
-    /// The highest rung.
     Happy,
 }
 
@@ -66,7 +63,6 @@ impl Mood {
     }
 }
 
-/// What a companion is doing.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Activity {
@@ -138,7 +134,6 @@ impl Difficulty {
     }
 }
 
-/// A name that matches no variant.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("'{0}' is not one of the names")]
 pub struct UnknownName(String);
@@ -174,7 +169,6 @@ read_by_name!(
 /// A person's own copy of a character.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Companion {
-    /// Its id.
     pub id: Uuid,
     /// The character that it is a copy of.
     pub character: Slug,
@@ -182,11 +176,9 @@ pub struct Companion {
     pub name: String,
     /// Distinguishes it from the owner's other companions; never changes.
     pub number: u8,
-    /// How it feels.
     pub mood: Mood,
     /// Strikes: conflicts that it had while already unhappy.
     pub unhappy_count: u32,
-    /// What it is doing.
     pub activity: Activity,
     /// When the activity ends; `None`: indefinitely.
     pub busy_until: Option<DateTime<Utc>>,
@@ -201,13 +193,10 @@ pub struct Companion {
 pub struct NewCompanion {
     /// The character that it is a copy of.
     pub character: Slug,
-    /// Its name.
     pub name: String,
-    /// How it feels.
     pub mood: Mood,
     /// The strikes that it starts with.
     pub unhappy_count: u32,
-    /// Its place in the team.
     pub team_slot: Option<u8>,
 }
 
@@ -309,7 +298,6 @@ impl PastTalk {
 /// All companions of one person in one world.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Household {
-    /// Whose they are.
     pub owner: AccountId,
     /// When the owner was last here; `None`: never.
     pub seen_at: Option<DateTime<Utc>>,

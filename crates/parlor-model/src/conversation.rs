@@ -6,7 +6,6 @@ use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// What sort of conversation it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ConversationKind {
@@ -24,33 +23,24 @@ pub enum ConversationKind {
     Session,
 }
 
-/// Whether a conversation is still open.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum ConversationStatus {
-    /// More may be said.
     Active,
-    /// Nothing more is said.
     Closed,
 }
 
-/// A conversation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Conversation {
-    /// Its id.
     pub id: ConversationId,
-    /// The world's slug.
     pub world: Slug,
-    /// What sort it is.
     pub kind: ConversationKind,
     /// The conversation that a side thread branched off from.
     pub parent_id: Option<ConversationId>,
-    /// Active or closed.
     pub status: ConversationStatus,
     /// Display names, starting with the participant who opened it.
     pub participants: Vec<Name>,
-    /// What it is about.
     pub topic: Option<String>,
     /// Exchanges so far. Each message is an exchange; a side thread continues from its parent's count, so this is
     /// [`Self::carried`] plus the lines said here.
@@ -59,9 +49,7 @@ pub struct Conversation {
     /// store, not shown.
     #[serde(skip)]
     pub carried: u32,
-    /// When it was opened.
     pub created_at: DateTime<Utc>,
-    /// When it was closed.
     pub ended_at: Option<DateTime<Utc>>,
 }
 
@@ -72,13 +60,11 @@ impl Conversation {
         self.exchanges.saturating_sub(self.carried)
     }
 
-    /// True while more may be said.
     #[must_use]
     pub fn is_active(&self) -> bool {
         self.status == ConversationStatus::Active
     }
 
-    /// True when `name` takes part.
     #[must_use]
     pub fn has(&self, name: &str) -> bool {
         self.participants.iter().any(|p| p == name)
@@ -95,7 +81,6 @@ impl Conversation {
     }
 }
 
-/// What sort of message it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum MessageKind {
@@ -107,7 +92,6 @@ pub enum MessageKind {
     Scene,
 }
 
-/// Who speaks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum SpeakerRole {
@@ -123,11 +107,9 @@ pub enum SpeakerRole {
 pub struct Message {
     /// Its id, derived from the event that caused it.
     pub id: MessageId,
-    /// The conversation.
     pub conversation_id: ConversationId,
     /// The conversation's parent, for a side thread.
     pub parent_id: Option<ConversationId>,
-    /// The conversation's kind.
     pub conversation_kind: ConversationKind,
     /// 1..n over the lines of the conversation; asides have a count of their own.
     pub order: u32,
@@ -135,11 +117,8 @@ pub struct Message {
     pub from: Name,
     /// To whom (display names).
     pub to: Vec<Name>,
-    /// The words.
     pub text: String,
-    /// Line, aside or scene.
     pub kind: MessageKind,
-    /// A character or a person.
     pub role: SpeakerRole,
     /// VADER compound score, -1.0 (furious) to 1.0 (delighted).
     pub sentiment: f64,
@@ -148,7 +127,6 @@ pub struct Message {
     pub heard_from: Vec<Name>,
     /// True if the requested dialect failed and another one spoke instead.
     pub fallback: bool,
-    /// When it was said.
     pub created_at: DateTime<Utc>,
 }
 

@@ -28,7 +28,6 @@ impl Dice {
         Self::new(self.seed, id)
     }
 
-    /// The event that they belong to.
     #[must_use]
     pub fn event(&self) -> Uuid {
         self.event
@@ -64,7 +63,6 @@ pub struct Roll {
 }
 
 impl Roll {
-    /// The next 64 random bits.
     #[inline]
     pub fn bits(&mut self) -> u64 {
         self.rng.next_u64()

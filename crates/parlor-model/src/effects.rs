@@ -13,12 +13,10 @@ use std::sync::Arc;
 /// second time the condition no longer holds.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Guard {
-    /// Nothing to check.
     None,
     /// The conversation is active and has exactly this many exchanges; they become `exchanges + 1`,
     /// and it is closed at `close_at` if given.
     Advance {
-        /// Which conversation.
         conversation: ConversationId,
         /// What its count must be.
         exchanges: u32,
@@ -28,7 +26,6 @@ pub enum Guard {
     /// The conversation is active and holds no message with the id of the (one) message of these
     /// effects, an aside. The store numbers it: one more than the conversation's asides so far.
     Aside {
-        /// Which conversation.
         conversation: ConversationId,
         /// Allows a closed conversation, since its last line can get an aside too.
         late: bool,
@@ -39,21 +36,16 @@ pub enum Guard {
     /// leaves by a move of these effects must have arrived, in this run, at the place they are leaving, and their
     /// destination must have room for them.
     Travel {
-        /// Which world.
         world: Slug,
-        /// Its run.
         run: RunId,
         /// The move that arrives; `None` if somebody is sent manually.
         arrives: Option<EventId>,
-        /// When.
         at: DateTime<Utc>,
     },
 }
 
-/// A message to be stored, with its audience.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewMessage {
-    /// The message.
     pub message: Arc<Message>,
     /// Everybody who said, heard or overheard it (display names). Nobody else's memory holds it.
     pub audience: Arc<[Name]>,
@@ -67,7 +59,6 @@ pub struct NewMessage {
 pub struct OutboxRow {
     /// The queue or topic that it goes to.
     pub inbox: String,
-    /// What is sent.
     pub envelope: Arc<Envelope>,
     /// Not before this time (the world's pace).
     pub due_at: DateTime<Utc>,
@@ -81,18 +72,15 @@ pub struct OutboxRow {
 pub struct Effects {
     /// The event that caused them.
     pub event: EventId,
-    /// The condition under which they are written.
     pub guard: Guard,
     /// True when this step was decided on top of the one before it in the batch, before that was written. It is stale
     /// if that one is, whatever its own guard says.
     pub follows: bool,
     /// New conversations; already closed if their first line is also their last.
     pub opened: Vec<Conversation>,
-    /// Messages said.
     pub messages: Vec<NewMessage>,
     /// Moves that begin; only under [`Guard::Travel`].
     pub moves: Vec<NewMove>,
-    /// Envelopes to send.
     pub sends: Vec<OutboxRow>,
     /// Outbox rows that this process held and has finished with; cleared even if the guard fails. Never an id that
     /// is also in `sends`. A row that has been parked (requeued) in the meantime is kept.
@@ -100,7 +88,6 @@ pub struct Effects {
 }
 
 impl Effects {
-    /// Empty effects for `event`.
     #[must_use]
     pub fn none(event: EventId) -> Self {
         Self {
@@ -133,7 +120,6 @@ impl Effects {
     }
 }
 
-/// A move to be written.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewMove {
     /// The move, on its way.
@@ -147,11 +133,8 @@ pub struct NewMove {
 /// A run of a world's travel.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewTravelRun {
-    /// Its id.
     pub id: RunId,
-    /// The world.
     pub world: Slug,
-    /// When it begins.
     pub at: DateTime<Utc>,
     /// Everybody (slugs), each with the place where they begin.
     pub cast: Vec<(Slug, Slug)>,

@@ -22,10 +22,8 @@ const DECLARATION_BYTES: usize = 1 << 10;
 /// The UTF-8 byte order mark.
 const MARK: &[u8] = b"\xef\xbb\xbf";
 
-/// Why bytes could not be decoded as text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadableText {
-    /// The bytes are not text.
     #[error("this is no text")]
     NoText,
     /// An encoding that is recognised but not supported.
@@ -145,7 +143,6 @@ fn is_utf_8(bytes: &[u8], is_whole: bool) -> bool {
     damaged == 0 || letters + letters_beyond_ascii(rest) > 4 * damaged
 }
 
-/// Counts the non-ASCII characters in valid UTF-8.
 fn letters_beyond_ascii(valid: &[u8]) -> usize {
     valid.iter().filter(|byte| **byte >= 0xc0).count()
 }
@@ -245,7 +242,6 @@ pub struct Utf8Reader<R> {
 }
 
 impl<R: Read> Utf8Reader<R> {
-    /// Reads `input`.
     pub fn new(input: R) -> Self {
         Self {
             input,

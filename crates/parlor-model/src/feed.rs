@@ -20,13 +20,10 @@ pub enum By {
     Interest,
 }
 
-/// What sort of post it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum PostKind {
-    /// An original post.
     Post,
-    /// A reply to another post.
     Reply,
     /// Shares another post verbatim.
     Repost,
@@ -53,7 +50,6 @@ pub struct NewPost {
     pub author: Slug,
     /// The message. The store assigns its order.
     pub message: Message,
-    /// What sort it is.
     pub kind: PostKind,
     /// The post that it replies to or reposts, which is never itself a repost.
     pub about: Option<MessageId>,
@@ -101,15 +97,12 @@ pub struct Post {
     pub author: Slug,
     /// The message; a repost has the original's text, and its author in `heard_from`.
     pub message: Arc<Message>,
-    /// What sort it is.
     pub kind: PostKind,
     /// The post that it replies to or reposts.
     pub about: Option<MessageId>,
     /// Number of likes. For a repost, this and the following counts are the original's.
     pub likes: u32,
-    /// How many replies it has.
     pub replies: u32,
-    /// Number of reposts.
     pub reposts: u32,
 }
 

@@ -55,7 +55,6 @@ uuid_id! {
     ConversationId
 }
 uuid_id! {
-    /// A message's id.
     MessageId
 }
 uuid_id! {

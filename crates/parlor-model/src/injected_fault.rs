@@ -7,7 +7,6 @@ use std::time::Duration;
 
 /// Default duration of a fault.
 const LASTS_USUALLY: Duration = Duration::from_secs(30);
-/// Maximum duration of a fault.
 const LASTS_MAX: Duration = Duration::from_hours(1);
 /// Longest time for which a message is held.
 const BY_MAX: Duration = Duration::from_mins(1);
@@ -36,7 +35,6 @@ pub enum FaultKind {
 }
 
 impl FaultKind {
-    /// All kinds.
     pub const ALL: [Self; 8] = [
         Self::Delay,
         Self::Double,
@@ -54,7 +52,6 @@ impl FaultKind {
         self.words().0
     }
 
-    /// A human-readable description.
     #[must_use]
     pub fn about(self) -> &'static str {
         self.words().1
@@ -114,7 +111,6 @@ impl FaultKind {
 /// A validated fault.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct InjectedFault {
-    /// What goes wrong.
     pub kind: FaultKind,
     /// The delay between the request and the start of the fault.
     pub after: Duration,
@@ -149,11 +145,9 @@ pub struct FaultTable {
     pub share: Option<f64>,
 }
 
-/// What is wrong with one value of a fault.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("'{key}' {problem}")]
 pub struct InvalidFault {
-    /// The key of the invalid value.
     pub key: &'static str,
     problem: String,
 }

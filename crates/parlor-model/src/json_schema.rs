@@ -38,7 +38,6 @@ const ASSERTIONS: [&str; 14] = [
     "uniqueItems",
 ];
 
-/// A schema that can't be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("its keyword {0} is unknown or can't be used with what follows it")]
 pub struct SchemaError(String);
@@ -48,17 +47,13 @@ pub struct SchemaError(String);
 pub struct Violation<'a> {
     /// The value's location in the document (RFC 6901).
     pub pointer: String,
-    /// The value.
     pub value: &'a Value,
     /// The schema that contains the keyword.
     pub rule: &'a Map<String, Value>,
-    /// The keyword that is violated.
     pub keyword: &'a str,
-    /// Details that the keyword alone does not give.
     pub detail: ViolationDetail<'a>,
 }
 
-/// More about a [`Violation`].
 #[derive(Debug, Clone, PartialEq)]
 pub enum ViolationDetail<'a> {
     /// The keyword and its value are explanation enough.

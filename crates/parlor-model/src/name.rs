@@ -51,7 +51,6 @@ const HASH_DIGITS: [usize; 3] = [4, 8, 32];
 #[serde(try_from = "String", into = "String")]
 pub struct Slug(CompactString);
 
-/// Why a text is not a slug.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
     "'{0}' is not a slug: use lower-case letters, digits and single hyphens inside, 1 to {SLUG_BYTES_MAX} of them"
@@ -59,8 +58,6 @@ pub struct Slug(CompactString);
 pub struct InvalidSlug(pub String);
 
 impl Slug {
-    /// Validates and wraps `text`.
-    ///
     /// # Errors
     /// [`InvalidSlug`] if it contains an invalid character, or is empty or too long.
     pub fn new(text: impl Into<String>) -> Result<Self, InvalidSlug> {
@@ -72,7 +69,6 @@ impl Slug {
         }
     }
 
-    /// True if [`Slug::new`] accepts the text.
     #[must_use]
     pub fn is_valid(text: &str) -> bool {
         let bytes = text.as_bytes();
@@ -143,7 +139,6 @@ impl Slug {
         Self::new(slug.trim_end_matches('-')).ok()
     }
 
-    /// The text.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -189,7 +184,6 @@ impl TryFrom<String> for Slug {
     }
 }
 
-/// An id as a slug.
 impl From<Uuid> for Slug {
     fn from(id: Uuid) -> Self {
         Self(id.hyphenated().to_string().into())

@@ -5,7 +5,6 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
-/// Longest pace.
 const PACE_MAX: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// A pause between lines.
@@ -13,13 +12,11 @@ const PACE_MAX: Duration = Duration::from_secs(24 * 60 * 60);
 #[serde(try_from = "String", into = "String")]
 pub struct Pace(Duration);
 
-/// Why a text is not a pace.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("'{0}' is not a pace: write 0, 30ms, 1s, 2.5s or 1m (at most a day)")]
 pub struct InvalidPace(pub String);
 
 impl Pace {
-    /// No pause.
     pub const NONE: Self = Self(Duration::ZERO);
 
     /// A pause of `duration`.
@@ -28,7 +25,6 @@ impl Pace {
         Self(duration.min(PACE_MAX))
     }
 
-    /// How long.
     #[must_use]
     pub fn duration(self) -> Duration {
         self.0

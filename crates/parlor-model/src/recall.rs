@@ -44,7 +44,6 @@ const B: f64 = 0.75;
 /// A query for the lines that somebody may recall.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Reminder {
-    /// The world.
     pub world: Slug,
     /// Who is recalling (display name): only lines they said, heard or overheard qualify.
     pub viewer: Name,
@@ -57,7 +56,6 @@ pub struct Reminder {
     pub known: Vec<MessageId>,
     /// The current time: later lines do not qualify.
     pub at: DateTime<Utc>,
-    /// At most this many.
     pub limit: u32,
 }
 
@@ -122,16 +120,13 @@ impl Reminder {
 /// The amount of indexed text in a world.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Volume {
-    /// Lines.
     pub lines: u64,
     /// Words in them.
     pub words: u64,
 }
 
-/// A word to query.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueryWord {
-    /// The word.
     pub word: String,
     /// Number of lines that contain it.
     pub lines: u64,

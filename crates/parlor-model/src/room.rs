@@ -16,18 +16,14 @@ use uuid::Uuid;
 /// Identifies a member within one room. Never reused.
 pub type SeatNumber = u32;
 
-/// The current state of a room.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Room {
-    /// Its id.
     pub id: ConversationId,
-    /// The world.
     pub world: Slug,
     /// The account that made it.
     pub owner: Uuid,
     /// Incremented by each change; 0 before it is stored.
     pub revision: u32,
-    /// When it was made.
     pub created_at: DateTime<Utc>,
     /// When something was last said.
     pub updated_at: DateTime<Utc>,
@@ -74,7 +70,6 @@ pub struct RoomState {
 /// Identifies a character in a room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomCharacter {
-    /// Their slug in the world.
     pub slug: Slug,
     /// The companion's id, if this is somebody's own copy of the character.
     pub companion: Option<Uuid>,
@@ -83,7 +78,6 @@ pub struct RoomCharacter {
 /// A person or a character in a room.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomMember {
-    /// Their seat.
     pub seat: SeatNumber,
     /// Their name, unique within the room.
     pub name: Name,
@@ -91,13 +85,11 @@ pub struct RoomMember {
     pub account: Option<Uuid>,
     /// Set for a character.
     pub character: Option<RoomCharacter>,
-    /// Their status in the room.
     pub standing: MemberStanding,
     /// The processes that hold this person's connections.
     pub hosts: Vec<Uuid>,
 }
 
-/// A member's status in a room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MemberStanding {
@@ -116,9 +108,7 @@ pub enum MemberStanding {
 pub struct RoomTurn {
     /// The id that the line will have.
     pub id: MessageId,
-    /// Why it is said.
     pub kind: RoomTurnKind,
-    /// Who says it.
     pub speaker: SeatNumber,
     /// To whom.
     pub to: SeatNumber,
@@ -128,7 +118,6 @@ pub struct RoomTurn {
     pub asker: SeatNumber,
     /// Who may hear it: nobody who missed its cause, unless it is gossip.
     pub audience: Vec<SeatNumber>,
-    /// It is whispered.
     pub whisper: bool,
     /// How many more lines may follow from it.
     pub lines_left: u32,
@@ -156,21 +145,17 @@ pub enum RoomTurnKind {
 /// One line said in a room, or passed on from it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomLine {
-    /// Its id.
     pub id: MessageId,
     /// 1..n over all lines of the room; most members know only some.
     pub order: u32,
     /// Who said it.
     pub seat: SeatNumber,
-    /// A person or a character.
     pub role: SpeakerRole,
-    /// The words.
     pub text: String,
     /// Who is addressed.
     pub to: Vec<SeatNumber>,
     /// Everybody who said or heard it.
     pub audience: Vec<SeatNumber>,
-    /// It was whispered.
     pub whisper: bool,
     /// True if a dialect other than the character's own spoke the line.
     pub fallback: bool,
@@ -178,7 +163,6 @@ pub struct RoomLine {
     pub passes_on: Option<MessageId>,
     /// The person who said it or caused it to be said. The line is deleted with their account.
     pub account: Option<Uuid>,
-    /// When it was said.
     pub at: DateTime<Utc>,
     /// The edits made to it since.
     #[serde(default, skip_serializing_if = "LineChanges::is_none")]
@@ -216,7 +200,6 @@ impl RoomLine {
 /// A line with its seats resolved to names.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NamedRoomLine {
-    /// The line.
     pub line: RoomLine,
     /// Who said it.
     pub from: Name,
@@ -239,7 +222,6 @@ impl RoomMember {
         self.standing == MemberStanding::Seated && !(self.is_person() && self.hosts.is_empty())
     }
 
-    /// True for a person.
     #[must_use]
     pub fn is_person(&self) -> bool {
         self.account.is_some()
@@ -253,7 +235,6 @@ impl Room {
         self.members.iter().find(|member| member.seat == seat)
     }
 
-    /// The member in this seat, mutably.
     pub fn member_mut(&mut self, seat: SeatNumber) -> Option<&mut RoomMember> {
         self.members.iter_mut().find(|member| member.seat == seat)
     }
@@ -289,7 +270,6 @@ impl Room {
         self.members.iter().filter(|member| member.is_present())
     }
 
-    /// The name of the member in a seat.
     #[must_use]
     pub fn name_of(&self, seat: SeatNumber) -> Name {
         let member = self.member(seat);

@@ -5,19 +5,14 @@ use crate::companion::Mood;
 /// What a line does in its conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum SpeechAct {
-    /// Brings the topic up.
     Opening,
-    /// Answers a question.
     Answer,
-    /// Agrees with the previous speaker.
     Agree,
-    /// Disagrees with the previous speaker.
     Disagree,
     /// Commits to nothing.
     Neutral,
     /// Asks somebody a question in return.
     Question,
-    /// Ends the conversation.
     Closing,
     /// Reflects that the two are friends.
     Friend,
@@ -36,7 +31,6 @@ pub struct Cue {
     pub speaker: usize,
     /// The index of the participant who spoke last or is being asked; never the speaker.
     pub to: usize,
-    /// What it does.
     pub act: SpeechAct,
     /// Its tone: happy, neutral or unhappy about the topic.
     pub tone: Mood,

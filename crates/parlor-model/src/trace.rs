@@ -7,7 +7,6 @@ use uuid::Uuid;
 /// A position in a trace, as identified by a W3C `traceparent`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SpanContext {
-    /// The trace.
     pub trace: Uuid,
     /// The span id; 0 for none.
     pub span: u64,

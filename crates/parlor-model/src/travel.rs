@@ -13,12 +13,10 @@ use serde::{Deserialize, Serialize};
 pub struct NameAndSlug {
     /// For URLs and rows.
     pub slug: Slug,
-    /// The name shown to people.
     pub name: String,
 }
 
 impl NameAndSlug {
-    /// Both names.
     #[must_use]
     pub fn new(slug: Slug, name: impl Into<String>) -> Self {
         Self {
@@ -28,7 +26,6 @@ impl NameAndSlug {
     }
 }
 
-/// Who decided on a move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum MovedBy {
@@ -55,7 +52,6 @@ impl MovedBy {
     }
 }
 
-/// The progress of a move.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum MoveState {
@@ -87,11 +83,8 @@ pub const SCENE_CHARS_MAX: usize = 240;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Move {
-    /// Its id.
     pub id: EventId,
-    /// The world's slug.
     pub world: Slug,
-    /// The run that it belongs to.
     pub run: RunId,
     /// Its group within the run; each arrival sends the group onward. The `subject` of its envelopes.
     pub group: ConversationId,
@@ -117,9 +110,7 @@ pub struct Move {
     /// What happened at the place they left.
     #[serde(flatten)]
     pub incident: Incident,
-    /// Who decided.
     pub by: MovedBy,
-    /// Its progress.
     pub state: MoveState,
     /// When they left.
     pub sent_at: DateTime<Utc>,
@@ -146,7 +137,6 @@ impl Move {
 /// A departing character, with their tiredness once under way.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Traveller {
-    /// Their slug.
     pub slug: Slug,
     /// Moves since they left home; 0 if they are going home.
     pub tired: u32,
@@ -155,7 +145,6 @@ pub struct Traveller {
 /// Somebody who is at a place, or has just come there.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Occupant {
-    /// Their slug.
     pub slug: Slug,
     /// Moves since they left home; 0 at home.
     pub tired: u32,
@@ -179,7 +168,6 @@ pub struct PlaceRecord {
     pub here: Vec<Occupant>,
     /// How many are at, or on their way to, each of the queried places, in order.
     pub crowds: Vec<u32>,
-    /// The world is paused.
     pub paused: bool,
     /// The pace, if overridden; `None`: the world's own.
     pub pace: Option<Pace>,

@@ -20,7 +20,6 @@ pub const WORD_CHARS_MAX: usize = 32;
 /// Maximum number of words taken from a text.
 pub const WORDS_MAX: usize = 512;
 
-/// A word of a text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Word {
     /// Folded: letters and digits only, never empty.

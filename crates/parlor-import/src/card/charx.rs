@@ -48,7 +48,6 @@ pub(super) fn read_behind(bytes: &[u8], media: Media) -> Result<Card, CardError>
     Ok(card)
 }
 
-/// Reads the card and its picture.
 pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
     check_count(bytes)?;
     let mut archive =

@@ -30,13 +30,11 @@ const CARD_FIELDS: [&str; 9] = [
 pub(super) struct ForeignCharacter {
     /// What the file is: "a character of Agnai".
     pub(super) what: &'static str,
-    /// The fields of a card.
     pub(super) data: Members,
     /// Warnings that name the unused fields.
     pub(super) warnings: Vec<String>,
 }
 
-/// Another program's character format.
 struct ForeignFormat {
     what: &'static str,
     /// The key in `extensions` under which the rest of the file is kept.

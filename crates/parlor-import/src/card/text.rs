@@ -3,7 +3,6 @@
 use parlor_model::card::CardError;
 use std::borrow::Cow;
 
-/// Decodes the text of a JSON file.
 pub(super) fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, CardError> {
     let text = match bytes {
         [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes)?,

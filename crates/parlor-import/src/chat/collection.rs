@@ -7,7 +7,6 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::io::{self, Write};
 
-/// Maximum number of messages in one import.
 const MESSAGES_MAX: usize = 5_000_000;
 /// Maximum total size of their texts, in bytes.
 const TEXT_BYTES_MAX: usize = 1 << 30;
@@ -18,7 +17,6 @@ const PAGE_BYTES: usize = 1 << 20;
 /// A message after this much silence doesn't count as a reply.
 const SILENCE: TimeDelta = TimeDelta::hours(6);
 
-/// The import exceeds its limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
     "more than {MESSAGES_MAX} messages, {} MiB of text or {PEOPLE_MAX} people: import fewer files at once",
@@ -26,12 +24,10 @@ const SILENCE: TimeDelta = TimeDelta::hours(6);
 )]
 pub struct Full;
 
-/// An author of messages in an export.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExportAuthor {
     /// The name in the export.
     pub name: String,
-    /// How many messages.
     pub messages: u64,
 }
 
@@ -142,25 +138,21 @@ impl Collection {
         }
     }
 
-    /// How many messages there are.
     #[must_use]
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// True if there are no messages.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// How many conversations there are.
     #[must_use]
     pub fn threads(&self) -> u32 {
         self.threads
     }
 
-    /// Counts of what was skipped.
     #[must_use]
     pub fn skips(&self) -> Skips {
         self.skips

@@ -41,7 +41,6 @@ pub(super) struct Stamp {
     is_padded: bool,
 }
 
-/// How a stamp is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct StampFormat {
     /// The separator between the numbers of the date.
@@ -62,7 +61,6 @@ enum DayPeriod {
     Unknown,
 }
 
-/// The order of day, month and year.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum DateOrder {
     DayMonthYear,
@@ -316,7 +314,6 @@ impl Guess {
         (is_written_out || is_clear).then(|| self.likeliest())
     }
 
-    /// The most likely order.
     pub(super) fn likeliest(&self) -> DateOrder {
         let weigh = |place: usize| {
             let Evidence {

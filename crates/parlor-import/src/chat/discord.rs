@@ -3,7 +3,6 @@
 use super::json::MessageLocation;
 use super::objects::{ObjectContent, RichText, Shape, moment};
 
-/// DiscordChatExporter's JSON.
 pub(super) struct Discord;
 
 #[derive(serde::Deserialize)]

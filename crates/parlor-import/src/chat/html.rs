@@ -32,7 +32,6 @@ pub(super) struct Layout {
     forwarded: &'static str,
 }
 
-/// Telegram Desktop's pages.
 pub(super) const TELEGRAM: Layout = Layout {
     message: "message",
     notice: "service",
@@ -43,7 +42,6 @@ pub(super) const TELEGRAM: Layout = Layout {
     forwarded: "forwarded",
 };
 
-/// `DiscordChatExporter`'s pages.
 pub(super) const DISCORD: Layout = Layout {
     message: "chatlog__message-container",
     notice: "chatlog__system-notification-content",

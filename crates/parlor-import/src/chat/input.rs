@@ -97,7 +97,6 @@ impl<R: Read> LineReader<R> {
 /// Lines shorter than this many bytes are assumed not to be wrapped.
 const BROKEN_BYTES_MIN: usize = 40;
 
-/// See [`super::paragraphs`].
 pub(super) struct Paragraphs<R> {
     lines: LineReader<R>,
     next: Option<String>,

@@ -4,7 +4,6 @@ use super::ImportError;
 use parlor_model::encoding::Utf8Reader;
 use std::io::{self, Read};
 
-/// The size of the read buffer, in bytes.
 const BUFFER_BYTES: usize = 64 << 10;
 /// Largest object that is kept, in bytes.
 const OBJECT_BYTES_MAX: usize = 1 << 20;

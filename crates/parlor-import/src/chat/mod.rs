@@ -69,12 +69,10 @@ const TEXT_BYTES_MAX: usize = 8 << 10;
 /// Longest name of a person, in characters.
 const NAME_CHARS_MAX: usize = 60;
 
-/// One message of an export.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExportMessage {
     /// The index of its conversation in the file, from 0.
     pub thread: u32,
-    /// Who said it.
     pub from: String,
     /// The text, on one line.
     pub text: String,
@@ -82,10 +80,8 @@ pub struct ExportMessage {
     pub at: Option<NaiveDateTime>,
 }
 
-/// Why reading a file failed.
 #[derive(Debug, thiserror::Error)]
 pub enum ImportError {
-    /// The content is malformed.
     #[error("line {line}: {what}")]
     Malformed {
         /// The line number, from 1.
@@ -99,7 +95,6 @@ pub enum ImportError {
     /// The text's encoding can't be detected.
     #[error(transparent)]
     Encoding(UnreadableText),
-    /// Reading the input failed.
     #[error("the file can't be read: {0}")]
     Io(io::Error),
 }
@@ -114,12 +109,10 @@ impl From<io::Error> for ImportError {
     }
 }
 
-/// A format of exports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChatFormat {
     /// SMS Backup & Restore.
     Sms,
-    /// `WhatsApp`.
     WhatsApp,
     /// Telegram Desktop.
     Telegram,
@@ -127,13 +120,9 @@ pub enum ChatFormat {
     Messenger,
     /// `DiscordChatExporter`.
     Discord,
-    /// Signal.
     Signal,
-    /// Slack.
     Slack,
-    /// `SillyTavern`.
     SillyTavern,
-    /// Parlor itself.
     Parlor,
     /// `name: text`.
     Plain,
@@ -188,7 +177,6 @@ impl Skips {
         self.malformed_line.get_or_insert(line);
     }
 
-    /// Adds the counts of another file.
     pub fn add(&mut self, other: &Self) {
         self.system += other.system;
         self.media += other.media;
@@ -198,7 +186,6 @@ impl Skips {
     }
 }
 
-/// A reader of one format.
 trait FormatReader {
     /// The next message; `None` at the end.
     fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError>;
@@ -270,7 +257,6 @@ impl<'a> Messages<'a> {
         })
     }
 
-    /// The format that is read.
     #[must_use]
     pub fn format(&self) -> ChatFormat {
         self.format

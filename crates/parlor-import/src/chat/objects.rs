@@ -12,7 +12,6 @@ use std::io::Read;
 /// The name used for an author who has none.
 pub(super) const NOBODY: &str = "somebody";
 
-/// The content of one JSON object.
 pub(super) enum ObjectContent {
     /// Somebody's words.
     Words {

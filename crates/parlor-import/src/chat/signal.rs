@@ -4,7 +4,6 @@ use super::json::MessageLocation;
 use super::objects::{ObjectContent, RichText, Shape, Threads, from_milliseconds, moment};
 use std::collections::HashMap;
 
-/// Signal's JSON.
 pub(super) struct Signal {
     me: String,
     people: HashMap<String, String>,

@@ -5,7 +5,6 @@ use super::json::MessageLocation;
 use super::objects::{ObjectContent, RichText, Shape, from_milliseconds, moment};
 use chrono::NaiveDateTime;
 
-/// `SillyTavern`'s JSON.
 #[derive(Default)]
 pub(super) struct SillyTavern {
     user: String,

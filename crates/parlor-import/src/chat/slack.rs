@@ -6,7 +6,6 @@ use super::objects::{ObjectContent, RichText, Shape};
 use chrono::{DateTime, NaiveDateTime};
 use std::collections::HashMap;
 
-/// Slack's JSON.
 pub(super) struct Slack {
     names: HashMap<String, String>,
 }

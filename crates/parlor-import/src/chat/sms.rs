@@ -13,7 +13,6 @@ use std::io::Read;
 
 /// Maximum element size in bytes. Pictures are stored in attributes as base64.
 const ELEMENT_BYTES_MAX: usize = 48 << 20;
-/// Maximum nesting depth.
 const DEPTH_MAX: u32 = 64;
 /// Maximum number of distinct conversations and phone numbers.
 const THREADS_MAX: usize = 1 << 20;

@@ -6,10 +6,8 @@ use super::objects::{ObjectContent, RichText, Shape, moment};
 /// The name used for a sender whose account was deleted.
 const GONE: &str = "Deleted account";
 
-/// Telegram's JSON.
 pub(super) struct Telegram;
 
-/// A message as it appears in the file.
 #[derive(serde::Deserialize)]
 struct TelegramMessage {
     #[serde(rename = "type", default)]

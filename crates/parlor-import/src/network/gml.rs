@@ -3,7 +3,6 @@
 use super::{GraphBuilder, Nodes, starts_with_word};
 use quick_xml::escape::unescape;
 
-/// Maximum nesting depth.
 const DEPTH_MAX: usize = 64;
 
 /// True if the text starts like GML: `graph [`, possibly after comments and a creator line.
@@ -38,7 +37,6 @@ struct GmlItem {
     target: Option<String>,
 }
 
-/// Reads the graph.
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let mut tokens = GmlLexer { rest: text };
     let (mut nodes, mut edges) = (Nodes::default(), Vec::new());

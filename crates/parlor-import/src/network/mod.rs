@@ -82,7 +82,6 @@ fn starts_with_word(text: &str, word: &str) -> bool {
         .is_some_and(|start| start.eq_ignore_ascii_case(word))
 }
 
-/// A graph that is being read.
 #[derive(Debug, Default)]
 struct GraphBuilder {
     names: IndexSet<String, foldhash::fast::FixedState>,

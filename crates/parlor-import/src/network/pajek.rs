@@ -14,7 +14,6 @@ enum PajekSection {
     Others,
 }
 
-/// Reads the network.
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let end = if text.contains('\n') { '\n' } else { '\r' };
     let mut part = PajekSection::Others;

@@ -12,7 +12,6 @@ const LOOKED_AT: usize = 100;
 /// Possible column separators, starting with the one least likely to occur in a name.
 const SEPARATORS: [char; 4] = ['\t', ';', '|', ','];
 
-/// Reads a table.
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let text = with_line_feeds(text);
     let (text, skipped) = without_preamble(&text);
@@ -93,7 +92,6 @@ fn unquoted(name: &str) -> Result<&str, String> {
     inside.ok_or_else(|| "has quotes that don't end: put no space in front of them".to_owned())
 }
 
-/// The first rows.
 fn top(text: &str, separator: Option<char>) -> Vec<StringRecord> {
     let mut rows = Rows::new(text, separator);
     let mut top = Vec::new();

@@ -13,9 +13,7 @@ use parlor_model::encoding;
 use parlor_model::text::{grouped, shorten};
 use std::sync::Arc;
 
-/// Maximum number of groups in a file.
 const GROUPS_MAX: usize = 200;
-/// Maximum number of topics in a file.
 const TOPICS_MAX: usize = 2_000;
 
 /// Something about a line of a file, and what to do about it.
@@ -25,12 +23,10 @@ pub struct LineFinding {
     pub line: usize,
     /// What is wrong, or worth knowing.
     pub message: String,
-    /// What to do.
     pub help: String,
 }
 
 impl LineFinding {
-    /// A finding at this line.
     pub fn new(line: usize, message: impl Into<String>, help: impl Into<String>) -> Self {
         Self {
             line,
@@ -66,7 +62,6 @@ impl ProfileRecord {
 pub struct AccountProfile {
     /// Where it stands in the file.
     pub line: usize,
-    /// What the account is called.
     pub name: String,
     /// Other names that a network may use for it: one for each of [`Profiles::alias_headings`].
     aliases: Vec<String>,
@@ -76,7 +71,6 @@ pub struct AccountProfile {
     pub group: Option<usize>,
     /// Indices into [`Profiles::topics`], each with the account's interest in that topic.
     pub interests: Vec<(usize, f32)>,
-    /// How active they are.
     pub activity: Option<f64>,
     /// What they think at first.
     pub opinion: Option<f64>,
@@ -138,7 +132,6 @@ impl Profiles {
         Ok((reader.profiles, reader.problems))
     }
 
-    /// The account of this name.
     #[must_use]
     pub fn find(&self, name: &str) -> Option<u32> {
         self.by_name.get(&name_key(name)).copied()
@@ -177,7 +170,6 @@ fn name_key(name: &str) -> String {
     composed(name.strip_prefix('@').unwrap_or(name)).to_lowercase()
 }
 
-/// The state kept while profiles are parsed.
 #[derive(Default)]
 struct ProfileReader {
     profiles: Profiles,

@@ -7,7 +7,6 @@ use indexmap::IndexSet;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-/// The possible column separators.
 const SEPARATORS: [u8; 4] = *b"|\t;,";
 /// Limits how many rows may precede the headings.
 const TITLE_ROWS_MAX: usize = 20;

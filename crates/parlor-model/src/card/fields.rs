@@ -17,17 +17,13 @@ pub struct CardFields {
     /// Replaces the name as the value of `{{char}}`. Limited to the length of a name in a world, because a text may
     /// repeat it many times.
     pub nickname: Option<String>,
-    /// Who the character is.
     pub description: String,
     /// A short version of the description.
     pub personality: String,
-    /// The setting of the conversation.
     pub scenario: String,
     /// The greeting.
     pub first_mes: String,
-    /// Other greetings.
     pub alternate_greetings: Vec<String>,
-    /// Additional greetings for group conversations.
     pub group_only_greetings: Vec<String>,
     /// Example dialogues, each after a line `<START>`.
     pub mes_example: String,
@@ -54,7 +50,6 @@ pub struct CardFields {
 /// A note from the card's author that is inserted into the conversation history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DepthPrompt {
-    /// The words.
     pub text: String,
     /// Inserted this many lines before the end.
     pub depth: u32,
@@ -63,7 +58,6 @@ pub struct DepthPrompt {
 }
 
 impl DepthPrompt {
-    /// The default depth, if the card specifies none.
     const DEPTH: u32 = 4;
 
     fn read(data: &Members) -> Option<Self> {
@@ -77,7 +71,6 @@ impl DepthPrompt {
     }
 }
 
-/// A resource that belongs to a card.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Asset {
     /// `icon`, `background`, `emotion`, ..

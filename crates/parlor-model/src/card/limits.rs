@@ -7,9 +7,7 @@ use super::CardError;
 pub const FILE_BYTES_MAX: usize = 32 << 20;
 /// Largest JSON of a card, unpacked.
 pub const JSON_BYTES_MAX: usize = 8 << 20;
-/// Maximum nesting depth of objects and arrays.
 pub const JSON_DEPTH_MAX: usize = 64;
-/// Maximum number of files in a CHARX archive.
 pub const ARCHIVE_FILES_MAX: usize = 2_000;
 /// Largest picture that is kept.
 pub const PICTURE_BYTES_MAX: usize = 16 << 20;

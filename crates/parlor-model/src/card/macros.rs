@@ -14,9 +14,7 @@ use unicode_segmentation::UnicodeSegmentation;
 const DEPTH_MAX: usize = 16;
 /// Maximum length of a macro's name, including surrounding space, in bytes.
 const NAME_BYTES_MAX: usize = 40;
-/// Characters that end a line.
 const LINE_ENDS: [char; 2] = ['\n', '\r'];
-/// Maximum number of dice in one roll.
 const DICE_MAX: u32 = 100;
 /// Maximum number of unknown macros that are reported by name.
 const UNKNOWN_MAX: usize = 8;
@@ -74,7 +72,6 @@ const SPEAKING: &[&str] = &[
 /// Maximum size of a text after expansion, in bytes.
 const FILLED_BYTES_MAX: usize = 4 * TEXT_BYTES_MAX;
 
-/// The values of a text's macros.
 #[derive(Debug, Clone)]
 pub struct MacroValues {
     /// `{{char}}`

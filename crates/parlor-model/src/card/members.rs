@@ -118,7 +118,6 @@ impl Members {
         number(&self.text(key))
     }
 
-    /// The object under this key.
     #[must_use]
     pub fn object(&self, key: &str) -> Option<Self> {
         self.get(key)
@@ -162,13 +161,11 @@ impl Members {
         serde_json::to_string(self).expect("members are JSON")
     }
 
-    /// True without any member.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// True where anything is under this key.
     #[must_use]
     pub fn has(&self, key: &str) -> bool {
         self.0.contains_key(key)
@@ -181,12 +178,10 @@ impl Members {
         self.0.insert(key.to_owned(), raw);
     }
 
-    /// Takes out what is under this key.
     pub fn remove(&mut self, key: &str) {
         self.0.shift_remove(key);
     }
 
-    /// Moves the value under `from` to `to`.
     pub(super) fn rename(&mut self, from: &str, to: &str) {
         if let Some(raw) = self.0.shift_remove(from) {
             self.0.insert(to.to_owned(), raw);

@@ -56,7 +56,6 @@ pub enum Version {
 }
 
 impl Version {
-    /// 1, 2 or 3.
     #[must_use]
     pub fn number(self) -> u8 {
         match self {
@@ -67,7 +66,6 @@ impl Version {
     }
 }
 
-/// A character card.
 #[derive(Debug, Clone)]
 pub struct Card {
     version: Version,
@@ -177,13 +175,11 @@ impl Card {
         self.foreign
     }
 
-    /// The version that the card was written in.
     #[must_use]
     pub fn version(&self) -> Version {
         self.version
     }
 
-    /// What the card says of its character.
     #[must_use]
     pub fn fields(&self) -> &CardFields {
         &self.fields
@@ -195,7 +191,6 @@ impl Card {
         &self.warnings
     }
 
-    /// Adds to the [warnings](Self::warnings).
     pub fn warn(&mut self, warning: String) {
         self.warnings.push(warning);
     }
@@ -206,7 +201,6 @@ impl Card {
         self.picture.as_ref()
     }
 
-    /// The same card with another picture, or without one.
     #[must_use]
     pub fn with_picture(mut self, picture: Option<Arc<Picture>>) -> Self {
         self.picture = picture;
@@ -243,7 +237,6 @@ impl Card {
         card
     }
 
-    /// The same card with another first message.
     #[must_use]
     pub fn with_greeting(&self, greeting: &str) -> Self {
         let mut card = self.clone();

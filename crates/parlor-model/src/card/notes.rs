@@ -24,7 +24,6 @@ impl Card {
         notes
     }
 
-    /// Adds warnings about the card's texts.
     pub(super) fn warn_of_texts(&mut self) {
         let chars = self.fields.name.chars().count();
         if chars > NAME_CHARS_MAX {

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// The key under `extensions`.
 const PARLOR: &str = "parlor";
 /// Maximum number of entries read from a list.
 const ENTRIES_MAX: usize = 100;
@@ -42,20 +41,16 @@ pub enum Visibility {
     Private,
 }
 
-/// The Parlor-specific data in a card.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ParlorExtension {
     /// Big Five traits, each 0..=1.
     pub traits: BTreeMap<String, f64>,
-    /// What the character likes to talk about.
     pub likes: Vec<String>,
-    /// Things the character often says.
     pub catchphrases: Vec<String>,
     /// The dialect that the character spoke in its original world.
     pub dialect: Option<String>,
     /// The account that created the character.
     pub owner: Option<Uuid>,
-    /// Who may see and talk with the character.
     pub visibility: Visibility,
 }
 

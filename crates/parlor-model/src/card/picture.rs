@@ -19,11 +19,8 @@ pub const BASE64: GeneralPurpose = GeneralPurpose::new(
 /// The kinds of picture that are kept.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Media {
-    /// `image/png`
     Png,
-    /// `image/jpeg`
     Jpeg,
-    /// `image/webp`
     Webp,
 }
 
@@ -53,7 +50,6 @@ impl Media {
     }
 }
 
-/// A character's picture.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Picture {
     media: Media,
@@ -83,13 +79,11 @@ impl Picture {
         Ok(Self { media, bytes })
     }
 
-    /// What kind of picture it is.
     #[must_use]
     pub fn media(&self) -> Media {
         self.media
     }
 
-    /// The file.
     #[must_use]
     pub fn bytes(&self) -> &[u8] {
         &self.bytes

@@ -10,7 +10,6 @@ pub const CARD_KEYWORDS: [&str; 2] = ["ccv3", "chara"];
 /// Keyword prefix of text chunks that hold a card's assets.
 const ASSET_KEYWORD: &str = "chara-ext-asset_";
 
-/// True for what begins as a PNG does.
 #[must_use]
 pub fn is_png(bytes: &[u8]) -> bool {
     bytes.starts_with(SIGNATURE)

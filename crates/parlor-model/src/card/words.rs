@@ -15,7 +15,6 @@ pub struct Example {
     pub lines: Vec<ExampleLine>,
 }
 
-/// A line of an example dialogue.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExampleLine {
     /// True for the character's own lines.
@@ -88,7 +87,6 @@ impl Card {
         filled(filling, "post_history_instructions", text, Some(original))
     }
 
-    /// Who the character is.
     #[must_use]
     pub fn description(&self, filling: &MacroValues) -> Option<String> {
         filled(filling, "description", &self.fields().description, None)
@@ -100,7 +98,6 @@ impl Card {
         filled(filling, "personality", &self.fields().personality, None)
     }
 
-    /// The setting of the conversation.
     #[must_use]
     pub fn scenario(&self, filling: &MacroValues) -> Option<String> {
         filled(filling, "scenario", &self.fields().scenario, None)
@@ -114,7 +111,6 @@ impl Card {
         filled(filling, "greeting", text, None)
     }
 
-    /// The example dialogues.
     #[must_use]
     pub fn examples(&self, filling: &MacroValues) -> Vec<Example> {
         let text = cut(&self.fields().mes_example, super::limits::TEXT_BYTES_MAX);

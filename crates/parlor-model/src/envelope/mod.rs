@@ -26,18 +26,12 @@ pub const CONTENT_TYPE: &str = "application/json";
 /// so anything larger is not ours.
 pub const DATA_BYTES_MAX: usize = 1 << 20;
 
-/// `type` of an [`EventBody::Opening`].
 pub const TYPE_OPENING: &str = "parlor.conversation.opening";
-/// `type` of an [`EventBody::Said`].
 pub const TYPE_SAID: &str = "parlor.message.said";
-/// `type` of an [`EventBody::Overheard`].
 pub const TYPE_OVERHEARD: &str = "parlor.message.overheard";
-/// `type` of an [`EventBody::Arrival`].
 pub const TYPE_ARRIVAL: &str = "parlor.characters.arrival";
 
-/// `type` of an [`EventBody::Wrote`].
 pub const TYPE_WROTE: &str = "parlor.session.wrote";
-/// `type` of an [`EventBody::Answered`].
 pub const TYPE_ANSWERED: &str = "parlor.session.answered";
 
 /// What an envelope tells its recipient.
@@ -116,7 +110,6 @@ fn has_nul(json: &[u8]) -> bool {
     })
 }
 
-/// The data of [`EventBody::Opening`].
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Opening {
@@ -148,28 +141,22 @@ pub struct Envelope {
 /// Why something on the bus is not an envelope of ours.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum EnvelopeError {
-    /// A required attribute is missing.
     #[error("not a Parlor envelope: the CloudEvents attribute '{0}' is missing")]
     Missing(&'static str),
-    /// An attribute has an invalid value.
     #[error("not a Parlor envelope: attribute '{name}' is '{value}', expected {expected}")]
     Invalid {
-        /// Which attribute.
         name: &'static str,
         /// Its value, shortened.
         value: String,
-        /// What it should be.
         expected: &'static str,
     },
     /// The data is not the JSON that the type requires.
     #[error("not a Parlor envelope: the data of type '{kind}' can't be read: {reason}")]
     Data {
-        /// The type.
         kind: String,
         /// The parser's error message.
         reason: String,
     },
-    /// The data is too large to parse.
     #[error("not a Parlor envelope: {0} bytes of data, at most {DATA_BYTES_MAX} are read")]
     TooLarge(usize),
 }

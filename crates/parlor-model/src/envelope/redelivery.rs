@@ -6,7 +6,6 @@ use crate::travel::Move;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// `type` of an [`EventBody::Again`].
 pub const TYPE_AGAIN: &str = "parlor.event.again";
 
 /// The data of [`EventBody::Again`]: the event being redelivered. The outer envelope has its own id, so that a
@@ -23,7 +22,6 @@ pub struct Redelivery {
     pub body: EventBody,
 }
 
-/// [`Redelivery`] as JSON.
 #[derive(Serialize, Deserialize)]
 struct RedeliveryJson {
     first: EventId,
@@ -57,8 +55,6 @@ impl Redelivery {
         })
     }
 
-    /// Parses JSON.
-    ///
     /// # Errors
     /// The parser's error; a redelivery nested in another is also an error.
     pub fn from_json(data: &[u8]) -> Result<Self, serde_json::Error> {

@@ -47,7 +47,6 @@ impl Purpose {
 pub struct Quote {
     /// Who said it (display name).
     pub who: Name,
-    /// The words.
     pub text: String,
 }
 
@@ -56,9 +55,7 @@ pub struct Quote {
 pub struct PromptLine {
     /// Who said it (display name).
     pub from: Name,
-    /// The words.
     pub text: String,
-    /// Line, aside or scene.
     pub kind: MessageKind,
     /// Its tone towards those addressed, -1.0 (an insult) to 1.0 (affection); 0.0 if it is merely sad or cheerful.
     pub sentiment: f64,
@@ -67,9 +64,7 @@ pub struct PromptLine {
 /// An older line relevant to what is being said, from this or another of the speaker's conversations.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Recollection {
-    /// The line.
     pub line: PromptLine,
-    /// When it was said.
     pub at: DateTime<Utc>,
 }
 
@@ -88,7 +83,6 @@ pub enum ChatTask {
 /// The extra parts of a prompt for a line addressed to a person.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ChatPrompt {
-    /// What is asked for.
     pub task: ChatTask,
     /// The account whose budget pays for it.
     pub payer: Option<Uuid>,
@@ -105,17 +99,14 @@ pub struct ChatPrompt {
 /// Everything that a dialect may know: only what the speaker said, heard or was told.
 #[derive(Debug, Clone)]
 pub struct Prompt {
-    /// The world.
     pub setting: Arc<Setting>,
     /// The conversation; `None` outside of one (a test, a trial).
     pub conversation: Option<ConversationId>,
-    /// Who speaks.
     pub speaker: Arc<Character>,
     /// To whom (display names). Empty for an aside.
     pub to: Vec<Name>,
     /// Who else takes part in the conversation (display names).
     pub present: Vec<Name>,
-    /// What the conversation is about.
     pub topic: Option<String>,
     /// Where they are.
     pub place: Option<String>,
@@ -127,7 +118,6 @@ pub struct Prompt {
     pub bond: Option<f64>,
     /// Whether the person addressed has spoken of killing or harming themselves.
     pub crisis: Crisis,
-    /// What the line is for.
     pub purpose: Purpose,
     /// The speaker's memory of this conversation, oldest first, at most the world's window.
     pub memory: Vec<PromptLine>,
@@ -141,7 +131,6 @@ pub struct Prompt {
     pub order: u32,
     /// True when the exchange limit makes this the last line.
     pub last: bool,
-    /// The dice of this line.
     pub dice: Dice,
     /// Set when the line is addressed to a person.
     pub chat: Option<Box<ChatPrompt>>,

@@ -28,7 +28,6 @@ impl LineChanges {
     }
 }
 
-/// A change of a line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LineEdit {
     /// Replaces the text of the chosen version.

@@ -18,9 +18,7 @@ pub const TITLE_CHARS_MAX: usize = 80;
 /// only that person sees.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Session {
-    /// Its id.
     pub id: ConversationId,
-    /// The world.
     pub world: Slug,
     /// The character that the person talks with.
     pub character: Slug,
@@ -38,7 +36,6 @@ pub struct Session {
     pub status: ConversationStatus,
     /// Lines said so far: the order of the latest one.
     pub lines: u32,
-    /// When it began.
     pub created_at: DateTime<Utc>,
     /// When something was last said, or it was opened or closed.
     pub updated_at: DateTime<Utc>,
@@ -46,7 +43,6 @@ pub struct Session {
     pub ended_at: Option<DateTime<Utc>>,
 }
 
-/// One line said in a session.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionLine {
     /// Its id: a person's line has one of its own, a character's is derived from the line that it
@@ -54,14 +50,11 @@ pub struct SessionLine {
     pub id: MessageId,
     /// 1..n over the lines of the session, without gap.
     pub order: u32,
-    /// The person or the character.
     pub role: SpeakerRole,
-    /// The words.
     pub text: String,
     /// True if a dialect other than the character's own spoke the line.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub fallback: bool,
-    /// When it was said.
     pub at: DateTime<Utc>,
     /// The edits made to it since.
     #[serde(default, skip_serializing_if = "LineChanges::is_none")]
@@ -97,11 +90,8 @@ pub struct SessionEvent {
     pub username: String,
     /// The character, by [`character_id`].
     pub character_id: Uuid,
-    /// The session.
     pub session_id: ConversationId,
-    /// The words.
     pub content: String,
-    /// The line's id.
     pub message_id: MessageId,
     /// The order of the person's line: this one, or the one being answered. On the bus it is an attribute, not part
     /// of the data.
@@ -121,22 +111,17 @@ pub struct SessionEvent {
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum AnswerTask {
     /// Answer a line of the person's that is still unanswered.
-    Retry {
-        /// See above.
-        stops: u32,
-    },
+    Retry { stops: u32 },
     /// Write another version of the character's line, unless the line has changed.
     Regenerate {
         /// The revision that the request refers to.
         revision: u32,
-        /// See above.
         stops: u32,
     },
     /// Continue the character's line, unless the line has changed.
     Continue {
         /// The revision that the request refers to.
         revision: u32,
-        /// See above.
         stops: u32,
     },
     /// An unprompted line: the person allows the character to write first.
@@ -161,7 +146,6 @@ impl AnswerTask {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AnswerState {
-    /// It is being written.
     Writing,
     /// Nothing has arrived for a while.
     Slow,

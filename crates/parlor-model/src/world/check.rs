@@ -42,7 +42,6 @@ pub struct Vocabulary {
 /// The kind of dialect that a setting requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Needs {
-    /// Anything.
     Any,
     /// Anything but a language model: it must answer immediately.
     Script,
@@ -72,13 +71,11 @@ pub struct MechanicEntry {
 /// A kind of dialect, as far as the file format is concerned.
 #[derive(Debug, Clone, Copy)]
 pub struct DialectEntry {
-    /// The kind.
     pub kind: DialectKind,
     /// Returns the problems of a dialect's file or rules, one sentence each.
     pub check: fn(&DialectSpec) -> Vec<String>,
 }
 
-/// One thing that is wrong with a world file.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub struct FileProblem {
     /// The file, as the caller named it.
@@ -87,7 +84,6 @@ pub struct FileProblem {
     pub line: usize,
     /// From 1, in characters.
     pub column: usize,
-    /// What is wrong.
     pub message: String,
     /// How to fix it.
     pub help: Option<String>,

@@ -75,7 +75,6 @@ impl World {
         by_id.get(&id).and_then(|i| self.cast.get(*i))
     }
 
-    /// The character with this slug.
     #[must_use]
     pub fn character(&self, slug: &Slug) -> Option<&Arc<Character>> {
         let place = self.index.by_slug.get(slug)?;

@@ -5,11 +5,9 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use std::collections::BTreeSet;
 
-/// Default maximum number of tokens in a prompt.
 const CONTEXT_TOKENS_DEFAULT: u32 = 4_096;
 /// Default maximum number of tokens in a reply. A reasoning model's thinking counts towards it.
 const REPLY_TOKENS_DEFAULT: u32 = 1_024;
-/// Default maximum number of characters in a line.
 const LINE_CHARS_DEFAULT: u32 = 400;
 
 /// What to do when the language model fails.
@@ -28,7 +26,6 @@ pub enum OnFailure {
 pub struct Llm {
     /// Which model, as written in the file; `None` = the server's default.
     pub model: Option<String>,
-    /// What happens when it fails.
     pub on_failure: OnFailure,
     /// Calls per UTC day; `None` = no limit.
     pub calls_per_day_max: Option<u64>,
@@ -38,9 +35,7 @@ pub struct Llm {
     pub context_tokens_max: u32,
     /// True if the world sets no context limit: chats then use the one the provider reports, if any.
     pub context_by_provider: bool,
-    /// Maximum tokens in a reply.
     pub reply_tokens_max: u32,
-    /// Maximum characters in a line.
     pub line_chars_max: u32,
 }
 

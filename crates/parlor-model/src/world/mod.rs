@@ -41,27 +41,20 @@ use uuid::Uuid;
 pub struct World {
     /// The slug; routes and data use it.
     pub name: Slug,
-    /// The display name.
     pub title: String,
-    /// One sentence about it.
     pub about: String,
     /// Seed of the dice; `None` = a new one each run.
     pub seed: Option<u64>,
-    /// Who may enter.
     pub access: Access,
-    /// The settings for visitors.
     pub visiting: Visiting,
     /// Pause between lines; `None` = the server's default.
     pub pace: Option<Pace>,
-    /// What starts a conversation.
     pub trigger: Trigger,
     /// The times at which it starts, if its trigger uses a schedule.
     pub schedule: Option<Schedule>,
     /// Faults to inject, if the server allows it.
     pub faults: Vec<InjectedFault>,
-    /// Names on the bus.
     pub routing: Routing,
-    /// What a character remembers.
     pub memory: Memory,
     /// Settings of the mechanics that are switched on, by name; the engine reads them.
     pub mechanics: BTreeMap<String, serde_json::Value>,
@@ -75,13 +68,11 @@ pub struct World {
     pub cast: Vec<Arc<Character>>,
     /// Where they can be, in the file's order.
     pub places: Vec<Arc<Place>>,
-    /// Things to talk about.
     pub topics: Vec<Topic>,
     index: CastIndex,
     setting: Arc<Setting>,
 }
 
-/// A character of the cast.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Character {
@@ -100,12 +91,9 @@ pub struct Character {
     pub about: String,
     /// Big Five traits, each 0..=1, by their usual names.
     pub traits: BTreeMap<String, f64>,
-    /// What they like to talk about.
     pub likes: Vec<String>,
-    /// What they would rather not talk about.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub dislikes: Vec<String>,
-    /// Things the character often says.
     pub catchphrases: Vec<String>,
     /// Key into [`World::dialects`].
     pub dialect: String,
@@ -115,7 +103,6 @@ pub struct Character {
     /// How a language model writes for the character in talks with people.
     #[serde(skip)]
     pub style: Style,
-    /// Where the character comes from.
     pub origin: Origin,
     /// When the character joined the catalogue. Anything older belongs to an earlier holder of the name.
     #[serde(skip)]
@@ -126,10 +113,8 @@ pub struct Character {
     /// The account that created the character; `None` for the world operator's characters.
     #[serde(skip)]
     pub owner: Option<Uuid>,
-    /// Who may see and talk with the character.
     #[serde(skip)]
     pub visibility: Visibility,
-    /// True when there is a picture of the character.
     pub picture: bool,
     /// Where the character is at home: a slug of [`World::places`].
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -146,7 +131,6 @@ pub struct Character {
 }
 
 impl Character {
-    /// A character with only a slug and a name.
     #[must_use]
     pub fn new(slug: Slug, name: impl Into<Name>) -> Self {
         Self {
@@ -182,7 +166,6 @@ impl Character {
     }
 }
 
-/// Where a character comes from.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Origin {
@@ -208,10 +191,8 @@ pub enum Access {
     Session,
 }
 
-/// What starts conversations.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Trigger {
-    /// When.
     pub start: TriggerStart,
     /// Extra `GET` paths that start one (`/start-convo-bro`).
     pub aliases: Vec<String>,
@@ -234,21 +215,18 @@ pub enum TriggerStart {
     Cron,
 }
 
-/// What a character remembers of a conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Memory {
     /// Lines of this conversation.
     pub window: u32,
     /// How many relevant older lines are recalled.
     pub recall: u32,
-    /// How long people are remembered.
     pub people: PeopleMemory,
 }
 
 /// A text generator, as the world file names it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct DialectSpec {
-    /// The kind.
     pub kind: DialectKind,
     /// The contents of its file, read when the world was loaded; `None` if it has no file.
     pub source: Option<Arc<[u8]>>,
@@ -263,7 +241,6 @@ pub struct DialectSpec {
 }
 
 impl DialectSpec {
-    /// A dialect without file, rules or settings.
     #[must_use]
     pub fn new(kind: DialectKind) -> Self {
         Self {
@@ -333,46 +310,27 @@ pub struct Topic {
     pub until: Option<String>,
 }
 
-/// The parts of a world before they are indexed; what [`World::new`] takes.
+/// The fields of a [`World`] before they are indexed; what [`World::new`] takes.
 #[derive(Debug, Clone)]
 pub struct WorldParts {
-    /// See [`World::name`].
     pub name: Slug,
-    /// See [`World::title`].
     pub title: String,
-    /// See [`World::about`].
     pub about: String,
-    /// See [`World::seed`].
     pub seed: Option<u64>,
-    /// See [`World::access`].
     pub access: Access,
-    /// See [`World::visiting`].
     pub visiting: Visiting,
-    /// See [`World::pace`].
     pub pace: Option<Pace>,
-    /// See [`World::trigger`].
     pub trigger: Trigger,
-    /// See [`World::schedule`].
     pub schedule: Option<Schedule>,
-    /// See [`World::faults`].
     pub faults: Vec<InjectedFault>,
-    /// See [`World::routing`].
     pub routing: Routing,
-    /// See [`World::memory`].
     pub memory: Memory,
-    /// See [`World::mechanics`].
     pub mechanics: BTreeMap<String, serde_json::Value>,
-    /// See [`World::dialects`].
     pub dialects: BTreeMap<String, DialectSpec>,
-    /// See [`World::llm`].
     pub llm: Llm,
-    /// See [`World::crisis`].
     pub crisis: Option<Arc<CrisisHelp>>,
-    /// See [`World::cast`].
     pub cast: Vec<Character>,
-    /// See [`World::places`].
     pub places: Vec<Place>,
-    /// See [`World::topics`].
     pub topics: Vec<Topic>,
 }
 
@@ -523,8 +481,6 @@ impl World {
 pub struct Setting {
     /// Its slug.
     pub world: String,
-    /// Its display name.
     pub title: String,
-    /// One sentence about it.
     pub about: String,
 }

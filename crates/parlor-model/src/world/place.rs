@@ -12,9 +12,7 @@ use std::sync::Arc;
 pub struct Place {
     /// For URLs, rows and queue names.
     pub slug: Slug,
-    /// The name shown to people.
     pub name: String,
-    /// One sentence about it.
     pub about: String,
     /// Name of its queue or topic, if it overrides the world's routing.
     pub queue: Option<String>,
@@ -35,7 +33,6 @@ pub struct Place {
 }
 
 impl Place {
-    /// A place with only a slug and a name.
     #[must_use]
     pub fn new(slug: Slug, name: impl Into<String>) -> Self {
         Self {
@@ -52,7 +49,6 @@ impl Place {
         }
     }
 
-    /// Both names.
     #[must_use]
     pub fn named(&self) -> NameAndSlug {
         NameAndSlug::new(self.slug.clone(), self.name.clone())
@@ -60,7 +56,6 @@ impl Place {
 }
 
 impl Character {
-    /// Both names.
     #[must_use]
     pub fn named(&self) -> NameAndSlug {
         NameAndSlug::new(self.slug.clone(), self.name.clone())
@@ -74,7 +69,6 @@ impl World {
         self.mechanics.contains_key("travel")
     }
 
-    /// The place with this slug.
     #[must_use]
     pub fn place(&self, slug: &Slug) -> Option<&Arc<Place>> {
         self.places.iter().find(|place| place.slug == *slug)
@@ -116,7 +110,6 @@ impl World {
         own.or_else(|| self.places.first())
     }
 
-    /// The inbox of a place.
     #[must_use]
     pub fn inbox_of_place(&self, place: &Place) -> String {
         match &place.queue {

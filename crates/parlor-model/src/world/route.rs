@@ -44,11 +44,9 @@ pub struct Routing {
     /// Prepended to all names, so that servers with separate stores can share a broker. Usually empty; the exchange,
     /// the queues and the answers inbox already include it.
     pub prefix: String,
-    /// Who has an inbox of their own.
     pub inbox: InboxKind,
     /// The exchange (unused on buses without exchanges).
     pub exchange: String,
-    /// How the exchange routes.
     pub exchange_kind: ExchangeKind,
     /// Names the queue or topic.
     pub queue: Template,
@@ -81,15 +79,12 @@ pub(super) const PLACEHOLDERS: [&str; 6] = ["Name", "slug", "world", "place", "a
 /// Longest template, in bytes; a queue name in AMQP has at most 255.
 const TEMPLATE_BYTES_MAX: usize = 120;
 
-/// Why a text is not a template.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TemplateError {
-    /// A placeholder that does not exist.
     #[error(
         "there is no placeholder {{{0}}}: use one of {{Name}}, {{slug}}, {{world}}, {{place}}, {{a}}, {{b}}"
     )]
     Unknown(String),
-    /// An unclosed brace.
     #[error("a brace is not closed")]
     Unclosed,
     /// Too long or empty.
@@ -98,10 +93,6 @@ pub enum TemplateError {
 }
 
 impl Template {
-    /// Validates and wraps `text`.
-    ///
-    /// # Errors
-    /// [`TemplateError`] says what is wrong with it.
     pub fn new(text: impl Into<String>) -> Result<Self, TemplateError> {
         let text = text.into();
         if text.is_empty() || text.len() > TEMPLATE_BYTES_MAX || text.chars().any(char::is_control)
@@ -127,7 +118,6 @@ impl Template {
         Ok(Self { text, parts })
     }
 
-    /// True when the template uses the placeholder.
     #[must_use]
     pub fn uses(&self, placeholder: &str) -> bool {
         let mut used = self.parts.iter().filter_map(|part| part.placeholder);
@@ -210,13 +200,9 @@ pub struct Binding {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Topology {
-    /// The world's slug.
     pub world: Slug,
-    /// The exchange.
     pub exchange: String,
-    /// How it routes.
     pub exchange_kind: ExchangeKind,
-    /// Its inboxes.
     pub inboxes: Vec<Binding>,
     /// Where messages go that can never succeed.
     pub dead_letters: String,
@@ -252,7 +238,6 @@ impl Routing {
         self.inbox != InboxKind::Character || self.queue.uses("slug") || self.queue.uses("Name")
     }
 
-    /// The inbox of a character.
     #[must_use]
     pub fn inbox_of(&self, world: &Slug, character: &Character) -> String {
         match &character.inbox {
@@ -271,7 +256,6 @@ impl Routing {
         }
     }
 
-    /// The routing key of a character.
     #[must_use]
     pub fn key_of(&self, world: &Slug, character: &Character) -> String {
         match &character.inbox {

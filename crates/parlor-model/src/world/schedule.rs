@@ -21,7 +21,6 @@ const TIME_BYTES_MAX: usize = 500;
 pub struct Schedule {
     times: Vec<Cron>,
     zone: Tz,
-    /// The batch size.
     pub batch: u32,
 }
 
@@ -76,7 +75,6 @@ impl Schedule {
             .count()
     }
 
-    /// The name of the zone.
     #[must_use]
     pub fn zone(&self) -> &'static str {
         self.zone.name()

@@ -20,35 +20,19 @@ pub struct TakenNames {
     inboxes: HashSet<String>,
 }
 
-/// Why somebody can't join a cast.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Objection {
-    /// Somebody has the display name.
     #[error("the world '{world}' has somebody called '{name}' already")]
-    Name {
-        /// The world.
-        world: Slug,
-        /// The newcomer's name.
-        name: String,
-    },
-    /// Somebody has the slug.
+    Name { world: Slug, name: String },
     #[error("somebody else in '{world}' has the slug '{slug}'")]
-    Slug {
-        /// The world.
-        world: Slug,
-        /// The newcomer's slug.
-        slug: Slug,
-    },
-    /// Somebody else already has the newcomer's inbox.
+    Slug { world: Slug, slug: Slug },
     #[error("somebody else has the inbox '{0}'")]
     Inbox(String),
-    /// The inbox name is too long for the bus.
     #[error("the name is too long for an inbox of this world")]
     TooLong,
 }
 
 impl TakenNames {
-    /// True if no names are taken.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.slugs.is_empty()

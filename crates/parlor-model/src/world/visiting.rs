@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-/// A world's settings for visitors.
 #[derive(Debug, Clone, Default)]
 pub struct Visiting {
     /// The stage that its file names; `None`: the one that fits its mechanics.
@@ -56,7 +55,6 @@ pub enum WhenWatched {
 pub struct Face {
     /// For example `image/svg+xml`.
     pub media_type: &'static str,
-    /// The file.
     pub bytes: Vec<u8>,
 }
 

@@ -25,10 +25,8 @@ pub struct LoreContext<'a> {
     pub filling: Option<&'a MacroValues>,
 }
 
-/// An entry that is active.
 #[derive(Debug, Clone, Copy)]
 pub struct ActiveEntry<'b> {
-    /// The entry.
     pub entry: &'b LoreEntry,
     /// How many tokens of its content fit in the budget.
     pub tokens: usize,

@@ -4,7 +4,6 @@
 
 use super::{LorePlace, LoreRole};
 
-/// The parsed decorators of an entry.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Decorators {
     /// True when there are any, known or not.
@@ -17,7 +16,6 @@ pub struct Decorators {
     pub scan_depth: Option<u32>,
     /// Only when the conversation was opened with this greeting.
     pub greeting: Option<usize>,
-    /// Always active.
     pub activate: bool,
     /// Never active, unless `activate`.
     pub dont_activate: bool,
@@ -31,20 +29,17 @@ pub struct Decorators {
     pub whole_words: Option<bool>,
     /// The chance that an active entry is included, in percent.
     pub probability: Option<u32>,
-    /// Where the content goes.
     pub place: Option<LorePlace>,
     /// The role that the content is attributed to.
     pub role: Option<LoreRole>,
 }
 
-/// Content without its decorators.
 #[must_use]
 pub fn without_decorators(content: &str) -> String {
     Decorators::split(content).1
 }
 
 impl Decorators {
-    /// Splits content into its decorators and the rest.
     #[must_use]
     pub fn split(content: &str) -> (Self, String) {
         let mut said = DecoratorState::default();

@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 const DEPTH: u32 = 4;
 /// Default weight of an entry in its group.
 const WEIGHT: f64 = 100.0;
-/// Maximum number of groups per entry.
 const GROUPS_MAX: usize = 8;
 /// How many words of its content serve as the title of an unnamed entry.
 const TITLE_WORDS: usize = 4;
@@ -44,7 +43,6 @@ pub enum Logic {
     AndAll,
 }
 
-/// An entry of a lorebook.
 #[derive(Debug, Clone)]
 #[expect(
     clippy::struct_excessive_bools,
@@ -61,7 +59,6 @@ pub struct LoreEntry {
     pub constant: bool,
     /// Needs secondary keys as well.
     pub selective: bool,
-    /// Which of the secondary keys must match.
     pub logic: Logic,
     /// The chance that an active entry is included, 0..=1.
     pub probability: f64,
@@ -73,7 +70,6 @@ pub struct LoreEntry {
     pub place: LorePlace,
     /// The role that the content is attributed to, unless a decorator says otherwise.
     pub role: LoreRole,
-    /// The decorators parsed from the content.
     pub decorators: Decorators,
     /// Only one of the active entries that share a group is included.
     pub groups: Vec<String>,

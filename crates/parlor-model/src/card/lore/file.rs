@@ -28,7 +28,6 @@ impl Lorebook {
         self.book.text("name")
     }
 
-    /// How many entries there are.
     #[must_use]
     pub fn entries(&self) -> usize {
         self.entries.len()

@@ -39,7 +39,6 @@ struct PlainKeys {
     ids: Vec<KeyId>,
 }
 
-/// How a plain key is matched.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 struct PlainMatch {
     /// Case-sensitive.
@@ -56,7 +55,6 @@ pub(super) struct NamedKey {
 }
 
 impl NamedKey {
-    /// True if the key occurs in `text`.
     pub(super) fn is_in(&self, text: &str) -> bool {
         let folded;
         let text = if self.how.exact {
@@ -69,14 +67,12 @@ impl NamedKey {
             .any(|(at, found)| !self.how.whole || is_whole(text, at, at + found.len()))
     }
 
-    /// Which key it is.
     pub(super) fn id(&self) -> KeyId {
         self.id
     }
 }
 
 impl LoreKeys {
-    /// How many distinct keys there are.
     pub(super) fn count(&self) -> usize {
         self.count
     }
@@ -138,7 +134,6 @@ fn is_of_word(c: char) -> bool {
 /// Which keys of an entry are regular expressions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Patterns {
-    /// None.
     None,
     /// Those between slashes (`/storm|gale/i`).
     Delimited,
@@ -180,7 +175,6 @@ impl KeyStyle {
     }
 }
 
-/// The kind of a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 enum KeyForm {
     Plain(PlainMatch),
@@ -188,7 +182,6 @@ enum KeyForm {
     Pattern { exact: bool },
 }
 
-/// Collects keys.
 #[derive(Debug, Default)]
 pub(super) struct KeysBuilder {
     keys: IndexSet<(KeyForm, String)>,

@@ -28,14 +28,10 @@ use keys::{KeysBuilder, LoreKeys};
 /// Where the content of an entry goes in a prompt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum LorePlace {
-    /// Before the description of the character.
     #[default]
     BeforeDescription,
-    /// After it.
     AfterDescription,
-    /// With the personality.
     Personality,
-    /// With the scenario.
     Scenario,
     /// In the conversation history, this many lines before the end (0 = after the latest).
     Depth(u32),
@@ -68,11 +64,8 @@ impl LoreRole {
 /// The content of an active entry, with its macros expanded.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Lore {
-    /// The words.
     pub text: String,
-    /// Where they go.
     pub place: LorePlace,
-    /// Whose they are.
     pub role: LoreRole,
     /// Goes into every prompt, truncated if necessary.
     pub constant: bool,
@@ -80,10 +73,8 @@ pub struct Lore {
     pub priority: f64,
 }
 
-/// A lorebook.
 #[derive(Debug, Clone)]
 pub struct Book {
-    /// The name shown to people.
     pub name: String,
     /// How many of the latest lines are searched, unless an entry says otherwise; `None` = all
     /// that the character remembers.
@@ -133,7 +124,6 @@ impl Book {
         book
     }
 
-    /// Does any entry use decorators?
     #[must_use]
     pub fn has_decorators(&self) -> bool {
         self.entries.iter().any(|entry| entry.decorators.any)

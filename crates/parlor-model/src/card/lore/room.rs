@@ -44,7 +44,6 @@ impl LoreBudget {
 /// An entry's claim on the budget.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct TokenRequest {
-    /// Its length.
     pub tokens: usize,
     /// The entry is always included, truncated if necessary.
     pub constant: bool,

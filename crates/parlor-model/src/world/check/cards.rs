@@ -12,9 +12,7 @@ const CARDS_BYTES_MAX: usize = 256 << 20;
 /// Readers of cards and lorebooks. The default knows only cards in JSON; `parlor-import` has readers of all forms.
 #[derive(Debug, Clone, Copy)]
 pub struct CardReaders {
-    /// Reads a card from a file's bytes.
     pub card: fn(&[u8]) -> Result<Card, CardError>,
-    /// Reads a lorebook from a file's bytes.
     pub lorebook: fn(&[u8]) -> Result<Lorebook, CardError>,
 }
 

@@ -6,7 +6,6 @@ use super::findings::Findings;
 use crate::spelling::shorten;
 use crate::world::{DialectKind, DialectSpec};
 
-/// The shared context of the checks.
 pub(super) struct CheckContext<'a> {
     pub(super) document: &'a Document<'a>,
     pub(super) vocabulary: &'a Vocabulary,

@@ -16,7 +16,6 @@ pub(super) const DEPTH_MAX: usize = 64;
 /// With more syntax errors than this, checking stops.
 const SYNTAX_ERRORS_MAX: usize = 200;
 
-/// A parsed file.
 pub(super) struct Document<'s> {
     root: Spanned<DeValue<'s>>,
 }
@@ -101,7 +100,6 @@ impl<'s> Document<'s> {
     }
 }
 
-/// Unescapes a JSON pointer segment into a key.
 pub(super) fn unescape(segment: &str) -> String {
     segment.replace("~1", "/").replace("~0", "~")
 }

@@ -41,7 +41,6 @@ struct LocatedDiagnosis {
     said: Diagnosis,
 }
 
-/// The problems found so far.
 #[derive(Default)]
 pub(super) struct Findings {
     list: Vec<LocatedDiagnosis>,

@@ -49,7 +49,6 @@ impl<'s> LocatedFile<'s> {
         &self.json
     }
 
-    /// True while nothing is wrong.
     #[must_use]
     pub fn is_good(&self) -> bool {
         self.findings.is_empty()

@@ -33,7 +33,6 @@ impl Places {
     }
 }
 
-/// Checks the places themselves.
 pub(super) fn check(
     meaning: &CheckContext<'_>,
     tables: &[PlaceTable],

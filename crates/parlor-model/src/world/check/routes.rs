@@ -112,7 +112,6 @@ fn kinds(
     }
 }
 
-/// Checks the inbox of answers.
 fn answers(meaning: &CheckContext<'_>, table: &RoutingTable, findings: &mut Findings) {
     let Some(name) = &table.answers else {
         return;

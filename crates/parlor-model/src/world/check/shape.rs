@@ -79,7 +79,6 @@ impl Difference<'_> {
         self.violation.rule.get(keyword)
     }
 
-    /// The value of the keyword that failed.
     fn given(&self) -> &Value {
         &self.violation.rule[self.violation.keyword]
     }
@@ -244,7 +243,6 @@ impl Difference<'_> {
             .map(|text| text.replace('\n', " "))
     }
 
-    /// The range that a number must be in.
     fn range(&self) -> String {
         let bound = |keyword| self.limit(keyword).map(plain);
         match (
