@@ -1,6 +1,6 @@
 //! The data that Parlor itself writes into a card, under `extensions.parlor`.
 
-use super::Card;
+use super::{Card, Members};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -41,6 +41,19 @@ pub enum Visibility {
     Private,
 }
 
+impl Visibility {
+    /// Ignores case and surrounding space. An unknown value counts as private, so that a typo never publishes a
+    /// character.
+    fn read(own: &Members) -> Self {
+        match own.text("visibility").trim().to_ascii_lowercase().as_str() {
+            "" if !own.has_items("visibility") => Self::default(),
+            "public" => Self::Public,
+            "unlisted" => Self::Unlisted,
+            _ => Self::Private,
+        }
+    }
+}
+
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ParlorExtension {
     /// Big Five traits, each 0..=1.
@@ -79,7 +92,8 @@ impl Card {
         style.unwrap_or(Style::Roleplay)
     }
 
-    /// The card's Parlor-specific data; missing or invalid values are left out.
+    /// The card's Parlor-specific data; missing or invalid values are left out, except for an invalid
+    /// visibility, which is private.
     #[must_use]
     pub fn own(&self) -> ParlorExtension {
         let extensions = self.data.object("extensions");
@@ -95,7 +109,47 @@ impl Card {
             catchphrases: own.texts("catchphrases", ENTRIES_MAX),
             dialect: (!dialect.is_empty()).then_some(dialect),
             owner: own.get("owner"),
-            visibility: own.get("visibility").unwrap_or_default(),
+            visibility: Visibility::read(&own),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    fn visibility_of(own: &Value) -> Visibility {
+        let card = json!({ "name": "Ada", "extensions": { "parlor": own } });
+        let card = Card::from_json(card.to_string().as_bytes()).unwrap();
+        card.own().visibility
+    }
+
+    #[test]
+    fn visibility_ignores_case_and_space() {
+        for (written, expected) in [
+            ("Private", Visibility::Private),
+            (" PRIVATE ", Visibility::Private),
+            ("Unlisted", Visibility::Unlisted),
+            ("PUBLIC", Visibility::Public),
+        ] {
+            let own = json!({ "visibility": written });
+            assert_eq!(visibility_of(&own), expected, "{written}");
+        }
+    }
+
+    #[test]
+    fn an_unknown_visibility_is_private() {
+        for written in [json!("privat"), json!(false), json!(["private"])] {
+            let own = json!({ "visibility": written });
+            assert_eq!(visibility_of(&own), Visibility::Private, "{written}");
+        }
+    }
+
+    #[test]
+    fn a_card_without_a_visibility_is_public() {
+        for own in [json!({}), json!({ "visibility": null })] {
+            assert_eq!(visibility_of(&own), Visibility::Public, "{own}");
         }
     }
 }
