@@ -12,7 +12,7 @@ const INBOX_BYTES_MAX: usize = 255;
 /// ([`Character::is_apart`]) reserves only its slug.
 #[derive(Debug, Clone, Default)]
 pub struct TakenNames {
-    /// Maps a lower-case name to its owner's slug.
+    /// Maps a name's [`name_key`] to its owner's slug.
     names: HashMap<Name, Slug>,
     /// Maps an address to its owner's slug.
     addresses: HashMap<Slug, Slug>,
@@ -41,10 +41,7 @@ impl TakenNames {
     /// The slug of the character with this display name, ignoring case and Unicode normalisation.
     #[must_use]
     pub fn owner_of(&self, name: &str) -> Option<&Slug> {
-        let name = name.to_lowercase();
-        let written = [name.nfc().collect(), name.nfd().collect(), name];
-        let mut written = written.iter();
-        written.find_map(|name: &String| self.names.get(name.as_str()))
+        self.names.get(&name_key(name))
     }
 
     /// The slug of the character at this address.
@@ -60,7 +57,7 @@ impl TakenNames {
         if character.is_apart() {
             return;
         }
-        let name = character.name.to_lowercase();
+        let name = name_key(&character.name);
         self.names.entry(name).or_insert_with(slug);
         self.addresses.insert(character.address().clone(), slug());
         self.inboxes.insert(world.inbox_of(character));
@@ -79,7 +76,7 @@ impl TakenNames {
             return has_slug.then(clash);
         }
         let inbox = world.inbox_of(newcomer);
-        if self.names.contains_key(&name.to_lowercase()) {
+        if self.owner_of(name).is_some() {
             Some(Objection::Name {
                 world: world.name.clone(),
                 name: name.to_string(),
@@ -93,4 +90,12 @@ impl TakenNames {
             (longest > INBOX_BYTES_MAX).then_some(Objection::TooLong)
         }
     }
+}
+
+/// The same for all spellings of a name that differ only in case, or in how Unicode encodes their letters.
+fn name_key(name: &str) -> Name {
+    if name.is_ascii() {
+        return Name::new(name).to_lowercase();
+    }
+    name.to_lowercase().nfc().collect()
 }

@@ -1,10 +1,10 @@
 //! Good files and what they give.
 
 use crate::vocabulary::{SMALL, read};
-use parlor_model::Slug;
 use parlor_model::world::{
-    Access, DialectKind, ExchangeKind, InboxKind, Llm, OnFailure, TriggerStart,
+    Access, DialectKind, ExchangeKind, InboxKind, Llm, Objection, OnFailure, TriggerStart,
 };
+use parlor_model::{Character, Slug};
 
 const FULL: &str = r#"
 #:schema ./world.schema.json
@@ -233,4 +233,18 @@ fn who_goes_far_comes_first_to_what_is_passed_on_the_way() {
     let passages = world.places.iter().filter(|place| place.is_passage);
     let passages: Vec<_> = passages.map(|place| place.slug.as_str()).collect();
     assert_eq!(passages, ["station", "town"]);
+}
+
+#[test]
+fn a_name_is_taken_however_its_letters_are_encoded() {
+    let (composed, decomposed) = ("Zo\u{eb}", "Zoe\u{308}");
+    for (first, second) in [(composed, decomposed), (decomposed, composed)] {
+        let world = read(&SMALL.replace("Ada", first)).unwrap();
+        let newcomer = Character::new(Slug::new("newcomer").unwrap(), second);
+        let objection = world.taken_names().objection(&world, &newcomer);
+        assert!(
+            matches!(objection, Some(Objection::Name { .. })),
+            "{objection:?}"
+        );
+    }
 }
