@@ -40,7 +40,7 @@ pub struct WorldFile {
     /// Names of exchange, queues and keys on the message bus.
     pub routing: RoutingTable,
     /// What a character remembers of a conversation.
-    pub memory: MemoryTable,
+    pub memory: Memory,
     /// The rules that are switched on, one table each ([mechanics.gossip]).
     pub mechanics: BTreeMap<String, Value>,
     /// How characters talk, one table for each dialect ([dialects.banter]). Without any, everybody
@@ -165,9 +165,10 @@ pub struct ExchangeTable {
 }
 
 /// [memory]: what a character remembers of a conversation.
-#[derive(Debug, Clone, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct MemoryTable {
+#[schemars(rename = "MemoryTable")]
+pub struct Memory {
     /// How many of the latest lines of a conversation its characters remember. A language model that
     /// talks with a person has as many in mind as it can read.
     #[schemars(range(min = 1, max = 1000))]
@@ -190,7 +191,7 @@ pub enum PeopleMemory {
     Session,
 }
 
-impl Default for MemoryTable {
+impl Default for Memory {
     fn default() -> Self {
         Self {
             window: 5,
@@ -430,7 +431,7 @@ impl Default for ScheduleTable {
         Self {
             cron: Vec::new(),
             zone: "UTC".to_owned(),
-            batch: 100,
+            batch: super::DEFAULT_BATCH,
         }
     }
 }

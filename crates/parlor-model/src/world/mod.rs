@@ -17,7 +17,7 @@ mod visiting;
 
 pub use crate::card::Style;
 pub use crate::pace::{InvalidPace, Pace};
-pub use file::PeopleMemory;
+pub use file::{Memory, PeopleMemory};
 pub use llm::{Llm, OnFailure};
 pub use place::Place;
 pub use route::{Binding, ExchangeKind, InboxKind, Routing, Template, TemplateError, Topology};
@@ -213,15 +213,6 @@ pub enum TriggerStart {
     Always,
     /// At the times of `[schedule]`.
     Cron,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Memory {
-    /// Lines of this conversation.
-    pub window: u32,
-    /// How many relevant older lines are recalled.
-    pub recall: u32,
-    pub people: PeopleMemory,
 }
 
 /// A text generator, as the world file names it.

@@ -27,14 +27,14 @@ impl Default for CardReaders {
 
 /// Reads cards, up to the total size allowed for a world.
 pub(super) struct Cards<'a> {
-    meaning: &'a CheckContext<'a>,
+    context: &'a CheckContext<'a>,
     bytes_left: usize,
 }
 
 impl<'a> Cards<'a> {
-    pub(super) fn new(meaning: &'a CheckContext<'a>) -> Self {
+    pub(super) fn new(context: &'a CheckContext<'a>) -> Self {
         Self {
-            meaning,
+            context,
             bytes_left: CARDS_BYTES_MAX,
         }
     }
@@ -46,8 +46,8 @@ impl<'a> Cards<'a> {
         path: &str,
         findings: &mut Findings,
     ) -> Option<Arc<Card>> {
-        let at = self.meaning.at(&format!("/characters/{index}/card"));
-        let card = self.file(at, path, findings, self.meaning.vocabulary.cards.card);
+        let at = self.context.at(&format!("/characters/{index}/card"));
+        let card = self.file(at, path, findings, self.context.vocabulary.cards.card);
         card.map(Arc::new)
     }
 
@@ -60,8 +60,8 @@ impl<'a> Cards<'a> {
         findings: &mut Findings,
     ) -> Option<Lorebook> {
         let at = format!("/characters/{index}/lorebooks/{nth}");
-        let at = self.meaning.at(&at);
-        self.file(at, path, findings, self.meaning.vocabulary.cards.lorebook)
+        let at = self.context.at(&at);
+        self.file(at, path, findings, self.context.vocabulary.cards.lorebook)
     }
 
     /// Reads the file at `path` with `parse`; a failure is reported at `at`.
@@ -72,13 +72,10 @@ impl<'a> Cards<'a> {
         findings: &mut Findings,
         parse: impl FnOnce(&[u8]) -> Result<T, CardError>,
     ) -> Option<T> {
-        if !check_inside(path, at, findings) {
+        if !check_inside(path, at, findings) || findings.is_full() {
             return None;
         }
-        if findings.is_full() {
-            return None;
-        }
-        let read = (self.meaning.read)(path)
+        let read = (self.context.read)(path)
             .and_then(|bytes| self.within_limit(bytes))
             .and_then(|bytes| parse(&bytes).map_err(|error| error.to_string()));
         read.map_err(|reason| {

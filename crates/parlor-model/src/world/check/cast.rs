@@ -7,11 +7,9 @@ use super::slugs;
 use crate::card::Card;
 use crate::name::{NAME_CHARS_MAX, Slug};
 use crate::spelling::{list, shorten, suggest};
-use crate::world::Character;
-use crate::world::Style;
 use crate::world::file::{CharacterTable, DEFAULT_DIALECT};
-use std::collections::HashMap;
-use std::collections::hash_map::Entry;
+use crate::world::{Character, Style};
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 /// The characters that passed the check.
@@ -24,7 +22,7 @@ pub(super) struct CheckedCast {
 
 impl CheckedCast {
     pub(super) fn has(&self, slug: &str) -> bool {
-        Slug::new(slug).is_ok_and(|slug| self.slugs.contains_key(&slug))
+        self.slugs.contains_key(slug)
     }
 
     /// In the file's order.
@@ -37,45 +35,48 @@ impl CheckedCast {
 
 /// Checks the cast. A faulty character is left out if the later checks could not work with it.
 pub(super) fn check(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     tables: &[CharacterTable],
     findings: &mut Findings,
 ) -> CheckedCast {
-    let mut names: HashMap<&str, usize> = HashMap::with_capacity(tables.len());
+    let mut names = HashSet::with_capacity(tables.len());
     let mut cast = CheckedCast {
         characters: Vec::with_capacity(tables.len()),
         complete: !tables.is_empty(),
         slugs: HashMap::with_capacity(tables.len()),
     };
-    let mut cards = Cards::new(meaning);
+    let mut cards = Cards::new(context);
     let named = tables
         .iter()
         .map(|table| (table.name.as_str(), table.slug.as_deref()));
     let made = slugs::of(named);
     for ((index, table), made) in tables.iter().enumerate().zip(made) {
         let one = CastEntry {
-            meaning,
+            context,
             index,
             table,
-            made,
         };
-        let Some(slug) = one.slug(findings) else {
+        let written = (table.name.as_str(), table.slug.as_deref());
+        let at = |key: &str| one.at(key);
+        let Some(slug) = checked_slug("a character", written, made, at, findings) else {
             cast.complete = false;
             continue;
         };
-        if one.is_taken(names.entry(&table.name), findings) {
+        if !names.insert(&table.name) {
+            let message = format!("there are two characters '{}'", shorten(&table.name));
+            findings.add_with_help(at("name"), message, "give one of them another name");
             continue;
         }
         if let Some(taken) = cast.slugs.get(&slug) {
             let other = tables.get(*taken).map_or("", |table| &table.name);
             let is_free = |slug: &Slug| !cast.slugs.contains_key(slug);
-            findings.add(one.at("slug"), || one.same_slug(&slug, other, is_free));
+            findings.add(at("slug"), || one.same_slug(&slug, other, is_free));
             continue;
         }
         cast.slugs.insert(slug.clone(), index);
         let dialect = one.dialect(findings);
         let pointer = format!("/characters/{index}/model");
-        meaning.model(table.model.as_deref(), &pointer, findings);
+        context.model(table.model.as_deref(), &pointer, findings);
         let card = table
             .card
             .as_deref()
@@ -84,6 +85,30 @@ pub(super) fn check(
         cast.characters.push(one.character(slug, dialect, card));
     }
     cast
+}
+
+/// Checks the name of a character or place (`what`) and returns its slug: the written one, or else `derived`. `at`
+/// gives the offset of a key of its table.
+pub(super) fn checked_slug(
+    what: &str,
+    (name, slug): (&str, Option<&str>),
+    derived: Option<Slug>,
+    at: impl Fn(&str) -> usize,
+    findings: &mut Findings,
+) -> Option<Slug> {
+    if name.is_empty() {
+        return None; // the schema has reported it
+    }
+    if let Some(wrong) = wrong_name(name) {
+        findings.add(at("name"), || format!("{what}'s name {wrong}"));
+        return None;
+    }
+    let Some(slug) = slug else {
+        return derived;
+    };
+    Slug::new(slug)
+        .map_err(|invalid| findings.add(at("slug"), || (invalid.to_string(), example(slug))))
+        .ok()
 }
 
 /// What is wrong with a display name, worded as the end of a sentence.
@@ -118,37 +143,15 @@ pub(super) fn another_slug(name: &str, is_free: impl Fn(&Slug) -> bool) -> Strin
 
 /// One entry of the file's list.
 struct CastEntry<'a> {
-    meaning: &'a CheckContext<'a>,
+    context: &'a CheckContext<'a>,
     index: usize,
     table: &'a CharacterTable,
-    /// The slug derived from the name, used if the file gives none.
-    made: Option<Slug>,
 }
 
 impl CastEntry<'_> {
     fn at(&self, key: &str) -> usize {
-        self.meaning
+        self.context
             .at(&format!("/characters/{}/{key}", self.index))
-    }
-
-    fn slug(&self, findings: &mut Findings) -> Option<Slug> {
-        let name = &self.table.name;
-        if name.is_empty() {
-            return None; // the schema has reported it
-        }
-        if let Some(wrong) = wrong_name(name) {
-            findings.add(self.at("name"), || format!("a character's name {wrong}"));
-            return None;
-        }
-        match &self.table.slug {
-            Some(slug) => Slug::new(slug.as_str())
-                .map_err(|invalid| {
-                    let help = example(slug);
-                    findings.add(self.at("slug"), || (invalid.to_string(), help));
-                })
-                .ok(),
-            None => self.made.clone(),
-        }
     }
 
     /// The card with the character's lorebooks added; without a card, one is built from the file.
@@ -175,36 +178,15 @@ impl CastEntry<'_> {
         Some(joined)
     }
 
-    fn is_taken(&self, entry: Entry<'_, &str, usize>, findings: &mut Findings) -> bool {
-        match entry {
-            Entry::Vacant(free) => {
-                free.insert(self.index);
-                false
-            }
-            Entry::Occupied(_) => {
-                findings.add(self.at("name"), || {
-                    (
-                        format!("there are two characters '{}'", shorten(&self.table.name)),
-                        "give one of them another name".to_owned(),
-                    )
-                });
-                true
-            }
-        }
-    }
-
     fn same_slug(&self, slug: &Slug, other: &str, is_free: impl Fn(&Slug) -> bool) -> Diagnosis {
         let (name, other) = (shorten(&self.table.name), shorten(other));
-        (
-            format!("'{name}' and '{other}' have the same slug '{slug}'"),
-            another_slug(&self.table.name, is_free),
-        )
-            .into()
+        let message = format!("'{name}' and '{other}' have the same slug '{slug}'");
+        Diagnosis::new(message, another_slug(&self.table.name, is_free))
     }
 
     /// The dialect that the character names, or the world's only one.
     fn dialect(&self, findings: &mut Findings) -> String {
-        let dialects = &self.meaning.dialects;
+        let dialects = &self.context.dialects;
         let names = || dialects.iter().map(String::as_str);
         match (&self.table.dialect, dialects.as_slice()) {
             (Some(name), _) if dialects.binary_search(name).is_ok() => name.clone(),
@@ -220,17 +202,13 @@ impl CastEntry<'_> {
             (None, []) => DEFAULT_DIALECT.to_owned(),
             (None, [only]) => only.clone(),
             (None, _) => {
-                let at = self.meaning.at(&format!("/characters/{}", self.index));
-                findings.add(at, || {
-                    (
-                        format!(
-                            "'{}' needs a dialect, as the world has several: {}",
-                            shorten(&self.table.name),
-                            list(names())
-                        ),
-                        "add the line dialect = \"..\"".to_owned(),
-                    )
-                });
+                let at = self.context.at(&format!("/characters/{}", self.index));
+                let message = format!(
+                    "'{}' needs a dialect, as the world has several: {}",
+                    shorten(&self.table.name),
+                    list(names())
+                );
+                findings.add_with_help(at, message, "add the line dialect = \"..\"");
                 DEFAULT_DIALECT.to_owned()
             }
         }

@@ -43,15 +43,12 @@ pub(super) fn check_inside(path: &str, at: usize, findings: &mut Findings) -> bo
         && !path.chars().any(char::is_control)
         && path.split('/').all(|part| !part.is_empty() && part != "..");
     if !is_inside {
-        findings.add(at, || {
-            (
-                format!(
-                    "'{}' is not inside the directory of this file",
-                    shorten(path)
-                ),
-                "write a relative path without '..', with / between its parts".to_owned(),
-            )
-        });
+        let message = format!(
+            "'{}' is not inside the directory of this file",
+            shorten(path)
+        );
+        let help = "write a relative path without '..', with / between its parts";
+        findings.add_with_help(at, message, help);
     }
     is_inside
 }

@@ -12,29 +12,29 @@ const BYTES_MAX: usize = 1 << 20;
 
 /// The world's crisis help; `None` if it is turned off.
 pub(super) fn check(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     table: &CrisisTable,
     findings: &mut Findings,
 ) -> Option<Arc<CrisisHelp>> {
     let mut help = CrisisHelp::default();
     for (index, path) in table.files.iter().enumerate() {
-        let at = meaning.at(&format!("/crisis/files/{index}"));
+        let at = context.at(&format!("/crisis/files/{index}"));
         if !check_inside(path, at, findings) {
             continue;
         }
         if findings.is_full() {
             break;
         }
-        for sentence in read(meaning, path, &mut help).err().unwrap_or_default() {
+        for sentence in read(context, path, &mut help).err().unwrap_or_default() {
             findings.add(at, || format!("'{}': {sentence}", shorten(path)));
         }
     }
     table.help.then(|| Arc::new(help))
 }
 
-fn read(meaning: &CheckContext<'_>, path: &str, help: &mut CrisisHelp) -> Result<(), Vec<String>> {
+fn read(context: &CheckContext<'_>, path: &str, help: &mut CrisisHelp) -> Result<(), Vec<String>> {
     let one = |sentence: String| vec![sentence];
-    let bytes = (meaning.read)(path).map_err(one)?;
+    let bytes = (context.read)(path).map_err(one)?;
     if bytes.len() > BYTES_MAX {
         return Err(one("it is too large: it may have 1 MiB".to_owned()));
     }

@@ -24,18 +24,19 @@ pub(super) fn names(json: &Value) -> Vec<String> {
 
 /// Checks the dialects; a world without any gets the built-in one.
 pub(super) fn check(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     tables: &BTreeMap<String, DialectTable>,
     findings: &mut Findings,
 ) -> BTreeMap<String, DialectSpec> {
-    if meaning.dialects.is_empty() {
-        return BTreeMap::from([(DEFAULT_DIALECT.to_owned(), built_in())]);
+    if context.dialects.is_empty() {
+        let built_in = DialectSpec::new(DialectKind::Gibberish);
+        return BTreeMap::from([(DEFAULT_DIALECT.to_owned(), built_in)]);
     }
     let mut bytes_left = FILES_BYTES_MAX;
     let mut specs = BTreeMap::new();
     for (name, table) in tables {
         let one = DialectCheck {
-            meaning,
+            context,
             tables,
             name,
             table,
@@ -47,13 +48,9 @@ pub(super) fn check(
     specs
 }
 
-fn built_in() -> DialectSpec {
-    DialectSpec::new(DialectKind::Gibberish)
-}
-
 /// One table under `[dialects]`.
 struct DialectCheck<'a> {
-    meaning: &'a CheckContext<'a>,
+    context: &'a CheckContext<'a>,
     tables: &'a BTreeMap<String, DialectTable>,
     name: &'a str,
     table: &'a DialectTable,
@@ -62,7 +59,7 @@ struct DialectCheck<'a> {
 impl DialectCheck<'_> {
     /// The offset of a key's value, or of the table itself if it has no such key.
     fn at(&self, key: &str) -> usize {
-        self.meaning
+        self.context
             .at(&format!("/dialects/{}/{key}", escape(self.name)))
     }
 
@@ -87,15 +84,14 @@ impl DialectCheck<'_> {
 
     /// Checks that the kind exists and that the rules are valid for it.
     fn kind(&self, spec: &DialectSpec, is_readable: bool, findings: &mut Findings) {
-        let entries = &self.meaning.vocabulary.dialects;
+        let entries = &self.context.vocabulary.dialects;
         let Some(entry) = entries.iter().find(|entry| entry.kind == spec.kind) else {
             findings.add(self.at("kind"), || {
                 let kinds = list(entries.iter().map(|entry| kind_name(entry.kind)));
+                let kind = kind_name(spec.kind);
+                let message = format!("this program has no dialects of kind '{kind}'");
                 (
-                    format!(
-                        "this program has no dialects of kind '{}'",
-                        kind_name(spec.kind)
-                    ),
+                    message,
                     (!kinds.is_empty()).then(|| format!("it has {kinds}")),
                 )
             });
@@ -121,73 +117,48 @@ impl DialectCheck<'_> {
     fn fallback(&self, findings: &mut Findings) {
         let Some(fallback) = &self.table.fallback else {
             if self.table.kind == Some(DialectKind::Llm) {
-                findings.add(self.at("kind"), || {
-                    (
-                        format!(
-                            "dialect '{}' of kind 'llm' needs a fallback",
-                            shorten(self.name)
-                        ),
-                        "add fallback = \"..\" with the name of a dialect that always has words"
-                            .to_owned(),
-                    )
-                });
+                let message = format!(
+                    "dialect '{}' of kind 'llm' needs a fallback",
+                    shorten(self.name)
+                );
+                let help = "add fallback = \"..\" with the name of a dialect that always has words";
+                findings.add_with_help(self.at("kind"), message, help);
             }
             return;
         };
-        let others = || {
-            let usable = |(name, table): &(&String, &DialectTable)| {
-                name.as_str() != self.name && table.kind != Some(DialectKind::Llm)
-            };
-            self.tables
-                .iter()
-                .filter(usable)
-                .map(|(name, _)| name.as_str())
-        };
+        let is_model = |table: &DialectTable| table.kind == Some(DialectKind::Llm);
         let wrong = if fallback == self.name {
-            Some("is the dialect itself")
-        } else if self.meaning.dialects.binary_search(fallback).is_err() {
-            Some("does not exist")
-        } else if self
-            .tables
-            .get(fallback)
-            .is_some_and(|t| t.kind == Some(DialectKind::Llm))
-        {
-            Some("is of kind 'llm' and may fail as well")
+            "is the dialect itself"
+        } else if self.context.dialects.binary_search(fallback).is_err() {
+            "does not exist"
+        } else if self.tables.get(fallback).is_some_and(is_model) {
+            "is of kind 'llm' and may fail as well"
         } else {
-            None
+            return;
         };
-        if let Some(wrong) = wrong {
-            findings.add(self.at("fallback"), || {
-                (
-                    format!("the fallback '{}' {wrong}", shorten(fallback)),
-                    suggest(
-                        fallback,
-                        "dialects that can be one",
-                        others().collect::<Vec<_>>(),
-                    ),
-                )
-            });
-        }
+        findings.add(self.at("fallback"), || {
+            let scripted = self.tables.iter().filter(|(_, table)| !is_model(table));
+            let names = scripted.map(|(name, _)| name.as_str());
+            let others = names.filter(|name| *name != self.name);
+            let message = format!("the fallback '{}' {wrong}", shorten(fallback));
+            (
+                message,
+                suggest(fallback, "dialects that can be one", others),
+            )
+        });
     }
 
     /// The contents of the dialect's file.
     fn source(&self, bytes_left: &mut usize, findings: &mut Findings) -> Option<Arc<[u8]>> {
         let path = self.table.file.as_deref()?;
         if self.table.rules.is_some() {
-            findings.add(self.at("rules"), || {
-                (
-                    format!("dialect '{}' has both a file and rules", shorten(self.name)),
-                    "keep one of them".to_owned(),
-                )
-            });
+            let message = format!("dialect '{}' has both a file and rules", shorten(self.name));
+            findings.add_with_help(self.at("rules"), message, "keep one of them");
         }
-        if !check_inside(path, self.at("file"), findings) {
+        if !check_inside(path, self.at("file"), findings) || findings.is_full() {
             return None;
         }
-        if findings.is_full() {
-            return None;
-        }
-        match (self.meaning.read)(path) {
+        match (self.context.read)(path) {
             Ok(bytes) if bytes.len() > DIALECT_BYTES_MAX.min(*bytes_left) => {
                 findings.add(self.at("file"), || {
                     format!(

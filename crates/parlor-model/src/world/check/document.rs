@@ -32,16 +32,9 @@ impl<'s> Document<'s> {
     /// findings say which.
     pub(super) fn parse(source: &'s str, findings: &mut Findings) -> Option<Self> {
         if source.len() > SOURCE_BYTES_MAX {
-            findings.add(0, || {
-                let mib = SOURCE_BYTES_MAX >> 20;
-                (
-                    format!(
-                        "the file has {} bytes, but at most {mib} MiB fit",
-                        source.len()
-                    ),
-                    "put what is long into files that it names".to_owned(),
-                )
-            });
+            let (bytes, mib) = (source.len(), SOURCE_BYTES_MAX >> 20);
+            let message = format!("the file has {bytes} bytes, but at most {mib} MiB fit");
+            findings.add_with_help(0, message, "put what is long into files that it names");
             return None;
         }
         if !is_sane(source, findings) {
@@ -188,12 +181,8 @@ fn is_sane(source: &str, findings: &mut Findings) -> bool {
     let mut errors = FirstErrors::default();
     parse_document(&tokens, &mut gauge, &mut errors);
     if let Some(at) = gauge.too_deep {
-        findings.add(at, || {
-            (
-                format!("tables and lists are nested more than {DEPTH_MAX} deep here"),
-                "such a file needs no more than four levels".to_owned(),
-            )
-        });
+        let message = format!("tables and lists are nested more than {DEPTH_MAX} deep here");
+        findings.add_with_help(at, message, "such a file needs no more than four levels");
         return false;
     }
     if !errors.more {

@@ -12,7 +12,7 @@ const FACES_BYTES_MAX: usize = 64 << 20;
 
 /// Loads the faces that exist. A missing one is not an error, because the page then draws one.
 pub(super) fn find(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     directory: Option<&str>,
     cast: &mut [Character],
     findings: &mut Findings,
@@ -21,7 +21,7 @@ pub(super) fn find(
     let Some(directory) = directory.map(|name| name.trim_end_matches('/')) else {
         return faces;
     };
-    let at = meaning.at("/world/faces");
+    let at = context.at("/world/faces");
     if !check_inside(directory, at, findings) {
         return faces;
     }
@@ -29,7 +29,7 @@ pub(super) fn find(
     for character in cast {
         let found = Face::EXTENSIONS.iter().find_map(|extension| {
             let path = format!("{directory}/{}.{extension}", character.slug);
-            (meaning.read)(&path).ok().map(|bytes| (path, bytes))
+            (context.read)(&path).ok().map(|bytes| (path, bytes))
         });
         let Some((path, bytes)) = found else {
             continue;

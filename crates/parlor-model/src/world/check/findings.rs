@@ -11,39 +11,31 @@ pub(super) struct Diagnosis {
     help: Option<String>,
 }
 
+impl Diagnosis {
+    pub(super) fn new(message: impl Into<String>, help: impl Into<Option<String>>) -> Self {
+        Self {
+            message: message.into(),
+            help: help.into(),
+        }
+    }
+}
+
 impl From<String> for Diagnosis {
     fn from(message: String) -> Self {
-        Self {
-            message,
-            help: None,
-        }
+        Self::new(message, None)
     }
 }
 
-impl From<(String, String)> for Diagnosis {
-    fn from((message, help): (String, String)) -> Self {
-        Self {
-            message,
-            help: Some(help),
-        }
+impl<Help: Into<Option<String>>> From<(String, Help)> for Diagnosis {
+    fn from((message, help): (String, Help)) -> Self {
+        Self::new(message, help)
     }
-}
-
-impl From<(String, Option<String>)> for Diagnosis {
-    fn from((message, help): (String, Option<String>)) -> Self {
-        Self { message, help }
-    }
-}
-
-struct LocatedDiagnosis {
-    /// Byte offset into the source.
-    at: usize,
-    said: Diagnosis,
 }
 
 #[derive(Default)]
 pub(super) struct Findings {
-    list: Vec<LocatedDiagnosis>,
+    /// Each with its byte offset into the source.
+    list: Vec<(usize, Diagnosis)>,
     unlisted: usize,
 }
 
@@ -52,13 +44,15 @@ impl Findings {
     /// same mistake does not search for a suggestion every time.
     pub(super) fn add<S: Into<Diagnosis>>(&mut self, at: usize, say: impl FnOnce() -> S) {
         if self.list.len() < LISTED_MAX {
-            self.list.push(LocatedDiagnosis {
-                at,
-                said: say().into(),
-            });
+            self.list.push((at, say().into()));
         } else {
             self.unlisted += 1;
         }
+    }
+
+    /// Adds a problem whose remedy needs no search.
+    pub(super) fn add_with_help(&mut self, at: usize, message: impl Into<String>, help: &str) {
+        self.add(at, || Diagnosis::new(message, help.to_owned()));
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -78,31 +72,24 @@ impl Findings {
     /// further errors are meaningless.
     pub(super) fn drop_echoes(&mut self, source: &str, count: usize) {
         let line_start = |at: usize| {
-            source[..source.floor_char_boundary(at.min(source.len()))]
+            source[..source.floor_char_boundary(at)]
                 .rfind('\n')
                 .map_or(0, |newline| newline + 1)
         };
-        let broken: Vec<usize> = self
-            .list
-            .iter()
-            .take(count)
-            .map(|f| line_start(f.at))
-            .collect();
-        let mut index = 0;
-        self.list.retain(|finding| {
-            index += 1;
-            index <= count || !broken.contains(&line_start(finding.at))
-        });
+        let later = self.list.split_off(count);
+        let broken: Vec<usize> = self.list.iter().map(|(at, _)| line_start(*at)).collect();
+        let is_echo = |at: usize| broken.contains(&line_start(at));
+        self.list
+            .extend(later.into_iter().filter(|(at, _)| !is_echo(*at)));
     }
 
     /// The problems in the order of the file, each once.
     pub(super) fn into_problems(mut self, source: &str, file: &str) -> Vec<FileProblem> {
-        self.list.sort_by_key(|finding| finding.at);
+        self.list.sort_by_key(|(at, _)| *at);
         let mut walk = Walk::new(source);
         let mut problems: Vec<FileProblem> = Vec::with_capacity(self.list.len());
-        for LocatedDiagnosis { at, said } in self.list {
+        for (at, Diagnosis { message, help }) in self.list {
             let (line, column) = walk.to(at);
-            let Diagnosis { message, help } = said;
             let problem = FileProblem {
                 file: file.to_owned(),
                 line,
@@ -148,7 +135,7 @@ impl<'s> Walk<'s> {
     }
 
     fn to(&mut self, at: usize) -> (usize, usize) {
-        let end = self.source.floor_char_boundary(at.min(self.source.len()));
+        let end = self.source.floor_char_boundary(at);
         for c in self.source[self.offset.min(end)..end].chars() {
             if c == '\n' {
                 self.line += 1;

@@ -2,7 +2,7 @@
 //! reports the problems that a schema can't express.
 
 use super::document::Document;
-use super::findings::Findings;
+use super::findings::{Diagnosis, Findings};
 use super::shape::{self, Extent};
 use super::{FileProblem, FileProblems, schema};
 use schemars::JsonSchema;
@@ -58,8 +58,7 @@ impl<'s> LocatedFile<'s> {
     pub fn blame(&mut self, pointer: &str, message: impl Into<String>, help: Option<String>) {
         let at = self.document.as_ref();
         let at = at.map_or(0, |document| document.value_at(pointer));
-        let message: String = message.into();
-        self.findings.add(at, || (message, help));
+        self.findings.add(at, || Diagnosis::new(message, help));
     }
 
     /// The problems that the file would have if it contained `json`, each as a message and its help.

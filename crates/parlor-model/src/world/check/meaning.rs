@@ -10,8 +10,8 @@ use crate::name::Slug;
 use crate::spelling::{list, nearest, shorten};
 use crate::world::file::{LlmTable, ScheduleTable, WorldFile};
 use crate::world::{
-    Access, DialectSpec, InvalidPace, Llm, Memory, Pace, Schedule, Topic, Trigger, TriggerStart,
-    Visiting, World, WorldParts,
+    Access, DialectSpec, InvalidPace, Llm, Pace, Schedule, Topic, Trigger, TriggerStart, Visiting,
+    World, WorldParts,
 };
 use chrono::NaiveDate;
 use serde_json::Value;
@@ -32,12 +32,19 @@ impl CheckContext<'_> {
         }
         let places = places::check(self, &file.places, &dialects, findings);
         places::settle(self, &file, &places, &mut cast, findings);
-        let routing = (&file.routing, file.mechanics.contains_key("bots"));
-        let routing = routes::routing(self, routing, name.as_ref(), &cast, findings);
+        let has_bots = file.mechanics.contains_key("bots");
+        let routing = routes::routing(
+            self,
+            &file.routing,
+            has_bots,
+            name.as_ref(),
+            &cast,
+            findings,
+        );
         if let (Some(routing), Some(name)) = (&routing, &name) {
             routes::of_places(self, routing, name, &places.list, findings);
         }
-        let aliases = routes::aliases(self, file.trigger.aliases, findings);
+        routes::aliases(self, &file.trigger.aliases, findings);
         self.mechanics(&file.mechanics, &dialects, &cast, findings);
         self.sessions(&file.mechanics, file.world.access, findings);
         let schedule = self.schedule(file.schedule.as_ref(), file.trigger.start, findings);
@@ -63,17 +70,13 @@ impl CheckContext<'_> {
             pace,
             trigger: Trigger {
                 start: file.trigger.start,
-                aliases,
+                aliases: file.trigger.aliases,
                 port: file.trigger.port,
             },
             schedule,
             faults,
             routing: routing?,
-            memory: Memory {
-                window: file.memory.window,
-                recall: file.memory.recall,
-                people: file.memory.people,
-            },
+            memory: file.memory,
             mechanics: file.mechanics,
             dialects,
             llm: llm(file.llm),
@@ -140,21 +143,18 @@ impl CheckContext<'_> {
         access: Access,
         findings: &mut Findings,
     ) {
-        let mut own = self
-            .vocabulary
-            .mechanics
-            .iter()
-            .filter(|entry| entry.needs_sessions && mechanics.contains_key(entry.name));
-        let Some(entry) = own.next().filter(|_| access == Access::Open) else {
+        let mut entries = self.vocabulary.mechanics.iter();
+        let personal =
+            entries.find(|entry| entry.needs_sessions && mechanics.contains_key(entry.name));
+        let Some(entry) = personal.filter(|_| access == Access::Open) else {
             return;
         };
         let name = entry.name;
-        findings.add(self.at(&format!("/mechanics/{name}")), || {
-            (
-                format!("[mechanics.{name}] makes what is somebody's own, but everybody may look into this world"),
-                "set access = \"session\" in [world]".to_owned(),
-            )
-        });
+        let message = format!(
+            "[mechanics.{name}] makes what is somebody's own, but everybody may look into this world"
+        );
+        let help = "set access = \"session\" in [world]";
+        findings.add_with_help(self.at(&format!("/mechanics/{name}")), message, help);
     }
 
     fn topics(&self, topics: &[Value], findings: &mut Findings) -> Vec<Topic> {
@@ -172,12 +172,9 @@ impl CheckContext<'_> {
             if let Some(until) = topic.until.as_deref()
                 && NaiveDate::parse_from_str(until, "%Y-%m-%d").is_err()
             {
-                findings.add(self.at(&format!("/topics/{index}/until")), || {
-                    (
-                        format!("'until' is '{}', which is not a date", shorten(until)),
-                        "write year-month-day: 2026-12-31".to_owned(),
-                    )
-                });
+                let at = self.at(&format!("/topics/{index}/until"));
+                let message = format!("'until' is '{}', which is not a date", shorten(until));
+                findings.add_with_help(at, message, "write year-month-day: 2026-12-31");
             }
             checked.push(topic);
         }
@@ -206,36 +203,23 @@ impl CheckContext<'_> {
     ) -> Option<Schedule> {
         let Some(schedule) = schedule else {
             if start == TriggerStart::Cron {
-                findings.add(self.at("/trigger/start"), || {
-                    (
-                        "start = \"cron\" needs times, but there is no [schedule]".to_owned(),
-                        "add [schedule] and below it cron = [\"0 6 * * *\"]".to_owned(),
-                    )
-                });
+                let message = "start = \"cron\" needs times, but there is no [schedule]";
+                let help = "add [schedule] and below it cron = [\"0 6 * * *\"]";
+                findings.add_with_help(self.at("/trigger/start"), message, help);
             }
             return None;
         };
-        for (index, time) in schedule
-            .cron
-            .iter()
-            .enumerate()
-            .filter(|(_, time)| !Schedule::is_time(time))
-        {
-            findings.add(self.at(&format!("/schedule/cron/{index}")), || {
-                (
-                    format!("'{}' is not a time of the schedule", shorten(time)),
-                    "write minute, hour, day of month, month, day of week: 0 6 * * *".to_owned(),
-                )
-            });
+        let times = schedule.cron.iter().enumerate();
+        for (index, time) in times.filter(|(_, time)| !Schedule::is_time(time)) {
+            let message = format!("'{}' is not a time of the schedule", shorten(time));
+            let help = "write minute, hour, day of month, month, day of week: 0 6 * * *";
+            findings.add_with_help(self.at(&format!("/schedule/cron/{index}")), message, help);
         }
         match Schedule::new(&schedule.cron, &schedule.zone, schedule.batch) {
-            Err(None) if schedule.cron.iter().all(|time| Schedule::is_time(time)) => {
-                findings.add(self.at("/schedule/zone"), || {
-                    (
-                        format!("'{}' is not a time zone", shorten(&schedule.zone)),
-                        "write a name as \"UTC\" or \"Europe/Berlin\"".to_owned(),
-                    )
-                });
+            Err(None) => {
+                let message = format!("'{}' is not a time zone", shorten(&schedule.zone));
+                let help = "write a name as \"UTC\" or \"Europe/Berlin\"";
+                findings.add_with_help(self.at("/schedule/zone"), message, help);
                 None
             }
             other => other.ok(),

@@ -3,10 +3,9 @@
 use super::Needs;
 use super::cast::{self, CheckedCast};
 use super::context::CheckContext;
-use super::findings::{Diagnosis, Findings};
+use super::findings::Findings;
 use super::slugs;
-use crate::name::Name;
-use crate::name::Slug;
+use crate::name::{Name, Slug};
 use crate::spelling::{list, shorten, suggest};
 use crate::world::file::{CharacterTable, PlaceTable, WorldFile};
 use crate::world::{DialectKind, DialectSpec, InboxKind, Place};
@@ -34,7 +33,7 @@ impl Places {
 }
 
 pub(super) fn check(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     tables: &[PlaceTable],
     kinds: &BTreeMap<String, DialectSpec>,
     findings: &mut Findings,
@@ -51,41 +50,31 @@ pub(super) fn check(
         .map(|table| (table.name.as_str(), table.slug.as_deref()));
     let made = slugs::of(named);
     for ((index, table), made) in tables.iter().enumerate().zip(made) {
-        let Some(slug) = slug(meaning, (index, table), made, findings) else {
+        let written = (table.name.as_str(), table.slug.as_deref());
+        let at = |key: &str| context.at(&format!("/places/{index}/{key}"));
+        let Some(slug) = cast::checked_slug("a place", written, made, at, findings) else {
             places.complete = false;
             continue;
         };
-        let at = |key: &str| meaning.at(&format!("/places/{index}/{key}"));
         if places.by_word.contains_key(&table.name) {
-            findings.add(at("name"), || {
-                (
-                    format!("there are two places '{}'", shorten(&table.name)),
-                    "give one of them another name".to_owned(),
-                )
-            });
+            let message = format!("there are two places '{}'", shorten(&table.name));
+            findings.add_with_help(at("name"), message, "give one of them another name");
             continue;
         }
         if places.by_word.contains_key(slug.as_str()) {
             findings.add(at("slug"), || {
-                (
-                    format!("there are two places with the slug '{slug}'"),
-                    cast::another_slug(&table.name, |slug| {
-                        !places.by_word.contains_key(slug.as_str())
-                    }),
-                )
+                let is_free = |slug: &Slug| !places.by_word.contains_key(slug.as_str());
+                let message = format!("there are two places with the slug '{slug}'");
+                (message, cast::another_slug(&table.name, is_free))
             });
             continue;
         }
         if let Some(other) = table.port.and_then(|port| ports.insert(port, &table.name)) {
-            findings.add(at("port"), || {
-                (
-                    format!("'{}' listens there already", shorten(other)),
-                    "give one of them another port".to_owned(),
-                )
-            });
+            let message = format!("'{}' listens there already", shorten(other));
+            findings.add_with_help(at("port"), message, "give one of them another port");
         }
         if let Some(name) = table.dialect.as_deref() {
-            dialect(meaning, kinds, name, Needs::Script, at("dialect"), findings);
+            dialect(context, kinds, name, Needs::Script, at("dialect"), findings);
         }
         if let Some(via) = &table.via {
             vias.push((places.list.len(), via.as_str(), at("via")));
@@ -117,12 +106,8 @@ fn lead_by(places: &mut Places, number: usize, via: &str, at: usize, findings: &
     let mut before = Some(&slug);
     while let Some(passed) = before {
         if *passed == own {
-            findings.add(at, || {
-                (
-                    format!("the way to '{own}' leads by '{own}' itself"),
-                    "leave one via out: a way must begin somewhere".to_owned(),
-                )
-            });
+            let message = format!("the way to '{own}' leads by '{own}' itself");
+            findings.add_with_help(at, message, "leave one via out: a way must begin somewhere");
             return;
         }
         let passed = places.by_word.get(passed.as_str());
@@ -136,15 +121,15 @@ fn lead_by(places: &mut Places, number: usize, via: &str, at: usize, findings: &
 
 /// Checks that the dialect exists and is of the required kind.
 pub(super) fn dialect(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     kinds: &BTreeMap<String, DialectSpec>,
     name: &str,
     needs: Needs,
     at: usize,
     findings: &mut Findings,
 ) {
-    if !meaning.dialects.iter().any(|known| known == name) {
-        let names = || meaning.dialects.iter().map(String::as_str);
+    if !context.dialects.iter().any(|known| known == name) {
+        let names = || context.dialects.iter().map(String::as_str);
         findings.add(at, || {
             let help = suggest(name, "the dialects", names())
                 .unwrap_or_else(|| format!("add [dialects.{}], or leave it out", shorten(name)));
@@ -153,81 +138,41 @@ pub(super) fn dialect(
         return;
     }
     let is_model = kinds.get(name).map(|spec| spec.kind == DialectKind::Llm);
-    match (is_model, needs) {
-        (Some(true), Needs::Script) => findings.add(at, || {
-            (
-                format!(
-                    "'{}' is a language model, which takes its time",
-                    shorten(name)
-                ),
-                "name a dialect of another kind, for example \"grammar\"".to_owned(),
-            )
-        }),
-        (Some(false), Needs::Model) => findings.add(at, || {
-            (
-                format!("'{}' is no language model", shorten(name)),
-                "name a dialect of kind \"llm\"".to_owned(),
-            )
-        }),
-        _ => {}
-    }
-}
-
-/// The slug of a place: as written, or derived from its name.
-fn slug(
-    meaning: &CheckContext<'_>,
-    (index, table): (usize, &PlaceTable),
-    made: Option<Slug>,
-    findings: &mut Findings,
-) -> Option<Slug> {
-    if table.name.is_empty() {
-        return None; // the schema has reported it
-    }
-    let at = |key: &str| meaning.at(&format!("/places/{index}/{key}"));
-    if let Some(wrong) = cast::wrong_name(&table.name) {
-        findings.add(at("name"), || format!("a place's name {wrong}"));
-        return None;
-    }
-    let Some(slug) = &table.slug else {
-        return made;
+    let (wrong, help) = match (is_model, needs) {
+        (Some(true), Needs::Script) => (
+            "is a language model, which takes its time",
+            "name a dialect of another kind, for example \"grammar\"",
+        ),
+        (Some(false), Needs::Model) => ("is no language model", "name a dialect of kind \"llm\""),
+        _ => return,
     };
-    let made = Slug::new(slug.as_str());
-    made.map_err(|invalid| {
-        findings.add(at("slug"), || (invalid.to_string(), cast::example(slug)));
-    })
-    .ok()
+    findings.add_with_help(at, format!("'{}' {wrong}", shorten(name)), help);
 }
 
 /// Assigns each character its home, haunts and friends. If a mechanic needs places, every character must have a
 /// home.
 pub(super) fn settle(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     file: &WorldFile,
     places: &Places,
     cast: &mut CheckedCast,
     findings: &mut Findings,
 ) {
-    let needed = mechanic_in_need(meaning, file);
+    let needed = mechanic_in_need(context, file);
     if let Some(mechanic) = needed
         && places.list.is_empty()
         && places.complete
     {
-        let at = meaning.at(&format!("/mechanics/{mechanic}"));
-        findings.add(at, || {
-            (
-                format!("[mechanics.{mechanic}] needs places, but there are none"),
-                "add [[places]], each with a name, and to each character place = \"..\"".to_owned(),
-            )
-        });
+        let at = context.at(&format!("/mechanics/{mechanic}"));
+        let message = format!("[mechanics.{mechanic}] needs places, but there are none");
+        let help = "add [[places]], each with a name, and to each character place = \"..\"";
+        findings.add_with_help(at, message, help);
         return;
     }
     if file.routing.inbox == InboxKind::Place && places.list.is_empty() && places.complete {
-        findings.add(meaning.at("/routing/inbox"), || {
-            (
-                "places have the inboxes, but there are none".to_owned(),
-                "add [[places]], or use \"character\"".to_owned(),
-            )
-        });
+        let message = "places have the inboxes, but there are none";
+        let help = "add [[places]], or use \"character\"";
+        findings.add_with_help(context.at("/routing/inbox"), message, help);
     }
     let friends: Vec<Vec<Slug>> = {
         let known: HashMap<&str, &Slug> = cast
@@ -237,7 +182,7 @@ pub(super) fn settle(
             .collect();
         let tables = file.characters.iter().enumerate();
         tables
-            .map(|(index, table)| friends(meaning, index, table, cast, &known, findings))
+            .map(|(index, table)| friends(context, index, table, cast, &known, findings))
             .collect()
     };
     let mut by_name: HashMap<Name, usize> = HashMap::with_capacity(cast.characters.len());
@@ -245,8 +190,8 @@ pub(super) fn settle(
         by_name.insert(character.name.clone(), n);
     }
     for ((index, table), friends) in file.characters.iter().enumerate().zip(friends) {
-        let home = home(meaning, index, table, places, needed, findings);
-        let haunts = haunts(meaning, index, table, places, findings);
+        let home = home(context, index, table, places, needed, findings);
+        let haunts = haunts(context, index, table, places, findings);
         let character = by_name
             .get(table.name.as_str())
             .and_then(|n| cast.characters.get_mut(*n));
@@ -257,40 +202,36 @@ pub(super) fn settle(
         }
     }
     if needed.is_some() && places.complete {
-        enough_room(meaning, places, cast.characters.len(), findings);
+        enough_room(context, places, cast.characters.len(), findings);
     }
 }
 
 /// If every place has a capacity, their total must exceed the size of the cast, or nobody could ever move.
-fn enough_room(meaning: &CheckContext<'_>, places: &Places, cast: usize, findings: &mut Findings) {
+fn enough_room(context: &CheckContext<'_>, places: &Places, cast: usize, findings: &mut Findings) {
     let capacities = places.list.iter().map(|place| place.capacity);
     let Some(room) = capacities.map(|c| c.map(u64::from)).sum::<Option<u64>>() else {
         return;
     };
     if usize::try_from(room).is_ok_and(|room| room <= cast) {
-        findings.add(meaning.at("/places/0/capacity"), || {
-            (
-                format!(
-                    "the places hold {room} characters, and there are {cast}: nobody could move"
-                ),
-                "give the places more capacity, or leave it out for one of them".to_owned(),
-            )
-        });
+        let message =
+            format!("the places hold {room} characters, and there are {cast}: nobody could move");
+        let help = "give the places more capacity, or leave it out for one of them";
+        findings.add_with_help(context.at("/places/0/capacity"), message, help);
     }
 }
 
 /// A mechanic that is switched on and needs to know where everybody is.
-fn mechanic_in_need<'f>(meaning: &CheckContext<'_>, file: &'f WorldFile) -> Option<&'f str> {
+fn mechanic_in_need<'f>(context: &CheckContext<'_>, file: &'f WorldFile) -> Option<&'f str> {
     let mut names = file.mechanics.keys();
     let needs = |name: &&String| {
-        let mut entries = meaning.vocabulary.mechanics.iter();
+        let mut entries = context.vocabulary.mechanics.iter();
         entries.any(|entry| entry.name == **name && entry.needs_places)
     };
     names.find(needs).map(String::as_str)
 }
 
 fn home(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     index: usize,
     table: &CharacterTable,
     places: &Places,
@@ -299,11 +240,11 @@ fn home(
 ) -> Option<Slug> {
     match (&table.place, needed) {
         (Some(word), _) => {
-            let at = meaning.at(&format!("/characters/{index}/place"));
+            let at = context.at(&format!("/characters/{index}/place"));
             place(word, places, at, findings)
         }
         (None, Some(mechanic)) if !table.name.is_empty() => {
-            findings.add(meaning.at(&format!("/characters/{index}")), || {
+            findings.add(context.at(&format!("/characters/{index}")), || {
                 (
                     format!(
                         "'{}' is in no place, and [mechanics.{mechanic}] needs to know where \
@@ -320,7 +261,7 @@ fn home(
 }
 
 fn haunts(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     index: usize,
     table: &CharacterTable,
     places: &Places,
@@ -328,7 +269,7 @@ fn haunts(
 ) -> Vec<Slug> {
     let haunts = table.haunts.iter().enumerate();
     let found = haunts.filter_map(|(n, word)| {
-        let at = meaning.at(&format!("/characters/{index}/haunts/{n}"));
+        let at = context.at(&format!("/characters/{index}/haunts/{n}"));
         place(word, places, at, findings)
     });
     found.collect()
@@ -337,17 +278,17 @@ fn haunts(
 fn place(word: &str, places: &Places, at: usize, findings: &mut Findings) -> Option<Slug> {
     let found = places.find(word).cloned();
     if found.is_none() && places.complete {
-        findings.add(at, || -> Diagnosis {
+        findings.add(at, || {
             let help = suggest(word, "the places", places.slugs())
                 .unwrap_or_else(|| "add it under [[places]]".to_owned());
-            (format!("there is no place '{}'", shorten(word)), help).into()
+            (format!("there is no place '{}'", shorten(word)), help)
         });
     }
     found
 }
 
 fn friends(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     index: usize,
     table: &CharacterTable,
     cast: &CheckedCast,
@@ -359,12 +300,12 @@ fn friends(
         match known.get(word.as_str()) {
             Some(slug) => found.push((*slug).clone()),
             None if cast.complete => {
-                let at = meaning.at(&format!("/characters/{index}/friends/{n}"));
-                findings.add(at, || -> Diagnosis {
+                let at = context.at(&format!("/characters/{index}/friends/{n}"));
+                findings.add(at, || {
                     let slugs: Vec<_> = cast.slugs().collect();
                     let help = suggest(word, "the cast", slugs.iter().copied());
                     let message = format!("'{}', a friend, is not in the cast", shorten(word));
-                    (message, help).into()
+                    (message, help)
                 });
             }
             None => {}

@@ -7,7 +7,7 @@ use crate::name::Slug;
 use crate::spelling::shorten;
 use crate::world::file::RoutingTable;
 use crate::world::route::PLACEHOLDERS;
-use crate::world::{Character, ExchangeKind, InboxKind, Place, Routing, Template};
+use crate::world::{ExchangeKind, InboxKind, Place, Routing, Template};
 use std::collections::HashMap;
 
 /// Longest name of a queue or key, in bytes (AMQP 0-9-1, short string).
@@ -30,27 +30,26 @@ const RESERVED_PATHS: [&str; 8] = [
 
 /// Checks `[routing]`, given whether the world has bots; `None` if a value without a default is invalid.
 pub(super) fn routing(
-    meaning: &CheckContext<'_>,
-    (table, has_bots): (&RoutingTable, bool),
+    context: &CheckContext<'_>,
+    table: &RoutingTable,
+    has_bots: bool,
     world: Option<&Slug>,
     cast: &CheckedCast,
     findings: &mut Findings,
 ) -> Option<Routing> {
-    let exchange = exchange(meaning, table.exchange.name.as_deref(), findings);
-    kinds(meaning, table, has_bots, findings);
-    let templates = RouteTemplates {
-        meaning,
-        inbox: table.inbox,
-    };
+    let exchange = exchange(context, table.exchange.name.as_deref(), findings);
+    kinds(context, table, has_bots, findings);
     let (queue, key) = match table.inbox {
         InboxKind::Character => ("{world}.{slug}", "{slug}"),
         InboxKind::Conversation => ("{a}-{b}", "{a}-{b}"),
         InboxKind::Place => ("{place}-messages", "{place}"),
         InboxKind::Shared => ("{world}.work", "work"),
     };
-    let queue = templates.check("queue", table.queue.as_deref(), queue, findings);
-    let key = templates.check("key", table.key.as_deref(), key, findings);
-    answers(meaning, table, findings);
+    let queue = table.queue.as_deref().unwrap_or(queue);
+    let queue = template(context, table.inbox, "queue", queue, findings);
+    let key = table.key.as_deref().unwrap_or(key);
+    let key = template(context, table.inbox, "key", key, findings);
+    answers(context, table, findings);
     let world = world?;
     let routing = Routing {
         prefix: String::new(),
@@ -64,59 +63,46 @@ pub(super) fn routing(
     };
     let is_own = routing.queue.uses("Name") || routing.queue.uses("slug");
     if routing.inbox == InboxKind::Character && is_own {
-        inboxes(meaning, &routing, world, cast, findings);
+        inboxes(context, &routing, world, cast, findings);
     }
     Some(routing)
 }
 
 /// Reports combinations that the schema allows but that can't work.
 fn kinds(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     table: &RoutingTable,
     has_bots: bool,
     findings: &mut Findings,
 ) {
     if table.inbox == InboxKind::Conversation && !has_bots {
-        findings.add(meaning.at("/routing/inbox"), || {
-            (
-                "nobody would listen to the inboxes of conversations: bots do, and none come here"
-                    .to_owned(),
-                "add [mechanics.bots], or use \"character\", \"place\" or \"shared\"".to_owned(),
-            )
-        });
+        let message =
+            "nobody would listen to the inboxes of conversations: bots do, and none come here";
+        let help = "add [mechanics.bots], or use \"character\", \"place\" or \"shared\"";
+        findings.add_with_help(context.at("/routing/inbox"), message, help);
     }
     if table.inbox == InboxKind::Conversation && table.key.is_some() {
-        findings.add(meaning.at("/routing/key"), || {
-            (
-                "the inbox of a conversation has its name as key".to_owned(),
-                "leave 'key' out".to_owned(),
-            )
-        });
+        let message = "the inbox of a conversation has its name as key";
+        findings.add_with_help(context.at("/routing/key"), message, "leave 'key' out");
     }
     if table.inbox != InboxKind::Shared && table.shards.is_some() {
-        findings.add(meaning.at("/routing/shards"), || {
-            (
-                "only inboxes that all share can be several".to_owned(),
-                "leave 'shards' out, or set inbox = \"shared\"".to_owned(),
-            )
-        });
+        let message = "only inboxes that all share can be several";
+        let help = "leave 'shards' out, or set inbox = \"shared\"";
+        findings.add_with_help(context.at("/routing/shards"), message, help);
     }
     let is_apart = table.inbox != InboxKind::Shared;
     if is_apart && table.exchange.kind == ExchangeKind::Fanout {
-        findings.add(meaning.at("/routing/exchange/type"), || {
-            (
-                "a fanout exchange would hand every message to everybody".to_owned(),
-                "use \"direct\" or \"topic\", or inbox = \"shared\"".to_owned(),
-            )
-        });
+        let message = "a fanout exchange would hand every message to everybody";
+        let help = "use \"direct\" or \"topic\", or inbox = \"shared\"";
+        findings.add_with_help(context.at("/routing/exchange/type"), message, help);
     }
 }
 
-fn answers(meaning: &CheckContext<'_>, table: &RoutingTable, findings: &mut Findings) {
+fn answers(context: &CheckContext<'_>, table: &RoutingTable, findings: &mut Findings) {
     let Some(name) = &table.answers else {
         return;
     };
-    let at = meaning.at("/routing/answers");
+    let at = context.at("/routing/answers");
     if let Some(wrong) = reserved(name) {
         findings.add(at, || format!("'answers' {wrong}"));
     }
@@ -124,12 +110,8 @@ fn answers(meaning: &CheckContext<'_>, table: &RoutingTable, findings: &mut Find
         findings.add(at, || "'answers' has a control character".to_owned());
     }
     if table.inbox != InboxKind::Shared {
-        findings.add(at, || {
-            (
-                "people can only write to an inbox that all characters share".to_owned(),
-                "set inbox = \"shared\"".to_owned(),
-            )
-        });
+        let message = "people can only write to an inbox that all characters share";
+        findings.add_with_help(at, message, "set inbox = \"shared\"");
     }
     if table.queue.as_deref() == Some(name) {
         findings.add(at, || {
@@ -139,7 +121,7 @@ fn answers(meaning: &CheckContext<'_>, table: &RoutingTable, findings: &mut Find
 }
 
 fn exchange(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     name: Option<&str>,
     findings: &mut Findings,
 ) -> Option<String> {
@@ -152,7 +134,7 @@ fn exchange(
         reserved(name)
     };
     if let Some(wrong) = wrong {
-        findings.add(meaning.at("/routing/exchange/name"), || {
+        findings.add(context.at("/routing/exchange/name"), || {
             format!("the exchange's name {wrong}")
         });
     }
@@ -165,116 +147,63 @@ fn reserved(name: &str) -> Option<String> {
         .then(|| "begins with 'amq.', which RabbitMQ keeps for itself".to_owned())
 }
 
-struct RouteTemplates<'a> {
-    meaning: &'a CheckContext<'a>,
+/// Checks the template under `key`: it must give each inbox a distinct name, and use only the placeholders of that
+/// kind of inbox.
+fn template(
+    context: &CheckContext<'_>,
     inbox: InboxKind,
-}
-
-impl RouteTemplates<'_> {
-    fn check(
-        &self,
-        key: &str,
-        text: Option<&str>,
-        default: &str,
-        findings: &mut Findings,
-    ) -> Option<Template> {
-        let at = self.meaning.at(&format!("/routing/{key}"));
-        let template = Template::new(text.unwrap_or(default))
-            .map_err(|error| findings.add(at, || format!("'{key}': {error}")))
-            .ok()?;
-        if let Some(wrong) = reserved(text.unwrap_or_default()) {
-            findings.add(at, || format!("'{key}' {wrong}"));
-        }
-        match self.inbox {
-            InboxKind::Character => self.for_characters(key, &template, at, findings),
-            InboxKind::Place => self.for_places(key, &template, at, findings),
-            InboxKind::Conversation => self.for_conversations(key, &template, at, findings),
-            InboxKind::Shared => {}
-        }
-        Some(template)
+    key: &str,
+    text: &str,
+    findings: &mut Findings,
+) -> Option<Template> {
+    let at = context.at(&format!("/routing/{key}"));
+    let template = Template::new(text)
+        .map_err(|error| findings.add(at, || format!("'{key}': {error}")))
+        .ok()?;
+    if let Some(wrong) = reserved(text) {
+        findings.add(at, || format!("'{key}' {wrong}"));
     }
-
-    /// The template must give each pair a distinct name, and use only a pair's placeholders.
-    fn for_conversations(
-        &self,
-        key: &str,
-        template: &Template,
-        at: usize,
-        findings: &mut Findings,
-    ) {
-        if !template.uses("a") || !template.uses("b") {
-            findings.add(at, || {
-                (
-                    format!("'{key}' is the same for several pairs"),
-                    "use {a} and {b} in it: who opened the conversation, and with whom".to_owned(),
-                )
-            });
+    let mut same_for = |whom: &str, help| {
+        findings.add_with_help(at, format!("'{key}' is the same for {whom}"), help);
+    };
+    let (owner, own): (_, &[&str]) = match inbox {
+        InboxKind::Character => {
+            if !template.uses("Name") && !template.uses("slug") {
+                let help =
+                    "use {Name} or {slug} in it, or set inbox to something else than \"character\"";
+                same_for("every character", help);
+            }
+            ("a character", &["Name", "slug"])
         }
-        self.only(key, template, &["a", "b", "world"], at, findings);
-    }
-
-    /// The template must give each place a distinct name, and use only a place's placeholders.
-    fn for_places(&self, key: &str, template: &Template, at: usize, findings: &mut Findings) {
-        if !template.uses("place") {
-            findings.add(at, || {
-                (
-                    format!("'{key}' is the same for every place"),
-                    "use {place} in it".to_owned(),
-                )
-            });
+        InboxKind::Conversation => {
+            if !template.uses("a") || !template.uses("b") {
+                let help = "use {a} and {b} in it: who opened the conversation, and with whom";
+                same_for("several pairs", help);
+            }
+            ("a conversation", &["a", "b"])
         }
-        self.only(key, template, &["place", "world"], at, findings);
-    }
-
-    /// The template must give each character a distinct name, and use only a character's placeholders.
-    fn for_characters(&self, key: &str, template: &Template, at: usize, findings: &mut Findings) {
-        if !template.uses("Name") && !template.uses("slug") {
-            findings.add(at, || {
-                (
-                    format!("'{key}' is the same for every character"),
-                    "use {Name} or {slug} in it, or set inbox to something else than \"character\""
-                        .to_owned(),
-                )
-            });
+        InboxKind::Place => {
+            if !template.uses("place") {
+                same_for("every place", "use {place} in it");
+            }
+            ("a place", &["place"])
         }
-        self.only(key, template, &["Name", "slug", "world"], at, findings);
-    }
-
-    /// Checks that the template uses only the `known` placeholders.
-    fn only(
-        &self,
-        key: &str,
-        template: &Template,
-        known: &[&str],
-        at: usize,
-        findings: &mut Findings,
-    ) {
-        let whose = match self.inbox {
-            InboxKind::Character => "a character",
-            InboxKind::Conversation => "a conversation",
-            InboxKind::Place => "a place",
-            InboxKind::Shared => "everybody",
-        };
-        let strange = PLACEHOLDERS.iter().filter(|name| !known.contains(name));
-        for placeholder in strange.filter(|name| template.uses(name)) {
-            findings.add(at, || {
-                let known: Vec<_> = known.iter().map(|name| format!("{{{name}}}")).collect();
-                let known = match known.split_last() {
-                    Some((last, others)) => format!("{} and {last}", others.join(", ")),
-                    None => String::new(),
-                };
-                (
-                    format!("'{key}' uses {{{placeholder}}}, which an inbox of {whose} has not"),
-                    format!("use {known}"),
-                )
-            });
+        InboxKind::Shared => return Some(template),
+    };
+    for name in PLACEHOLDERS {
+        if template.uses(name) && name != "world" && !own.contains(&name) {
+            let own: Vec<_> = own.iter().map(|own| format!("{{{own}}}")).collect();
+            let message = format!("'{key}' uses {{{name}}}, which an inbox of {owner} has not");
+            let help = format!("use {} and {{world}}", own.join(", "));
+            findings.add_with_help(at, message, &help);
         }
     }
+    Some(template)
 }
 
 /// Checks that each character's inbox is unique and has a name that a broker accepts.
 fn inboxes(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     routing: &Routing,
     world: &Slug,
     cast: &CheckedCast,
@@ -285,36 +214,30 @@ fn inboxes(
     owners.insert(dead_letters, "the dead letters");
     for character in &cast.characters {
         let inbox = routing.inbox_of(world, character);
-        let longest = inbox.len().max(fill(&routing.key, world, character).len());
+        let longest = inbox.len().max(routing.key_of(world, character).len());
         if longest > NAME_BYTES_MAX {
-            findings.add(meaning.at("/routing/queue"), || {
-                (
-                    format!(
-                        "the queue or key of '{}' has {longest} bytes, but at most {NAME_BYTES_MAX} fit",
-                        shorten(&character.name)
-                    ),
-                    "use {slug} in the templates, and only once".to_owned(),
-                )
-            });
+            let message = format!(
+                "the queue or key of '{}' has {longest} bytes, but at most {NAME_BYTES_MAX} fit",
+                shorten(&character.name)
+            );
+            let help = "use {slug} in the templates, and only once";
+            findings.add_with_help(context.at("/routing/queue"), message, help);
         }
         if let Some(other) = owners.insert(inbox, &character.name) {
-            findings.add(meaning.at("/routing/queue"), || {
-                (
-                    format!(
-                        "'{}' has the same queue as {}",
-                        shorten(&character.name),
-                        shorten(other)
-                    ),
-                    "put a sign like '.' between the parts of the template".to_owned(),
-                )
-            });
+            let message = format!(
+                "'{}' has the same queue as {}",
+                shorten(&character.name),
+                shorten(other)
+            );
+            let help = "put a sign like '.' between the parts of the template";
+            findings.add_with_help(context.at("/routing/queue"), message, help);
         }
     }
 }
 
 /// Checks that each place's inbox is unique and has a name that a broker accepts.
 pub(super) fn of_places(
-    meaning: &CheckContext<'_>,
+    context: &CheckContext<'_>,
     routing: &Routing,
     world: &Slug,
     places: &[Place],
@@ -326,62 +249,38 @@ pub(super) fn of_places(
     for place in places {
         let (inbox, key) = routing.of_place(world, place);
         let inbox = place.queue.clone().unwrap_or(inbox);
-        let at = || meaning.at("/routing/queue");
+        let at = || context.at("/routing/queue");
         if inbox.len().max(key.len()) > NAME_BYTES_MAX {
             let name = shorten(&place.name);
-            findings.add(at(), || {
-                (
-                    format!("the queue or key of '{name}' has more than {NAME_BYTES_MAX} bytes"),
-                    "use {place} in the templates, and only once".to_owned(),
-                )
-            });
+            let message =
+                format!("the queue or key of '{name}' has more than {NAME_BYTES_MAX} bytes");
+            findings.add_with_help(at(), message, "use {place} in the templates, and only once");
         }
         if let Some(wrong) = reserved(&inbox) {
             findings.add(at(), || format!("the queue of a place {wrong}"));
         }
         if let Some(other) = owners.insert(inbox, &place.name) {
             let (name, other) = (shorten(&place.name), shorten(other));
-            findings.add(at(), || {
-                (
-                    format!("'{name}' has the same queue as {other}"),
-                    "give one of them another: queue = \"..\"".to_owned(),
-                )
-            });
+            let message = format!("'{name}' has the same queue as {other}");
+            findings.add_with_help(at(), message, "give one of them another: queue = \"..\"");
         }
     }
 }
 
-fn fill(template: &Template, world: &Slug, character: &Character) -> String {
-    template.fill(&[
-        ("Name", &character.name),
-        ("slug", character.slug.as_str()),
-        ("world", world.as_str()),
-    ])
-}
-
 /// Checks the paths that start a conversation.
-pub(super) fn aliases(
-    meaning: &CheckContext<'_>,
-    aliases: Vec<String>,
-    findings: &mut Findings,
-) -> Vec<String> {
+pub(super) fn aliases(context: &CheckContext<'_>, aliases: &[String], findings: &mut Findings) {
     for (index, alias) in aliases.iter().enumerate() {
-        let twice = aliases.iter().take(index).any(|other| other == alias);
-        let wrong = if twice {
+        let wrong = if aliases[..index].contains(alias) {
             Some("is there twice".to_owned())
         } else {
             wrong_alias(alias)
         };
         if let Some(wrong) = wrong {
-            findings.add(meaning.at(&format!("/trigger/aliases/{index}")), || {
-                (
-                    format!("the alias '{}' {wrong}", shorten(alias)),
-                    "write a path of your own, like /start-talking".to_owned(),
-                )
-            });
+            let at = context.at(&format!("/trigger/aliases/{index}"));
+            let message = format!("the alias '{}' {wrong}", shorten(alias));
+            findings.add_with_help(at, message, "write a path of your own, like /start-talking");
         }
     }
-    aliases
 }
 
 /// What is wrong with an alias, worded as the end of a sentence. Allows the unreserved characters of RFC 3986.

@@ -28,9 +28,8 @@ pub(super) fn check(
     let validator = match Validator::new(schema) {
         Ok(validator) => validator,
         Err(error) => {
-            let reason = error.to_string();
             return findings.add(0, || {
-                format!("this program's own schema is broken: {reason}")
+                format!("this program's own schema is broken: {error}")
             });
         }
     };
@@ -130,38 +129,31 @@ impl Difference<'_> {
             .into_iter()
             .flat_map(|keys| keys.keys().map(String::as_str));
         let short = shorten(key);
-        match self.pointer() {
-            "/mechanics" => (
-                format!("unknown mechanic '{short}'"),
-                suggest(key, "mechanics", names),
-            )
-                .into(),
+        let (message, kind) = match self.pointer() {
+            "/mechanics" => (format!("unknown mechanic '{short}'"), "mechanics"),
             "" => (
                 format!("unknown table '{short}'"),
-                suggest(key, "the tables of such a file", names),
-            )
-                .into(),
+                "the tables of such a file",
+            ),
             pointer => (
                 format!("unknown key '{short}' in {}", table(pointer)),
-                suggest(key, "its keys", names),
-            )
-                .into(),
-        }
+                "its keys",
+            ),
+        };
+        Diagnosis::new(message, suggest(key, kind, names))
     }
 
     fn missing_key(&self, key: &str) -> Diagnosis {
         match (self.pointer(), key) {
-            ("", "world") => (
-                "there is no [world]".to_owned(),
+            ("", "world") => Diagnosis::new(
+                "there is no [world]",
                 "begin with the line [world] and below it name = \"my-world\"".to_owned(),
-            )
-                .into(),
-            ("", "characters") => (
-                "there are no [[characters]]".to_owned(),
+            ),
+            ("", "characters") => Diagnosis::new(
+                "there are no [[characters]]",
                 "add at least two, each with the line [[characters]] and below it name = \"..\""
                     .to_owned(),
-            )
-                .into(),
+            ),
             (pointer, _) => {
                 let kind = self
                     .limit("properties")
@@ -174,11 +166,8 @@ impl Difference<'_> {
                     "boolean" => "true",
                     _ => "\"..\"",
                 };
-                (
-                    format!("{} has no '{key}'", table(pointer)),
-                    format!("add the line {key} = {sample}"),
-                )
-                    .into()
+                let message = format!("{} has no '{key}'", table(pointer));
+                Diagnosis::new(message, format!("add the line {key} = {sample}"))
             }
         }
     }
@@ -223,15 +212,9 @@ impl Difference<'_> {
                 let chars = value.as_str().map_or(0, |text| text.chars().count());
                 format!("{label} has {chars} characters, but at most {limit} fit")
             }
-            "minItems" => {
-                format!("{}, but at least {limit} are needed", entries())
-            }
-            "maxItems" => {
-                format!("{}, but at most {limit} fit", entries())
-            }
-            "maxProperties" => {
-                format!("{} has more than {limit} keys", table(self.pointer()))
-            }
+            "minItems" => format!("{}, but at least {limit} are needed", entries()),
+            "maxItems" => format!("{}, but at most {limit} fit", entries()),
+            "maxProperties" => format!("{} has more than {limit} keys", table(self.pointer())),
             _ => return None,
         };
         Some(said.into())

@@ -15,15 +15,12 @@ pub(super) fn plain(number: &Value) -> String {
 
 pub(super) fn no_choice(label: &str, value: &Value, choices: Vec<&str>) -> Diagnosis {
     let Some(written) = value.as_str() else {
-        return (
-            format!(
-                "{label} must be {}, but is {}",
-                word("string"),
-                kind_of(value)
-            ),
-            format!("one of {}", list(choices)),
-        )
-            .into();
+        let message = format!(
+            "{label} must be {}, but is {}",
+            word("string"),
+            kind_of(value)
+        );
+        return Diagnosis::new(message, format!("one of {}", list(choices)));
     };
     let message = format!("{label} can't be '{}'", shorten(written));
     let all = format!("it is one of {}", list(choices.iter().copied()));
@@ -42,11 +39,8 @@ pub(super) fn wrong_type(label: &str, pointer: &str, kinds: &Value, value: &Valu
         words.join(" or "),
         kind_of(value)
     );
-    (
-        message,
-        rewrite(pointer, wanted.first().copied().unwrap_or_default(), value),
-    )
-        .into()
+    let first = wanted.first().copied().unwrap_or_default();
+    Diagnosis::new(message, rewrite(pointer, first, value))
 }
 
 /// Suggests the correct way to write the value, if that is obvious.
