@@ -250,10 +250,7 @@ impl PastTalk {
     /// A hash (FNV-1a) that identifies a topic.
     #[must_use]
     pub fn topic_number(topic: &str) -> u32 {
-        let bytes = topic.bytes();
-        bytes.fold(0x811c_9dc5, |hash, byte| {
-            (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
-        })
+        crate::text::fnv1a(topic)
     }
 
     /// The day of `at`, in days since the start of 1970.

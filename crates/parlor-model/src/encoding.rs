@@ -410,9 +410,7 @@ fn plain_ascii(bytes: &[u8]) -> Option<&str> {
 
 impl<R: Read> Read for Utf8Reader<R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        let buffer = self.fill_buf()?;
-        let count = buffer.len().min(into.len());
-        into[..count].copy_from_slice(&buffer[..count]);
+        let count = self.fill_buf()?.read(into)?;
         self.consume(count);
         Ok(count)
     }
@@ -422,7 +420,7 @@ impl<R: Read> BufRead for Utf8Reader<R> {
     fn fill_buf(&mut self) -> io::Result<&[u8]> {
         // A caller that reads bytes may have consumed half of a character.
         self.fill()?;
-        Ok(&self.ready.as_bytes()[self.at..])
+        Ok(self.ready())
     }
 
     fn consume(&mut self, count: usize) {

@@ -14,8 +14,7 @@
 
 use crate::conversation::Message;
 use crate::id::MessageId;
-use crate::name::Name;
-use crate::name::Slug;
+use crate::name::{Name, Slug};
 use crate::words::{self, is_filler};
 use chrono::{DateTime, TimeDelta, Utc};
 use std::collections::HashSet;

@@ -6,8 +6,7 @@
 use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
 use crate::name::{Name, Slug};
-use crate::session::SessionLine;
-use crate::session::{LineChanges, LineEdit};
+use crate::session::{LineChanges, LineEdit, SessionLine};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -30,16 +30,12 @@ pub(crate) fn nearest<'c>(
     let word = word.to_lowercase();
     let chars = word.chars().count();
     let allowed = (chars / 3).max(1).min(chars.saturating_sub(1));
+    let distance = |other: &str| strsim::damerau_levenshtein(&word, &other.to_lowercase());
     candidates
         .into_iter()
         .take(CANDIDATES_MAX)
         .filter(|candidate| candidate.len() <= 4 * WORD_CHARS_MAX)
-        .map(|candidate| {
-            (
-                strsim::damerau_levenshtein(&word, &candidate.to_lowercase()),
-                candidate,
-            )
-        })
+        .map(|candidate| (distance(candidate), candidate))
         .filter(|(distance, _)| *distance <= allowed)
         .min_by_key(|(distance, _)| *distance)
         .map(|(_, candidate)| candidate)
@@ -49,12 +45,8 @@ pub(crate) fn nearest<'c>(
 pub(crate) fn list<'c>(words: impl IntoIterator<Item = &'c str>) -> String {
     const LISTED: usize = 12;
     let mut words = words.into_iter();
-    let mut text = words
-        .by_ref()
-        .take(LISTED)
-        .map(shorten)
-        .collect::<Vec<_>>()
-        .join(", ");
+    let listed: Vec<_> = words.by_ref().take(LISTED).map(shorten).collect();
+    let mut text = listed.join(", ");
     let left = words.count();
     if left > 0 {
         text.push_str(&format!(" and {left} more"));

@@ -88,6 +88,13 @@ pub fn searchable(text: &str) -> String {
     plain.collect()
 }
 
+/// The 32-bit FNV-1a hash, which is the same in every process and version.
+pub(crate) fn fnv1a(text: &str) -> u32 {
+    text.bytes().fold(0x811c_9dc5, |hash, byte| {
+        (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
+    })
+}
+
 /// A count for people: `1,234,567`.
 #[must_use]
 pub fn grouped(number: impl std::fmt::Display) -> String {

@@ -2,8 +2,7 @@
 //! [`Move`] serves as envelope data, store row and live event.
 
 use crate::id::{ConversationId, EventId, RunId};
-use crate::name::Name;
-use crate::name::Slug;
+use crate::name::{Name, Slug};
 use crate::pace::Pace;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};

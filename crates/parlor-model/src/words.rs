@@ -34,27 +34,20 @@ pub struct Word {
 /// pair.
 #[must_use]
 pub fn words(text: &str) -> Vec<Word> {
-    let mut cutter = WordCutter {
-        words: Vec::new(),
-        dense: Vec::new(),
+    let cutter = WordCutter {
         singles: true,
+        ..WordCutter::default()
     };
-    cutter.cut(text);
-    cutter.words
+    cutter.cut(text)
 }
 
 /// The distinct search terms of a query, in order. In scripts without spaces: adjacent pairs, or a single character
 /// if it stands alone.
 #[must_use]
 pub fn query(text: &str) -> Vec<String> {
-    let mut cutter = WordCutter {
-        words: Vec::new(),
-        dense: Vec::new(),
-        singles: false,
-    };
-    cutter.cut(text);
     let mut seen = HashSet::new();
-    let words = cutter.words.into_iter().map(|word| word.text);
+    let words = WordCutter::default().cut(text).into_iter();
+    let words = words.map(|word| word.text);
     words.filter(|word| seen.insert(word.clone())).collect()
 }
 
@@ -65,6 +58,7 @@ pub fn is_filler(word: &str) -> bool {
     FILLERS.binary_search(&word).is_ok()
 }
 
+#[derive(Default)]
 struct WordCutter {
     words: Vec<Word>,
     /// Adjacent characters of a script without spaces, not yet split.
@@ -74,7 +68,7 @@ struct WordCutter {
 }
 
 impl WordCutter {
-    fn cut(&mut self, text: &str) {
+    fn cut(mut self, text: &str) -> Vec<Word> {
         for (start, segment) in text.unicode_word_indices() {
             if self.words.len() >= WORDS_MAX {
                 break;
@@ -93,6 +87,7 @@ impl WordCutter {
         }
         self.flush();
         self.words.truncate(WORDS_MAX);
+        self.words
     }
 
     fn push(&mut self, start: usize, segment: &str) {

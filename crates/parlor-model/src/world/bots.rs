@@ -3,8 +3,7 @@
 use super::file::DEFAULT_DIALECT;
 use super::{Binding, Character, InboxKind, Origin, Topology, World};
 use crate::conversation::Conversation;
-use crate::name::Name;
-use crate::name::Slug;
+use crate::name::{Name, Slug};
 use std::sync::Arc;
 
 impl World {
@@ -77,12 +76,10 @@ impl World {
     /// The dialect of bots that name none.
     #[must_use]
     pub fn dialect_of_bots(&self) -> &str {
-        let told = self
-            .mechanics
-            .get("bots")
-            .and_then(|b| b["dialect"].as_str());
+        let bots = self.mechanics.get("bots");
+        let named = bots.and_then(|bots| bots["dialect"].as_str());
         let first = self.dialects.keys().next().map(String::as_str);
-        told.or(first).unwrap_or(DEFAULT_DIALECT)
+        named.or(first).unwrap_or(DEFAULT_DIALECT)
     }
 
     /// Members of the cast who register themselves.

@@ -71,7 +71,7 @@ impl World {
         let mut refused = Vec::new();
         for newcomer in newcomers {
             // The directory hands out each name once, so bots can clash only with other kinds of character.
-            let alone = taken.is_empty() && self.routing.tells_apart();
+            let alone = taken.is_empty() && self.routing.has_distinct_inboxes();
             if newcomer.origin == Origin::Registered && alone {
                 cast.push(newcomer);
                 continue;

@@ -81,12 +81,11 @@ impl World {
         // Walk back from `to` to the start of its route; a validated world has no cycles.
         let mut gate = to;
         for _ in &self.places {
-            match &gate.via {
-                Some(via) if *via == from.slug => return gate,
-                Some(via) => match self.place(via) {
-                    Some(before) => gate = before,
-                    None => break,
-                },
+            if gate.via.as_ref() == Some(&from.slug) {
+                return gate;
+            }
+            match gate.via.as_ref().and_then(|via| self.place(via)) {
+                Some(before) => gate = before,
                 None => break,
             }
         }

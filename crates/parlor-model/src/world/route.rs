@@ -1,6 +1,7 @@
 //! Names on the bus: route templates and the names they produce for a cast.
 
 use crate::name::Slug;
+use crate::text::fnv1a;
 use crate::world::{Character, Origin};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -59,8 +60,7 @@ pub struct Routing {
 }
 
 /// A name with placeholders: `{Name}`, `{slug}`, `{world}`, `{place}`, `{a}`, `{b}`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "String", into = "String")]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Template {
     text: String,
     parts: Vec<TemplatePart>,
@@ -154,15 +154,13 @@ impl Template {
         left == Some("")
     }
 
-    fn each_part(&self, values: &[(&str, &str)], mut part: impl FnMut(&str)) {
-        for TemplatePart {
-            before,
-            placeholder,
-        } in &self.parts
-        {
-            part(before);
-            let value = values.iter().find(|(name, _)| Some(*name) == *placeholder);
-            part(value.map_or("", |(_, value)| value));
+    fn each_part(&self, values: &[(&str, &str)], mut visit: impl FnMut(&str)) {
+        for part in &self.parts {
+            visit(&part.before);
+            let value = values
+                .iter()
+                .find(|(name, _)| Some(*name) == part.placeholder);
+            visit(value.map_or("", |(_, value)| value));
         }
     }
 }
@@ -170,19 +168,6 @@ impl Template {
 impl fmt::Display for Template {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text)
-    }
-}
-
-impl TryFrom<String> for Template {
-    type Error = TemplateError;
-    fn try_from(text: String) -> Result<Self, Self::Error> {
-        Self::new(text)
-    }
-}
-
-impl From<Template> for String {
-    fn from(template: Template) -> Self {
-        template.text
     }
 }
 
@@ -234,7 +219,7 @@ impl Routing {
     }
 
     /// True when no two characters have the same inbox.
-    pub(super) fn tells_apart(&self) -> bool {
+    pub(super) fn has_distinct_inboxes(&self) -> bool {
         self.inbox != InboxKind::Character || self.queue.uses("slug") || self.queue.uses("Name")
     }
 
@@ -242,7 +227,7 @@ impl Routing {
     pub fn inbox_of(&self, world: &Slug, character: &Character) -> String {
         match &character.inbox {
             Some(own) => format!("{}{own}", self.prefix),
-            None => self.shard_of(Self::fill(&self.queue, world, character), character),
+            None => self.shard_of(self.queue.fill(&values(world, character)), character),
         }
     }
 
@@ -260,7 +245,7 @@ impl Routing {
     pub fn key_of(&self, world: &Slug, character: &Character) -> String {
         match &character.inbox {
             Some(own) => own.clone(),
-            None => self.shard_of(Self::fill(&self.key, world, character), character),
+            None => self.shard_of(self.key.fill(&values(world, character)), character),
         }
     }
 
@@ -270,10 +255,7 @@ impl Routing {
         if self.shards <= 1 {
             return name;
         }
-        let slug = character.slug.as_str().bytes();
-        let hash = slug.fold(0x811c_9dc5_u32, |hash, byte| {
-            (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
-        });
+        let hash = fnv1a(character.slug.as_str());
         format!("{name}.{}", hash % self.shards)
     }
 
@@ -317,10 +299,6 @@ impl Routing {
     pub fn inbox_of_two(&self, world: &Slug, a: &str, b: &str) -> String {
         self.queue
             .fill(&[("a", a), ("b", b), ("world", world.as_str())])
-    }
-
-    fn fill(template: &Template, world: &Slug, character: &Character) -> String {
-        template.fill(&values(world, character))
     }
 }
 

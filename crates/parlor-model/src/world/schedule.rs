@@ -28,9 +28,7 @@ impl Schedule {
     /// True for a valid cron expression: minute, hour, day of month, month, day of week.
     #[must_use]
     pub fn is_time(time: &str) -> bool {
-        time.len() <= TIME_BYTES_MAX
-            && time.split_ascii_whitespace().count() == FIELDS
-            && parser().parse(time).is_ok()
+        parse(time).is_some()
     }
 
     /// Parses the times and the zone.
@@ -38,16 +36,10 @@ impl Schedule {
     /// # Errors
     /// The index of the invalid time, or `None` if the zone is invalid.
     pub fn new(times: &[String], zone: &str, batch: u32) -> Result<Self, Option<usize>> {
-        let parser = parser();
-        let mut parsed = Vec::with_capacity(times.len());
-        for (place, time) in times.iter().enumerate() {
-            if !Self::is_time(time) {
-                return Err(Some(place));
-            }
-            parsed.push(parser.parse(time).map_err(|_| Some(place))?);
-        }
+        let times = times.iter().enumerate();
+        let times = times.map(|(index, time)| parse(time).ok_or(Some(index)));
         Ok(Self {
-            times: parsed,
+            times: times.collect::<Result<_, _>>()?,
             zone: zone.parse().map_err(|_| None)?,
             batch,
         })
@@ -81,11 +73,14 @@ impl Schedule {
     }
 }
 
-fn parser() -> CronParser {
-    CronParser::builder()
+fn parse(time: &str) -> Option<Cron> {
+    if time.len() > TIME_BYTES_MAX || time.split_ascii_whitespace().count() != FIELDS {
+        return None;
+    }
+    let parser = CronParser::builder()
         .seconds(Seconds::Disallowed)
-        .year(Year::Disallowed)
-        .build()
+        .year(Year::Disallowed);
+    parser.build().parse(time).ok()
 }
 
 #[cfg(test)]
