@@ -34,8 +34,9 @@ pub const TYPE_ARRIVAL: &str = "parlor.characters.arrival";
 pub const TYPE_WROTE: &str = "parlor.session.wrote";
 pub const TYPE_ANSWERED: &str = "parlor.session.answered";
 
-/// What an envelope tells its recipient.
-#[derive(Debug, Clone, PartialEq)]
+/// What an envelope tells its recipient. It serialises as the data alone, without the type.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[serde(untagged)]
 pub enum EventBody {
     /// You open this conversation.
     Opening(Opening),
@@ -89,11 +90,11 @@ impl EventBody {
         }
         Some(match kind {
             TYPE_OPENING => serde_json::from_slice(data).map(Self::Opening),
-            TYPE_SAID => serde_json::from_slice(data).map(|m| Self::Said(Arc::new(m))),
-            TYPE_OVERHEARD => serde_json::from_slice(data).map(|m| Self::Overheard(Arc::new(m))),
+            TYPE_SAID => serde_json::from_slice(data).map(Self::Said),
+            TYPE_OVERHEARD => serde_json::from_slice(data).map(Self::Overheard),
             TYPE_WROTE => serde_json::from_slice(data).map(Self::Wrote),
             TYPE_ANSWERED => serde_json::from_slice(data).map(Self::Answered),
-            TYPE_ARRIVAL => serde_json::from_slice(data).map(|m| Self::Arrival(Box::new(m))),
+            TYPE_ARRIVAL => serde_json::from_slice(data).map(Self::Arrival),
             TYPE_AGAIN => Redelivery::from_json(data).map(|again| Self::Again(Box::new(again))),
             _ => return None,
         })
@@ -261,16 +262,7 @@ impl Envelope {
     /// it is enough to rebuild the body.
     #[must_use]
     pub fn record(&self) -> Vec<u8> {
-        let json = match &self.body {
-            EventBody::Opening(opening) => serde_json::to_vec(opening),
-            EventBody::Said(message) | EventBody::Overheard(message) => {
-                serde_json::to_vec(&**message)
-            }
-            EventBody::Wrote(event) | EventBody::Answered(event) => serde_json::to_vec(event),
-            EventBody::Arrival(made) => serde_json::to_vec(made),
-            EventBody::Again(again) => again.to_json(),
-        };
-        json.expect("strings, numbers and lists of strings always serialise")
+        serde_json::to_vec(&self.body).expect("strings, numbers and lists always serialise")
     }
 
     /// Decodes an envelope. `attribute` looks up an attribute by its unprefixed name (`traceparent` too).

@@ -3,7 +3,7 @@
 use super::{Envelope, EventBody};
 use crate::id::EventId;
 use crate::travel::Move;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 use std::sync::Arc;
 
 pub const TYPE_AGAIN: &str = "parlor.event.again";
@@ -23,43 +23,33 @@ pub struct Redelivery {
 }
 
 #[derive(Serialize, Deserialize)]
-struct RedeliveryJson {
+struct RedeliveryJson<Data> {
     first: EventId,
     #[serde(default)]
     tries: u32,
     #[serde(rename = "type")]
     kind: String,
-    data: serde_json::Value,
+    data: Data,
 }
 
-impl Redelivery {
-    /// As JSON: `{"first": .., "tries": .., "type": .., "data": ..}`.
-    ///
-    /// # Errors
-    /// Never for a value that came from a decoded envelope.
-    pub fn to_json(&self) -> Result<Vec<u8>, serde_json::Error> {
-        let data = match &self.body {
-            EventBody::Opening(opening) => serde_json::to_value(opening)?,
-            EventBody::Said(message) | EventBody::Overheard(message) => {
-                serde_json::to_value(&**message)?
-            }
-            EventBody::Wrote(event) | EventBody::Answered(event) => serde_json::to_value(event)?,
-            EventBody::Arrival(made) => serde_json::to_value(made)?,
-            EventBody::Again(_) => serde_json::Value::Null,
-        };
-        serde_json::to_vec(&RedeliveryJson {
+impl Serialize for Redelivery {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let json = RedeliveryJson {
             first: self.first,
             tries: self.tries,
             kind: self.body.kind().to_owned(),
-            data,
-        })
+            data: &self.body,
+        };
+        json.serialize(serializer)
     }
+}
 
+impl Redelivery {
     /// # Errors
     /// The parser's error; a redelivery nested in another is also an error.
     pub fn from_json(data: &[u8]) -> Result<Self, serde_json::Error> {
         use serde::de::Error;
-        let wire: RedeliveryJson = serde_json::from_slice(data)?;
+        let wire: RedeliveryJson<serde_json::Value> = serde_json::from_slice(data)?;
         if wire.kind == TYPE_AGAIN {
             return Err(Error::custom("an event that comes again holds another one"));
         }
