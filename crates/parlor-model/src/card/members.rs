@@ -42,18 +42,10 @@ impl Members {
         let wrong = |error: serde_json::Error| CardError::Json(error.to_string());
         if text.trim_start().starts_with('[') {
             let items: Vec<Box<RawValue>> = serde_json::from_str(text).map_err(wrong)?;
-            let objects = items.iter().map(|raw| serde_json::from_str(raw.get()));
-            return Ok(objects.filter_map(Result::ok).collect());
+            return Ok(of_type(&items, usize::MAX));
         }
-        let mut all = serde_json::Deserializer::from_str(text).into_iter::<Self>();
-        let Some(first) = all.next() else {
-            return Ok(Vec::new());
-        };
-        let mut objects = vec![first.map_err(wrong)?];
-        for object in all {
-            objects.push(object.map_err(wrong)?);
-        }
-        Ok(objects)
+        let objects = serde_json::Deserializer::from_str(text).into_iter();
+        objects.collect::<Result<_, _>>().map_err(wrong)
     }
 
     /// The value under this key, if it is of this type.
@@ -74,14 +66,8 @@ impl Members {
 
     /// At most `max` strings of a list.
     pub(super) fn texts(&self, key: &str, max: usize) -> Vec<String> {
-        let Some(items) = self.get::<Vec<Box<RawValue>>>(key) else {
-            return Vec::new();
-        };
-        items
-            .iter()
-            .filter_map(|raw| serde_json::from_str(raw.get()).ok())
-            .take(max)
-            .collect()
+        let items: Vec<Box<RawValue>> = self.get(key).unwrap_or_default();
+        of_type(&items, max)
     }
 
     /// The strings of a list, or a single string given instead of the list.
@@ -106,11 +92,7 @@ impl Members {
             }
             _ => return Vec::new(),
         };
-        items
-            .iter()
-            .filter_map(|raw| serde_json::from_str(raw.get()).ok())
-            .take(max)
-            .collect()
+        of_type(&items, max)
     }
 
     /// A number, which may be written as a string.
@@ -201,6 +183,12 @@ impl Members {
             self.put(key, value);
         }
     }
+}
+
+/// The first `max` items that are of type `T`.
+fn of_type<T: DeserializeOwned>(items: &[Box<RawValue>], max: usize) -> Vec<T> {
+    let parsed = items.iter().map(|raw| serde_json::from_str(raw.get()));
+    parsed.filter_map(Result::ok).take(max).collect()
 }
 
 /// A boolean, which may be written as a number.

@@ -74,8 +74,8 @@ impl Card {
 
 /// Notes on the lorebook entries that are too long for a prompt.
 fn without_room(book: &Book, room: LoreBudget) -> Vec<String> {
-    let told = book.entries.iter().filter(|entry| entry.enabled);
-    let (constant, others): (Vec<_>, Vec<_>) = told.partition(|entry| entry.is_constant());
+    let enabled = book.entries.iter().filter(|entry| entry.enabled);
+    let (constant, others): (Vec<_>, Vec<_>) = enabled.partition(|entry| entry.is_constant());
     let mut notes = Vec::new();
     let wanted: usize = constant.iter().map(|entry| tokens(&entry.content)).sum();
     if wanted > room.constant_tokens {

@@ -86,20 +86,19 @@ impl Card {
     /// How its character writes to people: role-play, unless the card says otherwise.
     #[must_use]
     pub fn style(&self) -> Style {
-        let extensions = self.data.object("extensions");
-        let own = extensions.and_then(|extensions| extensions.object(PARLOR));
-        let style = own.and_then(|own| own.get("style"));
-        style.unwrap_or(Style::Roleplay)
+        self.own_members().get("style").unwrap_or(Style::Roleplay)
+    }
+
+    fn own_members(&self) -> Members {
+        let extensions = self.data.object("extensions").unwrap_or_default();
+        extensions.object(PARLOR).unwrap_or_default()
     }
 
     /// The card's Parlor-specific data; missing or invalid values are left out, except for an invalid
     /// visibility, which is private.
     #[must_use]
     pub fn own(&self) -> ParlorExtension {
-        let extensions = self.data.object("extensions");
-        let Some(own) = extensions.and_then(|extensions| extensions.object(PARLOR)) else {
-            return ParlorExtension::default();
-        };
+        let own = self.own_members();
         let mut traits: BTreeMap<String, f64> = own.get("traits").unwrap_or_default();
         traits.retain(|name, value| TRAITS.contains(&name.as_str()) && (0.0..=1.0).contains(value));
         let dialect = own.text("dialect");

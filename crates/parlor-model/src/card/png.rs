@@ -17,27 +17,20 @@ pub fn is_png(bytes: &[u8]) -> bool {
 
 /// The picture without any card chunks or trailing data.
 pub(super) fn picture(bytes: &[u8]) -> Result<Vec<u8>, String> {
-    let chunks = chunks(bytes).map_err(|reason| format!("is damaged: {reason}"))?;
-    let (width, height) = sides(&chunks).ok_or("is damaged: it does not begin with its size")?;
-    check_sides(width, height)?;
-    let kept: Vec<_> = chunks
-        .into_iter()
-        .filter(|chunk| !chunk.is_of_card())
-        .collect();
-    Ok(assemble(&kept))
+    let mut chunks = chunks(bytes).map_err(|reason| format!("is damaged: {reason}"))?;
+    check_sides(&chunks[0])?;
+    chunks.retain(|chunk| !chunk.is_of_card());
+    Ok(assemble(&chunks))
 }
 
 /// The picture with any existing card replaced by these (keyword, text) chunks.
 pub(super) fn with_texts(bytes: &[u8], texts: &[(&str, String)]) -> Result<Vec<u8>, CardError> {
-    let chunks = chunks(bytes).map_err(CardError::Png)?;
     let bodies: Vec<Vec<u8>> = texts
         .iter()
         .map(|(keyword, text)| [keyword.as_bytes(), b"\0", text.as_bytes()].concat())
         .collect();
-    let mut all: Vec<_> = chunks
-        .into_iter()
-        .filter(|chunk| !chunk.is_of_card())
-        .collect();
+    let mut all = chunks(bytes).map_err(CardError::Png)?;
+    all.retain(|chunk| !chunk.is_of_card());
     // Before the pixels: some readers look no further.
     let place = all
         .iter()
@@ -68,20 +61,12 @@ pub(super) fn plain(width: u32, height: u32, colour: [u8; 3]) -> Vec<u8> {
     )
     .read_to_end(&mut pixels)
     .expect("reading from memory cannot fail");
-    assemble(&[
-        Chunk {
-            kind: *b"IHDR",
-            data: &header,
-        },
-        Chunk {
-            kind: *b"IDAT",
-            data: &pixels,
-        },
-        Chunk {
-            kind: *b"IEND",
-            data: &[],
-        },
-    ])
+    let chunks = [(*b"IHDR", header), (*b"IDAT", pixels), (*b"IEND", vec![])];
+    assemble(
+        &chunks
+            .each_ref()
+            .map(|(kind, data)| Chunk { kind: *kind, data }),
+    )
 }
 
 /// One chunk: four letters and its data.
@@ -96,12 +81,8 @@ pub struct Chunk<'a> {
 impl Chunk<'_> {
     /// The keyword of a text chunk of any form.
     fn keyword(&self) -> Option<&[u8]> {
-        matches!(&self.kind, b"tEXt" | b"zTXt" | b"iTXt").then(|| {
-            self.data
-                .split(|byte| *byte == 0)
-                .next()
-                .unwrap_or_default()
-        })
+        let is_text = matches!(&self.kind, b"tEXt" | b"zTXt" | b"iTXt");
+        is_text.then(|| self.data.split(|byte| *byte == 0).next())?
     }
 
     /// True for a text of any form under this keyword.
@@ -124,7 +105,9 @@ impl Chunk<'_> {
 }
 
 /// Rejects dimensions that would cost a viewer too much memory.
-fn check_sides(width: u32, height: u32) -> Result<(), String> {
+fn check_sides(header: &Chunk<'_>) -> Result<(), String> {
+    let (numbers, _) = header.data.as_chunks();
+    let [width, height] = [numbers[0], numbers[1]].map(u32::from_be_bytes);
     if width == 0 || height == 0 || width > PICTURE_SIDE_MAX || height > PICTURE_SIDE_MAX {
         return Err(format!(
             "is {width} x {height} pixels; 1 to {PICTURE_SIDE_MAX} each way are kept"
@@ -133,13 +116,8 @@ fn check_sides(width: u32, height: u32) -> Result<(), String> {
     Ok(())
 }
 
-fn sides(chunks: &[Chunk<'_>]) -> Option<(u32, u32)> {
-    let header = &chunks.first()?.data;
-    let number = |at: usize| Some(u32::from_be_bytes(header.get(at..at + 4)?.try_into().ok()?));
-    Some((number(0)?, number(4)?))
-}
-
-/// The chunks up to the end of the picture, each with the right sum. There is a first and a last.
+/// The chunks up to the end of the picture, each with the right checksum. The first is a whole `IHDR`, and the
+/// last is `IEND`.
 ///
 /// # Errors
 /// How the picture is damaged.

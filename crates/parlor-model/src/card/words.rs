@@ -115,15 +115,16 @@ impl Card {
     pub fn examples(&self, filling: &MacroValues) -> Vec<Example> {
         let text = cut(&self.fields().mes_example, super::limits::TEXT_BYTES_MAX);
         let mut examples = Vec::new();
-        let mut lines = Vec::new();
+        let mut lines: Vec<ExampleLine> = Vec::new();
         for line in text.lines() {
             if line.trim().eq_ignore_ascii_case("<start>") {
                 push_example(&mut examples, std::mem::take(&mut lines));
             } else if let Some((by_me, words)) = self.speaker_of(line) {
-                lines.push((by_me, words.trim().to_owned()));
-            } else if let Some((_, words)) = lines.last_mut() {
-                words.push('\n');
-                words.push_str(line);
+                let text = words.trim().to_owned();
+                lines.push(ExampleLine { by_me, text });
+            } else if let Some(last) = lines.last_mut() {
+                last.text.push('\n');
+                last.text.push_str(line);
             }
         }
         push_example(&mut examples, lines);
@@ -140,13 +141,8 @@ impl Card {
         // A macro with an argument has a colon of its own.
         let who = who.trim();
         let is = |names: &[&str]| names.iter().any(|name| who.eq_ignore_ascii_case(name));
-        if is(&[
-            "{{char}}",
-            "<bot>",
-            "<char>",
-            &self.fields().name,
-            self.fields().short_name(),
-        ]) {
+        let fields = self.fields();
+        if is(&["{{char}}", "<bot>", "<char>"]) || is(&[&fields.name, fields.short_name()]) {
             Some((true, words))
         } else if is(&["{{user}}", "<user>"]) {
             Some((false, words))
@@ -156,12 +152,8 @@ impl Card {
     }
 }
 
-fn push_example(examples: &mut Vec<Example>, lines: Vec<(bool, String)>) {
-    let lines: Vec<ExampleLine> = lines
-        .into_iter()
-        .map(|(by_me, text)| ExampleLine { by_me, text })
-        .take(EXAMPLES_MAX)
-        .collect();
+fn push_example(examples: &mut Vec<Example>, mut lines: Vec<ExampleLine>) {
+    lines.truncate(EXAMPLES_MAX);
     if !lines.is_empty() && examples.len() < EXAMPLES_MAX {
         examples.push(Example { lines });
     }

@@ -47,8 +47,8 @@ pub fn active<'b>(
         book,
         talk,
         named: named.unwrap_or_default(),
-        depths: vec![NEVER; book.keys.count()],
-        in_lore: vec![false; book.keys.count()],
+        depths: vec![NEVER; book.keys.count],
+        in_lore: vec![false; book.keys.count],
         is_active: vec![false; book.entries.len()],
         groups: BTreeSet::new(),
     };
@@ -114,7 +114,7 @@ impl<'b> LoreSearch<'_, 'b> {
             let speaker = self.talk.speakers.get(index).copied().unwrap_or_default();
             for key in &self.named {
                 if key.is_in(speaker) || key.is_in(line) {
-                    depths[key.id()] = depths[key.id()].min(depth);
+                    depths[key.id] = depths[key.id].min(depth);
                 }
             }
             room.take(line.len());
@@ -280,10 +280,7 @@ impl<'b> LoreSearch<'_, 'b> {
             .collect();
         let shares = active.into_iter().zip(share(&wishes, room));
         let mut fitting: Vec<ActiveEntry<'_>> = shares
-            .filter_map(|(entry, tokens)| {
-                let tokens = tokens?;
-                Some(ActiveEntry { entry, tokens })
-            })
+            .filter_map(|(entry, tokens)| tokens.map(|tokens| ActiveEntry { entry, tokens }))
             .collect();
         // Stable sort: entries with the same `order` keep their sequence in the book.
         fitting.sort_by(|a, b| a.entry.order.total_cmp(&b.entry.order));

@@ -87,16 +87,9 @@ impl DecoratorState {
             // These three are Risu's.
             "match_full_word" => return first(&mut said.whole_words, Some(true)),
             "match_partial_word" => return first(&mut said.whole_words, Some(false)),
-            "probability" => {
-                return first(
-                    &mut said.probability,
-                    number.map(|percent| percent.min(100)),
-                );
-            }
+            "probability" => return first(&mut said.probability, number.map(|n| n.min(100))),
             "activate_only_after" => return first(&mut said.only_after, number),
-            "activate_only_every" => {
-                return first(&mut said.only_every, number.filter(|n| *n > 0));
-            }
+            "activate_only_every" => return first(&mut said.only_every, number.filter(|n| *n > 0)),
             "scan_depth" => return first(&mut said.scan_depth, number),
             "is_greeting" => return first(&mut said.greeting, number.map(|n| n as usize)),
             "depth" => return first(&mut self.depth, depth(value)),

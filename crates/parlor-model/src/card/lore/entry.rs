@@ -288,7 +288,7 @@ impl LoreEntry {
     }
 
     /// False if nothing can activate the entry.
-    fn can_be_told(&self) -> bool {
+    fn can_be_activated(&self) -> bool {
         self.constant || self.decorators.activate || !self.keys.is_empty()
     }
 }
@@ -307,7 +307,7 @@ impl UnusedSettings {
         if !entry.enabled || entry.content.trim().is_empty() {
             return;
         }
-        if !entry.can_be_told() {
+        if !entry.can_be_activated() {
             self.silent.push(entry.title());
         }
         if settings.extensions.is_empty() {

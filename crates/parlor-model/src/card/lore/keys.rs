@@ -27,8 +27,9 @@ const NAMES: [&str; 6] = [
 pub(super) struct LoreKeys {
     plain: Vec<PlainKeys>,
     patterns: Vec<(Regex, KeyId)>,
-    named: Vec<(PlainMatch, String, KeyId)>,
-    count: usize,
+    named: Vec<NamedKey>,
+    /// How many distinct keys there are.
+    pub(super) count: usize,
 }
 
 /// Keys that are matched in the same way.
@@ -47,11 +48,12 @@ struct PlainMatch {
     whole: bool,
 }
 
-/// A key whose name macros have been replaced with the speakers' names.
+/// A key with name macros, which [`LoreKeys::named`] replaces with the speakers' names.
+#[derive(Debug, Clone)]
 pub(super) struct NamedKey {
     how: PlainMatch,
     text: String,
-    id: KeyId,
+    pub(super) id: KeyId,
 }
 
 impl NamedKey {
@@ -66,26 +68,17 @@ impl NamedKey {
         text.match_indices(&self.text)
             .any(|(at, found)| !self.how.whole || is_whole(text, at, at + found.len()))
     }
-
-    pub(super) fn id(&self) -> KeyId {
-        self.id
-    }
 }
 
 impl LoreKeys {
-    pub(super) fn count(&self) -> usize {
-        self.count
-    }
-
     /// The keys that contain name macros, with the names filled in.
     pub(super) fn named(&self, filling: &MacroValues) -> Vec<NamedKey> {
-        let keys = self.named.iter().map(|(how, text, id)| {
-            let text = filling.fill("lore/key", text);
-            NamedKey {
-                how: *how,
-                text: if how.exact { text } else { text.to_lowercase() },
-                id: *id,
+        let keys = self.named.iter().map(|key| {
+            let mut text = filling.fill("lore/key", &key.text);
+            if !key.how.exact {
+                text = text.to_lowercase();
             }
+            NamedKey { text, ..*key }
         });
         keys.filter(|key| !key.text.trim().is_empty()).collect()
     }
@@ -276,7 +269,10 @@ impl KeysBuilder {
                     ids.push(id);
                     texts.push(text);
                 }
-                KeyForm::Named(how) => named.push((*how, text.clone(), id)),
+                KeyForm::Named(how) => {
+                    let (how, text) = (*how, text.clone());
+                    named.push(NamedKey { how, text, id });
+                }
                 KeyForm::Pattern { exact } => {
                     patterns.extend(compile(text, *exact).ok().map(|pattern| (pattern, id)));
                 }
