@@ -1,6 +1,6 @@
 //! Parses dates as chats write them: in some country's format, without saying which.
 
-use super::is_mark;
+use super::is_space_or_mark;
 use chrono::{Datelike, NaiveDate, NaiveDateTime};
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -79,13 +79,13 @@ impl Stamp {
     /// Parses `31/12/23, 11:59 PM`, `31.12.2023 klo 23.59.58`, `2023-12-31 23 h 59` and similar: three numbers
     /// separated by `/`, `.` or `-`, then two or three separated by `:`, `.` or `h`. Digits may be in any script.
     pub(super) fn read(text: &str) -> Option<Self> {
-        if text.len() > STAMP_BYTES_MAX || !text.starts_with(is_digit) {
+        if text.len() > STAMP_BYTES_MAX || !text.starts_with(|c| digit(c).is_some()) {
             return None;
         }
         // The UTF-8 lead bytes of other scripts' digits.
         let may_begin_digit = |byte: u8| matches!(byte, 0xd9 | 0xdb | 0xe0 | 0xe1 | 0xef);
         let text: Cow<'_, str> = if text.bytes().any(may_begin_digit) {
-            text.chars().map(with_ascii_digit).collect()
+            text.chars().map(|c| digit(c).unwrap_or(c)).collect()
         } else {
             text.into()
         };
@@ -93,24 +93,16 @@ impl Stamp {
         let mut gaps = [""; 6];
         let (mut count, mut end) = (0, 0);
         let bytes = text.as_bytes();
+        let add_digit = |number: u32, digit: &u8| 10 * number + u32::from(digit - b'0');
         while let Some(gap) = bytes[end..].iter().position(u8::is_ascii_digit) {
             let start = end + gap;
-            let digits = bytes[start..]
-                .iter()
-                .take_while(|byte| byte.is_ascii_digit());
-            let (width, number) = digits.fold((0, 0u32), |(width, number), digit| {
-                (
-                    width + 1,
-                    number
-                        .wrapping_mul(10)
-                        .wrapping_add(u32::from(digit - b'0')),
-                )
-            });
+            let digits = bytes[start..].iter().take_while(|b| b.is_ascii_digit());
+            let width = digits.count();
             if count == numbers.len() || width > 4 {
                 return None;
             }
             gaps[count] = bare(&text[end..start]);
-            numbers[count] = number;
+            numbers[count] = bytes[start..start + width].iter().fold(0, add_digit);
             count += 1;
             end = start + width;
         }
@@ -157,26 +149,18 @@ fn date([a, b, c]: [u32; 3], order: DateOrder) -> Option<NaiveDate> {
     (date.year() >= YEAR_MIN).then_some(date)
 }
 
-/// The value of a digit in any script.
-pub(super) fn digit(c: char) -> Option<u32> {
+/// The ASCII form of a digit in any script.
+pub(super) fn digit(c: char) -> Option<char> {
     if c.is_ascii() {
-        return c.to_digit(10);
+        return c.is_ascii_digit().then_some(c);
     }
     let value = |zero: &char| u32::from(c).checked_sub(u32::from(*zero));
-    ZEROS.iter().filter_map(value).find(|value| *value < 10)
-}
-
-fn with_ascii_digit(c: char) -> char {
-    let digit = digit(c).and_then(|digit| char::from_digit(digit, 10));
-    digit.unwrap_or(c)
-}
-
-fn is_digit(c: char) -> bool {
-    digit(c).is_some()
+    let mut values = ZEROS.iter().filter_map(value);
+    values.find_map(|value| char::from_digit(value, 10))
 }
 
 fn bare(gap: &str) -> &str {
-    gap.trim_matches(|c: char| c.is_whitespace() || is_mark(c) || ",،、;".contains(c))
+    gap.trim_matches(|c: char| is_space_or_mark(c) || ",،、;".contains(c))
 }
 
 fn separator(gap: &str) -> Option<char> {
@@ -208,14 +192,12 @@ fn hour_of(hour: u32, before: &str, behind: &str) -> Option<(u32, DayPeriod)> {
         }
         if let Some(known) = day_period(words) {
             let is_american = is_behind && matches!(words, "AM" | "PM");
-            (from, clock) = (
-                Some(known),
-                if is_american {
-                    DayPeriod::American
-                } else {
-                    DayPeriod::Halves
-                },
-            );
+            from = Some(known);
+            clock = if is_american {
+                DayPeriod::American
+            } else {
+                DayPeriod::Halves
+            };
         } else if words.chars().filter(|c| c.is_alphabetic()).count() > WORD_CHARS_MAX {
             return None;
         } else if is_behind && !is_word_for_hours(words) {
@@ -237,7 +219,7 @@ fn day_period(words: &str) -> Option<u32> {
     if words.eq_ignore_ascii_case("pm") {
         return Some(12);
     }
-    let is_letter = |c: &char| !c.is_whitespace() && !is_mark(*c) && !".,'’".contains(*c);
+    let is_letter = |c: &char| !is_space_or_mark(*c) && !".,'’".contains(*c);
     let word: String = words.chars().filter(is_letter).collect();
     DAY_PERIODS.get(word.to_lowercase().as_str()).copied()
 }
@@ -262,7 +244,7 @@ pub(super) struct Guess {
 }
 
 /// The evidence against a date order.
-#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Default, Clone, Copy)]
 struct Evidence {
     /// The number of invalid dates.
     impossible: u32,
@@ -274,6 +256,11 @@ struct Evidence {
 }
 
 impl Evidence {
+    /// Lower is likelier.
+    fn weight(self) -> (u32, u32, u64) {
+        (self.impossible, self.back, self.days)
+    }
+
     fn see(&mut self, date: Option<NaiveDate>) {
         let Some(date) = date else {
             self.impossible += 1;
@@ -316,18 +303,12 @@ impl Guess {
 
     pub(super) fn likeliest(&self) -> DateOrder {
         let weigh = |place: usize| {
-            let Evidence {
-                impossible,
-                back,
-                days,
-                ..
-            } = self.evidence[place];
             let is_unusual = match ORDERS[place] {
                 DateOrder::DayMonthYear => self.is_american,
                 DateOrder::MonthDayYear => !self.is_american,
                 DateOrder::YearMonthDay => true,
             };
-            (impossible, back, days, is_unusual, place)
+            (self.evidence[place].weight(), is_unusual, place)
         };
         let best = (0..ORDERS.len()).min_by_key(|place| weigh(*place));
         best.map_or(DateOrder::DayMonthYear, |place| ORDERS[place])
@@ -336,14 +317,7 @@ impl Guess {
     /// Notes for the user about ambiguous dates and times.
     pub(super) fn notes(&self) -> Vec<String> {
         let mut notes = Vec::new();
-        let [day, month, _] = self.evidence.map(
-            |Evidence {
-                 impossible,
-                 back,
-                 days,
-                 ..
-             }| (impossible, back, days),
-        );
+        let [day, month, _] = self.evidence.map(Evidence::weight);
         if day == month && self.dates > 0 && self.last.is_some_and(|[a, b, _]| a <= 12 && a != b) {
             let first = if self.likeliest() == DateOrder::MonthDayYear {
                 "month"

@@ -83,7 +83,7 @@ fn markup(head: &str) -> FormatGuess {
 
 /// Checks the keys unique to one program before those that several use.
 fn json(head: &str) -> FormatGuess {
-    const TELLING: [(&[&str], ChatFormat); 13] = [
+    const KEYS: [(&[&str], ChatFormat); 13] = [
         (&["conversationId", "createdAt"], ChatFormat::Parlor),
         (&["chat_metadata"], ChatFormat::SillyTavern),
         (&["is_user", "mes"], ChatFormat::SillyTavern),
@@ -102,11 +102,11 @@ fn json(head: &str) -> FormatGuess {
     let is_slack = head.starts_with('[') && ["ts", "type"].iter().all(has);
     // A full Telegram account export starts with contacts, which may be longer than the part examined.
     let is_account = head.contains("\"about\"") && head.contains("Telegram");
-    let mut telling = TELLING.iter().filter(|(keys, _)| keys.iter().all(has));
+    let mut matching = KEYS.iter().filter(|(keys, _)| keys.iter().all(has));
     let format = if is_slack {
         Some(ChatFormat::Slack)
     } else {
-        telling.next().map(|(_, format)| *format)
+        matching.next().map(|(_, format)| *format)
     };
     format
         .or(is_account.then_some(ChatFormat::Telegram))

@@ -5,15 +5,13 @@ use super::objects::{ObjectContent, RichText, Shape, moment};
 
 pub(super) struct Discord;
 
-#[derive(serde::Deserialize)]
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
 struct DiscordMessage {
-    #[serde(rename = "type", default)]
+    #[serde(rename = "type")]
     kind: RichText,
-    #[serde(default)]
     timestamp: RichText,
-    #[serde(default)]
     content: RichText,
-    #[serde(default)]
     author: Author,
 }
 

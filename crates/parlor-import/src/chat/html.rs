@@ -1,14 +1,12 @@
 //! Chats as HTML pages, the default export format of Telegram Desktop and DiscordChatExporter.
 
 use super::input::BoundedReader;
-use super::objects::NOBODY;
 use super::sms::{entity, unescaped};
 use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
 use chrono::NaiveDateTime;
 use parlor_model::encoding::Utf8Reader;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
-use std::collections::VecDeque;
 use std::io::{BufRead, Read};
 
 /// Largest element, in bytes: an attribute may embed a picture.
@@ -86,7 +84,7 @@ pub(super) struct HtmlReader<R: Read> {
     draft: Option<PartialMessage>,
     /// The previous message's author: consecutive messages by one person show the name only once.
     last_name: String,
-    done: VecDeque<ExportMessage>,
+    done: Option<ExportMessage>,
 }
 
 impl<R: Read> HtmlReader<R> {
@@ -103,7 +101,7 @@ impl<R: Read> HtmlReader<R> {
             open: Vec::new(),
             draft: None,
             last_name: String::new(),
-            done: VecDeque::new(),
+            done: None,
         }
     }
 
@@ -269,10 +267,9 @@ impl<R: Read> HtmlReader<R> {
             skips.media += 1;
             return;
         }
-        let from = Some(&self.last_name).filter(|name| !name.is_empty());
-        self.done.push_back(ExportMessage {
+        self.done = Some(ExportMessage {
             thread: 0,
-            from: from.cloned().unwrap_or_else(|| NOBODY.to_owned()),
+            from: self.last_name.clone(),
             text,
             at: draft.at,
         });
@@ -290,14 +287,8 @@ fn moment(title: &str) -> Option<NaiveDateTime> {
 
 impl<R: Read> FormatReader for HtmlReader<R> {
     fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
-        loop {
-            if let Some(message) = self.done.pop_front() {
-                return Ok(Some(message));
-            }
-            if !self.step(skips)? {
-                return Ok(self.done.pop_front());
-            }
-        }
+        while self.done.is_none() && self.step(skips)? {}
+        Ok(self.done.take())
     }
 
     fn notes(&self) -> Vec<String> {

@@ -1,6 +1,6 @@
 //! Finds the messages in a JSON document of any size, holding only one in memory at a time.
 
-use super::ImportError;
+use super::{BROKEN_OFF, ImportError};
 use parlor_model::encoding::Utf8Reader;
 use std::io::{self, Read};
 
@@ -118,7 +118,7 @@ impl<R: Read> Scanner<R> {
     }
 
     fn broken_off(&self) -> ImportError {
-        self.fault("the file ends in the middle: it was broken off, export it again".to_owned())
+        self.fault(BROKEN_OFF.to_owned())
     }
 
     fn fault(&self, what: String) -> ImportError {
@@ -254,12 +254,7 @@ impl<R: Read> ByteReader<R> {
     }
 
     fn fill(&mut self) -> io::Result<bool> {
-        self.end = loop {
-            match self.input.read(&mut self.buffer) {
-                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-                read => break read?,
-            }
-        };
+        self.end = self.input.read(&mut self.buffer)?;
         self.at = 0;
         Ok(self.end > 0)
     }

@@ -68,6 +68,7 @@ const DETECT_BYTES: usize = 64 << 10;
 const TEXT_BYTES_MAX: usize = 8 << 10;
 /// Longest name of a person, in characters.
 const NAME_CHARS_MAX: usize = 60;
+const BROKEN_OFF: &str = "the file ends in the middle: it was broken off, export it again";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExportMessage {
@@ -362,7 +363,7 @@ fn in_one_line(text: &str, skips: &mut Skips) -> String {
         return text.to_owned();
     }
     let mut line = String::with_capacity(text.len().min(TEXT_BYTES_MAX));
-    for word in text.split(|c: char| c.is_whitespace() || c.is_control() || is_mark(c)) {
+    for word in text.split(|c: char| is_space_or_mark(c) || c.is_control()) {
         if word.is_empty() {
             continue;
         }
@@ -406,7 +407,7 @@ fn clean_name(name: &str) -> String {
         &composed
     };
     let words = name
-        .split(|c: char| c.is_whitespace() || c.is_control() || is_mark(c))
+        .split(|c: char| is_space_or_mark(c) || c.is_control())
         .filter(|word| !word.is_empty() && *word != "~");
     let mut clean = String::new();
     for word in words.take(NAME_CHARS_MAX) {
@@ -419,6 +420,10 @@ fn clean_name(name: &str) -> String {
         Some((end, _)) => clean[..end].trim_end().to_owned(),
         None => clean,
     }
+}
+
+fn is_space_or_mark(c: char) -> bool {
+    c.is_whitespace() || is_mark(c)
 }
 
 /// Invisible marks that exports put around names and texts.

@@ -59,33 +59,31 @@ impl<R: Read, S: Shape> FormatReader for Objects<R, S> {
                 skips.cut += 1;
                 continue;
             };
-            let Ok(said) = self.shape.read(json, object.array) else {
-                skips.malformed_at(object.line);
-                continue;
-            };
-            let ObjectContent::Words {
-                thread,
-                from,
-                text,
-                at,
-            } = said
-            else {
-                skips.system += u64::from(matches!(said, ObjectContent::Notice));
-                continue;
-            };
-            let text = in_one_line(&text, skips);
-            if text.is_empty() {
-                skips.media += 1;
-                continue;
+            match self.shape.read(json, object.array) {
+                Ok(ObjectContent::Words {
+                    thread,
+                    from,
+                    text,
+                    at,
+                }) => {
+                    let text = in_one_line(&text, skips);
+                    if text.is_empty() {
+                        skips.media += 1;
+                        continue;
+                    }
+                    let mut names = from.iter().map(|name| clean_name(name));
+                    let from = names.find(|name| !name.is_empty()).unwrap_or_default();
+                    return Ok(Some(ExportMessage {
+                        thread,
+                        from,
+                        text,
+                        at,
+                    }));
+                }
+                Ok(ObjectContent::Notice) => skips.system += 1,
+                Ok(ObjectContent::Nothing) => {}
+                Err(_) => skips.malformed_at(object.line),
             }
-            let mut names = from.iter().map(|name| clean_name(name));
-            let from = names.find(|name| !name.is_empty());
-            return Ok(Some(ExportMessage {
-                thread,
-                from: from.unwrap_or_else(|| NOBODY.to_owned()),
-                text,
-                at,
-            }));
         }
         Ok(None)
     }

@@ -1,7 +1,7 @@
 //! Recognises the text that WhatsApp generates in place of a message: by its form where it has one, otherwise by the
 //! phrases in WhatsApp's languages (`whatsapp.phrases`).
 
-use super::is_mark;
+use super::{is_mark, is_space_or_mark};
 use aho_corasick::AhoCorasick;
 use std::collections::HashSet;
 use std::sync::LazyLock;
@@ -114,8 +114,7 @@ pub(super) fn words(text: &str) -> &str {
     if let Some(at) = text.rfind(MARK).filter(|at| *at > 0)
         && is_said(&text[at..])
     {
-        let caption =
-            text[..at].trim_end_matches(|c: char| is_mark(c) || c.is_whitespace() || c == '•');
+        let caption = text[..at].trim_end_matches(|c: char| is_space_or_mark(c) || c == '•');
         return if is_document(caption) { "" } else { caption };
     }
     if text.starts_with(MARK) || is_said(text) || is_place(text) {
@@ -136,8 +135,8 @@ fn without_remark(text: &str) -> &str {
         && remark.starts_with(char::is_alphabetic)
         && is_sentence
         && !remark.contains('=')
-        && before.ends_with(|c: char| c.is_whitespace() || is_mark(c));
-    let before = before.trim_end_matches(|c: char| is_mark(c) || c.is_whitespace());
+        && before.ends_with(is_space_or_mark);
+    let before = before.trim_end_matches(is_space_or_mark);
     if before.is_empty() || !(is_marked || is_like_it) {
         return text;
     }
@@ -150,7 +149,7 @@ fn without_remark(text: &str) -> &str {
 
 /// A line that stands for a file: `<Media omitted>`, `<attached: 0001.jpg>`, `IMG-1.jpg (file attached)`.
 fn is_file(line: &str) -> bool {
-    let line = line.trim_matches(|c: char| is_mark(c) || c.is_whitespace());
+    let line = line.trim_matches(is_space_or_mark);
     let inside = line
         .strip_prefix('<')
         .and_then(|line| line.strip_suffix('>'));
@@ -179,8 +178,7 @@ fn is_attached(remark: &str) -> bool {
 /// `Report.pdf`, `Report.pdf • 4 pages`
 fn is_document(text: &str) -> bool {
     let name = text.split(" •").next().unwrap_or(text);
-    !text.contains('\n')
-        && ends_as_file(name.trim_matches(|c: char| is_mark(c) || c.is_whitespace()))
+    !text.contains('\n') && ends_as_file(name.trim_matches(is_space_or_mark))
 }
 
 /// `IMG-20231231-WA0001.jpg`
@@ -194,7 +192,7 @@ fn ends_as_file(text: &str) -> bool {
 }
 
 fn is_said(text: &str) -> bool {
-    let text = text.trim_start_matches(|c: char| is_mark(c) || c.is_whitespace());
+    let text = text.trim_start_matches(is_space_or_mark);
     text.len() < PHRASE_BYTES_MAX
         && PHRASES.beginnings[beginning(text)]
         && PHRASES.said.contains(plain(text).trim())

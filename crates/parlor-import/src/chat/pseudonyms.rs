@@ -53,8 +53,8 @@ impl Pseudonyms {
                 break;
             };
             // A single letter in message text is not treated as a name.
-            let is_telling = part.chars().nth(1).is_some() || part.contains(is_wide);
-            if is_telling && !WORDS.contains(&lower.as_str()) {
+            let is_distinctive = part.chars().nth(1).is_some() || part.contains(is_wide);
+            if is_distinctive && !WORDS.contains(&lower.as_str()) {
                 let mut forms = vec![part.to_owned(), lower.clone(), part.to_uppercase()];
                 forms.sort_unstable();
                 forms.dedup();
@@ -154,11 +154,8 @@ fn made_up(n: usize) -> String {
         at /= parts.len();
         part
     };
-    let name = [draw(&ONSETS), draw(&VOWELS), draw(&MIDDLES), draw(&ENDS)].concat();
-    let mut name = name;
-    if let Some(first) = name.get_mut(..1) {
-        first.make_ascii_uppercase();
-    }
+    let mut name = [draw(&ONSETS), draw(&VOWELS), draw(&MIDDLES), draw(&ENDS)].concat();
+    name[..1].make_ascii_uppercase();
     match n / all {
         0 => name,
         again => format!("{name} {}", again + 1),

@@ -11,25 +11,22 @@ pub(super) struct Signal {
 }
 
 /// One line of either file; only one kind of record is set.
-#[derive(serde::Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Default, serde::Deserialize)]
+#[serde(default, rename_all = "camelCase")]
 struct SignalRecord {
     recipient: Option<Recipient>,
     chat_item: Option<ChatItem>,
     sender: Option<RichText>,
-    #[serde(default)]
     body: RichText,
-    #[serde(default)]
     date: RichText,
 }
 
-#[derive(serde::Deserialize)]
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
 struct Recipient {
-    #[serde(default)]
     id: RichText,
     #[serde(rename = "self")]
     me: Option<serde::de::IgnoredAny>,
-    #[serde(default)]
     contact: SignalContact,
 }
 
@@ -67,14 +64,11 @@ impl SignalContact {
     }
 }
 
-#[derive(serde::Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Default, serde::Deserialize)]
+#[serde(default, rename_all = "camelCase")]
 struct ChatItem {
-    #[serde(default)]
     chat_id: RichText,
-    #[serde(default)]
     author_id: RichText,
-    #[serde(default)]
     date_sent: RichText,
     standard_message: Option<StandardMessage>,
 }

@@ -11,15 +11,13 @@ pub(super) struct SillyTavern {
     character: String,
 }
 
-#[derive(serde::Deserialize)]
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
 struct SillyTavernMessage {
     user_name: Option<RichText>,
     character_name: Option<RichText>,
-    #[serde(default)]
     name: RichText,
-    #[serde(default)]
     is_system: bool,
-    #[serde(default)]
     send_date: RichText,
     mes: Option<RichText>,
 }

@@ -10,21 +10,16 @@ pub(super) struct Slack {
     names: HashMap<String, String>,
 }
 
-#[derive(serde::Deserialize)]
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
 struct SlackMessage {
-    #[serde(rename = "type", default)]
+    #[serde(rename = "type")]
     kind: RichText,
-    #[serde(default)]
     subtype: RichText,
-    #[serde(default)]
     user: RichText,
-    #[serde(default)]
     username: RichText,
-    #[serde(default)]
     user_profile: SlackProfile,
-    #[serde(default)]
     text: RichText,
-    #[serde(default)]
     ts: RichText,
 }
 

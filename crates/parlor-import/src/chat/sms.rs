@@ -1,8 +1,9 @@
 //! The XML of SMS Backup & Restore: `<sms>` and `<mms>` elements of all conversations in one file.
 
+use super::date::digit;
 use super::input::BoundedReader;
 use super::objects::{NOBODY, from_milliseconds};
-use super::{ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
+use super::{BROKEN_OFF, ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
 use chrono::NaiveDateTime;
 use parlor_model::encoding::Utf8Reader;
 use quick_xml::Reader;
@@ -35,6 +36,7 @@ pub(super) struct Sms<R: Read> {
     depth: u32,
     /// Whether the root element has been seen.
     started: bool,
+    has_ended: bool,
 }
 
 #[derive(Default)]
@@ -121,11 +123,6 @@ fn is_same_number(one: &str, other: &str) -> bool {
     same >= one.len().min(other.len()).min(HOME_DIGITS)
 }
 
-/// Digits of any script that a phone may show.
-fn digit(c: char) -> Option<char> {
-    super::date::digit(c).and_then(|digit| char::from_digit(digit, 10))
-}
-
 /// A contact's name; empty if the app wrote a placeholder.
 fn known_name(name: &str) -> String {
     let name = clean_name(name);
@@ -147,6 +144,7 @@ impl<R: Read> Sms<R> {
             open: None,
             depth: 0,
             started: false,
+            has_ended: false,
         }
     }
 
@@ -200,13 +198,9 @@ impl<R: Read> Sms<R> {
     }
 
     fn sms(&mut self, attributes: &Attributes, skips: &mut Skips) -> Option<ExportMessage> {
-        let sent = match attributes.get("type") {
-            "1" => false,
-            "2" => true,
-            _ => {
-                skips.system += 1;
-                return None;
-            }
+        let Some(sent) = is_sent(attributes.get("type")) else {
+            skips.system += 1;
+            return None;
         };
         let address = attributes.get("address");
         let contact = self.contacts.find(address, attributes.get("contact_name"));
@@ -215,8 +209,8 @@ impl<R: Read> Sms<R> {
         } else {
             self.contacts.name(contact)
         };
-        let text = attributes.get("body").to_owned();
-        self.message(vec![contact], from, &text, date(attributes), skips)
+        let text = attributes.get("body");
+        self.message(vec![contact], from, text, date(attributes), skips)
     }
 
     fn close_mms(&mut self, skips: &mut Skips) -> Option<ExportMessage> {
@@ -278,7 +272,8 @@ impl<R: Read> Sms<R> {
         })
     }
 
-    fn next_event(&mut self, skips: &mut Skips) -> Result<XmlStep, ImportError> {
+    /// Processes one parser event; returns the message that it completes, if any.
+    fn next_event(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
         let mut buffer = std::mem::take(&mut self.buffer);
         buffer.clear();
         self.reader.get_mut().begin();
@@ -294,58 +289,45 @@ impl<R: Read> Sms<R> {
                 return Err(self.fault(format!("no well-formed XML: {error}")));
             }
         };
-        let step = match event {
+        let message = match event {
             Event::Start(element) => {
                 self.started = true;
                 self.depth += 1;
                 if self.depth > DEPTH_MAX {
                     return Err(self.fault(format!("nested more than {DEPTH_MAX} deep")));
                 }
-                XmlStep::of(self.element(&element, false, skips))
+                self.element(&element, false, skips)
             }
-            Event::Empty(element) => XmlStep::of(self.element(&element, true, skips)),
+            Event::Empty(element) => self.element(&element, true, skips),
             Event::End(element) => {
                 self.depth = self.depth.saturating_sub(1);
                 if element.name().as_ref() == "mms" {
-                    XmlStep::of(self.close_mms(skips))
+                    self.close_mms(skips)
                 } else {
-                    XmlStep::Nothing
+                    None
                 }
             }
-            Event::Eof => XmlStep::End,
+            Event::Eof if self.started && self.depth == 0 => {
+                self.has_ended = true;
+                None
+            }
+            Event::Eof => return Err(self.fault(BROKEN_OFF)),
             // A document type may define entities; none is ever looked up.
-            _ => XmlStep::Nothing,
+            _ => None,
         };
         self.buffer = buffer;
-        Ok(step)
-    }
-}
-
-enum XmlStep {
-    Message(ExportMessage),
-    Nothing,
-    End,
-}
-
-impl XmlStep {
-    fn of(message: Option<ExportMessage>) -> Self {
-        message.map_or(Self::Nothing, Self::Message)
+        Ok(message)
     }
 }
 
 impl<R: Read> FormatReader for Sms<R> {
     fn next(&mut self, skips: &mut Skips) -> Result<Option<ExportMessage>, ImportError> {
-        loop {
-            match self.next_event(skips)? {
-                XmlStep::Message(message) => return Ok(Some(message)),
-                XmlStep::Nothing => {}
-                XmlStep::End if self.started && self.depth == 0 => return Ok(None),
-                XmlStep::End => {
-                    let what = "the file ends in the middle: it was broken off, export it again";
-                    return Err(self.fault(what));
-                }
+        while !self.has_ended {
+            if let Some(message) = self.next_event(skips)? {
+                return Ok(Some(message));
             }
         }
+        Ok(None)
     }
 
     fn notes(&self) -> Vec<String> {
@@ -353,13 +335,18 @@ impl<R: Read> FormatReader for Sms<R> {
     }
 }
 
+/// Whether a message in this box was sent or received; `None` for drafts and the like.
+fn is_sent(message_box: &str) -> Option<bool> {
+    match message_box {
+        "1" => Some(false),
+        "2" => Some(true),
+        _ => None,
+    }
+}
+
 fn mms(attributes: &Attributes) -> Mms {
     Mms {
-        sent: match attributes.get("msg_box") {
-            "1" => Some(false),
-            "2" => Some(true),
-            _ => None,
-        },
+        sent: is_sent(attributes.get("msg_box")),
         address: attributes.get("address").to_owned(),
         name: attributes.get("contact_name").to_owned(),
         at: date(attributes),

@@ -8,17 +8,14 @@ const GONE: &str = "Deleted account";
 
 pub(super) struct Telegram;
 
-#[derive(serde::Deserialize)]
+#[derive(Default, serde::Deserialize)]
+#[serde(default)]
 struct TelegramMessage {
-    #[serde(rename = "type", default)]
+    #[serde(rename = "type")]
     kind: RichText,
-    #[serde(default)]
     date: RichText,
-    #[serde(default)]
     from: RichText,
-    #[serde(default)]
     from_id: RichText,
-    #[serde(default)]
     text: RichText,
 }
 

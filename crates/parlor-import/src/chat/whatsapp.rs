@@ -7,7 +7,7 @@ use super::input::LineReader;
 use super::phrases::{is_about_group, is_notice, is_opening, words};
 use super::{
     ExportMessage, FormatReader, ImportError, NAME_CHARS_MAX, Skips, TEXT_BYTES_MAX, clean_name,
-    in_one_line, is_mark,
+    in_one_line, is_space_or_mark,
 };
 use parlor_model::encoding::Utf8Reader;
 use std::collections::{HashMap, VecDeque};
@@ -70,30 +70,31 @@ enum StampDelimiter {
 struct MessageHead<'a> {
     stamp: Stamp,
     bracket: StampDelimiter,
+    /// Keeps its leading marks, because they identify text that WhatsApp generated.
     rest: &'a str,
 }
 
 impl<'a> MessageHead<'a> {
     fn read(line: &'a str) -> Option<Self> {
-        let line = line.trim_start_matches(|c: char| is_mark(c) || c.is_whitespace());
+        let line = line.trim_start_matches(is_space_or_mark);
         if let Some(inside) = line.strip_prefix('[') {
             let end = inside.find(']').filter(|end| *end < STAMP_END_MAX)?;
             return Some(Self {
                 stamp: Stamp::read(bare(&inside[..end]))?,
                 bracket: StampDelimiter::Square,
-                rest: bare_start(&inside[end + 1..]),
+                rest: inside[end + 1..].trim_start(),
             });
         }
         // Most continuation lines return here.
         if !line.starts_with(char::is_numeric) {
             return None;
         }
-        let head = &line[..line.floor_char_boundary(STAMP_END_MAX.min(line.len()))];
+        let head = &line[..line.floor_char_boundary(STAMP_END_MAX)];
         let (at, width, bracket) = end_of_stamp(head)?;
         Some(Self {
             stamp: Stamp::read(bare(&line[..at]))?,
             bracket,
-            rest: bare_start(&line[at + width..]),
+            rest: line[at + width..].trim_start(),
         })
     }
 
@@ -108,11 +109,11 @@ impl<'a> MessageHead<'a> {
     fn message(&self) -> Option<(&'a str, &'a str)> {
         let (at, _) = self.rest.match_indices(':').find(|(at, _)| {
             let behind = self.rest[at + 1..].chars().next();
-            behind.is_none_or(|c| c.is_whitespace() || is_mark(c))
+            behind.is_none_or(is_space_or_mark)
         })?;
         let name = &self.rest[..at];
         let is_name = name.chars().nth(NAME_CHARS_MAX + 10).is_none();
-        is_name.then(|| (name, bare_start(&self.rest[at + 1..])))
+        is_name.then(|| (name, self.rest[at + 1..].trim_start()))
     }
 }
 
@@ -127,7 +128,7 @@ fn end_of_stamp(head: &str) -> Option<(usize, usize, StampDelimiter)> {
     let mut chars = head.char_indices().peekable();
     while let Some((at, c)) = chars.next() {
         let behind = chars.peek().map_or(' ', |(_, c)| *c);
-        let is_apart = behind.is_whitespace() || is_mark(behind);
+        let is_apart = is_space_or_mark(behind);
         if matches!(c, '-' | '–' | '—' | '‑' | '−') && is_apart && before.is_whitespace() {
             // "31/12/13 23:59:58: Ann: back - at last"
             return Some(colon.unwrap_or((at, c.len_utf8(), StampDelimiter::Dash)));
@@ -141,12 +142,7 @@ fn end_of_stamp(head: &str) -> Option<(usize, usize, StampDelimiter)> {
 }
 
 fn bare(text: &str) -> &str {
-    text.trim_matches(|c: char| c.is_whitespace() || is_mark(c))
-}
-
-/// Keeps leading marks, because they identify text that WhatsApp generated.
-fn bare_start(text: &str) -> &str {
-    text.trim_start()
+    text.trim_matches(is_space_or_mark)
 }
 
 /// True for the first line of a message.
