@@ -1,7 +1,6 @@
 //! GML: `graph [ node [ id 1 label "Ann" ] edge [ source 1 target 2 ] ]`.
 
-use super::{GraphBuilder, Nodes, starts_with_word};
-use quick_xml::escape::unescape;
+use super::{Edge, GraphBuilder, Nodes, starts_with_word, unescaped};
 
 const DEPTH_MAX: usize = 64;
 
@@ -75,7 +74,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 continue;
             }
             Some(GmlToken::Word(value)) => value.to_owned(),
-            Some(GmlToken::Text(value)) => plain(value),
+            Some(GmlToken::Text(value)) => unescaped(value),
             _ => return Err(format!("the key '{key}' has no value")),
         };
         match (open.as_slice(), key) {
@@ -90,27 +89,12 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     if !open.is_empty() {
         return Err("it ends in the middle of a list".to_owned());
     }
-    let places = nodes.places(graph)?;
-    for (source, target) in edges {
-        let place = |id: &String| {
-            places
-                .get(id)
-                .copied()
-                .ok_or_else(|| format!("an edge names '{id}', which is no node"))
-        };
-        let (from, to) = (place(&source)?, place(&target)?);
-        let shown = || format!("the edge of '{source}'");
-        graph.follow(from, to, shown)?;
-        if !is_directed && from != to {
-            graph.follow(to, from, shown)?;
-        }
-    }
-    Ok(())
-}
-
-/// Decodes the entities in a text, which GML needs because it is ASCII.
-fn plain(text: &str) -> String {
-    unescape(text).map_or_else(|_| text.to_owned(), |text| text.into_owned())
+    let edges = edges.into_iter().map(|(source, target)| Edge {
+        source,
+        target,
+        is_mutual: !is_directed,
+    });
+    nodes.connect(edges, graph)
 }
 
 struct GmlLexer<'a> {
@@ -133,11 +117,8 @@ impl<'a> GmlLexer<'a> {
             ']' => (GmlToken::Close, &self.rest[1..]),
             '"' => {
                 let inside = &self.rest[1..];
-                let end = inside.find('"').unwrap_or(inside.len());
-                (
-                    GmlToken::Text(&inside[..end]),
-                    inside.get(end + 1..).unwrap_or_default(),
-                )
+                let (text, rest) = inside.split_once('"').unwrap_or((inside, ""));
+                (GmlToken::Text(text), rest)
             }
             _ => {
                 let is_end = |c: char| c.is_whitespace() || c == '[' || c == ']';

@@ -1,6 +1,6 @@
 //! GraphML, as experiments, networkx, igraph, Gephi and yEd write it.
 
-use super::{GraphBuilder, Nodes};
+use super::{Edge, GraphBuilder, Nodes, unescaped};
 use quick_xml::Reader;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
@@ -8,13 +8,6 @@ use std::collections::HashMap;
 
 /// Attributes that hold an account's name.
 const LABELS: [&str; 5] = ["label", "name", "screen_name", "username", "title"];
-
-/// An edge as written in the file: its ids, and whether it goes both ways.
-struct Edge {
-    source: String,
-    target: String,
-    is_mutual: bool,
-}
 
 /// Reads the first graph of a document.
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
@@ -83,26 +76,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     if !is_graph {
         return Err("this is XML, but no GraphML".to_owned());
     }
-    add(nodes, edges, graph)
-}
-
-fn add(nodes: Nodes, edges: Vec<Edge>, graph: &mut GraphBuilder) -> Result<(), String> {
-    let places = nodes.places(graph)?;
-    for edge in edges {
-        let place = |id: &String| {
-            places
-                .get(id)
-                .copied()
-                .ok_or_else(|| format!("an edge names '{id}', which is no node"))
-        };
-        let (source, target) = (place(&edge.source)?, place(&edge.target)?);
-        let shown = || format!("the edge of '{}'", edge.source);
-        graph.follow(source, target, shown)?;
-        if edge.is_mutual && source != target {
-            graph.follow(target, source, shown)?;
-        }
-    }
-    Ok(())
+    nodes.connect(edges, graph)
 }
 
 fn edge(element: &BytesStart<'_>, is_mutual: bool) -> Result<Edge, String> {
@@ -121,9 +95,7 @@ fn edge(element: &BytesStart<'_>, is_mutual: bool) -> Result<Edge, String> {
 fn attribute(element: &BytesStart<'_>, name: &str) -> Option<String> {
     let mut attributes = element.attributes().filter_map(Result::ok);
     let found = attributes.find(|attribute| attribute.key.as_ref() == name)?;
-    Some(
-        unescape(&found.value).map_or_else(|_| found.value.to_string(), |value| value.into_owned()),
-    )
+    Some(unescaped(&found.value))
 }
 
 /// Appends to a node's label, if the text is inside a label attribute.

@@ -9,7 +9,8 @@ mod table;
 use indexmap::IndexSet;
 use parlor_model::encoding;
 use parlor_model::text::grouped;
-use std::collections::HashSet;
+use std::borrow::Cow;
+use std::collections::{HashMap, HashSet};
 use unicode_normalization::UnicodeNormalization;
 
 /// Largest population.
@@ -239,17 +240,14 @@ impl Nodes {
     }
 
     /// Maps each account's id to its index. Labels are used as names if every account has a unique one.
-    fn places(
-        self,
-        graph: &mut GraphBuilder,
-    ) -> Result<std::collections::HashMap<String, u32>, String> {
+    fn places(self, graph: &mut GraphBuilder) -> Result<HashMap<String, u32>, String> {
         let labels: HashSet<&str> = self
             .listed
             .iter()
             .filter_map(|(_, label)| label.as_deref())
             .collect();
         let is_labelled = labels.len() == self.listed.len();
-        let mut places = std::collections::HashMap::with_capacity(self.listed.len());
+        let mut places = HashMap::with_capacity(self.listed.len());
         for (id, label) in self.listed {
             let name = label.as_deref().filter(|_| is_labelled).unwrap_or(&id);
             let place = graph
@@ -259,6 +257,40 @@ impl Nodes {
         }
         Ok(places)
     }
+
+    /// Adds the nodes and the edges between them to the graph.
+    fn connect(
+        self,
+        edges: impl IntoIterator<Item = Edge>,
+        graph: &mut GraphBuilder,
+    ) -> Result<(), String> {
+        let places = self.places(graph)?;
+        let place = |id: &String| {
+            let place = places.get(id).copied();
+            place.ok_or_else(|| format!("an edge names '{id}', which is no node"))
+        };
+        for edge in edges {
+            let (source, target) = (place(&edge.source)?, place(&edge.target)?);
+            let shown = || format!("the edge of '{}'", edge.source);
+            graph.follow(source, target, shown)?;
+            if edge.is_mutual && source != target {
+                graph.follow(target, source, shown)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// An edge as written in the file: its ids, and whether it goes both ways.
+struct Edge {
+    source: String,
+    target: String,
+    is_mutual: bool,
+}
+
+/// Decodes XML entities, which GML uses too. A text with an unknown one is left as it is.
+fn unescaped(text: &str) -> String {
+    quick_xml::escape::unescape(text).map_or_else(|_| text.to_owned(), Cow::into_owned)
 }
 
 #[cfg(test)]

@@ -107,8 +107,9 @@ impl ProfileLayout {
         Some(layout)
     }
 
-    pub(super) fn column(&self, field: ProfileField) -> Option<usize> {
-        self.fields[field as usize]
+    /// Empty if the file has no such column.
+    pub(super) fn cell<'r>(&self, record: &'r ProfileRecord, field: ProfileField) -> &'r str {
+        self.fields[field as usize].map_or("", |column| record.cell(column))
     }
 
     /// A profile's most detailed persona, prefixed with its facts.

@@ -123,9 +123,7 @@ impl Profiles {
                     "nothing says what the accounts are called: there is only '{headings}'"
                 );
                 let help = "begin with the headings name,persona,group,interests,activity; only 'name' is needed";
-                reader
-                    .problems
-                    .push(LineFinding::new(table.line, message, help));
+                reader.problem(table.line, message, help);
             }
             None => {}
         }
@@ -141,14 +139,10 @@ impl Profiles {
     #[must_use]
     pub fn summary(&self) -> String {
         let (count, used) = (grouped(self.accounts.len()), self.used.join(", "));
-        let line = if self.unused.is_empty() {
-            format!("{count} profiles with {used}")
-        } else {
-            format!(
-                "{count} profiles with {used}; not used: {}",
-                shorten(&self.unused.join(", "), 200)
-            )
-        };
+        let mut line = format!("{count} profiles with {used}");
+        if !self.unused.is_empty() {
+            line += &format!("; not used: {}", shorten(&self.unused.join(", "), 200));
+        }
         composed(&line)
     }
 }
@@ -195,8 +189,7 @@ impl ProfileReader {
         for record in table.records {
             if self.profiles.accounts.len() >= ACCOUNTS_MAX as usize {
                 let message = format!("there are more than {ACCOUNTS_MAX} profiles");
-                self.problems
-                    .push(LineFinding::new(record.line, message, "that is the most"));
+                self.problem(record.line, message, "that is the most");
                 break;
             }
             self.add(layout, &record);
@@ -204,12 +197,8 @@ impl ProfileReader {
         self.profiles.groups = self.groups.values().cloned().collect();
         self.profiles.topics = self.topics.values().cloned().collect();
         if self.profiles.accounts.len() < 2 && self.problems.is_empty() {
-            let finding = LineFinding::new(
-                table.line,
-                "there are fewer than two profiles",
-                "write one in each line",
-            );
-            self.problems.push(finding);
+            let message = "there are fewer than two profiles";
+            self.problem(table.line, message, "write one in each line");
         }
         self.gaps();
         let (follows, strangers) = self.profiles.own_network(&self.following);
@@ -217,24 +206,21 @@ impl ProfileReader {
         self.problems.extend(strangers);
     }
 
+    fn problem(&mut self, line: usize, message: impl Into<String>, help: impl Into<String>) {
+        self.problems.push(LineFinding::new(line, message, help));
+    }
+
     fn add(&mut self, layout: &ProfileLayout, record: &ProfileRecord) {
         let line = record.line;
         let Some(name) = self.name(record.cell(layout.name), line) else {
             return;
         };
-        let cell = |field| {
-            layout
-                .column(field)
-                .map_or("", |column| record.cell(column))
-        };
+        let cell = |field| layout.cell(record, field);
         let mut number = |field, what, range| {
-            let number = values::number(cell(field), what, range);
-            number
-                .map_err(|(message, help)| {
-                    self.problems.push(LineFinding::new(line, message, help))
-                })
-                .ok()
-                .flatten()
+            values::number(cell(field), what, range).unwrap_or_else(|(message, help)| {
+                self.problem(line, message, help);
+                None
+            })
         };
         let profile = AccountProfile {
             line,
@@ -280,7 +266,7 @@ impl ProfileReader {
             self.profiles.by_name.insert(key, place);
             return Some(name);
         };
-        self.problems.push(LineFinding::new(line, message, help));
+        self.problem(line, message, help);
         None
     }
 
@@ -291,20 +277,14 @@ impl ProfileReader {
         let place = place_in(&mut self.groups, name, GROUPS_MAX);
         if place.is_none() {
             let message = format!("there are more than {GROUPS_MAX} groups");
-            self.problems.push(LineFinding::new(
-                line,
-                message,
-                "join some, or rename the column",
-            ));
+            self.problem(line, message, "join some, or rename the column");
         }
         // Avoids also reporting the group as missing.
         place.or(Some(0))
     }
 
     fn interests(&mut self, layout: &ProfileLayout, record: &ProfileRecord) -> Vec<(usize, f32)> {
-        let listed = layout
-            .column(ProfileField::Interests)
-            .map_or("", |column| record.cell(column));
+        let listed = layout.cell(record, ProfileField::Interests);
         let own = layout.topics.iter().filter_map(|(column, topic)| {
             let interest =
                 values::number(record.cell(*column), "interest", -1.0..=1.0).transpose()?;
@@ -312,25 +292,16 @@ impl ProfileReader {
         });
         let mut interests = Vec::new();
         for interest in values::interests(listed).into_iter().chain(own) {
-            let placed = interest.and_then(|(topic, interest)| {
-                let full = || {
-                    (
-                        format!("there are more than {TOPICS_MAX} topics"),
-                        "join some".to_owned(),
-                    )
-                };
-                #[expect(clippy::cast_possible_truncation, reason = "from -1 to 1")]
-                Ok((
-                    place_in(&mut self.topics, &topic, TOPICS_MAX).ok_or_else(full)?,
-                    interest as f32,
-                ))
-            });
-            match placed {
-                Ok(interest) => interests.push(interest),
-                Err((message, help)) => {
-                    self.problems
-                        .push(LineFinding::new(record.line, message, help))
-                }
+            match interest {
+                Ok((topic, interest)) => match place_in(&mut self.topics, &topic, TOPICS_MAX) {
+                    #[expect(clippy::cast_possible_truncation, reason = "from -1 to 1")]
+                    Some(topic) => interests.push((topic, interest as f32)),
+                    None => {
+                        let message = format!("there are more than {TOPICS_MAX} topics");
+                        self.problem(record.line, message, "join some");
+                    }
+                },
+                Err((message, help)) => self.problem(record.line, message, help),
             }
         }
         interests

@@ -1,6 +1,6 @@
 //! The follow graph among profiles, from a separate graph file or from their own lists.
 
-use super::{LineFinding, Profiles, name_key};
+use super::{AccountProfile, LineFinding, Profiles, name_key};
 use crate::network::EdgeList;
 use foldhash::HashMap;
 use parlor_model::spelling::suggest;
@@ -96,15 +96,12 @@ impl Profiles {
             if missed == 0 {
                 break;
             }
-            let entries = (0..).zip(&self.accounts).map(|(row, own): (u32, _)| {
-                (
-                    own.aliases
-                        .get(column)
-                        .map_or_else(|| row.to_string(), |alias| name_key(alias)),
-                    row,
-                )
-            });
-            let index: AccountIndex = entries.collect();
+            let key = |row: u32, own: &AccountProfile| match own.aliases.get(column) {
+                Some(alias) => name_key(alias),
+                None => row.to_string(),
+            };
+            let rows = (0..).zip(&self.accounts);
+            let index: AccountIndex = rows.map(|(row, own)| (key(row, own), row)).collect();
             let misses = unknown(&index);
             let counts = column < self.alias_headings.len() || is_own || misses == 0;
             if counts && misses < missed && index.len() == self.accounts.len() {
