@@ -182,8 +182,8 @@ impl Account {
             .filter(|c| !is_hidden(*c) && !c.is_control());
         let name = seen.collect::<String>().trim().to_owned();
         let username = self.username.folded();
-        let tells_it = username.contains('@') && name.to_lowercase().contains(&username);
-        let is_chosen = name != self.username.as_str() && !tells_it && !is_address(&name);
+        let reveals_username = username.contains('@') && name.to_lowercase().contains(&username);
+        let is_chosen = name != self.username.as_str() && !reveals_username && !is_address(&name);
         (is_seen(&name) && is_chosen).then_some(name)
     }
 }

@@ -56,8 +56,8 @@ fn left_out<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
     let before = said.trim_end();
     let is_word = said.ends_with(char::is_alphanumeric);
     // Text between asterisks describes an action: `*smiles at Guest.*`
-    let is_told = !before.matches('*').count().is_multiple_of(2);
-    if is_word || is_told || !(after.trim_end().is_empty() || after.starts_with(ENDINGS)) {
+    let is_action = !before.matches('*').count().is_multiple_of(2);
+    if is_word || is_action || !(after.trim_end().is_empty() || after.starts_with(ENDINGS)) {
         return None;
     }
     if before.ends_with(COMMAS) {

@@ -13,14 +13,14 @@ use std::collections::{HashMap, HashSet};
 pub const LINES_MAX: u32 = 4_000;
 /// How many lines are recalled for one answer, and how many of the person's own disclosures are kept.
 const RECALLED_MAX: usize = 4;
-const TOLD_MAX: usize = 16;
+const DISCLOSURES_MAX: usize = 16;
 /// Words that share this many leading letters count as forms of one word: "allergy" and "allergic".
 const STEM_CHARS: usize = 4;
 /// A word triggers recall if at most one line in this many contains it, or only a few lines do.
 const RARE_SHARE: usize = 12;
 const FEW_LINES: usize = 4;
 /// How many of a line's rarest words determine how informative it is.
-const TELLING_WORDS: usize = 4;
+const RAREST_WORDS: usize = 4;
 
 /// First-person words, normalised as [`words`] does.
 const FIRST_PERSON: &str = "i im ive id my mine me we our ich mein meine meinen meiner mir wir unser unsere ik mijn \
@@ -61,7 +61,7 @@ impl<'a> PastTalks<'a> {
         let names: HashSet<_> = names.iter().flat_map(|name| words::query(name)).collect();
         let rare_max = (self.lines.len() / RARE_SHARE).max(FEW_LINES);
         let mut asked = words::query(said);
-        asked.retain(|word| is_telling(word) && !names.contains(word));
+        asked.retain(|word| is_informative(word) && !names.contains(word));
         let asked = asked.iter().map(|word| (word, stem(word)));
         let is_rare = |stem: &String| self.counts.get(stem).is_some_and(|n| *n <= rare_max);
         let asked: Vec<_> = asked.filter(|(_, stem)| is_rare(stem)).collect();
@@ -83,14 +83,14 @@ impl<'a> PastTalks<'a> {
     /// The person's lines that reveal most about them, best first.
     #[must_use]
     pub fn told(&self) -> Vec<&'a SessionLine> {
-        self.best(TOLD_MAX, |past| {
+        self.best(DISCLOSURES_MAX, |past| {
             if past.line.role != SpeakerRole::User || past.is_question() || past.stems.is_empty() {
                 return 0.0;
             }
             let mut rarities: Vec<_> = past.stems.iter().map(|stem| self.rarity(stem)).collect();
             rarities.sort_by(|a, b| b.total_cmp(a));
             let is_personal = FIRST_PERSON.split(' ').any(|me| past.words.contains(me));
-            rarities.iter().take(TELLING_WORDS).sum::<f64>() * if is_personal { 3.0 } else { 1.0 }
+            rarities.iter().take(RAREST_WORDS).sum::<f64>() * if is_personal { 3.0 } else { 1.0 }
         })
     }
 
@@ -118,9 +118,9 @@ impl<'a> PastLine<'a> {
     fn of(line: &'a SessionLine) -> Self {
         let words = words::words(&line.text).into_iter();
         let words: HashSet<_> = words.map(|word| word.text).collect();
-        let telling = words.iter().filter(|word| is_telling(word));
+        let informative = words.iter().filter(|word| is_informative(word));
         Self {
-            stems: telling.map(|word| stem(word)).collect(),
+            stems: informative.map(|word| stem(word)).collect(),
             words,
             line,
         }
@@ -133,7 +133,7 @@ impl<'a> PastLine<'a> {
     }
 }
 
-fn is_telling(word: &str) -> bool {
+fn is_informative(word: &str) -> bool {
     !is_filler(word) && !word.bytes().all(|byte| byte.is_ascii_digit())
 }
 

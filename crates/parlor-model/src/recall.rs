@@ -33,8 +33,8 @@ pub const COMMON_LINES: u64 = 10_000;
 /// Maximum number of names from `with` in a store query; with more, the results are filtered instead.
 const COMPANY_MAX: usize = 32;
 /// Once there are many lines, a word is ignored if more than one line in this many contains it.
-const TELLING_SHARE: u64 = 4;
-/// The line count from which `TELLING_SHARE` applies.
+const FREQUENT_SHARE: u64 = 4;
+/// The line count from which `FREQUENT_SHARE` applies.
 const MANY_LINES: u64 = 100;
 /// BM25's constants (Robertson and Zaragoza, "The Probabilistic Relevance Framework", 2009).
 const K1: f64 = 1.2;
@@ -64,10 +64,10 @@ impl Reminder {
     #[must_use]
     pub fn words_of(said: &str, present: &[&str]) -> Vec<String> {
         let names: HashSet<_> = present.iter().flat_map(|name| words::query(name)).collect();
-        let telling = words::query(said)
+        let informative = words::query(said)
             .into_iter()
             .filter(|word| !is_filler(word) && !names.contains(word));
-        telling.take(CONSIDERED_MAX).collect()
+        informative.take(CONSIDERED_MAX).collect()
     }
 
     /// The index marks to search for: every line that qualifies has one of them.
@@ -136,7 +136,7 @@ pub struct QueryWord {
 pub fn telling(mut counted: Vec<QueryWord>, volume: Volume) -> Vec<QueryWord> {
     counted.retain(|asked| {
         (1..=COMMON_LINES).contains(&asked.lines)
-            && (volume.lines < MANY_LINES || asked.lines * TELLING_SHARE <= volume.lines)
+            && (volume.lines < MANY_LINES || asked.lines * FREQUENT_SHARE <= volume.lines)
     });
     counted.sort_by(|a, b| a.lines.cmp(&b.lines).then_with(|| a.word.cmp(&b.word)));
     counted.truncate(ASKED_MAX);

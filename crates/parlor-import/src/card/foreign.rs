@@ -12,7 +12,7 @@ const TEXTS_MAX: usize = 1_000;
 const NAMED_MAX: usize = 8;
 
 /// A character from another program must have at least one of these text fields.
-const TOLD: [&str; 4] = ["description", "first_mes", "system_prompt", "mes_example"];
+const ESSENTIAL_TEXTS: [&str; 4] = ["description", "first_mes", "system_prompt", "mes_example"];
 /// Fields that an otherwise empty card may contain.
 const CARD_FIELDS: [&str; 9] = [
     "name",
@@ -199,7 +199,10 @@ pub(super) fn read(file: &Members) -> Result<Option<ForeignCharacter>, CardError
     }
     if let Some(form) = FORMS.iter().find(|form| (form.is_it)(file)) {
         let foreign = form.read(file.clone());
-        if TOLD.iter().any(|key| !foreign.data.text(key).is_empty()) {
+        if ESSENTIAL_TEXTS
+            .iter()
+            .any(|key| !foreign.data.text(key).is_empty())
+        {
             return Ok(Some(foreign));
         }
     }
@@ -340,7 +343,7 @@ fn agnai(file: &mut Members, data: &mut Members) {
     let persona = file.object("persona").unwrap_or_default();
     let attributes = persona.object("attributes").unwrap_or_default();
     let is_text = matches!(persona.text("kind").as_str(), "text" | "");
-    let told = attributes.names().map(|name| {
+    let parts = attributes.names().map(|name| {
         let texts = attributes.text_or_texts(name, TEXTS_MAX).join(", ");
         if is_text {
             texts
@@ -348,7 +351,7 @@ fn agnai(file: &mut Members, data: &mut Members) {
             format!("{name}: {texts}")
         }
     });
-    data.put("description", &told.collect::<Vec<_>>().join("\n"));
+    data.put("description", &parts.collect::<Vec<_>>().join("\n"));
     file.remove("persona");
     for (to, from) in [
         ("alternate_greetings", "alternateGreetings"),
@@ -365,19 +368,19 @@ fn agnai(file: &mut Members, data: &mut Members) {
 }
 
 fn eliza(file: &mut Members, data: &mut Members) {
-    let mut told = vec![lines(file, "bio"), lines(file, "lore")];
+    let mut parts = vec![lines(file, "bio"), lines(file, "lore")];
     let adjectives = file.text_or_texts("adjectives", TEXTS_MAX);
     if !adjectives.is_empty() {
-        told.push(format!("{{{{char}}}} is {}.", adjectives.join(", ")));
+        parts.push(format!("{{{{char}}}} is {}.", adjectives.join(", ")));
         file.remove("adjectives");
     }
     if let Some(mut style) = file.object("style") {
-        told.push(lines(&mut style, "all"));
-        told.push(lines(&mut style, "chat"));
+        parts.push(lines(&mut style, "all"));
+        parts.push(lines(&mut style, "chat"));
         file.put("style", &style);
     }
-    told.retain(|text| !text.is_empty());
-    data.put("description", &told.join("\n"));
+    parts.retain(|text| !text.is_empty());
+    data.put("description", &parts.join("\n"));
     let me = data.text("name");
     let mut examples = String::new();
     for talk in file
@@ -422,11 +425,11 @@ fn examples_in_context(_: &mut Members, data: &mut Members) {
 
 /// Converts the profile of a member of a simulated crowd.
 fn profile(file: &mut Members, data: &mut Members) {
-    let mut told = vec![lines(file, "persona")];
+    let mut parts = vec![lines(file, "persona")];
     for key in ["user_char", "bio", "description"] {
         let text = lines(file, key);
-        if !told.contains(&text) {
-            told.push(text);
+        if !parts.contains(&text) {
+            parts.push(text);
         }
     }
     for key in [
@@ -439,12 +442,12 @@ fn profile(file: &mut Members, data: &mut Members) {
     ] {
         let text = file.text(key);
         if !text.is_empty() {
-            told.push(format!("{key}: {text}"));
+            parts.push(format!("{key}: {text}"));
             file.remove(key);
         }
     }
-    told.retain(|text| !text.is_empty());
-    data.put("description", &told.join("\n"));
+    parts.retain(|text| !text.is_empty());
+    data.put("description", &parts.join("\n"));
     let topics = ["interested_topics", "interests", "topics"];
     if let Some(key) = topics.into_iter().find(|key| file.has(key)) {
         likes(file, data, key);

@@ -47,7 +47,7 @@ pub(super) fn of<'a>(
         .chain(made.iter().flatten().filter(|s| !is_contested(s)).cloned())
         .collect();
     let named = named.map(|(name, _)| name);
-    let told_apart = named.zip(made).map(|(name, made)| {
+    let distinct = named.zip(made).map(|(name, made)| {
         let made = made?;
         if !is_contested(&made) {
             return Some(made);
@@ -55,7 +55,7 @@ pub(super) fn of<'a>(
         let own = Slug::of_this_name_alone(name).find(|slug| taken.insert(slug.clone()));
         Some(own.unwrap_or(made))
     });
-    told_apart.collect()
+    distinct.collect()
 }
 
 /// The slug that a name yields when there is no conflict.
