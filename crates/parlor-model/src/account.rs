@@ -198,8 +198,8 @@ pub fn is_address(text: &str) -> bool {
 }
 
 /// The rule for a person's name, as shown to users.
-pub const NAME_RULE: &str = "a name has 1 to 100 characters in one line, and none that are hidden or turn the \
-                             others round";
+pub const NAME_RULE: &str = "a name has 1 to 100 characters in one line, and none that are invisible or reverse the \
+                             text direction";
 
 /// True for a valid person's name: visible, without hidden characters, on one line and not too long.
 #[must_use]

@@ -24,13 +24,13 @@ const MARK: &[u8] = b"\xef\xbb\xbf";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadableText {
-    #[error("this is no text")]
+    #[error("this is not text")]
     NoText,
     /// An encoding that is recognised but not supported.
     #[error("this is {0} text: save it as UTF-8")]
     Unsupported(&'static str),
     /// A guess that the words don't bear out.
-    #[error("this is no UTF-8 text, and that it is {0} is no more than a guess: save it as UTF-8")]
+    #[error("this is not UTF-8 text, and {0} is only a guess: save it as UTF-8")]
     Unsure(&'static str),
 }
 

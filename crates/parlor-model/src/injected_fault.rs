@@ -165,7 +165,7 @@ impl FaultTable {
         ];
         if let Some((key, _)) = needless.into_iter().find(|(_, is)| *is) {
             let problem = format!(
-                "means nothing for the fault '{}': leave it out",
+                "does not apply to the fault '{}': leave it out",
                 self.kind.name()
             );
             return Err(InvalidFault { key, problem });
@@ -204,7 +204,7 @@ fn time(
         time.ok_or_else(|| InvalidFault {
             key,
             problem: format!(
-                "must be a time with its unit, as 500ms or 20s, and at most {}m",
+                "must be a duration with a unit, such as 500ms or 20s, and at most {}m",
                 max.as_secs() / 60
             ),
         })

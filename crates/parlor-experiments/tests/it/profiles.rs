@@ -105,8 +105,8 @@ fn everything_that_is_wrong_with_profiles_is_told_at_once_with_line_and_remedy()
         "dir/people.csv:7:1: this profile has no name (write one",
         "dir/people.csv:8:1: 'cy' has no group (write one",
         "dir/people.csv:9:1: there is no group 'nwe' (",
-        "dir/people.csv:10:1: 'often' is no activity (write a number from 0 to 100)",
-        "dir/people.csv:10:1: '2' is no interest (write a number from -1 to 1)",
+        "dir/people.csv:10:1: 'often' is not a valid activity (write a number from 0 to 100)",
+        "dir/people.csv:10:1: '2' is not a valid interest (write a number from -1 to 1)",
         "dir/people.csv:11:1: 'fay' has no persona (write one",
         "dir/people.csv:12:1: this line has 6 cells under 5 headings (put quotes",
     ] {
@@ -145,7 +145,7 @@ fn a_gap_that_the_group_fills_is_a_note() {
     .unwrap();
     assert_eq!(
         study.notes,
-        ["dir/people.csv:3: 'bo' has no activity (fill it in, or that of their group holds)"]
+        ["dir/people.csv:3: 'bo' has no activity (fill it in, or their group's value is used)"]
     );
 }
 
@@ -159,7 +159,7 @@ fn a_file_that_is_no_list_of_profiles_says_why() {
         ),
         (
             "{\"name\": \"ann\"}\n{\"name\": bo}\n",
-            "people.csv:2:1: this is no JSON object",
+            "people.csv:2:1: this is not a JSON object",
         ),
         (
             "name,persona,group\nann,\"Bakes,x\nbo,Asks,y\n",

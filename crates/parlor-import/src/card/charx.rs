@@ -109,7 +109,7 @@ fn unpack(archive: &mut Charx<'_>, path: &str, max: usize) -> Result<Vec<u8>, Ca
     }
     if file.size() / RATIO_MAX > file.compressed_size() {
         return Err(damaged(format!(
-            "it is packed more than {RATIO_MAX} times smaller than it is"
+            "it is compressed by a factor of more than {RATIO_MAX}"
         )));
     }
     let mut bytes = Vec::new();

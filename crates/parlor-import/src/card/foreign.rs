@@ -261,7 +261,7 @@ impl ForeignFormat {
         let mut warnings = Vec::new();
         if !unused.is_empty() {
             warnings.push(format!(
-                "what {} has besides is kept, but not used: {}",
+                "these fields of {} are kept, but not used: {}",
                 self.what,
                 listed(&unused)
             ));

@@ -325,12 +325,12 @@ impl Guess {
                 "day"
             };
             notes.push(format!(
-                "its dates don't tell whether the day or the month comes first: the {first} is taken to"
+                "its dates don't tell whether the day or the month comes first: assuming the {first}"
             ));
         }
         if self.has_unknown_clock {
             notes.push(
-                "its times have words that are not known: they may be half a day off; the order is the file's"
+                "its times contain unknown words and may be off by half a day; messages keep the file's order"
                     .to_owned(),
             );
         }

@@ -74,7 +74,7 @@ fn markup(head: &str) -> FormatGuess {
         Some(Ok(ChatFormat::Telegram))
     } else if has("<html") || has("<!DOCTYPE html") || has("<!doctype html") {
         Some(Err(
-            "this page is of no known program: where it was exported, choose JSON instead of HTML",
+            "this page is not from a known program: export the chat again as JSON instead of HTML",
         ))
     } else {
         has("<?xml").then_some(Ok(ChatFormat::Sms))

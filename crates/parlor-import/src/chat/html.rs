@@ -108,7 +108,7 @@ impl<R: Read> HtmlReader<R> {
     fn fault(&self, what: impl std::fmt::Display) -> ImportError {
         ImportError::Malformed {
             line: self.reader.get_ref().line(),
-            what: format!("no well-formed page: {what}"),
+            what: format!("malformed page: {what}"),
         }
     }
 

@@ -130,7 +130,7 @@ impl<R: Read> Scanner<R> {
 
     fn begin(&mut self, what: OpenContainer) -> Result<(), ImportError> {
         if self.started && self.open.is_empty() && self.place == MessageLocation::Messages {
-            return Err(self.fault("there is more behind the end of the document".to_owned()));
+            return Err(self.fault("there is more text after the end of the document".to_owned()));
         }
         if self.open.len() >= DEPTH_MAX {
             return Err(self.fault(format!("nested more than {DEPTH_MAX} deep")));

@@ -198,7 +198,7 @@ trait FormatReader {
 /// Notes on how a text was decoded.
 fn notes_of<R: Read>(input: &Utf8Reader<R>) -> Vec<String> {
     let encoding = input.encoding();
-    let encoding = encoding.map(|name| format!("it is no UTF-8 text and was read as {name}"));
+    let encoding = encoding.map(|name| format!("it is not UTF-8 and was read as {name}"));
     let damage = input.has_replaced();
     let damage = damage.then(|| "some of its letters are damaged: they became \u{fffd}".to_owned());
     encoding.into_iter().chain(damage).collect()

@@ -286,7 +286,7 @@ impl<R: Read> Sms<R> {
             Err(error) => {
                 let error = error.to_string();
                 let error = parlor_model::text::tidy(parlor_model::text::shorten(&error, 200));
-                return Err(self.fault(format!("no well-formed XML: {error}")));
+                return Err(self.fault(format!("malformed XML: {error}")));
             }
         };
         let message = match event {

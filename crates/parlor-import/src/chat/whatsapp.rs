@@ -278,7 +278,7 @@ impl<R: Read> FormatReader for WhatsApp<R> {
         notes.extend(self.guess.notes());
         if self.quoted > 0 {
             notes.push(format!(
-                "{} lines begin as in another chat: they are part of the messages that they stand in",
+                "{} lines look quoted from another chat: they were kept as part of the messages around them",
                 self.quoted
             ));
         }

@@ -92,7 +92,7 @@ impl ColumnLayout {
         let [follower, followed] = names.as_slice() else {
             let shown: Vec<&str> = heading.iter().collect();
             return Err(format!(
-                "its columns are called {}: call the one of those who follow 'source', and that of those who are \
+                "its columns are called {}: name the column of the followers 'source', and that of the \
                  followed 'target'",
                 shown.join(", ")
             ));

@@ -62,7 +62,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
             }
             GmlToken::Word(key) => key,
             GmlToken::Open | GmlToken::Text(_) => {
-                return Err("this is no GML: a value has no key".to_owned());
+                return Err("this is not GML: a value has no key".to_owned());
             }
         };
         let value = match tokens.next() {

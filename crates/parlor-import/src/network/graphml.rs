@@ -24,7 +24,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 .unwrap_or(0)
                 .min(text.len());
             let line = 1 + memchr::memchr_iter(b'\n', &text.as_bytes()[..before]).count();
-            format!("line {line} is no well-formed XML: {error}")
+            format!("line {line} is not well-formed XML: {error}")
         })?;
         let is_empty = matches!(event, Event::Empty(_));
         match event {
@@ -74,7 +74,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
         }
     }
     if !is_graph {
-        return Err("this is XML, but no GraphML".to_owned());
+        return Err("this is XML, but not GraphML".to_owned());
     }
     nodes.connect(edges, graph)
 }

@@ -50,7 +50,7 @@ impl EdgeList {
         if let Some(name) = decoded.encoding {
             graph
                 .notes
-                .push(format!("it is no UTF-8 text and was read as {name}"));
+                .push(format!("it is not UTF-8 and was read as {name}"));
         }
         let text = decoded.text.trim_start();
         if text.starts_with('<') {
@@ -60,9 +60,7 @@ impl EdgeList {
         } else if gml::is_gml(text) {
             gml::read(text, &mut graph)?;
         } else if text.starts_with('{') {
-            return Err(
-                "JSON is no form of graph that is read: save it as CSV or GraphML".to_owned(),
-            );
+            return Err("graphs in JSON can't be read: save it as CSV or GraphML".to_owned());
         } else {
             table::read(text, &mut graph)?;
         }
@@ -111,7 +109,7 @@ impl GraphBuilder {
         };
         if self.names.len() > ACCOUNTS_MAX as usize {
             return Err(format!(
-                "names more than {ACCOUNTS_MAX} accounts: that is the most"
+                "names more than {ACCOUNTS_MAX} accounts, which is the limit"
             ));
         }
         u32::try_from(place).map_err(|error| error.to_string())
@@ -131,7 +129,7 @@ impl GraphBuilder {
         }
         if self.follows.len() >= FOLLOWS_MAX {
             return Err(format!(
-                "makes more than {FOLLOWS_MAX} follows: that is the most"
+                "makes more than {FOLLOWS_MAX} follows, which is the limit"
             ));
         }
         self.follows.push((follower, followed));
@@ -183,7 +181,7 @@ impl GraphBuilder {
         }
         if again > 0 {
             self.notes.push(format!(
-                "{} follows are there again, and count once",
+                "{} follows are duplicates, and count once",
                 grouped(again)
             ));
         }
@@ -267,7 +265,7 @@ impl Nodes {
         let places = self.places(graph)?;
         let place = |id: &String| {
             let place = places.get(id).copied();
-            place.ok_or_else(|| format!("an edge names '{id}', which is no node"))
+            place.ok_or_else(|| format!("an edge names '{id}', which is not a node"))
         };
         for edge in edges {
             let (source, target) = (place(&edge.source)?, place(&edge.target)?);

@@ -32,7 +32,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 let count = count.and_then(|count| count.parse().ok()).unwrap_or(0);
                 if count > ACCOUNTS_MAX as usize {
                     return Err(wrong(format!(
-                        "has more than {ACCOUNTS_MAX} accounts: that is the most"
+                        "has more than {ACCOUNTS_MAX} accounts, which is the limit"
                     )));
                 }
                 nodes = nodes.map(|(nodes, _)| (nodes, count));
@@ -55,7 +55,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                         id.ok_or_else(|| wrong("has one account, but two are needed".to_owned()))?;
                     let place = places.get(id).copied();
                     place.ok_or_else(|| {
-                        wrong(format!("names '{id}', which is none of the vertices"))
+                        wrong(format!("names '{id}', which is not one of the vertices"))
                     })
                 };
                 let follower = place(ids.next())?;

@@ -43,7 +43,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
         }
         if row.len() < 2 {
             return Err(wrong(
-                "has one name, but who follows and who is followed are needed".to_owned(),
+                "has one name, but needs two: who follows, and who is followed".to_owned(),
             ));
         }
         let follower = graph

@@ -115,7 +115,7 @@ fn who_follows_themselves_is_left_out_with_a_note() {
         "{:?}",
         list.notes
     );
-    assert!(list.notes[1].contains("again"), "{:?}", list.notes);
+    assert!(list.notes[1].contains("duplicates"), "{:?}", list.notes);
 }
 
 #[test]
@@ -164,12 +164,12 @@ fn nonsense_is_told_with_its_line() {
         (b"source,target\nann,\n", "line 2 has an empty name"),
         (
             b"target,weight\nann,1.5\nbo,2\n",
-            "call the one of those who follow 'source'",
+            "name the column of the followers 'source'",
         ),
-        (b"\0\xff\xfe\x00\x01", "this is no text"),
+        (b"\0\xff\xfe\x00\x01", "this is not text"),
         (b"", "fewer than two"),
-        (b"{\"nodes\": []}", "JSON is no form"),
-        (b"<rss/>", "no GraphML"),
+        (b"{\"nodes\": []}", "graphs in JSON"),
+        (b"<rss/>", "not GraphML"),
         (b"*Vertices 2\n*Arcs\n1 3\n", "line 3 names '3'"),
         (b"ann,ann\nbo,bo\n", "nobody in it follows anybody"),
     ] {
@@ -182,7 +182,7 @@ fn nonsense_is_told_with_its_line() {
     assert!(
         EdgeList::parse(many.as_bytes())
             .unwrap_err()
-            .contains("that is the most")
+            .contains("that is the limit")
     );
 }
 

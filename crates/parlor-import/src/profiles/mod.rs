@@ -109,7 +109,7 @@ impl Profiles {
         let decoded = encoding::decode(bytes).map_err(|error| error.to_string())?;
         let mut reader = ProfileReader::default();
         if let Some(name) = decoded.encoding {
-            let message = format!("it is no UTF-8 text and was read as {name}");
+            let message = format!("it is not UTF-8 and was read as {name}");
             let note = LineFinding::new(1, message, "save it as UTF-8 if letters look wrong");
             reader.profiles.notes.push(note);
         }
@@ -189,7 +189,7 @@ impl ProfileReader {
         for record in table.records {
             if self.profiles.accounts.len() >= ACCOUNTS_MAX as usize {
                 let message = format!("there are more than {ACCOUNTS_MAX} profiles");
-                self.problem(record.line, message, "that is the most");
+                self.problem(record.line, message, "that is the limit");
                 break;
             }
             self.add(layout, &record);
@@ -337,7 +337,10 @@ impl ProfileReader {
             }
             let mut lacking = lacking.filter(|own| !wrong.contains(&own.line));
             if let Some(first) = lacking.next() {
-                let note = gap(first, "fill it in, or that of their group holds".to_owned());
+                let note = gap(
+                    first,
+                    "fill it in, or their group's value is used".to_owned(),
+                );
                 self.profiles.notes.push(note.and_others(lacking.count()));
             }
         }

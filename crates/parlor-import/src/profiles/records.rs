@@ -177,7 +177,7 @@ fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
                 let place = other
                     .err()
                     .map(|error| format!(" (at character {})", error.column()));
-                let message = format!("this is no JSON object{}", place.unwrap_or_default());
+                let message = format!("this is not a JSON object{}", place.unwrap_or_default());
                 problems.push(LineFinding::new(
                     line,
                     message,

@@ -36,7 +36,7 @@ pub(super) fn number(
     match number {
         Ok(number) if range.contains(&number) => Ok(Some(number)),
         _ => Err((
-            format!("'{}' is no {what}", shorten(&composed(cell), 40)),
+            format!("'{}' is not a valid {what}", shorten(&composed(cell), 40)),
             format!("write a number from {} to {}", range.start(), range.end()),
         )),
     }

@@ -202,7 +202,7 @@ fn plain_lines_are_read_rc19() {
 fn what_is_no_export_is_refused_in_words() {
     for (bytes, part) in [
         (&b"PK\x03\x04rest"[..], "unpack it"),
-        (b"\0\x9f\x92\x96", "this is no text"),
+        (b"\0\x9f\x92\x96", "this is not text"),
         (b"", "no known export"),
         (
             b"Once upon a time there was a chat. It had no form.",

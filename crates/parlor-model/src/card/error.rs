@@ -3,17 +3,17 @@
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CardError {
     #[error(
-        "this is no character card: it is neither JSON, nor a PNG picture, nor a CHARX archive"
+        "this is not a character card: it is neither JSON, nor a PNG picture, nor a CHARX archive"
     )]
     Unknown,
     /// A different kind of file; the string says which.
-    #[error("this is no character, but {0}")]
+    #[error("this is not a character, but {0}")]
     NoCharacter(String),
     #[error(
-        "this is a list of {0} characters: 'parlor card import' takes all of them, everything else wants one"
+        "this is a list of {0} characters: 'parlor card import' imports all of them, other commands need a single one"
     )]
     Several(usize),
-    #[error("this is no lorebook: it has no list of 'entries'")]
+    #[error("this is not a lorebook: it has no list of 'entries'")]
     NoLorebook,
     /// A limit in [`super::limits`] was exceeded.
     #[error("{what} is too large: at most {} are read", size(*max))]

@@ -41,7 +41,7 @@ impl Card {
         }
         if self.texts().all(|text| text.trim().is_empty()) {
             self.warnings
-                .push("the card says nothing of its character but the name".to_owned());
+                .push("the card has nothing but the character's name".to_owned());
         }
     }
 
@@ -81,9 +81,9 @@ fn without_room(book: &Book, room: LoreBudget) -> Vec<String> {
     if wanted > room.constant_tokens {
         let most = room.constant_entries_max();
         let short = if constant.len() > most {
-            format!("{most} of them are told, in short")
+            format!("{most} of them are included, shortened")
         } else {
-            "the longest are told in short".to_owned()
+            "the longest are shortened".to_owned()
         };
         notes.push(format!(
             "the constant lore entries have {wanted} tokens together, and a prompt has room for {}: {short}",
@@ -98,7 +98,7 @@ fn without_room(book: &Book, room: LoreBudget) -> Vec<String> {
     let too_long: Vec<String> = too_long.collect();
     if !too_long.is_empty() {
         notes.push(format!(
-            "{} never told: lore has {most} tokens in a prompt ('context_tokens_max' of [llm] gives more)",
+            "{} never included: lore has {most} tokens in a prompt ('context_tokens_max' of [llm] gives more)",
             super::lore::named_entries(&too_long)
         ));
     }

@@ -116,7 +116,7 @@ impl Card {
             Ok(bytes) => self.take_picture(&bytes),
             Err(_) => self
                 .warnings
-                .push("the picture in the card's text is no base64; it is left out".to_owned()),
+                .push("the picture in the card's text is not base64; it is left out".to_owned()),
         }
     }
 }

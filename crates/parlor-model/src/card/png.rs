@@ -156,7 +156,7 @@ fn chunk(rest: &[u8], at: usize) -> Result<(Chunk<'_>, &[u8]), String> {
     let (sum, after) = rest.split_first_chunk::<4>().ok_or_else(too_long)?;
     if crc32fast::hash(body) != u32::from_be_bytes(*sum) {
         return Err(format!(
-            "the check sum (CRC) of chunk {name} at byte {at} is wrong"
+            "the checksum (CRC) of chunk {name} at byte {at} is wrong"
         ));
     }
     let data = &body[4..];

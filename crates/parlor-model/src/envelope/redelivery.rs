@@ -51,11 +51,14 @@ impl Redelivery {
         use serde::de::Error;
         let wire: RedeliveryJson<serde_json::Value> = serde_json::from_slice(data)?;
         if wire.kind == TYPE_AGAIN {
-            return Err(Error::custom("an event that comes again holds another one"));
+            return Err(Error::custom(
+                "a redelivered event contains another redelivered event",
+            ));
         }
         let data = serde_json::to_vec(&wire.data)?;
-        let body = EventBody::decode(&wire.kind, &data)
-            .ok_or_else(|| Error::custom("the type within is none of this version"))??;
+        let body = EventBody::decode(&wire.kind, &data).ok_or_else(|| {
+            Error::custom("this version does not know the type of the redelivered event")
+        })??;
         Ok(Self {
             first: wire.first,
             tries: wire.tries,

@@ -77,7 +77,7 @@ impl Face {
             None if std::str::from_utf8(&bytes).is_ok_and(|text| text.contains("<svg")) => {
                 "image/svg+xml"
             }
-            None => return Err("is no SVG, PNG, JPEG or WebP".to_owned()),
+            None => return Err("is not an SVG, PNG, JPEG or WebP".to_owned()),
         };
         Ok(Self { media_type, bytes })
     }

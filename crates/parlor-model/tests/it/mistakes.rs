@@ -205,11 +205,11 @@ fn inboxes_that_nobody_has_and_a_fanout_to_everyone_are_refused_fr8() {
     for (routing, part) in [
         (
             "inbox = \"place\"",
-            "places have the inboxes, but there are none",
+            "the inboxes belong to places, but there are none",
         ),
         (
             "inbox = \"conversation\"",
-            "nobody would listen to the inboxes of conversations",
+            "only bots listen to the inboxes of conversations",
         ),
         (
             "exchange = { type = \"fanout\" }",
@@ -253,7 +253,7 @@ fn who_is_nowhere_and_places_that_are_not_there_are_told_with_a_remedy() {
     let nowhere = roaming(ROOMS, "place = \"Great Hall\"\n", "");
     assert_eq!(
         nowhere,
-        "tea.toml:14:1: 'Bea' is in no place, and [mechanics.roam] needs to know where everybody is \
+        "tea.toml:14:1: 'Bea' has no place, but [mechanics.roam] needs to know where everybody is \
          at home (add place = \"..\", one of: garden, hall)"
     );
     let astray = roaming(
@@ -295,7 +295,7 @@ fn a_way_leads_by_places_that_are_there_and_begins_somewhere() {
     ] {
         let round = places(hall, cellar);
         assert!(
-            round.contains("the way to 'cellar' leads by 'cellar' itself"),
+            round.contains("the way to 'cellar' passes through 'cellar' itself"),
             "{round}"
         );
     }
@@ -319,11 +319,11 @@ fn places_that_clash_are_told() {
         ),
         (
             "[[places]]\nname = \"Yard\"\nqueue = \"amq.yard\"\n",
-            "which RabbitMQ keeps for itself",
+            "which RabbitMQ reserves",
         ),
         (
             "[[places]]\nname = \"A\"\nport = 9\n[[places]]\nname = \"B\"\nport = 9\n",
-            "'A' listens there already",
+            "'A' already listens on this port",
         ),
         (
             "[[places]]\nname = \"Yard\"\ndialect = \"owls\"\n",
@@ -356,7 +356,7 @@ fn names_on_the_bus_must_tell_places_apart() {
         ("queue = \"owls\"", "'queue' is the same for every place"),
         (
             "queue = \"{place}-{Name}\"",
-            "'queue' uses {Name}, which an inbox of a place has not",
+            "'queue' uses {Name}, which the inbox of a place doesn't have",
         ),
     ] {
         let source = format!(
@@ -373,20 +373,20 @@ fn names_on_the_bus_must_tell_places_apart() {
 #[test]
 fn names_on_the_bus_must_tell_pairs_apart_rc22() {
     for (routing, part) in [
-        ("", "nobody would listen to the inboxes of conversations"),
+        ("", "only bots listen to the inboxes of conversations"),
         (
             "queue = \"{a}\"",
             "'queue' is the same for several pairs (use {a} and {b} in it",
         ),
         (
             "queue = \"{a}-{b}-{slug}\"",
-            "'queue' uses {slug}, which an inbox of a conversation has not (use {a}, {b} and {world})",
+            "'queue' uses {slug}, which the inbox of a conversation doesn't have (use {a}, {b} and {world})",
         ),
         (
             "key = \"{a}-{b}\"",
-            "the inbox of a conversation has its name as key (leave 'key' out)",
+            "a conversation's inbox uses its own name as the key (leave 'key' out)",
         ),
-        ("shards = 2", "only inboxes that all share can be several"),
+        ("shards = 2", "only a shared inbox can be split into shards"),
     ] {
         let source = format!(
             "[world]\nname = \"tea\"\n[routing]\ninbox = \"conversation\"\n{routing}\n[[characters]]\nname = \"Ann\"\n[[characters]]\nname = \"Bo\"\n"

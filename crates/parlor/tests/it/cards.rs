@@ -114,7 +114,7 @@ fn a_file_that_is_no_card_is_named_with_the_reason_and_nothing_is_written() {
     assert_eq!(output.status.code(), Some(1));
     let said = text(&output.stderr);
     assert!(
-        said.contains("'notes.txt': this is no character card"),
+        said.contains("'notes.txt': this is not a character card"),
         "{said}"
     );
     assert!(said.contains("'missing.png' can't be read"), "{said}");
@@ -166,7 +166,7 @@ fn what_is_left_out_is_said_by_show_and_check_alike() {
     fs::write(dir.path().join("coast.toml"), world).unwrap();
     let checked = parlor(dir.path(), &["check", "coast.toml"]);
     assert!(checked.status.success());
-    let left_out = "1 lore entry ('Whales') is never told";
+    let left_out = "1 lore entry ('Whales') is never included";
     let said = text(&checked.stderr);
     assert!(
         said.contains(&format!("the card of Marla Quince: {left_out}")),

@@ -253,9 +253,9 @@ fn mistakes_are_told_in_words() {
             &["import", "cut.json"],
             "cut.json: line 2: the file ends in the middle",
         ),
-        (&["import", "noise"], "this is no text"),
+        (&["import", "noise"], "this is not text"),
         (&["import", "missing.txt"], "'missing.txt' can't be read"),
-        (&["train", "noise", "--out", "x.markov"], "this is no text"),
+        (&["train", "noise", "--out", "x.markov"], "this is not text"),
         (
             &["train", "chat.txt", "--who", "Cid", "--out", "x.markov"],
             "nobody in it is called 'Cid'",

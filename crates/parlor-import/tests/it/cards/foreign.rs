@@ -179,7 +179,7 @@ proptest! {
         for (program, json) in books(&entries) {
             let text = json.to_string();
             let refused = read_card(text.as_bytes()).unwrap_err().to_string();
-            prop_assert!(refused.contains("no character, but a lorebook"), "{}: {}", program, refused);
+            prop_assert!(refused.contains("not a character, but a lorebook"), "{}: {}", program, refused);
             let book = read_lorebook(text.as_bytes()).unwrap();
             prop_assert_eq!(book.entries(), entries.len(), "{}", program);
             let joined = card(&v3()).with_lorebook(&book).unwrap();

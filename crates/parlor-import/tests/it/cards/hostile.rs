@@ -34,7 +34,7 @@ fn a_chunk_with_a_wrong_sum_is_refused() {
     let mut bytes = png(&[text_chunk("chara", &base64(&v2()))]);
     bytes[60] ^= 1;
     assert!(
-        error(&bytes).contains("check sum (CRC) of chunk tEXt at byte 33 is wrong"),
+        error(&bytes).contains("checksum (CRC) of chunk tEXt at byte 33 is wrong"),
         "{}",
         error(&bytes)
     );
@@ -87,7 +87,7 @@ fn an_archive_can_not_grow_without_end() {
     let bytes = charx(&[("card.json", &bomb)]);
     assert!(bytes.len() < 1 << 20);
     assert!(
-        error(&bytes).contains("packed more than 1000 times smaller"),
+        error(&bytes).contains("compressed by a factor of more than 1000"),
         "{}",
         error(&bytes)
     );

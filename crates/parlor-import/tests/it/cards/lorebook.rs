@@ -543,7 +543,7 @@ fn one_long_entry_silences_nobody_and_a_constant_one_speaks() {
     let notes = card.left_out(4_096).join("\n");
     assert!(notes.contains("constant lore entries have"), "{notes}");
     assert!(
-        notes.contains("1 lore entry ('The old harbour has') is never told"),
+        notes.contains("1 lore entry ('The old harbour has') is never included"),
         "{notes}"
     );
 }
@@ -560,11 +560,11 @@ fn what_nothing_brings_up_is_said() {
     );
     let notes = card.warnings().join("\n");
     assert!(
-        notes.contains("2 lore entries ('Lost', 'B') are without a key"),
+        notes.contains("2 lore entries ('Lost', 'B') are without a usable key"),
         "{notes}"
     );
     assert!(
-        notes.contains("cooldown of lore entries is not used"),
+        notes.contains("cooldown of lore entries is not supported"),
         "{notes}"
     );
 }

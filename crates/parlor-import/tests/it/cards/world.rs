@@ -77,7 +77,7 @@ fn a_bad_card_is_a_problem_with_its_place() {
     let problem = read(WORLD, b"GIF89a".to_vec()).unwrap_err();
     assert!(
         problem.starts_with(
-            "coast.toml:8:8: 'cards/marla.png' can't be read: this is no character card"
+            "coast.toml:8:8: 'cards/marla.png' can't be read: this is not a character card"
         ),
         "{problem}"
     );
@@ -135,7 +135,7 @@ fn what_of_a_card_is_not_used_is_a_remark_on_the_world() {
     let remarks = world.remarks().join("\n");
     assert!(
         remarks.contains(
-            "the card of Marla Quince: 1 lore entry ('whale whale whale whale') is never told"
+            "the card of Marla Quince: 1 lore entry ('whale whale whale whale') is never included"
         ),
         "{remarks}"
     );

@@ -325,7 +325,7 @@ impl UnusedSettings {
     pub(super) fn report(self, book: &Book, warnings: &mut Vec<String>) {
         if !self.silent.is_empty() {
             warnings.push(format!(
-                "{} without a key that can be found: nothing brings {} up",
+                "{} without a usable key: nothing activates {}",
                 named_entries(&self.silent),
                 if self.silent.len() == 1 { "it" } else { "them" }
             ));
@@ -334,13 +334,13 @@ impl UnusedSettings {
         let waiting: Vec<String> = waiting.map(LoreEntry::title).collect();
         if !book.recursive && !waiting.is_empty() {
             warnings.push(format!(
-                "{} only brought up by others, and this book has no recursive_scanning",
+                "{} only activated by other entries, but this book has no recursive_scanning",
                 named_entries(&waiting)
             ));
         }
         for (what, count) in self.settings {
             warnings.push(format!(
-                "{what} of lore entries is not used; the entries are told without it: {count}"
+                "{what} of lore entries is not supported; entries that are used without it: {count}"
             ));
         }
     }

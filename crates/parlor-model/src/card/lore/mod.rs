@@ -94,7 +94,7 @@ impl Book {
         let objects = forms::entries(book, LORE_ENTRIES_MAX + 1);
         if objects.len() > LORE_ENTRIES_MAX {
             warnings.push(format!(
-                "the lorebook has more than {LORE_ENTRIES_MAX} entries; those after are not used"
+                "the lorebook has more than {LORE_ENTRIES_MAX} entries; the rest are not used"
             ));
         }
         let extensions = book.object("extensions").unwrap_or_default();

@@ -121,7 +121,7 @@ impl DialectCheck<'_> {
                     "dialect '{}' of kind 'llm' needs a fallback",
                     shorten(self.name)
                 );
-                let help = "add fallback = \"..\" with the name of a dialect that always has words";
+                let help = "add fallback = \"..\" with the name of a dialect that can't fail";
                 findings.add_with_help(self.at("kind"), message, help);
             }
             return;

@@ -34,7 +34,11 @@ impl<'s> Document<'s> {
         if source.len() > SOURCE_BYTES_MAX {
             let (bytes, mib) = (source.len(), SOURCE_BYTES_MAX >> 20);
             let message = format!("the file has {bytes} bytes, but at most {mib} MiB fit");
-            findings.add_with_help(0, message, "put what is long into files that it names");
+            findings.add_with_help(
+                0,
+                message,
+                "move long texts into separate files and refer to them",
+            );
             return None;
         }
         if !is_sane(source, findings) {
@@ -166,7 +170,7 @@ fn syntax(message: &str, at: Option<&str>) -> (String, Option<String>) {
                 truth @ ("true" | "false") => format!("write {truth}, in lower case"),
                 _ => format!("put a text in quotes: \"{text}\""),
             };
-            (format!("'{text}' is no value"), Some(right))
+            (format!("'{text}' is not a valid value"), Some(right))
         }
         (message, Some(text)) => (format!("not TOML: {message}, at '{text}'"), None),
         (message, None) => (format!("not TOML: {message}"), None),

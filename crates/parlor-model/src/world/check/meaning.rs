@@ -151,7 +151,7 @@ impl CheckContext<'_> {
         };
         let name = entry.name;
         let message = format!(
-            "[mechanics.{name}] makes what is somebody's own, but everybody may look into this world"
+            "[mechanics.{name}] creates personal data, but this world is open to everybody"
         );
         let help = "set access = \"session\" in [world]";
         findings.add_with_help(self.at(&format!("/mechanics/{name}")), message, help);
@@ -211,14 +211,14 @@ impl CheckContext<'_> {
         };
         let times = schedule.cron.iter().enumerate();
         for (index, time) in times.filter(|(_, time)| !Schedule::is_time(time)) {
-            let message = format!("'{}' is not a time of the schedule", shorten(time));
+            let message = format!("'{}' is not a valid cron time", shorten(time));
             let help = "write minute, hour, day of month, month, day of week: 0 6 * * *";
             findings.add_with_help(self.at(&format!("/schedule/cron/{index}")), message, help);
         }
         match Schedule::new(&schedule.cron, &schedule.zone, schedule.batch) {
             Err(None) => {
                 let message = format!("'{}' is not a time zone", shorten(&schedule.zone));
-                let help = "write a name as \"UTC\" or \"Europe/Berlin\"";
+                let help = "write a name such as \"UTC\" or \"Europe/Berlin\"";
                 findings.add_with_help(self.at("/schedule/zone"), message, help);
                 None
             }

@@ -70,7 +70,7 @@ pub(super) fn check(
             continue;
         }
         if let Some(other) = table.port.and_then(|port| ports.insert(port, &table.name)) {
-            let message = format!("'{}' listens there already", shorten(other));
+            let message = format!("'{}' already listens on this port", shorten(other));
             findings.add_with_help(at("port"), message, "give one of them another port");
         }
         if let Some(name) = table.dialect.as_deref() {
@@ -106,7 +106,7 @@ fn lead_by(places: &mut Places, number: usize, via: &str, at: usize, findings: &
     let mut before = Some(&slug);
     while let Some(passed) = before {
         if *passed == own {
-            let message = format!("the way to '{own}' leads by '{own}' itself");
+            let message = format!("the way to '{own}' passes through '{own}' itself");
             findings.add_with_help(at, message, "leave one via out: a way must begin somewhere");
             return;
         }
@@ -140,10 +140,12 @@ pub(super) fn dialect(
     let is_model = kinds.get(name).map(|spec| spec.kind == DialectKind::Llm);
     let (wrong, help) = match (is_model, needs) {
         (Some(true), Needs::Script) => (
-            "is a language model, which takes its time",
+            "is a language model, which is too slow for this",
             "name a dialect of another kind, for example \"grammar\"",
         ),
-        (Some(false), Needs::Model) => ("is no language model", "name a dialect of kind \"llm\""),
+        (Some(false), Needs::Model) => {
+            ("is not a language model", "name a dialect of kind \"llm\"")
+        }
         _ => return,
     };
     findings.add_with_help(at, format!("'{}' {wrong}", shorten(name)), help);
@@ -170,7 +172,7 @@ pub(super) fn settle(
         return;
     }
     if file.routing.inbox == InboxKind::Place && places.list.is_empty() && places.complete {
-        let message = "places have the inboxes, but there are none";
+        let message = "the inboxes belong to places, but there are none";
         let help = "add [[places]], or use \"character\"";
         findings.add_with_help(context.at("/routing/inbox"), message, help);
     }
@@ -247,7 +249,7 @@ fn home(
             findings.add(context.at(&format!("/characters/{index}")), || {
                 (
                     format!(
-                        "'{}' is in no place, and [mechanics.{mechanic}] needs to know where \
+                        "'{}' has no place, but [mechanics.{mechanic}] needs to know where \
                          everybody is at home",
                         shorten(&table.name)
                     ),

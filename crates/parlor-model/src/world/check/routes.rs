@@ -76,17 +76,16 @@ fn kinds(
     findings: &mut Findings,
 ) {
     if table.inbox == InboxKind::Conversation && !has_bots {
-        let message =
-            "nobody would listen to the inboxes of conversations: bots do, and none come here";
+        let message = "only bots listen to the inboxes of conversations, and this world has none";
         let help = "add [mechanics.bots], or use \"character\", \"place\" or \"shared\"";
         findings.add_with_help(context.at("/routing/inbox"), message, help);
     }
     if table.inbox == InboxKind::Conversation && table.key.is_some() {
-        let message = "the inbox of a conversation has its name as key";
+        let message = "a conversation's inbox uses its own name as the key";
         findings.add_with_help(context.at("/routing/key"), message, "leave 'key' out");
     }
     if table.inbox != InboxKind::Shared && table.shards.is_some() {
-        let message = "only inboxes that all share can be several";
+        let message = "only a shared inbox can be split into shards";
         let help = "leave 'shards' out, or set inbox = \"shared\"";
         findings.add_with_help(context.at("/routing/shards"), message, help);
     }
@@ -144,7 +143,7 @@ fn exchange(
 /// Rejects names that the broker reserves.
 fn reserved(name: &str) -> Option<String> {
     name.starts_with("amq.")
-        .then(|| "begins with 'amq.', which RabbitMQ keeps for itself".to_owned())
+        .then(|| "begins with 'amq.', which RabbitMQ reserves".to_owned())
 }
 
 /// Checks the template under `key`: it must give each inbox a distinct name, and use only the placeholders of that
@@ -169,8 +168,7 @@ fn template(
     let (owner, own): (_, &[&str]) = match inbox {
         InboxKind::Character => {
             if !template.uses("Name") && !template.uses("slug") {
-                let help =
-                    "use {Name} or {slug} in it, or set inbox to something else than \"character\"";
+                let help = "use {Name} or {slug} in it, or set inbox to something other than \"character\"";
                 same_for("every character", help);
             }
             ("a character", &["Name", "slug"])
@@ -193,7 +191,8 @@ fn template(
     for name in PLACEHOLDERS {
         if template.uses(name) && name != "world" && !own.contains(&name) {
             let own: Vec<_> = own.iter().map(|own| format!("{{{own}}}")).collect();
-            let message = format!("'{key}' uses {{{name}}}, which an inbox of {owner} has not");
+            let message =
+                format!("'{key}' uses {{{name}}}, which the inbox of {owner} doesn't have");
             let help = format!("use {} and {{world}}", own.join(", "));
             findings.add_with_help(at, message, &help);
         }
@@ -229,7 +228,7 @@ fn inboxes(
                 shorten(&character.name),
                 shorten(other)
             );
-            let help = "put a sign like '.' between the parts of the template";
+            let help = "put a separator like '.' between the parts of the template";
             findings.add_with_help(context.at("/routing/queue"), message, help);
         }
     }
