@@ -9,13 +9,13 @@ use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// How posts are put in order for whoever reads them.
+/// How posts are ordered for a reader.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum By {
-    /// The latest first, of those whom the reader follows.
+    /// Newest first, from the accounts that the reader follows.
     Time,
-    /// What the recommender thinks best first, of anybody.
+    /// Ranked by the recommender, from any account.
     #[default]
     Interest,
 }

@@ -122,15 +122,14 @@ pub struct InjectedFault {
     pub share: Option<f64>,
 }
 
-/// [[faults]]: something that goes wrong on purpose, on a server that was started with --faults. It hits all
-/// worlds of that server.
+/// [[faults]]: a fault to inject, if the server was started with --faults. It affects all worlds on that server.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["kind"]))]
 pub struct FaultTable {
     /// What goes wrong.
     pub kind: FaultKind,
-    /// How long after the server's start it begins ("10s"). Default: at once.
+    /// How long after the server's start it begins ("10s"). Default: immediately.
     #[schemars(with = "String")]
     pub after: Option<String>,
     /// How long it lasts, at most "60m". Default: "30s".
@@ -140,7 +139,7 @@ pub struct FaultTable {
     /// How long "delay", "reorder", "lose" and "slow" hold a message, at most "1m".
     #[schemars(with = "String")]
     pub by: Option<String>,
-    /// Which share of the messages "delay", "double", "reorder" and "lose" hit: above 0, up to 1.
+    /// The share of messages that "delay", "double", "reorder" and "lose" affect: above 0, up to 1.
     #[schemars(with = "f64")]
     pub share: Option<f64>,
 }

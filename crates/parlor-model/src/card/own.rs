@@ -18,7 +18,7 @@ const TRAITS: [&str; 5] = [
     "neuroticism",
 ];
 
-/// How a language model writes for a character in talks with people.
+/// How a language model writes a character's lines in chats with people.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Style {

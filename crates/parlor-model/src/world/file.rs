@@ -37,14 +37,14 @@ pub struct WorldFile {
     pub world: WorldTable,
     /// What starts a conversation.
     pub trigger: TriggerTable,
-    /// Names of exchange, queues and keys on the message bus.
+    /// The names of the exchange, queues and keys on the message bus.
     pub routing: RoutingTable,
     /// What a character remembers of a conversation.
     pub memory: Memory,
     /// The rules that are switched on, one table each ([mechanics.gossip]).
     pub mechanics: BTreeMap<String, Value>,
-    /// How characters talk, one table for each dialect ([dialects.banter]). Without any, everybody
-    /// talks seeded nonsense.
+    /// How characters talk, one table for each dialect ([dialects.banter]). Without any, everybody speaks seeded
+    /// nonsense.
     #[schemars(extend("maxProperties" = 1000))]
     pub dialects: BTreeMap<String, DialectTable>,
     /// The cast: at least two, or one in a world in which people talk with characters.
@@ -58,26 +58,26 @@ pub struct WorldFile {
     pub topics: Vec<Value>,
     /// The language model behind dialects of kind "llm".
     pub llm: LlmTable,
-    /// When a person speaks of killing or harming themselves.
+    /// What happens when a person speaks of killing or harming themselves.
     pub crisis: CrisisTable,
     /// When a world with start = "cron" starts conversations.
     #[schemars(with = "ScheduleTable")]
     pub schedule: Option<ScheduleTable>,
-    /// What goes wrong on purpose, on a server that was started with --faults.
+    /// Faults to inject, if the server was started with --faults.
     #[schemars(length(max = 100))]
     pub faults: Vec<crate::injected_fault::FaultTable>,
 }
 
-/// [world]: name, title, rules of entry.
+/// [world]: its name, its title and who may enter.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["name"]))]
 pub struct WorldTable {
-    /// The world's slug, used in routes and data: lower-case letters, digits and single hyphens
-    /// inside, at most 64.
+    /// The world's slug, used in routes and data: lower-case letters, digits and single hyphens inside, at most 64
+    /// characters.
     #[schemars(length(min = 1))]
     pub name: String,
-    /// The name for people. Default: the slug.
+    /// The display name. Default: the slug.
     #[schemars(with = "String", length(min = 1, max = 200))]
     pub title: Option<String>,
     /// One sentence about the world.
@@ -91,16 +91,16 @@ pub struct WorldTable {
     pub access: Access,
     /// Whether somebody without an account may say their first ten lines to the characters.
     pub guests: bool,
-    /// How the page draws the world: "table", "map", "nest", "street" (of posts) or "wall" (of portraits).
-    /// Default: what fits its mechanics.
+    /// How the page draws the world: "table", "map", "nest", "street" (of posts) or "wall" (of portraits). Default:
+    /// whichever suits its mechanics.
     #[schemars(with = "WorldStage")]
     pub stage: Option<WorldStage>,
-    /// A directory with pictures of the cast, each named by a slug (ross.svg; or .png, .jpg, .webp) and at most
-    /// 1 MiB: a path relative to this file, inside its directory. Who has none there gets a drawn one.
+    /// A directory with pictures of the cast, each named after a slug (ross.svg; or .png, .jpg, .webp) and at most
+    /// 1 MiB: a path relative to this file, inside its directory. A character without a picture gets a generated
+    /// one.
     #[schemars(with = "String", length(min = 1, max = 1000))]
     pub faces: Option<String>,
-    /// Pause between lines: "0", "30ms", "1s", "2.5s" or "1m", at most a day. Default: what the
-    /// server is set to.
+    /// Pause between lines: "0", "30ms", "1s", "2.5s" or "1m", at most a day. Default: the server's setting.
     #[schemars(with = "String")]
     pub pace: Option<String>,
 }
@@ -112,14 +112,14 @@ pub struct TriggerTable {
     /// "http" (on request), "always" (a new conversation whenever none is going on) or "cron" (at
     /// the times of [schedule]).
     pub start: TriggerStart,
-    /// While somebody looks and nobody talks: "scripted" (a conversation begins, for which no language model is
-    /// asked), "model" (one begins as on request) or "replay" (the last one is shown again).
+    /// What happens while somebody is watching and nobody talks: "scripted" (a conversation starts without a
+    /// language model), "model" (one starts as it would on request) or "replay" (the last one is shown again).
     pub when_watched: WhenWatched,
-    /// Extra paths that start a conversation (where characters travel: a run) when they are opened,
-    /// each beginning with a slash ("/start-convo-bro").
+    /// Extra paths that start a conversation (in a world with travel, a run) when they are opened. Each begins with
+    /// a slash ("/start-convo-bro").
     #[schemars(length(max = 20))]
     pub aliases: Vec<String>,
-    /// Another TCP port at which the server listens, where it is free.
+    /// An extra TCP port on which the server listens, if it is free.
     #[schemars(with = "u16", range(min = 1, max = 65535))]
     pub port: Option<u16>,
 }
@@ -128,26 +128,26 @@ pub struct TriggerTable {
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct RoutingTable {
-    /// Who has an inbox of their own: "character", "conversation" (where bots come and go), "place", or
-    /// "shared" (one for the whole world).
+    /// Who has an inbox of their own: "character", "conversation" (in a world with bots), "place", or "shared" (one
+    /// for the whole world).
     pub inbox: InboxKind,
     /// The exchange (RabbitMQ).
     pub exchange: ExchangeTable,
-    /// Template of an inbox's name (queue or topic), with {Name}, {slug}, {world}, {place}, {a},
-    /// {b}. Default: "{world}.{slug}"; "{a}-{b}" where conversations have the inboxes, "{place}-messages"
-    /// where places have them, "{world}.work" where all share one.
+    /// Template of an inbox's name (queue or topic), with {Name}, {slug}, {world}, {place}, {a}, {b}. Default:
+    /// "{world}.{slug}"; "{a}-{b}" for inboxes of conversations, "{place}-messages" for those of places,
+    /// "{world}.work" for a shared one.
     #[schemars(with = "String")]
     pub queue: Option<String>,
-    /// Template of the routing key (RabbitMQ) or partition key (Kafka). Default: "{slug}"; "{place}" where
-    /// places have the inboxes, "work" where all share one. The inbox of a conversation has its name as key.
+    /// Template of the routing key (RabbitMQ) or partition key (Kafka). Default: "{slug}"; "{place}" for inboxes of
+    /// places, "work" for a shared one. A conversation's inbox uses its own name as the key.
     #[schemars(with = "String")]
     pub key: Option<String>,
-    /// Where people talk with characters (access = "session"): the inbox of what characters answer.
+    /// In a world where people talk with characters (access = "session"): the inbox for the characters' answers.
     /// What people write goes to the inbox of the characters, which must be "shared".
     #[schemars(with = "String", length(min = 1, max = 120))]
     pub answers: Option<String>,
-    /// In how many inboxes the work lies that all share (inbox = "shared"): "chatter.work.0", "chatter.work.1"
-    /// and so on. One queue is one thread of the broker: several carry more.
+    /// How many queues a shared inbox (inbox = "shared") is split into: "chatter.work.0", "chatter.work.1" and so
+    /// on. The broker serves each queue with one thread, so several carry more messages.
     #[schemars(with = "u32", range(min = 1, max = 1000))]
     pub shards: Option<u32>,
 }
@@ -156,7 +156,7 @@ pub struct RoutingTable {
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct ExchangeTable {
-    /// Its name, at most 120 bytes. Default: the world's name and "-exchange".
+    /// Its name, at most 120 bytes. Default: the world's name followed by "-exchange".
     #[schemars(with = "String", length(min = 1))]
     pub name: Option<String>,
     /// How it picks queues: "direct" (equal key), "topic" (key pattern) or "fanout" (all of them).
@@ -169,11 +169,11 @@ pub struct ExchangeTable {
 #[serde(default, deny_unknown_fields)]
 #[schemars(rename = "MemoryTable")]
 pub struct Memory {
-    /// How many of the latest lines of a conversation its characters remember. A language model that
-    /// talks with a person has as many in mind as it can read.
+    /// How many of the latest lines of a conversation its characters remember. A language model that talks with a
+    /// person gets as many as fit into its context.
     #[schemars(range(min = 1, max = 1000))]
     pub window: u32,
-    /// How many older lines that fit are recalled, from what the character said, heard or was told.
+    /// How many relevant older lines are recalled, from what the character said, heard or was told.
     #[schemars(range(min = 0, max = 1000))]
     pub recall: u32,
     /// How long a character remembers a person: "always", or only within one "session".
@@ -184,10 +184,10 @@ pub struct Memory {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum PeopleMemory {
-    /// From one talk to the next, until the person deletes it.
+    /// From one session to the next, until the person deletes it.
     #[default]
     Always,
-    /// Within one talk.
+    /// Within one session.
     Session,
 }
 
@@ -206,24 +206,24 @@ impl Default for Memory {
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["kind"]))]
 pub struct DialectTable {
-    /// What finds the words: "gibberish", "markov", "grammar", "template", "replay" or "llm".
+    /// What generates the lines: "gibberish", "markov", "grammar", "template", "replay" or "llm".
     #[schemars(with = "DialectKind")]
     pub kind: Option<DialectKind>,
-    /// The file with its rules or lines: a path relative to this file, inside its directory; at
-    /// most 64 MiB. Not together with rules.
+    /// The file with its rules or lines: a path relative to this file, inside its directory; at most 64 MiB. Can't
+    /// be combined with rules.
     #[schemars(with = "String", length(min = 1, max = 1000))]
     pub file: Option<String>,
-    /// Its rules, written here. Not together with file.
+    /// Its rules, written inline. Can't be combined with file.
     #[schemars(with = "BTreeMap<String, Value>")]
     pub rules: Option<Value>,
     /// The dialect that speaks when this one can't. An "llm" dialect needs one.
     #[schemars(with = "String")]
     pub fallback: Option<String>,
-    /// For kind "llm": which model, as in [llm]. Default: the one of [llm].
+    /// For kind "llm": which model, as in [llm]. Default: the model in [llm].
     #[schemars(with = "String", length(min = 1, max = 200))]
     pub model: Option<String>,
-    /// For kind "replay": whose lines it speaks, by the name in its file. Default: those of the
-    /// person with the character's name, or everybody's where there is none.
+    /// For kind "replay": whose lines it speaks, by the name in its file. Default: those of the person with the
+    /// character's name, or everybody's if there is no such person.
     #[schemars(with = "String", length(min = 1, max = 200))]
     pub who: Option<String>,
 }
@@ -236,24 +236,23 @@ pub struct CharacterTable {
     /// The name in texts and queue names, at most 60 characters, without braces.
     #[schemars(length(min = 1, max = NAME_CHARS_MAX))]
     pub name: String,
-    /// The name in URLs: lower-case letters, digits and single hyphens inside. Default: made from
-    /// the name.
+    /// The name in URLs: lower-case letters, digits and single hyphens inside. Default: derived from the name.
     #[schemars(with = "String")]
     pub slug: Option<String>,
     /// Who they are, for a language model and for people.
     #[schemars(length(max = 20_000))]
     pub persona: String,
-    /// Who they are, for visitors. Default: the persona, where everybody may read that (access = "open").
+    /// Who they are, for visitors. Default: the persona, if everybody may read it (access = "open").
     #[schemars(length(max = 2000))]
     pub about: String,
-    /// What they say first, in place of the greeting of their card.
+    /// What they say first, instead of their card's greeting.
     #[schemars(length(max = 20_000))]
     pub greeting: String,
-    /// A character card (JSON, PNG or CHARX) that says who they are: a path relative to this file,
-    /// inside its directory; at most 32 MiB. What stands here counts before what the card says.
+    /// A character card (JSON, PNG or CHARX) that says who they are: a path relative to this file, inside its
+    /// directory; at most 32 MiB. Settings in this table override the card.
     #[schemars(with = "String", length(min = 1, max = 1000))]
     pub card: Option<String>,
-    /// Lorebooks (JSON) of which the character knows, beside the one in the card: paths as for `card`.
+    /// Lorebooks (JSON) that the character knows in addition to the one in the card: paths as for `card`.
     #[schemars(length(max = 20))]
     pub lorebooks: Vec<String>,
     /// The Big Five traits, each from 0 to 1.
@@ -264,7 +263,7 @@ pub struct CharacterTable {
     /// What they would rather not talk about.
     #[schemars(length(max = 1000))]
     pub dislikes: Vec<String>,
-    /// Sayings of theirs.
+    /// Things they often say.
     #[schemars(length(max = 1000))]
     pub catchphrases: Vec<String>,
     /// How they talk: a name under [dialects]. Default: the world's only dialect.
@@ -274,12 +273,11 @@ pub struct CharacterTable {
     /// dialect's.
     #[schemars(with = "String", length(min = 1, max = 200))]
     pub model: Option<String>,
-    /// How a language model writes for them to people: "line" (spoken words, in one line) or "roleplay"
-    /// (paragraphs and *actions* stay). Default: "roleplay" with a card, else "line".
+    /// How a language model writes their lines to people: "line" (spoken words, in one line) or "roleplay" (with
+    /// paragraphs and *actions*). Default: "roleplay" with a card, otherwise "line".
     #[schemars(with = "Style")]
     pub style: Option<Style>,
-    /// Where they are at home, and at the start: the slug or name of a place. A world with
-    /// [mechanics.travel] needs it.
+    /// Their home, where they also start: the slug or name of a place. Required in a world with [mechanics.travel].
     #[schemars(with = "String")]
     pub place: Option<String>,
     /// Places that they like to go to: slugs or names.
@@ -336,18 +334,17 @@ pub struct PlaceTable {
     /// Its name, at most 60 characters, without braces.
     #[schemars(length(min = 1, max = NAME_CHARS_MAX))]
     pub name: String,
-    /// The name in URLs and queue names: lower-case letters, digits and single hyphens inside.
-    /// Default: made from the name.
+    /// The name in URLs and queue names: lower-case letters, digits and single hyphens inside. Default: derived
+    /// from the name.
     #[schemars(with = "String")]
     pub slug: Option<String>,
     /// One sentence about it.
     #[schemars(length(max = 2000))]
     pub about: String,
-    /// Name of its queue or topic. Default: from routing.queue.
+    /// The name of its queue or topic. Default: derived from routing.queue.
     #[schemars(with = "String", length(min = 1, max = 120))]
     pub queue: Option<String>,
-    /// How many characters it holds, those on their way to it among them: nobody goes where it is
-    /// full.
+    /// How many characters it holds, including those on their way to it. Nobody goes to a full place.
     #[schemars(with = "u32", range(min = 1, max = CHARACTERS_MAX))]
     pub capacity: Option<u32>,
     /// TCP port of its own listener, when it runs as a process of its own.
@@ -356,12 +353,12 @@ pub struct PlaceTable {
     /// What there is to do: characters whose likes name one of these are drawn here.
     #[schemars(length(max = 100))]
     pub draws: Vec<String>,
-    /// The dialect that tells what happens here: a name under [dialects]. Default: the one of
+    /// The dialect that narrates what happens here: a name under [dialects]. Default: the dialect in
     /// [mechanics.travel].
     #[schemars(with = "String")]
     pub dialect: Option<String>,
-    /// The place that one passes on the way here and back: its slug or name. Who is bound for here goes
-    /// there first, and on from there. Only those go there for its own sake who like something about it.
+    /// The place that characters pass through on the way here and back: its slug or name. They stop there first and
+    /// then go on. Only characters who like something about that place make it their destination.
     #[schemars(with = "String")]
     pub via: Option<String>,
 }
@@ -370,27 +367,27 @@ pub struct PlaceTable {
 #[derive(Debug, Clone, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct LlmTable {
-    /// Which model, as provider:model ("gemini:gemini-3.5-flash-lite"). Default: what the server is set
-    /// to. An address after it ("openai:name@http://localhost:8080/v1") needs the operator's leave.
+    /// Which model, as provider:model ("gemini:gemini-3.5-flash-lite"). Default: the server's setting. An address
+    /// after it ("openai:name@http://localhost:8080/v1") needs the operator's permission.
     #[schemars(with = "String", length(min = 1, max = 200))]
     pub model: Option<String>,
     /// When the model fails: "fallback" (the dialect's fallback speaks) or "wait" (the line waits
     /// until the model answers again).
     pub on_failure: OnFailure,
-    /// At most so many calls a day. Default: no limit.
+    /// The maximum number of calls per day. Default: no limit.
     #[schemars(with = "u64")]
     pub calls_per_day_max: Option<u64>,
-    /// At most so many tokens a day, read and written together. Default: no limit.
+    /// The maximum number of tokens per day, input and output together. Default: no limit.
     #[schemars(with = "u64")]
     pub tokens_per_day_max: Option<u64>,
-    /// At most so many tokens in a prompt. What is older goes first. Default: 4096, and in talks with
-    /// people what the provider says that the model can read.
+    /// The maximum number of tokens in a prompt; the oldest lines are dropped first. Default: 4096, or in chats
+    /// with people the context size that the provider reports.
     #[schemars(with = "u32", range(min = 1_024, max = 1_000_000))]
     pub context_tokens_max: Option<u32>,
-    /// At most so many tokens in a reply, a model's thinking included.
+    /// The maximum number of tokens in a reply, including a model's reasoning.
     #[schemars(range(min = 16, max = 65_536))]
     pub reply_tokens_max: u32,
-    /// At most so many characters in a line; a longer reply is cut at the end of a sentence.
+    /// The maximum number of characters in a line; a longer reply is cut at the end of a sentence.
     #[schemars(range(min = 20, max = 2_000))]
     pub line_chars_max: u32,
 }
@@ -418,10 +415,10 @@ pub struct ScheduleTable {
     /// Times, each as minute, hour, day of month, month, day of week ("0 6 * * *").
     #[schemars(length(min = 1, max = 100))]
     pub cron: Vec<String>,
-    /// Time zone of the times (IANA name, "Europe/Berlin"). Default: "UTC".
+    /// The time zone of these times (an IANA name such as "Europe/Berlin"). Default: "UTC".
     #[schemars(length(min = 1, max = 60))]
     pub zone: String,
-    /// How many conversations are started in one go.
+    /// How many conversations are started in one batch.
     #[schemars(range(min = 1, max = 100_000))]
     pub batch: u32,
 }
@@ -436,11 +433,11 @@ impl Default for ScheduleTable {
     }
 }
 
-/// [crisis]: when a person speaks of killing or harming themselves.
+/// [crisis]: what happens when a person speaks of killing or harming themselves.
 #[derive(Debug, Clone, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct CrisisTable {
-    /// They get a gentle answer, and with it, apart from the character's words, where help is to be had.
+    /// Whether they get a gentle answer and, separately from the character's words, a note on where to find help.
     pub help: bool,
     /// Files with help, answers and phrases of your own, one for each language: paths relative to this
     /// file, inside its directory; at most 1 MiB each.

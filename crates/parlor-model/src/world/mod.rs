@@ -271,7 +271,7 @@ pub enum DialectKind {
     Grammar,
     /// Templates with variables.
     Template,
-    /// Lines of an export.
+    /// Lines from an exported chat.
     Replay,
     /// A language model.
     Llm,
@@ -281,21 +281,21 @@ pub enum DialectKind {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub struct Topic {
-    /// The words.
+    /// The topic itself.
     pub text: String,
     /// What sort of topic it is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "String")]
     pub category: Option<String>,
-    /// -1..=1: how most people feel about it.
+    /// How most people feel about it, from -1 to 1.
     #[serde(default)]
     #[schemars(range(min = -1.0, max = 1.0))]
     pub sentiment: f64,
-    /// Only in this season.
+    /// The only season in which it comes up.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "String")]
     pub season: Option<String>,
-    /// Not after this date (`2026-12-31`).
+    /// The last day on which it comes up (`2026-12-31`).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "String")]
     pub until: Option<String>,

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
 
-/// Which consumer an inbox belongs to.
+/// Who has an inbox of their own.
 #[derive(
     Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize, schemars::JsonSchema,
 )]
@@ -30,7 +30,7 @@ pub enum InboxKind {
 )]
 #[serde(rename_all = "lowercase")]
 pub enum ExchangeKind {
-    /// By equal key.
+    /// By exact key.
     #[default]
     Direct,
     /// By key pattern.

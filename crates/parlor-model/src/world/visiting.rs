@@ -27,7 +27,7 @@ pub struct Visiting {
 pub enum WorldStage {
     /// Everybody sits around a table.
     Table,
-    /// Places, and the ways between them.
+    /// Places, and the paths between them.
     Map,
     /// The home of somebody's companions.
     Nest,
@@ -37,16 +37,16 @@ pub enum WorldStage {
     Wall,
 }
 
-/// What happens while somebody looks at a world in which nobody talks.
+/// What happens while somebody is watching a world in which nobody talks.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum WhenWatched {
-    /// A conversation begins for which no language model is asked.
+    /// A conversation starts without a language model.
     #[default]
     Scripted,
-    /// A conversation begins as on request, with a language model where there is one.
+    /// A conversation starts as it would on request, with a language model if there is one.
     Model,
-    /// Nothing begins; the last conversation is shown again.
+    /// Nothing starts; the last conversation is shown again.
     Replay,
 }
 
