@@ -23,6 +23,7 @@ pub mod gibberish;
 pub mod grammar;
 pub mod llm;
 pub mod markov;
+mod phrases;
 pub mod registry;
 pub mod replay;
 mod scripted;

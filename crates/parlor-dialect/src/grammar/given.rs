@@ -2,14 +2,11 @@
 
 use super::Grammar;
 use super::words::telling_word;
-use parlor_model::Name;
+use crate::phrases::{QUOTE_CHARS_MAX, addressees, heard, in_a_sentence};
 use parlor_model::dice::Roll;
 use parlor_model::text::shorten;
-use parlor_model::{Prompt, PromptLine, Purpose};
+use parlor_model::{Name, Prompt, PromptLine, Purpose};
 use std::borrow::Cow;
-
-/// Maximum length of a quotation, in characters.
-const QUOTE_CHARS_MAX: usize = 90;
 
 /// A symbol that the prompt provides.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -78,9 +75,9 @@ impl<'a> Facts<'a> {
         let speaker = &self.prompt.speaker;
         match given {
             PromptSymbol::Me => Some(Cow::Borrowed(&speaker.name)),
-            PromptSymbol::You => self.you(),
+            PromptSymbol::You => addressees(self.prompt),
             PromptSymbol::Topic => self.prompt.topic.as_deref().map(in_a_sentence),
-            PromptSymbol::Heard => self.heard().map(in_quotes),
+            PromptSymbol::Heard => heard(self.prompt).map(in_quotes),
             PromptSymbol::Keyword => self.keyword().map(Cow::Owned),
             PromptSymbol::Before => self.before().map(Cow::Owned),
             PromptSymbol::Who => self.quote().map(|quote| Cow::Borrowed(quote.who.as_str())),
@@ -94,15 +91,6 @@ impl<'a> Facts<'a> {
             PromptSymbol::RecalledWho => self
                 .recalled()
                 .map(|line| Cow::Borrowed(line.from.as_str())),
-        }
-    }
-
-    /// The line that is answered, commented on or passed on; for an opening the topic.
-    pub(super) fn heard(&self) -> Option<&'a str> {
-        match &self.prompt.purpose {
-            Purpose::Open => self.prompt.topic.as_deref(),
-            Purpose::Gossip(quote) => Some(&quote.text),
-            Purpose::Reply | Purpose::Aside => self.prompt.heard().map(|line| line.text.as_str()),
         }
     }
 
@@ -129,24 +117,13 @@ impl<'a> Facts<'a> {
     }
 
     fn keyword(&self) -> Option<String> {
-        telling_word(self.heard()?, &self.names())
+        telling_word(heard(self.prompt)?, &self.names())
     }
 
     fn quote(&self) -> Option<&'a parlor_model::Quote> {
         match &self.prompt.purpose {
             Purpose::Gossip(quote) => Some(quote),
             _ => None,
-        }
-    }
-
-    fn you(&self) -> Option<Cow<'a, str>> {
-        match self.prompt.to.as_slice() {
-            [] => self
-                .prompt
-                .heard()
-                .map(|line| Cow::Borrowed(line.from.as_str())),
-            [one] => Some(Cow::Borrowed(one)),
-            [many @ .., last] => Some(Cow::Owned(format!("{} and {last}", many.join(", ")))),
         }
     }
 
@@ -178,27 +155,12 @@ impl<'a> Facts<'a> {
     }
 
     fn names(&self) -> Vec<&'a str> {
-        let here = self
-            .prompt
-            .to
-            .iter()
-            .chain(&self.prompt.present)
-            .chain(&self.grammar.cast);
-        let heard = self.prompt.memory.iter().map(|line| line.from.as_str());
-        std::iter::once(self.prompt.speaker.name.as_str())
-            .chain(here.map(Name::as_str))
-            .chain(heard)
-            .collect()
-    }
-}
-
-/// Prepares text for use inside a sentence by removing its trailing punctuation.
-fn in_a_sentence(text: &str) -> Cow<'_, str> {
-    let bare = text.trim().trim_end_matches(['.', ',', ';', ':', '!', '?']);
-    if bare.chars().nth(QUOTE_CHARS_MAX).is_none() {
-        Cow::Borrowed(bare)
-    } else {
-        Cow::Owned(shorten(bare, QUOTE_CHARS_MAX))
+        let prompt = self.prompt;
+        let here = prompt.to.iter().chain(&prompt.present);
+        let spoke = prompt.memory.iter().map(|line| &line.from);
+        let others = here.chain(&self.grammar.cast).chain(spoke);
+        let all = std::iter::once(&prompt.speaker.name).chain(others);
+        all.map(Name::as_str).collect()
     }
 }
 

@@ -45,6 +45,7 @@ mod published;
 mod sheet;
 mod words;
 
+use crate::phrases::heard;
 use async_trait::async_trait;
 use entrance::{EntranceName, Entrances, Occasion};
 use expand::Expansion;
@@ -194,10 +195,8 @@ impl Grammar {
             (Purpose::Gossip(_), _) => &[Occasion::Gossip, Occasion::Open],
             (Purpose::Aside, _) => &[Occasion::Aside, Occasion::Reply],
         };
-        let found = facts
-            .heard()
-            .map(|heard| self.cue_index.find(heard))
-            .unwrap_or_default();
+        let found = heard(prompt).map(|heard| self.cue_index.find(heard));
+        let found = found.unwrap_or_default();
         let is_on = |cue: CueId| {
             let built_in = BUILT_IN_CUES.get(usize::from(cue.0));
             found.cues.contains(&cue) || built_in.is_some_and(|(_, it)| is_on(*it, prompt, facts))
@@ -377,13 +376,8 @@ fn is_on(feature: Feature, prompt: &Prompt, facts: &Facts<'_>) -> bool {
         Purpose::Reply | Purpose::Aside => prompt.heard().map_or(0.0, |line| line.sentiment),
         Purpose::Open | Purpose::Gossip(_) => 0.0,
     };
-    let ends_with = |mark| {
-        facts.heard().is_some_and(|heard| {
-            heard
-                .trim_end_matches([' ', '"', '”', '\'', ')'])
-                .ends_with(mark)
-        })
-    };
+    let unquoted = || Some(heard(prompt)?.trim_end_matches([' ', '"', '”', '\'', ')']));
+    let ends_with = |mark| unquoted().is_some_and(|heard| heard.ends_with(mark));
     match feature {
         Feature::Grudge => {
             facts.has_grudge(-STRONG_FEELING)

@@ -1,5 +1,6 @@
 //! Analyzes a heard line: its words, the cues they match, and the most distinctive word.
 
+use crate::phrases::tail;
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
 use std::ops::RangeInclusive;
@@ -22,15 +23,6 @@ pub(super) struct LineWord<'a> {
     pub(super) sentence: u32,
     /// Whether it is the first word of its sentence.
     pub(super) first: bool,
-}
-
-/// The tail of a line: the part that is analyzed.
-pub(super) fn last_part(line: &str) -> &str {
-    let from = line.len().saturating_sub(HEARD_BYTES_MAX);
-    let from = (from..line.len())
-        .find(|at| line.is_char_boundary(*at))
-        .unwrap_or(0);
-    &line[from..]
 }
 
 /// The words of a line.
@@ -181,7 +173,7 @@ impl CueIndex {
         if self.by_first.is_empty() {
             return LineAnalysis::default();
         }
-        let lower = last_part(line).to_lowercase();
+        let lower = tail(line, HEARD_BYTES_MAX).to_lowercase();
         let words: Vec<_> = words(&lower).collect();
         let last = words.last().map_or(0, |word| word.sentence);
         let mut hits: Vec<(bool, usize, &CuePhrase)> = Vec::new();
@@ -240,7 +232,7 @@ fn bare(word: &str) -> &str {
 /// `names`. It is lowercased if it was only capitalized because it starts a sentence.
 pub(super) fn telling_word(line: &str, names: &[&str]) -> Option<String> {
     let mut best: Option<(usize, LineWord<'_>)> = None;
-    for word in words(last_part(line)) {
+    for word in words(tail(line, HEARD_BYTES_MAX)) {
         let text = bare(word.text);
         let chars = text.chars().count();
         let longer = best.as_ref().is_none_or(|(most, _)| chars > *most);

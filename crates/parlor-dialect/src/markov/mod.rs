@@ -19,11 +19,12 @@ mod trie;
 pub use file::InvalidModel;
 pub use train::{Learnt, MarkovOrder, TrainError, Trainer};
 
+use crate::phrases::{heard, tail};
 use async_trait::async_trait;
 use ngram::EDGE;
+use parlor_model::Prompt;
 use parlor_model::dice::Roll;
 use parlor_model::text::tidy;
-use parlor_model::{Prompt, Purpose};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use std::collections::HashMap;
@@ -147,7 +148,7 @@ impl Markov {
     /// The rarest words of a line that the model knows.
     fn telling_words(&self, heard: &str) -> Vec<u32> {
         let most = f64::from(self.forward.total()) * TELLING_SHARE_MAX + 3.0;
-        let mut found: Vec<(u32, u32)> = last_part(heard)
+        let mut found: Vec<(u32, u32)> = tail(heard, HEARD_BYTES_MAX)
             .unicode_words()
             .filter_map(|word| self.by_word.get(word.to_lowercase().as_str()).copied())
             .map(|id| (self.forward.count(id), id))
@@ -200,19 +201,6 @@ impl Markov {
         }
         tidy(balance(line.trim_start()))
     }
-}
-
-/// The text that the line responds to: the line answered or quoted, or the topic for an opening.
-fn heard(prompt: &Prompt) -> Option<&str> {
-    match &prompt.purpose {
-        Purpose::Open => prompt.topic.as_deref(),
-        Purpose::Gossip(quote) => Some(&quote.text),
-        Purpose::Reply | Purpose::Aside => prompt.heard().map(|line| line.text.as_str()),
-    }
-}
-
-fn last_part(heard: &str) -> &str {
-    &heard[heard.ceil_char_boundary(heard.len().saturating_sub(HEARD_BYTES_MAX))..]
 }
 
 #[async_trait]

@@ -4,8 +4,8 @@
 //! S. Robertson, H. Zaragoza, "The Probabilistic Relevance Framework: BM25 and Beyond" (2009). A term counts once
 //! per line, since lines are short.
 
+use crate::phrases::tail;
 use parlor_model::dice::Roll;
-use std::cmp::Ordering;
 use std::collections::HashMap;
 use unicode_segmentation::UnicodeSegmentation;
 
@@ -118,9 +118,8 @@ impl LineIndex {
 
     /// For each known term in `heard`, the lines that contain it.
     fn lists(&self, heard: &str) -> Vec<&[u32]> {
-        let from = heard.ceil_char_boundary(heard.len().saturating_sub(HEARD_BYTES_MAX));
         let mut terms = Vec::new();
-        each_term(&heard[from..], &mut |term| {
+        each_term(tail(heard, HEARD_BYTES_MAX), &mut |term| {
             if let Some(id) = self.terms.get(term)
                 && !terms.contains(id)
             {
@@ -168,8 +167,7 @@ fn candidates(lists: &[&[u32]], roll: &mut Roll) -> Vec<u32> {
 
 /// The best matches, in a deterministic order.
 fn best(likeness: impl Iterator<Item = (f32, u32)>) -> Vec<(f32, u32)> {
-    let order =
-        |a: &(f32, u32), b: &(f32, u32)| -> Ordering { b.0.total_cmp(&a.0).then(a.1.cmp(&b.1)) };
+    let order = |a: &(f32, u32), b: &(f32, u32)| b.0.total_cmp(&a.0).then(a.1.cmp(&b.1));
     let mut found: Vec<(f32, u32)> = likeness.collect();
     if found.len() > FOUND_MAX {
         found.select_nth_unstable_by(FOUND_MAX, order);

@@ -10,6 +10,7 @@
 
 mod index;
 
+use crate::phrases::heard;
 use async_trait::async_trait;
 use index::LineIndex;
 use parlor_import::chat::{ImportError, Messages, ReadOptions};
@@ -155,10 +156,8 @@ impl ReplayLines {
 
     /// The reply to a line: the next line, if it is in the same conversation and from someone else.
     fn answer(&self, line: u32) -> Option<u32> {
-        let (this, next) = (
-            self.lines.get(line as usize)?,
-            self.lines.get(line as usize + 1)?,
-        );
+        let this = self.lines.get(line as usize)?;
+        let next = self.lines.get(line as usize + 1)?;
         (this.thread == next.thread && this.from != next.from).then_some(line + 1)
     }
 }
@@ -233,20 +232,12 @@ impl Replay {
         is_new: &dyn Fn(u32) -> bool,
         roll: &mut Roll,
     ) -> Option<u32> {
-        let (heard, is_opening) = match &prompt.purpose {
-            Purpose::Open => (prompt.topic.as_deref()?, true),
-            Purpose::Gossip(quote) => (quote.text.as_str(), false),
-            Purpose::Reply | Purpose::Aside => (prompt.heard()?.text.as_str(), false),
-        };
+        let is_opening = prompt.purpose == Purpose::Open;
         let is_theirs =
             |line: &u32| who.is_none_or(|who| self.lines.lines[*line as usize].from == who);
         let mut fitting: Vec<(f32, u32)> = Vec::new();
-        for (likeness, like) in self.index.find(heard, roll) {
-            let said = if is_opening {
-                Some(like).filter(is_theirs)
-            } else {
-                None
-            };
+        for (likeness, like) in self.index.find(heard(prompt)?, roll) {
+            let said = Some(like).filter(|line| is_opening && is_theirs(line));
             let said = said.or_else(|| self.lines.answer(like).filter(is_theirs));
             let Some(said) = said.filter(|line| is_new(*line)) else {
                 continue;

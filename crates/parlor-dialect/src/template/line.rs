@@ -1,12 +1,10 @@
 //! One template: its text with placeholders, and the values that fill them.
 
+use crate::phrases;
 use parlor_model::dice::Roll;
 use parlor_model::text::shorten;
 use parlor_model::{Prompt, Purpose};
 use std::borrow::Cow;
-
-/// Maximum length of a placeholder's value, in characters.
-const WORDS_CHARS_MAX: usize = 90;
 
 /// A variable that can appear in brackets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -147,14 +145,9 @@ pub(super) struct HoleValues<'a> {
 
 impl<'a> HoleValues<'a> {
     pub(super) fn of(prompt: &'a Prompt, roll: &mut Roll) -> Self {
-        let other = match prompt.to.as_slice() {
-            [] => prompt.heard().map(|line| Cow::Borrowed(line.from.as_str())),
-            [one] => Some(Cow::Borrowed(one.as_str())),
-            [many @ .., last] => Some(Cow::Owned(format!("{} and {last}", many.join(", ")))),
-        };
         Self {
             topic: prompt.topic.as_deref().and_then(in_a_sentence),
-            other,
+            other: phrases::addressees(prompt),
             me: &prompt.speaker.name,
             like: roll
                 .pick(&prompt.speaker.likes)
@@ -198,12 +191,5 @@ impl<'a> HoleValues<'a> {
 
 /// Strips trailing punctuation. `None` if nothing is left.
 fn in_a_sentence(text: &str) -> Option<Cow<'_, str>> {
-    let bare = text.trim().trim_end_matches(['.', ',', ';', ':', '!', '?']);
-    if bare.is_empty() {
-        None
-    } else if bare.chars().nth(WORDS_CHARS_MAX).is_none() {
-        Some(Cow::Borrowed(bare))
-    } else {
-        Some(Cow::Owned(shorten(bare, WORDS_CHARS_MAX)))
-    }
+    Some(phrases::in_a_sentence(text)).filter(|bare| !bare.is_empty())
 }
