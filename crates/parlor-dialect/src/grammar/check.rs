@@ -21,9 +21,15 @@ pub(super) fn problems(grammar: &Grammar) -> Vec<String> {
         }
         for (number, rule) in symbol.rules.iter().enumerate() {
             let place = format!("symbol '{name}', rule {}", number + 1);
-            check_rule(grammar, rule, &pushed, &place, &mut problems);
+            each_node(rule, &mut |node| {
+                let symbol = node
+                    .symbol()
+                    .and_then(|id| unknown_symbol(grammar, id, &pushed));
+                let found = symbol.into_iter().chain(unknown_modifiers(node));
+                problems.extend(found.map(|problem| format!("{place}: {problem}")));
+            });
         }
-        check_entrance(grammar, name, &mut problems);
+        problems.extend(unknown_cue(grammar, name));
     }
     if !grammar.entrances.serves_everybody() {
         problems.push(
@@ -36,57 +42,38 @@ pub(super) fn problems(grammar: &Grammar) -> Vec<String> {
     problems
 }
 
-fn check_entrance(grammar: &Grammar, name: &str, problems: &mut Vec<String>) {
-    let Some(EntranceName { cue: Some(cue), .. }) = EntranceName::read(name) else {
-        return;
-    };
-    if grammar.cue(cue).is_none() {
-        let help = nearest(cue, grammar.cue_names()).map_or_else(
-            || format!("add a list of words 'cue:{cue}'"),
-            |near| format!("is it '{near}'? else add a list of words 'cue:{cue}'"),
-        );
-        problems.push(format!(
-            "the symbol '{name}' answers to '{cue}', which is no cue ({help})"
-        ));
+fn unknown_cue(grammar: &Grammar, name: &str) -> Option<String> {
+    let cue = EntranceName::read(name)?.cue?;
+    if grammar.cue(cue).is_some() {
+        return None;
     }
+    let help = match nearest(cue, grammar.cue_names.iter().map(String::as_str)) {
+        Some(near) => format!("is it '{near}'? else add a list of words 'cue:{cue}'"),
+        None => format!("add a list of words 'cue:{cue}'"),
+    };
+    Some(format!(
+        "the symbol '{name}' answers to '{cue}', which is no cue ({help})"
+    ))
 }
 
-fn check_rule(
-    grammar: &Grammar,
-    rule: &Rule,
-    pushed: &HashSet<SymbolId>,
-    place: &str,
-    problems: &mut Vec<String>,
-) {
-    each_node(rule, &mut |node| match node {
-        RuleNode::Symbol(id) => check_symbol(grammar, *id, pushed, place, problems),
-        RuleNode::Tag(tag) => {
-            if let Some(id) = tag.symbol {
-                check_symbol(grammar, id, pushed, place, problems);
-            }
-            for modifier in &tag.modifiers {
-                if let modifier::Modifier::Unknown(name) = modifier {
-                    let known = modifier::NAMES.join(", ");
-                    problems.push(format!(
-                        "{place}: there is no modifier '{name}' (there are {known})"
-                    ));
-                }
-            }
-        }
-        RuleNode::Text(_) | RuleNode::Act(_) => {}
-    });
+fn unknown_modifiers(node: &RuleNode) -> impl Iterator<Item = String> {
+    let modifiers = match node {
+        RuleNode::Tag(tag) => tag.modifiers.as_slice(),
+        _ => &[],
+    };
+    modifiers.iter().filter_map(|modifier| {
+        let modifier::Modifier::Unknown(name) = modifier else {
+            return None;
+        };
+        let known = modifier::NAMES.join(", ");
+        Some(format!("there is no modifier '{name}' (there are {known})"))
+    })
 }
 
-fn check_symbol(
-    grammar: &Grammar,
-    id: SymbolId,
-    pushed: &HashSet<SymbolId>,
-    place: &str,
-    problems: &mut Vec<String>,
-) {
+fn unknown_symbol(grammar: &Grammar, id: SymbolId, pushed: &HashSet<SymbolId>) -> Option<String> {
     let symbol = grammar.symbol(id);
     if symbol.defined || symbol.given.is_some() || pushed.contains(&id) {
-        return;
+        return None;
     }
     let known = grammar
         .defined()
@@ -97,20 +84,20 @@ fn check_symbol(
         || "give it rules, or write \\# for the character".to_owned(),
         |near| format!("is it '{near}'?"),
     );
-    problems.push(format!("{place}: there is no symbol '{name}' ({help})"));
+    Some(format!("there is no symbol '{name}' ({help})"))
 }
 
 /// Symbols that some action sets.
 pub(super) fn pushed_symbols(grammar: &Grammar) -> HashSet<SymbolId> {
     let mut pushed = HashSet::new();
-    for (_, symbol) in grammar.defined() {
-        for rule in &symbol.rules {
-            each_action(rule, &mut |action| {
+    for rule in grammar.defined().flat_map(|(_, symbol)| &symbol.rules) {
+        each_node(rule, &mut |node| {
+            for action in node.actions() {
                 if let Action::Push(symbol, _) = action {
                     pushed.insert(*symbol);
                 }
-            });
-        }
+            }
+        });
     }
     pushed
 }
@@ -141,16 +128,10 @@ fn endless(grammar: &Grammar, pushed: &HashSet<SymbolId>) -> Vec<String> {
 }
 
 fn ends(grammar: &Grammar, rule: &Rule, ending: &HashSet<SymbolId>) -> bool {
+    // An unknown symbol or an empty list is reported separately, so treat it as terminating.
+    let is_ending = |id| ending.contains(&id) || grammar.symbol(id).rules.is_empty();
     let mut all = true;
-    each_node(rule, &mut |node| {
-        let id = match node {
-            RuleNode::Symbol(id) => Some(*id),
-            RuleNode::Tag(tag) => tag.symbol,
-            RuleNode::Text(_) | RuleNode::Act(_) => None,
-        };
-        // An unknown symbol or an empty list is reported separately, so treat it as terminating.
-        all &= id.is_none_or(|id| ending.contains(&id) || grammar.symbol(id).rules.is_empty());
-    });
+    each_node(rule, &mut |node| all &= node.symbol().is_none_or(is_ending));
     all
 }
 
@@ -158,12 +139,7 @@ fn ends(grammar: &Grammar, rule: &Rule, ending: &HashSet<SymbolId>) -> bool {
 pub(super) fn each_node<'a>(rule: &'a [RuleNode], see: &mut dyn FnMut(&'a RuleNode)) {
     for node in rule {
         see(node);
-        let actions = match node {
-            RuleNode::Tag(tag) => tag.actions.as_slice(),
-            RuleNode::Act(action) => std::slice::from_ref(action),
-            RuleNode::Text(_) | RuleNode::Symbol(_) => &[],
-        };
-        for action in actions {
+        for action in node.actions() {
             match action {
                 Action::Push(_, rules) => rules.iter().for_each(|rule| each_node(rule, see)),
                 Action::Run(rule) => each_node(rule, see),
@@ -171,14 +147,6 @@ pub(super) fn each_node<'a>(rule: &'a [RuleNode], see: &mut dyn FnMut(&'a RuleNo
             }
         }
     }
-}
-
-fn each_action<'a>(rule: &'a [RuleNode], see: &mut dyn FnMut(&'a Action)) {
-    each_node(rule, &mut |node| match node {
-        RuleNode::Tag(tag) => tag.actions.iter().for_each(&mut *see),
-        RuleNode::Act(action) => see(action),
-        RuleNode::Text(_) | RuleNode::Symbol(_) => {}
-    });
 }
 
 /// The known name closest to `name`, if any is close enough.

@@ -35,12 +35,12 @@ pub(super) struct EntranceName<'a> {
 impl<'a> EntranceName<'a> {
     /// Parses a symbol name. `None` if it is not an entrance.
     pub(super) fn read(name: &'a str) -> Option<Self> {
-        let (head, slug) = name
-            .split_once('@')
-            .map_or((name, None), |(head, slug)| (head, Some(slug)));
-        let (word, cue) = head
-            .split_once(':')
-            .map_or((head, None), |(word, cue)| (word, Some(cue)));
+        let split = |text: &'a str, mark: char| match text.split_once(mark) {
+            Some((head, rest)) => (head, Some(rest)),
+            None => (text, None),
+        };
+        let (head, slug) = split(name, '@');
+        let (word, cue) = split(head, ':');
         let (_, occasion) = OCCASIONS.iter().find(|(known, _)| *known == word)?;
         Some(Self {
             occasion: *occasion,
@@ -62,14 +62,10 @@ struct Entrance {
 pub(super) struct Entrances {
     table: HashMap<(Occasion, Option<CueId>), Entrance, BuildHasherDefault<Fnv>>,
     /// The fallback for every occasion.
-    origin: Option<SymbolId>,
+    pub(super) origin: Option<SymbolId>,
 }
 
 impl Entrances {
-    pub(super) fn set_origin(&mut self, symbol: SymbolId) {
-        self.origin = Some(symbol);
-    }
-
     pub(super) fn add(
         &mut self,
         occasion: Occasion,

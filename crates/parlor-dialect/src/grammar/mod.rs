@@ -50,10 +50,9 @@ use async_trait::async_trait;
 use entrance::{EntranceName, Entrances, Occasion};
 use expand::Expansion;
 use given::{Facts, PromptSymbol};
-use parlor_model::Name;
 use parlor_model::dice::Roll;
 use parlor_model::text::tidy;
-use parlor_model::{Prompt, Purpose};
+use parlor_model::{Name, Prompt, Purpose};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::{PortError, PortResult};
 use parse::{Rule, SymbolId, SymbolTable};
@@ -173,18 +172,15 @@ impl Grammar {
         let facts = Facts::new(prompt, self);
         let origin = self.origin(prompt, &facts)?;
         let mut roll = prompt.dice.roll("dialect.grammar");
-        let mut line = self.roll_line(origin, facts, &mut roll);
+        let mut draw = || tidy(Expansion::new(self, Some(facts), &mut roll).run(origin));
+        let mut line = draw();
         for _ in 0..REPEATS_MAX {
             if !prompt.memory.iter().any(|said| is_alike(&said.text, &line)) {
                 break;
             }
-            line = self.roll_line(origin, facts, &mut roll);
+            line = draw();
         }
         Some(line)
-    }
-
-    fn roll_line(&self, origin: SymbolId, facts: Facts<'_>, roll: &mut Roll) -> String {
-        tidy(Expansion::new(self, Some(facts), roll).run(origin))
     }
 
     fn origin(&self, prompt: &Prompt, facts: &Facts<'_>) -> Option<SymbolId> {
@@ -212,10 +208,7 @@ impl Grammar {
             symbols: Vec::new(),
             entrances: Entrances::default(),
             cue_index: CueIndex::default(),
-            cue_names: BUILT_IN_CUES
-                .iter()
-                .map(|(name, _)| (*name).to_owned())
-                .collect(),
+            cue_names: BUILT_IN_CUES.map(|(name, _)| name.to_owned()).into(),
             cast: Vec::new(),
         };
         let rules = grammar.parse_rules(sheet)?;
@@ -244,9 +237,7 @@ impl Grammar {
         for symbol in &mut self.symbols {
             symbol.given = None;
         }
-        if let Some(origin) = self.names.find(ORIGIN) {
-            self.entrances.set_origin(origin);
-        }
+        self.entrances.origin = self.names.find(ORIGIN);
     }
 
     fn parse_rules(
@@ -307,7 +298,7 @@ impl Grammar {
         for id in filled {
             let name = self.names.name(id).to_owned();
             if name == ORIGIN {
-                self.entrances.set_origin(id);
+                self.entrances.origin = Some(id);
             } else if let Some(entrance) = EntranceName::read(&name) {
                 let cue = entrance.cue.map(|cue| self.cue(cue));
                 // An unknown cue is never on. The grammar check reports it.
@@ -343,10 +334,6 @@ impl Grammar {
     fn tells_of_grief(&self, line: &str) -> bool {
         self.cue(GRIEF)
             .is_some_and(|grief| self.cue_index.find(line).cues.contains(&grief))
-    }
-
-    fn cue_names(&self) -> impl Iterator<Item = &str> {
-        self.cue_names.iter().map(String::as_str)
     }
 }
 

@@ -20,6 +20,25 @@ pub(super) enum RuleNode {
     Act(Action),
 }
 
+impl RuleNode {
+    /// The symbol that this node expands, if any.
+    pub(super) fn symbol(&self) -> Option<SymbolId> {
+        match self {
+            Self::Symbol(id) => Some(*id),
+            Self::Tag(tag) => tag.symbol,
+            Self::Text(_) | Self::Act(_) => None,
+        }
+    }
+
+    pub(super) fn actions(&self) -> &[Action] {
+        match self {
+            Self::Tag(tag) => &tag.actions,
+            Self::Act(action) => std::slice::from_ref(action),
+            Self::Text(_) | Self::Symbol(_) => &[],
+        }
+    }
+}
+
 /// A rule.
 pub(super) type Rule = Box<[RuleNode]>;
 
@@ -126,6 +145,11 @@ impl RuleParser<'_> {
         Some(c)
     }
 
+    /// Consumes the next character if it is `c`.
+    fn eat(&mut self, c: char) -> bool {
+        self.peek() == Some(c) && self.next().is_some()
+    }
+
     fn fault(&self, at: usize, message: impl Into<String>) -> SyntaxError {
         SyntaxError {
             column: self.text[..at].chars().count() + 1,
@@ -192,10 +216,8 @@ impl RuleParser<'_> {
         }
         let name = self.until(&['.', '#', '[', ']']);
         if name.is_empty() && actions.is_empty() {
-            return Err(self.fault(
-                start,
-                "a tag without a name: write #symbol#, or \\# for the character",
-            ));
+            let help = "a tag without a name: write #symbol#, or \\# for the character";
+            return Err(self.fault(start, help));
         }
         let symbol = (!name.is_empty()).then(|| self.names.id(&name));
         let mut modifiers = Vec::new();
@@ -207,10 +229,8 @@ impl RuleParser<'_> {
                     return Err(self.fault(self.at - c.len_utf8(), format!("'{c}' inside a tag")));
                 }
                 None => {
-                    return Err(self.fault(
-                        start,
-                        "this # has no partner: write #symbol#, or \\# for the character",
-                    ));
+                    let help = "this # has no partner: write #symbol#, or \\# for the character";
+                    return Err(self.fault(start, help));
                 }
             }
         }
@@ -228,8 +248,7 @@ impl RuleParser<'_> {
         let start = self.at;
         let name = self.until(&['.', '#', '(']);
         let mut parameters = Vec::new();
-        if self.peek() == Some('(') {
-            self.next();
+        if self.eat('(') {
             let inside = self.until(&[')']);
             if self.next().is_none() {
                 return Err(self.fault(start, "this modifier's ( is not closed"));
@@ -251,20 +270,17 @@ impl RuleParser<'_> {
             return Ok(Action::Run(rule));
         }
         let key = self.until(&[':', ']', '#', '[']);
-        if !key.is_empty() && self.peek() == Some(']') {
+        if !key.is_empty() && self.eat(']') {
             // Tracery treats this as a function call, but has no functions.
-            self.next();
             return Ok(Action::Run(Rule::default()));
         }
-        if key.is_empty() || self.peek() != Some(':') {
+        if key.is_empty() || !self.eat(':') {
             let help = "is not an action: write [key:value], or \\[ for a bracket";
             return Err(self.fault(start, format!("'[{key}' {help}")));
         }
-        self.next();
         let symbol = self.names.id(&key);
         let mut rules = vec![self.nodes(true)?];
-        while self.peek() == Some(',') {
-            self.next();
+        while self.eat(',') {
             rules.push(self.nodes(true)?);
         }
         self.close_action(start)?;
@@ -277,22 +293,17 @@ impl RuleParser<'_> {
     }
 
     fn close_action(&mut self, start: usize) -> Result<(), SyntaxError> {
-        match self.next() {
-            Some(']') => Ok(()),
-            _ => Err(self.fault(
-                start,
-                "this [ is not closed: end it with ], or write \\[ for a bracket",
-            )),
+        if self.eat(']') {
+            return Ok(());
         }
+        let help = "this [ is not closed: end it with ], or write \\[ for a bracket";
+        Err(self.fault(start, help))
     }
 
     /// Reads up to one of `stops`, without consuming it. A backslash escapes the next character.
     fn until(&mut self, stops: &[char]) -> String {
         let mut text = String::new();
-        while let Some(c) = self.peek() {
-            if stops.contains(&c) {
-                break;
-            }
+        while let Some(c) = self.peek().filter(|c| !stops.contains(c)) {
             text.push(self.literal(c));
         }
         text

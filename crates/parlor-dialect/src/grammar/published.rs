@@ -2,7 +2,7 @@
 
 use super::check::{each_node, pushed_symbols};
 use super::entrance::{EntranceName, OCCASIONS};
-use super::parse::{RuleNode, SymbolId};
+use super::parse::SymbolId;
 use super::{Grammar, ORIGIN};
 use std::collections::HashSet;
 
@@ -36,12 +36,7 @@ fn used_symbols(grammar: &Grammar) -> HashSet<SymbolId> {
     for (owner, symbol) in grammar.defined() {
         for rule in &symbol.rules {
             each_node(rule, &mut |node| {
-                let id = match node {
-                    RuleNode::Symbol(id) => Some(*id),
-                    RuleNode::Tag(tag) => tag.symbol,
-                    RuleNode::Text(_) | RuleNode::Act(_) => None,
-                };
-                used.extend(id.filter(|id| *id != owner));
+                used.extend(node.symbol().filter(|id| *id != owner));
             });
         }
     }

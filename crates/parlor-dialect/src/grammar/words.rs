@@ -180,13 +180,10 @@ impl CueIndex {
         for (at, word) in words.iter().enumerate() {
             for phrase in self.starting_with(word.text) {
                 let rest = &words[at + 1..];
-                let fits = rest.len() >= phrase.rest.len()
-                    && phrase
-                        .rest
-                        .iter()
-                        .zip(rest)
-                        .all(|(mine, theirs)| is_word(mine, theirs.text));
-                if fits {
+                let mut pairs = phrase.rest.iter().zip(rest);
+                if rest.len() >= phrase.rest.len()
+                    && pairs.all(|(own, said)| is_word(own, said.text))
+                {
                     hits.push((word.sentence != last, usize::MAX - phrase.chars, phrase));
                 }
             }
@@ -206,13 +203,8 @@ impl CueIndex {
     }
 
     fn starting_with(&self, word: &str) -> &[CuePhrase] {
-        let whole = self.by_first.get(word);
-        let stem = bare(word);
-        let found = if stem.len() == word.len() {
-            whole
-        } else {
-            whole.or_else(|| self.by_first.get(stem))
-        };
+        let stem = Some(bare(word)).filter(|stem| stem.len() < word.len());
+        let found = self.by_first.get(word).or_else(|| self.by_first.get(stem?));
         found.map_or(&[], Vec::as_slice)
     }
 }
