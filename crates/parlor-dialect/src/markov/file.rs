@@ -5,12 +5,14 @@
 //! by level: for each node of the previous level its number of children, and for each child its token as a delta
 //! from the previous sibling's, and its count. A space before a token is stored as its first character.
 
+use super::Markov;
 use super::ngram::{EDGE, NGram, WORDS_MAX};
 use super::tokens::TOKEN_BYTES_MAX;
 use super::trie::Trie;
 use flate2::Compression;
 use flate2::bufread::ZlibDecoder;
 use flate2::write::ZlibEncoder;
+use std::collections::HashMap;
 use std::io::{Read, Write};
 
 /// The first bytes of every model file.
@@ -56,17 +58,6 @@ pub enum InvalidModel {
         /// What is wrong there.
         what: &'static str,
     },
-}
-
-/// The contents of a model file.
-pub(super) struct ModelParts {
-    pub(super) order: u8,
-    /// All tokens, concatenated.
-    pub(super) text: String,
-    /// Where each token ends in `text`.
-    pub(super) ends: Vec<u32>,
-    pub(super) forward: Trie,
-    pub(super) backward: Trie,
 }
 
 /// Appends the tokens.
@@ -129,11 +120,8 @@ fn write(bytes: &mut Vec<u8>, mut number: u64) {
 }
 
 /// Reads a file and validates every number in it. Whatever the input, the result is a model that is safe to walk,
-/// and memory use stays in proportion to the input.
-///
-/// # Errors
-/// [`InvalidModel`].
-pub(super) fn read(bytes: &[u8]) -> Result<ModelParts, InvalidModel> {
+/// and memory use stays in proportion to the input. Its words are not indexed yet.
+pub(super) fn read(bytes: &[u8]) -> Result<Markov, InvalidModel> {
     let rest = bytes.strip_prefix(MAGIC).ok_or(InvalidModel::NotAModel)?;
     let [version, order, form, ..] = *rest else {
         return Err(InvalidModel::CutShort(bytes.len()));
@@ -151,8 +139,9 @@ pub(super) fn read(bytes: &[u8]) -> Result<ModelParts, InvalidModel> {
     }
 }
 
-/// Compresses a model, or returns it unchanged if that would not make it smaller.
-pub(super) fn pack(plain: &[u8]) -> Vec<u8> {
+/// Compresses a model for a file, or returns it unchanged if that would not make it smaller.
+#[must_use]
+pub fn pack(plain: &[u8]) -> Vec<u8> {
     let Some((head, body)) = plain.split_at_checked(HEAD_BYTES) else {
         return plain.to_vec();
     };
@@ -185,7 +174,7 @@ fn unpack(packed: &[u8]) -> Result<Vec<u8>, InvalidModel> {
     }
 }
 
-fn read_plain(bytes: &[u8], order: u8) -> Result<ModelParts, InvalidModel> {
+fn read_plain(bytes: &[u8], order: u8) -> Result<Markov, InvalidModel> {
     let mut reader = ModelFileReader {
         bytes,
         at: HEAD_BYTES,
@@ -196,10 +185,11 @@ fn read_plain(bytes: &[u8], order: u8) -> Result<ModelParts, InvalidModel> {
     if reader.at != bytes.len() {
         return Err(reader.damaged("there is more behind its end"));
     }
-    Ok(ModelParts {
+    Ok(Markov {
         order,
         text,
         ends,
+        by_word: HashMap::new(),
         forward,
         backward,
     })
@@ -210,18 +200,21 @@ struct ModelFileReader<'a> {
     at: usize,
 }
 
-impl ModelFileReader<'_> {
+impl<'a> ModelFileReader<'a> {
     fn damaged(&self, what: &'static str) -> InvalidModel {
         InvalidModel::Damaged { at: self.at, what }
+    }
+
+    /// The next `length` bytes, without moving past them.
+    fn peek(&self, length: usize) -> Result<&'a [u8], InvalidModel> {
+        let bytes = self.bytes.get(self.at..self.at.saturating_add(length));
+        bytes.ok_or(InvalidModel::CutShort(self.bytes.len()))
     }
 
     fn number(&mut self) -> Result<u32, InvalidModel> {
         let mut number = 0u64;
         for place in 0..5 {
-            let byte = *self
-                .bytes
-                .get(self.at)
-                .ok_or(InvalidModel::CutShort(self.bytes.len()))?;
+            let byte = self.peek(1)?[0];
             self.at += 1;
             number |= u64::from(byte & 0x7f) << (7 * place);
             if byte < 0x80 {
@@ -243,10 +236,7 @@ impl ModelFileReader<'_> {
             if length > TOKEN_BYTES_MAX + 1 {
                 return Err(self.damaged("a token is too long"));
             }
-            let bytes = self
-                .bytes
-                .get(self.at..self.at.saturating_add(length))
-                .ok_or(InvalidModel::CutShort(self.bytes.len()))?;
+            let bytes = self.peek(length)?;
             let token =
                 std::str::from_utf8(bytes).map_err(|_| self.damaged("a token is not UTF-8"))?;
             if token.trim().is_empty() {
@@ -285,9 +275,7 @@ impl ModelFileReader<'_> {
     ) -> Result<(), InvalidModel> {
         let count = self.number()? as usize;
         // Each child takes at least one byte.
-        if count > self.bytes.len() - self.at {
-            return Err(InvalidModel::CutShort(self.bytes.len()));
-        }
+        self.peek(count)?;
         if trie.len() + count > NODES_MAX {
             return Err(self.damaged("it has too many nodes"));
         }

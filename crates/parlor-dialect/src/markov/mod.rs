@@ -16,7 +16,7 @@ mod tokens;
 mod train;
 mod trie;
 
-pub use file::InvalidModel;
+pub use file::{InvalidModel, pack};
 pub use train::{Learnt, MarkovOrder, TrainError, Trainer};
 
 use crate::phrases::{heard, tail};
@@ -65,12 +65,6 @@ pub fn is_model(bytes: &[u8]) -> bool {
     bytes.starts_with(file::MAGIC)
 }
 
-/// Compresses a model for writing to a file.
-#[must_use]
-pub fn pack(model: &[u8]) -> Vec<u8> {
-    file::pack(model)
-}
-
 impl Markov {
     /// Reads a model produced by [`Trainer::finish`], compressed or not.
     ///
@@ -78,15 +72,7 @@ impl Markov {
     /// [`InvalidModel`] if the bytes are not a model or are damaged. Untrusted bytes are safe to read, and the
     /// resulting model is safe to use.
     pub fn read(bytes: &[u8]) -> Result<Self, InvalidModel> {
-        let parts = file::read(bytes)?;
-        let mut model = Self {
-            order: parts.order,
-            text: parts.text,
-            ends: parts.ends,
-            by_word: HashMap::new(),
-            forward: parts.forward,
-            backward: parts.backward,
-        };
+        let mut model = file::read(bytes)?;
         model.index_words();
         Ok(model)
     }
@@ -118,10 +104,7 @@ impl Markov {
         let Some(at) = (id as usize).checked_sub(1) else {
             return "";
         };
-        let start = match at {
-            0 => 0,
-            _ => self.ends[at - 1],
-        };
+        let start = if at == 0 { 0 } else { self.ends[at - 1] };
         &self.text[start as usize..self.ends[at] as usize]
     }
 

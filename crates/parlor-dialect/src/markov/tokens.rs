@@ -27,28 +27,22 @@ pub(super) fn sentences(text: &str) -> impl Iterator<Item = &str> {
 
 /// The tokens of a sentence. A mark that is repeated ("!!!") is one token.
 pub(super) fn tokens(sentence: &str) -> Vec<MarkovToken<'_>> {
-    let mut tokens: Vec<(usize, MarkovToken<'_>)> = Vec::new();
+    let mut tokens: Vec<MarkovToken<'_>> = Vec::new();
     let mut spaced = false;
-    for (at, piece) in sentence.split_word_bound_indices() {
-        if piece.chars().all(|c| c.is_whitespace() || c.is_control()) {
+    for (at, text) in sentence.split_word_bound_indices() {
+        if text.chars().all(|c| c.is_whitespace() || c.is_control()) {
             spaced = true;
             continue;
         }
         match tokens.last_mut() {
-            Some((start, last)) if !spaced && is_repeated(last.text, piece) => {
-                last.text = &sentence[*start..at + piece.len()];
+            Some(last) if !spaced && is_repeated(last.text, text) => {
+                last.text = &sentence[at - last.text.len()..at + text.len()];
             }
-            _ => tokens.push((
-                at,
-                MarkovToken {
-                    spaced,
-                    text: piece,
-                },
-            )),
+            _ => tokens.push(MarkovToken { spaced, text }),
         }
         spaced = false;
     }
-    tokens.into_iter().map(|(_, token)| token).collect()
+    tokens
 }
 
 fn is_repeated(last: &str, piece: &str) -> bool {

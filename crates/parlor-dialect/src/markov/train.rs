@@ -61,7 +61,7 @@ pub enum TrainError {
 }
 
 /// Learns from texts, one after the other.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Trainer {
     words: TokenTable,
     /// Counts of letters in scripts without spaces, and of all letters. They determine the default order.
@@ -83,14 +83,8 @@ impl Trainer {
     #[must_use]
     pub fn new(order: Option<MarkovOrder>) -> Self {
         Self {
-            words: TokenTable::default(),
-            unspaced: 0,
-            lettered: 0,
-            waiting: Vec::new(),
             order,
-            forward: Grams::default(),
-            backward: Grams::default(),
-            learnt: Learnt::default(),
+            ..Self::default()
         }
     }
 
@@ -134,17 +128,12 @@ impl Trainer {
         if let Some(order) = self.order {
             return order;
         }
-        let order = MarkovOrder(if self.unspaced * 2 > self.lettered {
-            4
-        } else {
-            2
-        });
+        let is_unspaced = self.unspaced * 2 > self.lettered;
+        let order = MarkovOrder(if is_unspaced { 4 } else { 2 });
         self.order = Some(order);
         let waiting = std::mem::take(&mut self.waiting);
-        for ids in waiting
-            .split(|id| *id == EDGE)
-            .filter(|ids| !ids.is_empty())
-        {
+        let sentences = waiting.split(|id| *id == EDGE);
+        for ids in sentences.filter(|ids| !ids.is_empty()) {
             self.count(ids, order);
         }
         order
@@ -273,12 +262,8 @@ impl Grams {
                 counts.push(count);
             }
         };
-        let mut old = self
-            .keys
-            .iter()
-            .copied()
-            .zip(self.counts.iter().copied())
-            .peekable();
+        let old = self.keys.iter().copied().zip(self.counts.iter().copied());
+        let mut old = old.peekable();
         for key in self.chunk.drain(..) {
             while let Some((before, count)) = old.next_if(|(before, _)| *before <= key) {
                 push(before, count);

@@ -31,26 +31,20 @@ mod sheet;
 mod stance;
 
 pub use phrasebook::Phrasebook;
-pub use sheet::InvalidTemplates;
+pub use sheet::{InvalidTemplates, looks_like_templates};
 
 use async_trait::async_trait;
 use line::{HoleValues, LineTemplate};
 use parlor_model::dice::Roll;
-use parlor_model::{Prompt, Purpose};
+use parlor_model::{Mood, Prompt, Purpose};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use sheet::TemplateSheet;
-use stance::{LineTone, Stance};
+use stance::Stance;
 use std::collections::HashMap;
 
 /// The fallback when there is no line.
 const SILENCE: &str = "…";
-
-/// True if the text looks like a template file, whether or not it is valid.
-#[must_use]
-pub fn looks_like_templates(text: &str) -> bool {
-    sheet::looks_like_templates(text)
-}
 
 /// Templates, ready to speak.
 #[derive(Debug, Clone)]
@@ -66,7 +60,7 @@ impl Templates {
     /// # Errors
     /// [`InvalidTemplates`], with every mistake and its location.
     pub fn parse(text: &str) -> Result<Self, InvalidTemplates> {
-        sheet::read(text).map(Self::of)
+        Self::from_rules(&sheet::value_of(text)?)
     }
 
     /// Reads templates written inline in a world file.
@@ -74,14 +68,10 @@ impl Templates {
     /// # Errors
     /// [`InvalidTemplates`].
     pub fn from_rules(rules: &serde_json::Value) -> Result<Self, InvalidTemplates> {
-        sheet::from_value(rules).map(Self::of)
-    }
-
-    fn of(sheet: TemplateSheet) -> Self {
-        Self {
-            sheet,
+        Ok(Self {
+            sheet: sheet::from_value(rules)?,
             feelings: HashMap::new(),
-        }
+        })
     }
 
     /// Sets how most people feel about each topic, from -1 to 1. This shapes a speaker's opinion of it.
@@ -95,11 +85,8 @@ impl Templates {
     #[must_use]
     pub fn line(&self, prompt: &Prompt) -> String {
         let mut roll = prompt.dice.roll("dialect.template");
-        let feeling = prompt
-            .topic
-            .as_ref()
-            .and_then(|topic| self.feelings.get(topic))
-            .copied();
+        let topic = prompt.topic.as_ref();
+        let feeling = topic.and_then(|topic| self.feelings.get(topic)).copied();
         let special = match prompt.purpose {
             Purpose::Gossip(_) => Some(Stance::Gossip),
             Purpose::Reply if prompt.chat.is_some() => Some(Stance::Person),
@@ -107,18 +94,16 @@ impl Templates {
         };
         let special = special.filter(|stance| !self.sheet.all_of(*stance).is_empty());
         let stance = special.unwrap_or_else(|| stance::of(prompt, feeling, &mut roll));
-        let lines = self.lines(stance, LineTone::of(prompt));
+        let lines = self.lines(stance, stance::tone(prompt));
         let words = HoleValues::of(prompt, &mut roll);
         said(&lines, &words, prompt, &mut roll)
     }
 
     /// The best-matching lines: those of the stance and mood, else of the stance, else of a noncommittal stance,
     /// else all.
-    fn lines(&self, stance: Stance, mood: LineTone) -> Vec<&LineTemplate> {
-        let stances = [stance, Stance::Neutral, Stance::Opening];
-        let moods = [mood, LineTone::Neutral];
-        for stance in stances {
-            for mood in moods {
+    fn lines(&self, stance: Stance, mood: Mood) -> Vec<&LineTemplate> {
+        for stance in [stance, Stance::Neutral, Stance::Opening] {
+            for mood in [mood, Mood::Neutral] {
                 let lines = self.sheet.lines(stance, mood);
                 if !lines.is_empty() {
                     return lines;

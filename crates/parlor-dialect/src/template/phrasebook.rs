@@ -1,7 +1,7 @@
 //! Templates for conversations that are planned as a whole, optimized for generating many lines.
 
 use super::line::{HoleValues, LineTemplate};
-use super::stance::{LineTone, STANCES, Stance};
+use super::stance::{STANCES, Stance};
 use super::{SILENCE, Templates};
 use parlor_model::{Mood as Tone, Roll};
 use parlor_ports::dialect::{PhraseRequest, Phrasing};
@@ -29,7 +29,7 @@ impl Phrasebook {
         let mut groups = Vec::with_capacity(STANCES.len() * TONES.len());
         for (_, stance) in STANCES {
             for tone in TONES {
-                let lines = templates.lines(instead(templates, stance), LineTone::from(tone));
+                let lines = templates.lines(instead(templates, stance), tone);
                 groups.push(lines.into_iter().map(number).collect());
             }
         }
@@ -37,18 +37,6 @@ impl Phrasebook {
             groups,
             lines: all.into_iter().cloned().collect(),
         }
-    }
-
-    /// How many lines there are.
-    #[must_use]
-    pub fn len(&self) -> usize {
-        self.lines.len()
-    }
-
-    /// True if there are no lines. Parsed templates always have some.
-    #[must_use]
-    pub fn is_empty(&self) -> bool {
-        self.lines.is_empty()
     }
 }
 
@@ -70,23 +58,14 @@ impl Phrasing for Phrasebook {
         let words = HoleValues::given(phrase.topic, phrase.other, phrase.me, phrase.like);
         let start = roll.below(lines.len());
         let mut order = lines[start..].iter().chain(&lines[..start]).copied();
-        let fits = |number: &u32| {
-            !used.contains(number)
-                && self
-                    .lines
-                    .get(*number as usize)
-                    .is_some_and(|line| line.is_whole(&words))
-        };
-        let number = order
+        let line = |number: u32| self.lines.get(number as usize);
+        let is_whole = |number| line(number).is_some_and(|line| line.is_whole(&words));
+        let fitting = order
             .clone()
-            .find(fits)
-            .or_else(|| order.next())
-            .unwrap_or(0);
-        let line = self.lines.get(number as usize);
-        (
-            number,
-            line.map_or_else(|| SILENCE.to_owned(), |line| line.fill(&words)),
-        )
+            .find(|number| !used.contains(number) && is_whole(*number));
+        let number = fitting.or_else(|| order.next()).unwrap_or(0);
+        let text = line(number).map_or_else(|| SILENCE.to_owned(), |line| line.fill(&words));
+        (number, text)
     }
 }
 
@@ -147,6 +126,6 @@ mod tests {
             book.say(&phrase(SpeechAct::Question), &[], &mut roll).1,
             "Hm."
         );
-        assert_eq!(book.samples().len(), book.len());
+        assert_eq!(book.samples().len(), book.lines.len());
     }
 }

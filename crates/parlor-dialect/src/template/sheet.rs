@@ -1,7 +1,9 @@
 //! Parses a template file, reporting every mistake with its location.
 
 use super::line::LineTemplate;
-use super::stance::{LineTone, MOODS, STANCES, Stance};
+use super::stance::{MOODS, STANCES, Stance};
+use parlor_model::Mood;
+use parlor_model::text::shorten;
 use serde_json::Value;
 
 /// Maximum number of mistakes reported at once.
@@ -30,21 +32,16 @@ pub(super) struct TemplateSheet {
 struct TemplateGroup {
     stance: Stance,
     /// `None` matches every mood.
-    mood: Option<LineTone>,
+    mood: Option<Mood>,
     lines: Vec<LineTemplate>,
 }
 
 impl TemplateSheet {
     /// The lines of a stance for a mood, including those for any mood.
-    pub(super) fn lines(&self, stance: Stance, mood: LineTone) -> Vec<&LineTemplate> {
-        let fits = |group: &&TemplateGroup| {
-            group.stance == stance && group.mood.is_none_or(|its| its == mood)
-        };
-        self.groups
-            .iter()
-            .filter(fits)
-            .flat_map(|group| &group.lines)
-            .collect()
+    pub(super) fn lines(&self, stance: Stance, mood: Mood) -> Vec<&LineTemplate> {
+        let of = self.groups.iter().filter(|group| group.stance == stance);
+        let of = of.filter(|group| group.mood.is_none_or(|its| its == mood));
+        of.flat_map(|group| &group.lines).collect()
     }
 
     /// The lines of a stance, whatever the mood.
@@ -59,12 +56,8 @@ impl TemplateSheet {
     }
 }
 
-/// Reads the text of a file.
-pub(super) fn read(text: &str) -> Result<TemplateSheet, InvalidTemplates> {
-    from_value(&value_of(text)?)
-}
-
-fn value_of(text: &str) -> Result<Value, String> {
+/// Parses the text of a file: as JSON if it starts with a brace, otherwise as TOML.
+pub(super) fn value_of(text: &str) -> Result<Value, String> {
     let text = text.trim_start_matches('\u{feff}');
     if text.trim_start().starts_with('{') {
         serde_json::from_str(text).map_err(|error| format!("no templates: {error}"))
@@ -73,8 +66,9 @@ fn value_of(text: &str) -> Result<Value, String> {
     }
 }
 
-/// True when most keys are stances.
-pub(super) fn looks_like_templates(text: &str) -> bool {
+/// True if the text looks like a template file, whether or not it is valid: most of its keys are stances.
+#[must_use]
+pub fn looks_like_templates(text: &str) -> bool {
     let value = value_of(text).ok();
     let Some(tables) = value.as_ref().and_then(Value::as_object) else {
         return false;
@@ -93,9 +87,8 @@ fn toml_fault(text: &str, error: &toml::de::Error) -> String {
 /// Reads templates written inline in a world file.
 pub(super) fn from_value(value: &Value) -> Result<TemplateSheet, InvalidTemplates> {
     let Some(tables) = value.as_object() else {
-        return Err("no templates: write a table for each stance"
-            .to_owned()
-            .into());
+        let fault = "no templates: write a table for each stance";
+        return Err(fault.to_owned().into());
     };
     let mut reader = SheetReader::default();
     for (name, table) in tables {
@@ -142,11 +135,10 @@ impl SheetReader {
         }
     }
 
-    fn group(&mut self, place: &str, stance: Stance, mood: Option<LineTone>, value: &Value) {
-        let single = std::slice::from_ref(value);
+    fn group(&mut self, place: &str, stance: Stance, mood: Option<Mood>, value: &Value) {
         let list = match value {
             Value::Array(list) => list.as_slice(),
-            _ => single,
+            single => std::slice::from_ref(single),
         };
         let mut lines = Vec::with_capacity(list.len().min(LINES_MAX));
         for (number, line) in (1..).zip(list) {
@@ -182,8 +174,5 @@ fn unknown(what: &str, name: &str, known: &[&str]) -> String {
         || format!("there are {}", known.join(", ")),
         |near| format!("is it '{near}'?"),
     );
-    format!(
-        "there is no {what} '{}' ({help})",
-        parlor_model::text::shorten(name, 40)
-    )
+    format!("there is no {what} '{}' ({help})", shorten(name, 40))
 }

@@ -1,7 +1,7 @@
 //! A speaker's opinion of the topic, which determines the lines they use.
 
 use parlor_model::dice::Roll;
-use parlor_model::{Prompt, Purpose, SpeechAct};
+use parlor_model::{Mood, Prompt, Purpose, SpeechAct};
 
 /// A mood at or above this is happy; at or below its negative, unhappy.
 const STRONG_MOOD: f64 = 0.3;
@@ -70,40 +70,20 @@ pub(super) const STANCES: [(&str, Stance); 13] = [
     ("person", Stance::Person),
 ];
 
-/// The tone of a line.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum LineTone {
-    Happy,
-    Neutral,
-    Unhappy,
-}
-
 /// The moods' names in a file. `any` matches every mood.
-pub(super) const MOODS: [(&str, Option<LineTone>); 4] = [
-    ("happy", Some(LineTone::Happy)),
-    ("neutral", Some(LineTone::Neutral)),
-    ("unhappy", Some(LineTone::Unhappy)),
+pub(super) const MOODS: [(&str, Option<Mood>); 4] = [
+    ("happy", Some(Mood::Happy)),
+    ("neutral", Some(Mood::Neutral)),
+    ("unhappy", Some(Mood::Unhappy)),
     ("any", None),
 ];
 
-impl From<parlor_model::Mood> for LineTone {
-    fn from(mood: parlor_model::Mood) -> Self {
-        match mood {
-            parlor_model::Mood::Happy => Self::Happy,
-            parlor_model::Mood::Neutral => Self::Neutral,
-            parlor_model::Mood::Unhappy => Self::Unhappy,
-        }
-    }
-}
-
-impl LineTone {
-    /// The tone for the speaker's mood, or neutral if the mood is unknown.
-    pub(super) fn of(prompt: &Prompt) -> Self {
-        match prompt.mood {
-            Some(mood) if mood >= STRONG_MOOD => Self::Happy,
-            Some(mood) if mood <= -STRONG_MOOD => Self::Unhappy,
-            _ => Self::Neutral,
-        }
+/// The tone for the speaker's mood, or neutral if the mood is unknown.
+pub(super) fn tone(prompt: &Prompt) -> Mood {
+    match prompt.mood {
+        Some(mood) if mood >= STRONG_MOOD => Mood::Happy,
+        Some(mood) if mood <= -STRONG_MOOD => Mood::Unhappy,
+        _ => Mood::Neutral,
     }
 }
 
@@ -135,12 +115,7 @@ fn opinion(prompt: &Prompt, feeling: Option<f64>) -> f64 {
     let agreeable = trait_of(prompt, "agreeableness") - 0.5;
     let open = trait_of(prompt, "openness") - 0.5;
     let bond = prompt.bond.unwrap_or(0.0);
-    let liked = if likes(&prompt.speaker.likes, topic) {
-        0.8
-    } else {
-        0.0
-    };
-    liked
+    0.8 * f64::from(likes(&prompt.speaker.likes, topic))
         + 0.5 * feeling.unwrap_or(0.0)
         + WHIM * whim(prompt.speaker.slug.as_str(), topic)
         + 0.8 * agreeable
