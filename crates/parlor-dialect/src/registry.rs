@@ -4,7 +4,7 @@ use crate::gibberish::Gibberish;
 use crate::grammar::{Grammar, InvalidGrammar};
 use crate::llm::decide::Decider;
 use crate::llm::dialect::LlmDialect;
-use crate::llm::{ModelRefusal, ModelSpec, Models};
+use crate::llm::{ModelSpec, Models};
 use crate::scripted;
 use crate::template::Phrasebook;
 use crate::voice::{First, ScriptedDialect};
@@ -20,32 +20,23 @@ use std::sync::Arc;
 /// The kinds of dialect that a world file may name, each with the function that validates its rules.
 #[must_use]
 pub fn vocabulary() -> Vec<DialectEntry> {
+    let entry = |kind, check| DialectEntry { kind, check };
     vec![
-        DialectEntry {
-            kind: DialectKind::Gibberish,
-            check: check_gibberish,
-        },
-        DialectEntry {
-            kind: DialectKind::Markov,
-            check: scripted::check_markov,
-        },
-        DialectEntry {
-            kind: DialectKind::Grammar,
-            check: check_grammar,
-        },
-        DialectEntry {
-            kind: DialectKind::Template,
-            check: scripted::check_template,
-        },
-        DialectEntry {
-            kind: DialectKind::Replay,
-            check: scripted::check_replay,
-        },
-        DialectEntry {
-            kind: DialectKind::Llm,
-            check: check_llm,
-        },
+        entry(DialectKind::Gibberish, check_gibberish),
+        entry(DialectKind::Markov, |spec| problem(scripted::markov(spec))),
+        entry(DialectKind::Grammar, check_grammar),
+        entry(DialectKind::Template, |spec| {
+            problem(scripted::templates(spec))
+        }),
+        entry(DialectKind::Replay, |spec| {
+            problem(scripted::check_replay(spec))
+        }),
+        entry(DialectKind::Llm, check_llm),
     ]
+}
+
+fn problem<T>(built: Result<T, String>) -> Vec<String> {
+    built.err().into_iter().collect()
 }
 
 fn check_gibberish(spec: &DialectSpec) -> Vec<String> {
@@ -56,7 +47,7 @@ fn check_gibberish(spec: &DialectSpec) -> Vec<String> {
 }
 
 fn check_grammar(spec: &DialectSpec) -> Vec<String> {
-    match compile(spec) {
+    match scripted::grammar(spec) {
         Ok(grammar) => grammar.problems(),
         Err(InvalidGrammar(faults)) => faults,
     }
@@ -71,62 +62,19 @@ fn check_llm(spec: &DialectSpec) -> Vec<String> {
     no_rules.into_iter().chain(wrong).collect()
 }
 
-/// Compiles the grammar from its own file or from inline rules, whichever the spec has.
-fn compile(spec: &DialectSpec) -> Result<Grammar, InvalidGrammar> {
-    match (spec.text(), &spec.rules) {
-        (Some(text), None) => Grammar::parse(text.map_err(|fault| InvalidGrammar(vec![fault]))?),
-        (None, Some(rules)) => Grammar::from_rules(rules),
-        (Some(_), Some(_)) => Err(InvalidGrammar(vec![
-            "a grammar has either 'file' or 'rules', not both".to_owned(),
-        ])),
-        (None, None) => Err(InvalidGrammar(vec![
-            "a grammar needs 'file', or 'rules' in the world file".to_owned(),
-        ])),
-    }
-}
-
 /// The process's resources that a world's dialects may use.
-#[derive(Clone, Default)]
+#[derive(Debug, Clone, Default)]
 pub struct BuildOptions {
     /// The models for dialects of kind `llm`. Without them, the fallbacks speak.
     pub models: Option<Arc<Models>>,
 }
 
-impl fmt::Debug for BuildOptions {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("BuildOptions")
-            .field("models", &self.models)
-            .finish()
-    }
-}
-
 /// Why a world's dialects can't be built. None of these occurs for a world that passed the check.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BuildError {
-    /// Its file or rules can't be used.
+    /// Its file or rules can't be used, or it names a model that it may not use.
     #[error("dialect '{name}': {cause}")]
-    Scripted {
-        /// The dialect.
-        name: String,
-        /// What is wrong.
-        cause: String,
-    },
-    /// The rules of a grammar don't parse.
-    #[error("dialect '{name}': {cause}")]
-    Grammar {
-        /// The dialect.
-        name: String,
-        /// What is wrong.
-        cause: InvalidGrammar,
-    },
-    /// The dialect names a model that it may not use.
-    #[error("dialect '{name}': {cause}")]
-    Model {
-        /// The dialect.
-        name: String,
-        /// Why not.
-        cause: ModelRefusal,
-    },
+    Unusable { name: String, cause: String },
     /// A character or a fallback names a dialect that the world lacks.
     #[error("{user} names the dialect '{name}', which the world lacks: add [dialects.{name}]")]
     UnknownDialect {
@@ -135,6 +83,11 @@ pub enum BuildError {
         /// The missing dialect.
         name: String,
     },
+}
+
+fn unusable(name: &str, cause: impl fmt::Display) -> BuildError {
+    let (name, cause) = (name.to_owned(), cause.to_string());
+    BuildError::Unusable { name, cause }
 }
 
 /// The dialects of a world, ready to speak.
@@ -169,7 +122,8 @@ impl fmt::Debug for BuiltDialects {
 pub fn build(world: &World, options: &BuildOptions) -> Result<BuiltDialects, BuildError> {
     let mut bare = BTreeMap::new();
     for (name, spec) in &world.dialects {
-        bare.insert(name.as_str(), build_one(world, name, spec)?);
+        let dialect = build_one(world, name, spec).map_err(|cause| unusable(name, cause))?;
+        bare.insert(name.as_str(), dialect);
     }
     let mut by_name: BTreeMap<String, Arc<dyn Dialect>> = BTreeMap::new();
     for (name, spec) in &world.dialects {
@@ -178,19 +132,13 @@ pub fn build(world: &World, options: &BuildOptions) -> Result<BuiltDialects, Bui
             Some(scripted) => First::Scripted(scripted),
             None => First::Llm(llm(world, name, spec, options)?),
         };
-        by_name.insert(
-            name.clone(),
-            Arc::new(ScriptedDialect::new(name.clone(), first, fallback)),
-        );
+        let dialect = ScriptedDialect::new(name.clone(), first, fallback);
+        by_name.insert(name.clone(), Arc::new(dialect));
     }
-    let lacking = world
-        .cast
-        .iter()
-        .find(|character| !by_name.contains_key(&character.dialect));
-    if let Some(character) = lacking {
-        let user = format!("the character '{}'", character.slug);
+    let mut cast = world.cast.iter();
+    if let Some(character) = cast.find(|character| !by_name.contains_key(&character.dialect)) {
         return Err(BuildError::UnknownDialect {
-            user,
+            user: format!("the character '{}'", character.slug),
             name: character.dialect.clone(),
         });
     }
@@ -235,12 +183,10 @@ pub fn authors(
     options: &BuildOptions,
 ) -> Result<BTreeMap<String, Arc<dyn DecisionModel>>, BuildError> {
     let mut authors: BTreeMap<String, Arc<dyn DecisionModel>> = BTreeMap::new();
-    let spoken = world
-        .dialects
-        .iter()
-        .filter(|(_, spec)| spec.kind == DialectKind::Llm);
-    for (name, spec) in spoken {
-        if let Some(model) = llm(world, name, spec, options)?.model() {
+    for (name, spec) in &world.dialects {
+        if spec.kind == DialectKind::Llm
+            && let Some(model) = llm(world, name, spec, options)?.model()
+        {
             authors.insert(name.clone(), Arc::new(Decider::new(model, PAGE_TOKENS_MAX)));
         }
     }
@@ -255,10 +201,7 @@ fn llm(
 ) -> Result<Arc<LlmDialect>, BuildError> {
     LlmDialect::build(world, name, spec, options.models.as_deref())
         .map(Arc::new)
-        .map_err(|cause| BuildError::Model {
-            name: name.to_owned(),
-            cause,
-        })
+        .map_err(|cause| unusable(name, cause))
 }
 
 /// `None` for a language model: it is never another dialect's fallback.
@@ -266,38 +209,25 @@ fn build_one(
     world: &World,
     name: &str,
     spec: &DialectSpec,
-) -> Result<Option<Arc<dyn Dialect>>, BuildError> {
-    match spec.kind {
-        DialectKind::Gibberish => Ok(Some(Arc::new(Gibberish))),
-        DialectKind::Llm => Ok(None),
-        DialectKind::Grammar => {
-            let grammar = compile(spec).map_err(|cause| BuildError::Grammar {
-                name: name.to_owned(),
-                cause,
-            })?;
-            warn_of_strangers(world, name, &grammar);
-            let cast = world
-                .cast
-                .iter()
-                .take(NAMES_MAX)
-                .map(|character| character.name.clone())
-                .collect();
-            Ok(Some(Arc::new(grammar.with_cast(cast))))
+) -> Result<Option<Arc<dyn Dialect>>, String> {
+    let dialect: Arc<dyn Dialect> = match spec.kind {
+        DialectKind::Llm => return Ok(None),
+        DialectKind::Gibberish => Arc::new(Gibberish),
+        DialectKind::Markov => Arc::new(scripted::markov(spec)?),
+        DialectKind::Replay => Arc::new(scripted::replay(spec)?),
+        DialectKind::Template => {
+            let topics = world.topics.iter();
+            let feelings = topics.map(|topic| (topic.text.clone(), topic.sentiment));
+            Arc::new(scripted::templates(spec)?.with_topics(feelings))
         }
-        DialectKind::Markov => scripted(name, scripted::shared(scripted::markov(spec))),
-        DialectKind::Template => scripted(name, scripted::shared(scripted::template(world, spec))),
-        DialectKind::Replay => scripted(name, scripted::shared(scripted::replay(spec))),
-    }
-}
-
-fn scripted(
-    name: &str,
-    built: Result<Arc<dyn Dialect>, String>,
-) -> Result<Option<Arc<dyn Dialect>>, BuildError> {
-    built.map(Some).map_err(|cause| BuildError::Scripted {
-        name: name.to_owned(),
-        cause,
-    })
+        DialectKind::Grammar => {
+            let grammar = scripted::grammar(spec).map_err(|error| error.to_string())?;
+            warn_of_strangers(world, name, &grammar);
+            let cast = world.cast.iter().take(NAMES_MAX);
+            Arc::new(grammar.with_cast(cast.map(|one| one.name.clone()).collect()))
+        }
+    };
+    Ok(Some(dialect))
 }
 
 /// Warns about lines for a character who is not in the cast. They are never said, so it is likely a typo.
@@ -341,10 +271,7 @@ pub fn phrasing(world: &World) -> Result<BTreeMap<String, Arc<dyn Phrasing>>, Bu
     let mut books: BTreeMap<String, Arc<dyn Phrasing>> = BTreeMap::new();
     for (name, spec) in &world.dialects {
         if spec.kind == DialectKind::Template {
-            let templates = scripted::templates(spec).map_err(|cause| BuildError::Scripted {
-                name: name.clone(),
-                cause: cause.to_string(),
-            })?;
+            let templates = scripted::templates(spec).map_err(|cause| unusable(name, cause))?;
             books.insert(name.clone(), Arc::new(Phrasebook::new(&templates)));
         }
     }

@@ -1,51 +1,38 @@
-//! Validates and builds the scripted dialects that come from a file or from rules.
+//! Builds the scripted dialects that come from a file or from rules. An error is one sentence.
 
+use crate::grammar::{Grammar, InvalidGrammar};
 use crate::markov::Markov;
 use crate::replay::{Replay, ReplayLines};
 use crate::template::Templates;
-use parlor_model::World;
 use parlor_model::world::DialectSpec;
-use parlor_ports::dialect::Dialect;
-use std::sync::Arc;
 
-/// What is wrong with a dialect of kind `markov`.
-pub(crate) fn check_markov(spec: &DialectSpec) -> Vec<String> {
-    problem(markov(spec))
+pub(crate) fn grammar(spec: &DialectSpec) -> Result<Grammar, InvalidGrammar> {
+    let fault = match (spec.text(), &spec.rules) {
+        (Some(Ok(text)), None) => return Grammar::parse(text),
+        (None, Some(rules)) => return Grammar::from_rules(rules),
+        (Some(Err(fault)), None) => fault,
+        (Some(_), Some(_)) => "a grammar has either 'file' or 'rules', not both".to_owned(),
+        (None, None) => "a grammar needs 'file', or 'rules' in the world file".to_owned(),
+    };
+    Err(InvalidGrammar(vec![fault]))
 }
 
-/// What is wrong with a dialect of kind `template`.
-pub(crate) fn check_template(spec: &DialectSpec) -> Vec<String> {
-    problem(templates(spec))
-}
-
-/// The problems with a dialect of kind `replay`. Skips building the index, which is slow.
-pub(crate) fn check_replay(spec: &DialectSpec) -> Vec<String> {
-    let named = lines(spec).and_then(|lines| match &spec.who {
-        Some(who) => lines.find(who).map_err(|error| error.to_string()),
-        None => Ok(0),
-    });
-    problem(named)
-}
-
-fn problem<T>(built: Result<T, String>) -> Vec<String> {
-    built.err().into_iter().collect()
-}
-
-/// Builds a dialect of kind `markov`.
-///
-/// # Errors
-/// A one-sentence description of the problem.
 pub(crate) fn markov(spec: &DialectSpec) -> Result<Markov, String> {
     let bytes = file_of(spec, "a markov model", "parlor dialect train")?;
     Markov::read(bytes).map_err(|error| error.to_string())
 }
 
-/// Builds a dialect of kind `replay`.
-///
-/// # Errors
-/// A one-sentence description of the problem.
 pub(crate) fn replay(spec: &DialectSpec) -> Result<Replay, String> {
     Replay::new(lines(spec)?, spec.who.as_deref()).map_err(|error| error.to_string())
+}
+
+/// Fails as [`replay`] would, but skips building the index, which is slow.
+pub(crate) fn check_replay(spec: &DialectSpec) -> Result<(), String> {
+    let lines = lines(spec)?;
+    if let Some(who) = &spec.who {
+        lines.find(who).map_err(|error| error.to_string())?;
+    }
+    Ok(())
 }
 
 fn lines(spec: &DialectSpec) -> Result<ReplayLines, String> {
@@ -73,23 +60,4 @@ pub(crate) fn templates(spec: &DialectSpec) -> Result<Templates, String> {
         }
     };
     templates.map_err(|error| error.to_string())
-}
-
-/// Builds a dialect of kind `template`, with the sentiment of its world's topics.
-///
-/// # Errors
-/// A one-sentence description of the problem.
-pub(crate) fn template(world: &World, spec: &DialectSpec) -> Result<Templates, String> {
-    let feelings = world
-        .topics
-        .iter()
-        .map(|topic| (topic.text.clone(), topic.sentiment));
-    Ok(templates(spec)?.with_topics(feelings))
-}
-
-/// Wraps a dialect in the form that the registry stores.
-pub(crate) fn shared(
-    dialect: Result<impl Dialect + 'static, String>,
-) -> Result<Arc<dyn Dialect>, String> {
-    dialect.map(|dialect| Arc::new(dialect) as Arc<dyn Dialect>)
 }

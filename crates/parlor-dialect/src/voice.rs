@@ -117,10 +117,7 @@ impl ScriptedDialect {
 /// The reply that replaces a scripted line when a person talks about suicide or self-harm.
 fn gentle(prompt: &Prompt) -> Option<Utterance> {
     let said: Vec<_> = prompt.memory.iter().map(|line| &*line.text).collect();
-    prompt
-        .crisis
-        .answer(&said, &prompt.dice)
-        .map(Utterance::new)
+    Some(Utterance::new(prompt.crisis.answer(&said, &prompt.dice)?))
 }
 
 /// Awaits the line, with a timeout if the person is in crisis.
@@ -133,12 +130,8 @@ async fn in_time(
     }
     // Boxed, or the timer would make the future of every line several times as large.
     let said = Box::pin(timeout(CRISIS_PATIENCE, speaking)).await;
-    said.unwrap_or_else(|_| {
-        Err(PortError::terminal(
-            "language model",
-            "too slow for this talk",
-        ))
-    })
+    let why = "too slow for this talk";
+    said.unwrap_or_else(|_| Err(PortError::terminal("language model", why)))
 }
 
 #[async_trait]
