@@ -173,7 +173,8 @@ impl Model for Client {
             waits: self.dice.roll(&format!("waits of call {number}")),
         };
         let result = call.run(sink).await;
-        let result = result.map_err(|error| error.with_requests(call.requests));
+        let requests = call.requests;
+        let result = result.map_err(|error| ModelError { requests, ..error });
         let took = call.started.elapsed();
         self.count(&result, took);
         if let Some(tale) = tale {
@@ -333,14 +334,11 @@ impl ModelCall<'_> {
     }
 
     fn completion(&self, reply: Reply) -> Completion {
-        let count = |text: &str| estimate(text) as u64;
-        let asked = || {
-            let turns = self.request.turns.iter().map(|turn| count(&turn.text));
-            count(&self.request.system) + turns.sum::<u64>()
-        };
+        let asked = || self.request.tokens() as u64;
+        let written = || estimate(&reply.text) as u64;
         Completion {
             tokens_in: reply.tokens_in.unwrap_or_else(asked),
-            tokens_out: reply.tokens_out.unwrap_or_else(|| count(&reply.text)),
+            tokens_out: reply.tokens_out.unwrap_or_else(written),
             text: reply.text,
             is_cut: reply.is_cut,
             attempts: self.requests,

@@ -40,17 +40,13 @@ impl Decider {
         );
         ModelRequest {
             system,
-            turns: vec![turn(TurnRole::User, question.text.clone())],
+            turns: vec![PromptTurn::new(TurnRole::User, &question.text)],
             tokens_out_max: self.tokens_out_max,
-            temperature: None,
-            stop: Vec::new(),
             schema: Some(Schema {
                 name: question.name.clone(),
                 schema: question.schema.clone(),
             }),
-            attempts_max: None,
-            is_long: false,
-            payer: None,
+            ..ModelRequest::default()
         }
     }
 }
@@ -58,22 +54,24 @@ impl Decider {
 #[async_trait]
 impl DecisionModel for Decider {
     async fn decide(&self, question: &DecisionRequest) -> Result<Value, DecisionError> {
-        let rules = DecisionRules::new(question)?;
+        let schema = Validator::new(&question.schema).map_err(|error| DecisionError {
+            reason: format!("the schema of '{}' can't be used: {error}", question.name),
+            retryable: false,
+        })?;
         let mut request = self.request(question);
         let mut wrong = String::new();
         for _ in 0..ASKED_MAX {
-            let reply = match self.model.complete(&request, None).await {
-                Ok(completion) => completion.text,
-                Err(error) => return Err(unreachable(&error)),
-            };
-            wrong = match rules.read(&reply) {
+            let reply = self.model.complete(&request, None).await;
+            let reply = reply.map_err(unreachable)?.text;
+            wrong = match read(&reply, &schema, question) {
                 Ok(decision) => return Ok(decision),
                 Err(wrong) => wrong,
             };
-            let shown = reply.chars().take(SHOWN_CHARS_MAX).collect();
-            request.turns.push(turn(TurnRole::Assistant, shown));
+            let shown: String = reply.chars().take(SHOWN_CHARS_MAX).collect();
             let again = format!("That can't be used: {wrong}. Answer again, with the JSON object.");
-            request.turns.push(turn(TurnRole::User, again));
+            let turns = &mut request.turns;
+            turns.push(PromptTurn::new(TurnRole::Assistant, shown));
+            turns.push(PromptTurn::new(TurnRole::User, again));
         }
         Err(DecisionError {
             reason: format!("{} gave nonsense twice: {wrong}", self.model.name()),
@@ -82,55 +80,30 @@ impl DecisionModel for Decider {
     }
 }
 
-fn turn(role: TurnRole, text: String) -> PromptTurn {
-    PromptTurn {
-        role,
-        name: None,
-        text,
-    }
-}
-
 /// The error for a failed call. An unreadable reply is not retryable: the client has already retried.
-fn unreachable(error: &ModelError) -> DecisionError {
+fn unreachable(error: ModelError) -> DecisionError {
     DecisionError {
-        reason: error.message.clone(),
         retryable: error.is_retryable() && error.kind != ModelFault::Garbage,
+        reason: error.message,
     }
 }
 
-/// The checks that a decision must pass.
-struct DecisionRules<'a> {
-    schema: Validator<'a>,
-    question: &'a DecisionRequest,
-}
-
-impl<'a> DecisionRules<'a> {
-    fn new(question: &'a DecisionRequest) -> Result<Self, DecisionError> {
-        let schema = Validator::new(&question.schema).map_err(|error| DecisionError {
-            reason: format!("the schema of '{}' can't be used: {error}", question.name),
-            retryable: false,
-        })?;
-        Ok(Self { schema, question })
+/// Parses and validates a reply. The error message does not quote the reply.
+fn read(reply: &str, schema: &Validator<'_>, question: &DecisionRequest) -> Result<Value, String> {
+    let decision: Value = serde_json::from_str(unfenced(reply))
+        .map_err(|error| format!("it is not JSON (line {})", error.line()))?;
+    if let Some(wrong) = schema.violations(&decision).first() {
+        let place = Some(&*wrong.pointer).filter(|place| is_plain(place));
+        return Err(format!(
+            "at '{}' it breaks the schema's rule '{}'",
+            place.unwrap_or("/.."),
+            wrong.keyword
+        ));
     }
-
-    /// Parses and validates a reply. The error message does not quote the reply.
-    fn read(&self, reply: &str) -> Result<Value, String> {
-        let json = unfenced(reply);
-        let decision: Value = serde_json::from_str(json)
-            .map_err(|error| format!("it is not JSON (line {})", error.line()))?;
-        if let Some(wrong) = self.schema.violations(&decision).first() {
-            let place = Some(&*wrong.pointer).filter(|place| is_plain(place));
-            return Err(format!(
-                "at '{}' it breaks the schema's rule '{}'",
-                place.unwrap_or("/.."),
-                wrong.keyword
-            ));
-        }
-        for check in &self.question.checks {
-            check(&decision)?;
-        }
-        Ok(decision)
+    for check in &question.checks {
+        check(&decision)?;
     }
+    Ok(decision)
 }
 
 /// True for a JSON pointer that is short and has only ordinary characters.

@@ -129,16 +129,12 @@ impl LlmDialect {
                 return Err(PortError::terminal("language model", "none is named"));
             }
         };
-        match self.ask(&**model, prompt, pieces).await {
-            Ok(said) => Ok(said),
-            Err(error) => {
-                let error = self.failed(error);
-                if !error.is_retryable() {
-                    model.fell_back();
-                }
-                Err(error)
-            }
+        let said = self.ask(&**model, prompt, pieces).await;
+        let said = said.map_err(|error| self.failed(error));
+        if said.as_ref().is_err_and(|error| !error.is_retryable()) {
+            model.fell_back();
         }
+        said
     }
 
     /// Asks for a line, and asks again if the reply has none or repeats an earlier one. A second repeat is accepted
@@ -152,14 +148,14 @@ impl LlmDialect {
         let mut request = self.request(prompt, &self.limits(prompt).await);
         let speakers = self.speakers(prompt);
         let before = SaidBefore::of(prompt, &speakers);
-        let name = &prompt.speaker.name;
+        let name = prompt::data::name(&prompt.speaker.name);
         let mut again = None;
         for asked in 1..=ASKED_MAX {
             // The second attempt is not streamed, because the first may already have shown text.
             let watcher = pieces.filter(|_| asked == 1);
             let thinks = model.thinks_aloud();
-            let draft = LineDraft::new(&speakers, self.line_chars_max(prompt), thinks, &before);
-            let mut draft = draft.watched_by(watcher);
+            let chars_max = self.line_chars_max(prompt);
+            let mut draft = LineDraft::new(&speakers, chars_max, thinks, &before, watcher);
             let reply = match (model.complete(&request, Some(&mut draft)).await, again) {
                 (Ok(reply), _) => reply,
                 (Err(_), Some(line)) => return Ok(Utterance::new(line)),
@@ -169,10 +165,14 @@ impl LlmDialect {
             let hint = match draft.finish(&reply) {
                 Some(line) if before.has(&line) => {
                     again = Some(line).filter(|_| !before.is_among_characters());
-                    say_something_else(name)
+                    format!(
+                        "\nYour last reply repeated a line of this conversation. Let {name} say something new.\n"
+                    )
                 }
                 Some(line) => return Ok(Utterance::new(line)),
-                None => say_one_line(name),
+                None => format!(
+                    "\nYour last reply held no line of {name}. Reply with that one line and nothing else.\n"
+                ),
             };
             // In a chat, append to the last turn so that the prefix the provider has cached is unchanged.
             match request.turns.last_mut().filter(|_| prompt.chat.is_some()) {
@@ -332,14 +332,9 @@ impl Dialect for LlmDialect {
 /// Fails if requests for lines would fail too.
 pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>, ModelError> {
     let limits = PromptLimits::from(&world.llm);
-    let hello = PromptTurn {
-        role: TurnRole::User,
-        name: None,
-        text: "Hello!".to_owned(),
-    };
     let request = ModelRequest {
         system: "Reply with one word.".to_owned(),
-        turns: vec![hello],
+        turns: vec![PromptTurn::new(TurnRole::User, "Hello!")],
         tokens_out_max: limits.reply_tokens_max,
         ..ModelRequest::default()
     };
@@ -348,7 +343,7 @@ pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>,
     let mut asked = 0;
     loop {
         let chars_max = limits.line_chars_max as usize;
-        let mut draft = LineDraft::new(&speakers, chars_max, model.thinks_aloud(), &before);
+        let mut draft = LineDraft::new(&speakers, chars_max, model.thinks_aloud(), &before, None);
         let reply = model.complete(&request, Some(&mut draft)).await?;
         asked += 1;
         if asked == ASKED_MAX || !model.has_untried_settings() {
@@ -390,20 +385,4 @@ fn can_be_mended(fault: ModelFault) -> bool {
         | ModelFault::TooLong
         | ModelFault::BadRequest => false,
     }
-}
-
-/// The hint added to the second attempt if the first reply had no line.
-fn say_one_line(name: &str) -> String {
-    let name = prompt::shown_name(name);
-    format!(
-        "\nYour last reply held no line of {name}. Reply with that one line and nothing else.\n"
-    )
-}
-
-/// The hint added if the first reply repeated an earlier line.
-fn say_something_else(name: &str) -> String {
-    let name = prompt::shown_name(name);
-    format!(
-        "\nYour last reply repeated a line of this conversation. Let {name} say something new.\n"
-    )
 }

@@ -27,6 +27,7 @@ impl<'a> LineDraft<'a> {
         chars_max: usize,
         thinks: ThinksAloud,
         before: &'a SaidBefore,
+        watcher: Option<&'a mpsc::Sender<String>>,
     ) -> Self {
         Self {
             speakers,
@@ -34,16 +35,10 @@ impl<'a> LineDraft<'a> {
             thinks,
             before,
             stream: Stream::new(speakers, chars_max, thinks),
-            watcher: None,
+            watcher,
             unsent: String::new(),
             line: None,
         }
-    }
-
-    /// Streams the line to `watcher` as it grows.
-    pub(super) fn watched_by(mut self, watcher: Option<&'a mpsc::Sender<String>>) -> Self {
-        self.watcher = watcher;
-        self
     }
 
     /// Returns the line of the complete reply, or `None` if it has none.
@@ -72,15 +67,12 @@ impl<'a> LineDraft<'a> {
     /// The part of a failed reply that the watcher has seen, as a truncated line.
     pub(super) fn seen(&self) -> Option<String> {
         let shown = self.stream.shown();
-        let is_seen = self.watcher.is_some() && self.unsent.len() < shown.len();
-        is_seen.then(|| broken_off(shown, shown, self.chars_max))
+        self.is_seen()
+            .then(|| broken_off(shown, shown, self.chars_max))
     }
 
-    /// Sends the pending text, unless the line may still turn out to be a repeat.
-    fn pass_on(&mut self) {
-        if !self.before.may_become(self.stream.shown()) {
-            self.send();
-        }
+    fn is_seen(&self) -> bool {
+        self.watcher.is_some() && self.unsent.len() < self.stream.shown().len()
     }
 
     /// Sends the pending text without waiting for the watcher.
@@ -97,7 +89,10 @@ impl<'a> LineDraft<'a> {
 impl ReplySink for LineDraft<'_> {
     fn take(&mut self, piece: &str) -> ControlFlow<()> {
         self.unsent.extend(self.stream.feed(piece));
-        self.pass_on();
+        // Hold the text back while the line may still turn out to be a repeat.
+        if !self.before.may_become(self.stream.shown()) {
+            self.send();
+        }
         self.line = self.stream.ended();
         match self.line {
             Some(_) => ControlFlow::Break(()),
@@ -106,8 +101,7 @@ impl ReplySink for LineDraft<'_> {
     }
 
     fn restart(&mut self) -> bool {
-        let is_seen = self.unsent.len() < self.stream.shown().len();
-        if self.watcher.is_some() && is_seen {
+        if self.is_seen() {
             return false;
         }
         self.stream = Stream::new(self.speakers, self.chars_max, self.thinks);

@@ -216,7 +216,7 @@ impl Model for MeteredModel {
         request: &ModelRequest,
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
-        let tokens_in = tokens_of(request);
+        let tokens_in = request.tokens() as u64;
         let own_max = self.model.attempts_max();
         let calls = request
             .attempts_max
@@ -380,11 +380,4 @@ impl Drop for MeteredCall<'_> {
             *usage.failures.entry("given_up".to_owned()).or_default() += 1;
         });
     }
-}
-
-/// An estimated upper bound on a request's tokens.
-fn tokens_of(request: &ModelRequest) -> u64 {
-    let texts = request.turns.iter().map(|turn| turn.text.as_str());
-    let counted: usize = texts.chain([request.system.as_str()]).map(estimate).sum();
-    counted as u64
 }

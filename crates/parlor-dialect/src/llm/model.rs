@@ -1,5 +1,6 @@
 //! The interface of a language model: requests, completions and errors.
 
+use super::tokens::estimate;
 use std::fmt;
 use std::ops::ControlFlow;
 use std::time::Duration;
@@ -127,6 +128,12 @@ pub struct ModelRequest {
 }
 
 impl ModelRequest {
+    /// An estimated upper bound on the tokens of the system text and the turns.
+    pub(super) fn tokens(&self) -> usize {
+        let turns = self.turns.iter().map(|turn| estimate(&turn.text));
+        estimate(&self.system) + turns.sum::<usize>()
+    }
+
     /// The turns in the form that every provider accepts: a user turn first, then alternating roles. Consecutive
     /// turns of one role are joined with line breaks, and a conversation that starts with the model's own turn gets
     /// [`OPENING`] in front.
@@ -135,11 +142,7 @@ impl ModelRequest {
         let mut turns: Vec<PromptTurn> = Vec::with_capacity(self.turns.len() + 1);
         let first = self.turns.first().map(|turn| turn.role);
         if first == Some(TurnRole::Assistant) {
-            turns.push(PromptTurn {
-                role: TurnRole::User,
-                name: None,
-                text: OPENING.to_owned(),
-            });
+            turns.push(PromptTurn::new(TurnRole::User, OPENING));
         }
         for turn in &self.turns {
             match turns.last_mut() {
@@ -165,6 +168,14 @@ pub struct PromptTurn {
     pub name: Option<String>,
     /// What was said.
     pub text: String,
+}
+
+impl PromptTurn {
+    /// A turn without a name.
+    pub(super) fn new(role: TurnRole, text: impl Into<String>) -> Self {
+        let (name, text) = (None, text.into());
+        Self { role, name, text }
+    }
 }
 
 /// Whose turn it is.
@@ -293,7 +304,8 @@ impl fmt::Display for ModelFault {
 
 /// Why a call failed. The message is one line of at most [`MESSAGE_CHARS_MAX`] characters, and contains no keys and
 /// no request or reply text.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{message}")]
 pub struct ModelError {
     /// What kind of failure.
     pub kind: ModelFault,
@@ -324,27 +336,12 @@ impl ModelError {
         self
     }
 
-    /// Sets how many requests were made.
-    #[must_use]
-    pub fn with_requests(mut self, requests: u32) -> Self {
-        self.requests = requests;
-        self
-    }
-
     /// True when the same call may succeed later.
     #[must_use]
     pub fn is_retryable(&self) -> bool {
         self.kind.is_retryable()
     }
 }
-
-impl fmt::Display for ModelError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)
-    }
-}
-
-impl std::error::Error for ModelError {}
 
 impl From<ModelError> for PortError {
     fn from(error: ModelError) -> Self {

@@ -6,29 +6,19 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::model::{ModelRequest, TurnRole};
-use super::settings::{ROOM_TOKENS, RequestSetting};
-use super::tokens::estimate;
+use super::settings::{RequestSetting, reply_tokens};
 
 /// The minimum context size to request, which is Ollama's default. Larger sizes are powers of two, because each
 /// change of size reloads the model.
 const CONTEXT_TOKENS_MIN: usize = 4_096;
 
-/// The token limit for the reply to `request`.
-fn reply_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> u32 {
-    let room = if settings.contains(&RequestSetting::Room) {
-        ROOM_TOKENS
-    } else {
-        0
-    };
-    request.tokens_out_max.saturating_add(room)
-}
-
 /// The context size needed for `request` and its reply.
 pub(super) fn context_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> usize {
-    let turns = request.turns.iter().map(|turn| estimate(&turn.text));
-    let asked = estimate(&request.system) + turns.sum::<usize>();
-    let reply = usize::try_from(reply_tokens(request, settings)).unwrap_or(usize::MAX);
-    let tokens = asked.saturating_add(reply).max(CONTEXT_TOKENS_MIN);
+    let reply = reply_tokens(request, settings) as usize;
+    let tokens = request
+        .tokens()
+        .saturating_add(reply)
+        .max(CONTEXT_TOKENS_MIN);
     tokens.checked_next_power_of_two().unwrap_or(tokens)
 }
 

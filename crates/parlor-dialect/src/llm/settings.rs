@@ -11,7 +11,7 @@ use super::spec::{NamedModel, Provider};
 /// A model that uses more reasoning tokens than this in one reply is told to think less: a line needs few.
 const THOUGHT_TOKENS_MANY: u64 = 200;
 /// Extra reply tokens for a model that has exhausted its limit before saying anything.
-pub(super) const ROOM_TOKENS: u32 = 8_192;
+const ROOM_TOKENS: u32 = 8_192;
 
 /// After this many replies without reasoning, a model is assumed to write none.
 const PLAIN_REPLIES: u32 = 10;
@@ -98,6 +98,13 @@ impl RequestSetting {
             self.stems().iter().any(|stem| word.starts_with(stem))
         })
     }
+}
+
+/// The token limit for the reply to `request`.
+pub(super) fn reply_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> u32 {
+    let has_room = settings.contains(&RequestSetting::Room);
+    let room = if has_room { ROOM_TOKENS } else { 0 };
+    request.tokens_out_max.saturating_add(room)
 }
 
 /// What has been learned about one model. An unknown model gets the fewest settings.
@@ -237,9 +244,7 @@ impl AcceptedSettings {
 
     /// True if a newly added setting has been neither accepted nor refused yet.
     pub(super) fn has_untried(&self) -> bool {
-        self.unproven
-            .iter()
-            .any(|setting| !self.refused.contains(setting))
+        !self.unproven.is_subset(&self.refused)
     }
 
     /// The settings refused so far, by their names in the provider's API.

@@ -7,7 +7,7 @@ use genai::{Headers, ModelIden, ServiceTarget};
 use serde_json::json;
 
 use super::model::{ModelRequest, TurnRole};
-use super::settings::{ROOM_TOKENS, RequestSetting};
+use super::settings::{RequestSetting, reply_tokens};
 use super::spec::{NamedModel, Provider};
 
 /// The options of a request: exactly the given `settings`.
@@ -18,12 +18,7 @@ pub(super) fn chat_options(
 ) -> ChatOptions {
     let provider = model.provider();
     let has = |setting| settings.contains(&setting);
-    let room = if has(RequestSetting::Room) {
-        ROOM_TOKENS
-    } else {
-        0
-    };
-    let tokens = request.tokens_out_max.saturating_add(room);
+    let tokens = reply_tokens(request, settings);
     let mut options = ChatOptions::default()
         .with_capture_usage(provider != Provider::OpenAi || has(RequestSetting::StreamUsage));
     let mut body = json!({});

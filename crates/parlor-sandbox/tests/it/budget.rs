@@ -59,7 +59,9 @@ impl Model for Provider {
         if self.fails_each > 0 && number.is_multiple_of(self.fails_each) {
             let attempts = request.attempts_max.unwrap_or(3);
             self.requests.fetch_add(attempts.into(), Ordering::SeqCst);
-            return Err(ModelError::new(ModelFault::ServerError, "down").with_requests(attempts));
+            let mut error = ModelError::new(ModelFault::ServerError, "down");
+            error.requests = attempts;
+            return Err(error);
         }
         self.requests.fetch_add(1, Ordering::SeqCst);
         Ok(Completion {

@@ -3,12 +3,11 @@
 //! A card is untrusted. Its author's instructions go in their own section, before Parlor's rules, so they can shape
 //! how the character talks and nothing else.
 
-use super::data::SpeakerNames;
-use super::{data, labelled};
+use super::data::{self, SpeakerNames};
 use crate::llm::tokens::head;
 use parlor_model::card::lore::{Lore, LorePlace};
-use parlor_model::card::{Card, Example, MacroValues};
-use parlor_model::{Character, MessageKind, Prompt, PromptLine};
+use parlor_model::card::{Card, ExampleLine, MacroValues};
+use parlor_model::{Character, Prompt};
 
 /// Token limit for each of the author's instructions and the scenario.
 const AUTHOR_TOKENS_MAX: usize = 256;
@@ -29,8 +28,8 @@ pub(super) struct Texts {
 }
 
 impl Texts {
-    /// `told` is the lore that fits. Entries that belong between the conversation's lines are ignored here.
-    pub(super) fn of(prompt: &Prompt, told: &[Lore], names: &SpeakerNames) -> Self {
+    /// `fitting` is the lore that fits. Entries that belong between the conversation's lines are ignored here.
+    pub(super) fn of(prompt: &Prompt, fitting: &[Lore], names: &SpeakerNames) -> Self {
         let Some(card) = &prompt.speaker.card else {
             return Self {
                 persona: data::paragraphs(&prompt.speaker.persona),
@@ -38,25 +37,27 @@ impl Texts {
             };
         };
         let filling = MacroValues::of(prompt);
-        let lore = |place: fn(LorePlace) -> bool| lore(told, place);
-        let mut persona = lore(|place| place == LorePlace::BeforeDescription);
-        persona.extend(own_persona(&prompt.speaker, card).map_or_else(
-            || {
-                let told = card.description(&filling).into_iter();
-                told.chain(card.personality(&filling)).collect()
-            },
-            |own| vec![own],
-        ));
-        persona.extend(lore(|place| {
-            matches!(place, LorePlace::AfterDescription | LorePlace::Personality)
-        }));
+        let lore = |places: &'static [LorePlace]| {
+            let there = fitting
+                .iter()
+                .filter(move |entry| places.contains(&entry.place));
+            there.map(|entry| entry.text.clone())
+        };
+        let mut persona: Vec<_> = lore(&[LorePlace::BeforeDescription]).collect();
+        match own_persona(&prompt.speaker, card) {
+            Some(own) => persona.push(own),
+            None => {
+                persona.extend(card.description(&filling));
+                persona.extend(card.personality(&filling));
+            }
+        }
+        persona.extend(lore(&[LorePlace::AfterDescription, LorePlace::Personality]));
         // In a chat with a person the scenario is kept in full, as its author intended.
         let mut scenario = match &prompt.chat {
             Some(_) => Vec::from_iter(card.scenario(&filling).as_deref().map(data::paragraphs)),
             None => bounded(card.scenario(&filling)),
         };
-        let told = lore(|place| place == LorePlace::Scenario);
-        scenario.extend(told.iter().map(|text| data::paragraphs(text)));
+        scenario.extend(lore(&[LorePlace::Scenario]).map(|text| data::paragraphs(&text)));
         Self {
             persona: data::paragraphs(&persona.join("\n")),
             scenario,
@@ -85,48 +86,23 @@ fn bounded(text: Option<String>) -> Vec<String> {
     text.lines().map(str::to_owned).collect()
 }
 
-fn lore(lore: &[Lore], is_there: fn(LorePlace) -> bool) -> Vec<String> {
-    let there = lore.iter().filter(|entry| is_there(entry.place));
-    there.map(|entry| entry.text.clone()).collect()
-}
-
 fn examples(
     prompt: &Prompt,
     card: &Card,
     filling: &MacroValues,
     names: &SpeakerNames,
 ) -> Vec<String> {
-    card.examples(filling)
-        .iter()
-        .take(EXAMPLES_MAX)
-        .map(|example| dialogue(prompt, example, filling, names))
-        .collect()
-}
-
-fn dialogue(
-    prompt: &Prompt,
-    example: &Example,
-    filling: &MacroValues,
-    names: &SpeakerNames,
-) -> String {
-    let lines: Vec<String> = example
-        .lines
-        .iter()
-        .map(|said| {
-            let from = if said.by_me {
-                prompt.speaker.name.as_str()
-            } else {
-                filling.other.as_str()
-            };
-            let line = PromptLine {
-                from: from.into(),
-                text: String::new(),
-                kind: MessageKind::Line,
-                sentiment: 0.0,
-            };
-            let words = data::in_style(prompt, &said.text, names);
-            labelled(&line, &words)
-        })
-        .collect();
-    lines.join("\n")
+    let labelled = |said: &ExampleLine| {
+        let from = if said.by_me {
+            prompt.speaker.name.as_str()
+        } else {
+            filling.other.as_str()
+        };
+        let words = data::in_style(prompt, &said.text, names);
+        format!("{}: {words}", data::name(from))
+    };
+    let dialogue = |lines: &[ExampleLine]| Vec::from_iter(lines.iter().map(labelled)).join("\n");
+    let examples = card.examples(filling);
+    let examples = examples.iter().take(EXAMPLES_MAX);
+    examples.map(|example| dialogue(&example.lines)).collect()
 }

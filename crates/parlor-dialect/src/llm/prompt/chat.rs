@@ -13,7 +13,7 @@ use super::card::Texts;
 use super::data::{self, SpeakerNames};
 use super::{
     Built, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, SUMMARY_TOKENS_MAX, TURN_TOKENS, add_lore,
-    append, crisis, deep, fitting, labelled, note, system, words,
+    append, crisis, deep, fitting, labelled, system, words,
 };
 use crate::llm::model::{PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
@@ -112,12 +112,8 @@ impl<'a> ChatLayout<'a> {
             self.texts.persona = head(&self.texts.persona, tokens_max).to_owned();
         }
         let room = context.saturating_sub(taken).max(least);
-        let cost = |examples: &[String]| {
-            examples
-                .iter()
-                .map(|text| estimate(text) + TURN_TOKENS)
-                .sum::<usize>()
-        };
+        let cost_of_one = |text: &String| estimate(text) + TURN_TOKENS;
+        let cost = |examples: &[String]| examples.iter().map(cost_of_one).sum::<usize>();
         while cost(&examples) > (room / EXAMPLES_SHARE).min(room - least) {
             examples.pop();
             self.report.examples_dropped += 1;
@@ -227,10 +223,8 @@ impl<'a> ChatLayout<'a> {
         let own = format!("Write {me}'s next reply, in the language of the chat.");
         let card = prompt.speaker.card.as_ref();
         let authors = card.and_then(|card| card.system(&MacroValues::of(prompt), &own));
-        text = format!(
-            "{text} {}",
-            authors.map_or(own, |text| data::paragraphs(&text))
-        );
+        let task = authors.map_or(own, |text| data::paragraphs(&text));
+        text = format!("{text} {task}");
         match prompt.crisis {
             Crisis::Unwatched => text,
             _ => format!("{text}\n{}", crisis::STANDING_RULE),
@@ -271,14 +265,10 @@ impl<'a> ChatLayout<'a> {
         let mut told = self.fitting(&self.chat.told, room.saturating_sub(estimate(summary)));
         told.sort_by_key(|(told, _)| told.at);
         if !told.is_empty() {
-            let lines: Vec<_> = told
-                .iter()
-                .map(|(_, words)| format!("- \"{words}\""))
-                .collect();
-            text = format!(
-                "{text}\n\nWhat {whom} told you earlier:\n{}",
-                lines.join("\n")
-            );
+            text += &format!("\n\nWhat {whom} told you earlier:");
+        }
+        for (_, words) in told {
+            text += &format!("\n- \"{words}\"");
         }
         text
     }
@@ -357,13 +347,8 @@ impl<'a> ChatLayout<'a> {
         let deep: Vec<_> = self.moving_lore.iter().cloned().filter_map(deep).collect();
         let mut turns = Vec::new();
         for (place, line) in lines.iter().enumerate() {
-            add_lore(
-                &mut turns,
-                &deep,
-                lines.len() - place,
-                lines.len(),
-                &self.names,
-            );
+            let depth = lines.len() - place;
+            add_lore(&mut turns, &deep, depth, lines.len(), &self.names);
             let text = head(&line.text, self.history_tokens.saturating_sub(TURN_TOKENS));
             self.report.heard_cut |= text.len() < line.text.len();
             let words = without_notes(&data::in_style(self.prompt, text, &self.names));
@@ -375,16 +360,13 @@ impl<'a> ChatLayout<'a> {
             append(&mut turns, role, Some(data::name(&line.from)), &words);
         }
         add_lore(&mut turns, &deep, 0, lines.len(), &self.names);
-        if turns
-            .first()
-            .is_some_and(|turn| turn.role == TurnRole::Assistant)
-        {
+        if turns.first().map(|turn| turn.role) == Some(TurnRole::Assistant) {
             let beginning = if first == 0 {
                 "(The chat begins.)"
             } else {
                 "(Earlier lines are left out.)"
             };
-            turns.insert(0, note(beginning));
+            turns.insert(0, PromptTurn::new(TurnRole::User, beginning));
         }
         turns
     }
@@ -398,12 +380,8 @@ impl<'a> ChatLayout<'a> {
         let gap = turns.last().filter(|turn| turn.role == TurnRole::User);
         let note = format!("{}{note}", gap.map_or("", |_| "\n"));
         append(&mut turns, TurnRole::User, None, &note);
-        let mut built = Built::of(
-            self.standing_text() + &memories,
-            turns,
-            self.limits,
-            self.report,
-        );
+        let system = self.standing_text() + &memories;
+        let mut built = Built::of(system, turns, self.limits, self.report);
         built.request.payer = self.chat.payer;
         built.request.is_long = self.chat.in_session;
         built

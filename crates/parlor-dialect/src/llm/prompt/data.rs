@@ -4,9 +4,8 @@
 //! a colon. Nothing from a person, a model, a card or a world file may look like that structure, or like the markers
 //! that chat templates use to separate turns.
 
-use parlor_model::Name;
-use parlor_model::Prompt;
 use parlor_model::text::is_invisible;
+use parlor_model::{Name, Prompt};
 use std::collections::HashSet;
 
 /// Maximum length of a displayed name, in characters.
@@ -40,14 +39,8 @@ impl SpeakerNames {
 /// could open or close a tag is neutralized.
 #[must_use]
 pub fn line(text: &str) -> String {
-    let mut folded = String::with_capacity(text.len());
-    for word in text.split(is_gap).filter(|word| !word.is_empty()) {
-        if !folded.is_empty() {
-            folded.push(' ');
-        }
-        folded.push_str(word);
-    }
-    disarm(&folded)
+    let words: Vec<_> = text.split(is_gap).filter(|word| !word.is_empty()).collect();
+    disarm(&words.join(" "))
 }
 
 /// Applies [`line`] to each line of `text` and drops the empty ones.
@@ -61,7 +54,7 @@ pub(super) fn paragraphs(text: &str) -> String {
 }
 
 /// Prepares a name for use as a label: removes colons and limits its length.
-pub(super) fn name(name: &str) -> String {
+pub(in crate::llm) fn name(name: &str) -> String {
     let name = line(&name.replace([':', '：'], " "));
     name.trim().chars().take(NAME_CHARS_MAX).collect()
 }
@@ -69,11 +62,7 @@ pub(super) fn name(name: &str) -> String {
 /// Rewrites speech so that none of its lines looks like another speaker's turn: "Ross: no" said by Rachel becomes
 /// "Ross, no".
 pub(super) fn said(text: &str, names: &SpeakerNames) -> String {
-    let lines: Vec<String> = paragraphs(text)
-        .split('\n')
-        .map(|line| without_labels(line, names))
-        .collect();
-    lines.join(" ")
+    unlabelled_lines(text, names).join(" ")
 }
 
 /// Sanitizes speech in the prompt's style: role-play keeps its paragraphs.
@@ -90,12 +79,13 @@ pub(super) fn in_style(prompt: &Prompt, text: &str, names: &SpeakerNames) -> Str
 /// Sanitizes card text that goes between a conversation's lines. Line breaks are kept, and no line looks like a
 /// turn.
 pub(super) fn noted(text: &str, names: &SpeakerNames) -> String {
+    unlabelled_lines(text, names).join("\n")
+}
+
+fn unlabelled_lines(text: &str, names: &SpeakerNames) -> Vec<String> {
     let text = paragraphs(text);
-    let lines: Vec<String> = text
-        .split('\n')
-        .map(|line| without_labels(line, names))
-        .collect();
-    lines.join("\n")
+    let lines = text.split('\n');
+    lines.map(|line| without_labels(line, names)).collect()
 }
 
 fn without_labels(line: &str, names: &SpeakerNames) -> String {

@@ -158,12 +158,8 @@ impl<'a> PromptDraft<'a> {
         let max = self.limits.context_tokens_max as usize;
         let recalled: usize = self.recalled.iter().map(|r| cost(&r.line)).sum();
         let memory: usize = self.memory.iter().map(|line| cost(line)).sum();
-        let examples: usize = self
-            .texts
-            .examples
-            .iter()
-            .map(|text| example_cost(text))
-            .sum();
+        let examples = self.texts.examples.iter();
+        let examples: usize = examples.map(|text| example_cost(text)).sum();
         let mut over = (self.base() + examples + recalled + memory).saturating_sub(max);
         over = self.drop_examples(over);
         over = self.drop_recalled(over);
@@ -272,13 +268,8 @@ impl<'a> PromptDraft<'a> {
             Purpose::Open | Purpose::Reply | Purpose::Aside => self.memory.as_slice(),
         };
         for (i, line) in lines.iter().enumerate() {
-            add_lore(
-                &mut turns,
-                &self.deep,
-                lines.len() - i,
-                lines.len(),
-                &self.names,
-            );
+            let depth = lines.len() - i;
+            add_lore(&mut turns, &self.deep, depth, lines.len(), &self.names);
             let is_last = i + 1 == lines.len();
             let cut = self.heard.as_deref().filter(|_| is_last);
             self.add(&mut turns, line, cut.unwrap_or(&line.text));
@@ -286,7 +277,7 @@ impl<'a> PromptDraft<'a> {
         add_lore(&mut turns, &self.deep, 0, lines.len(), &self.names);
         let is_own = |turn: &PromptTurn| turn.role == TurnRole::Assistant;
         if turns.first().is_some_and(is_own) {
-            turns.insert(0, note(self.beginning()));
+            turns.insert(0, PromptTurn::new(TurnRole::User, self.beginning()));
         }
         let me = &self.prompt.speaker.name;
         if lines.last().is_none_or(|line| line.from == *me) {
@@ -396,13 +387,14 @@ fn fitting(prompt: &Prompt, limits: &PromptLimits) -> Vec<Lore> {
         priority: lore.priority,
     });
     let shares = share(&wishes.collect::<Vec<_>>(), room);
-    let told = prompt.lore.iter().zip(shares).filter_map(|(lore, tokens)| {
+    let fitting = prompt.lore.iter().zip(shares).filter_map(|(lore, tokens)| {
+        let text = head(&lore.text, tokens?).to_owned();
         Some(Lore {
-            text: head(&lore.text, tokens?).to_owned(),
+            text,
             ..lore.clone()
         })
     });
-    told.collect()
+    fitting.collect()
 }
 
 /// Lore that is inserted between the lines, with its depth in lines from the end. Lore in the character's own voice
@@ -422,19 +414,6 @@ fn labelled(line: &PromptLine, words: &str) -> String {
         MessageKind::Line => format!("{from}: {words}"),
         MessageKind::Aside => format!("{from} (aside): {words}"),
         MessageKind::Scene => format!("({words})"),
-    }
-}
-
-/// A name as prompts show it.
-pub(super) fn shown_name(name: &str) -> String {
-    data::name(name)
-}
-
-fn note(text: &str) -> PromptTurn {
-    PromptTurn {
-        role: TurnRole::User,
-        name: None,
-        text: text.to_owned(),
     }
 }
 

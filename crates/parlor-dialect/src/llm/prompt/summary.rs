@@ -1,8 +1,8 @@
 //! Builds the request for a character's summary of a person.
 
 use super::data::{self, SpeakerNames};
-use super::{NOTES_TOKENS, PromptLimits, note};
-use crate::llm::model::ModelRequest;
+use super::{NOTES_TOKENS, PromptLimits};
+use crate::llm::model::{ModelRequest, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{Prompt, PromptLine};
@@ -35,10 +35,8 @@ pub(in crate::llm) fn summary_request(
             true => (&me, OWN_TOKENS_MAX),
             false => (&whom, PERSON_TOKENS_MAX),
         };
-        let line = format!(
-            "{who}: {}",
-            head(&data::said(&line.text, &names), tokens_max)
-        );
+        let words = data::said(&line.text, &names);
+        let line = format!("{who}: {}", head(&words, tokens_max));
         room = room.checked_sub(estimate(&line) + 1)?;
         Some(line)
     });
@@ -57,7 +55,7 @@ pub(in crate::llm) fn summary_request(
             "You keep a summary of what {whom} has told {me}: facts, names, likes, plans, and what has happened \
              between them. Keep what is known, add what is new, invent nothing. Write in the language of the chat."
         ),
-        turns: vec![note(&asked)],
+        turns: vec![PromptTurn::new(TurnRole::User, asked)],
         tokens_out_max: limits.reply_tokens_max,
         payer: prompt.chat.as_ref().and_then(|chat| chat.payer),
         ..ModelRequest::default()

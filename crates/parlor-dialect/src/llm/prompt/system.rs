@@ -4,8 +4,7 @@ use super::card::Texts;
 use super::data::SpeakerNames;
 use super::{data, labelled, words};
 use crate::llm::tokens::head;
-use parlor_model::Name;
-use parlor_model::{Character, Prompt, PromptLine, Purpose, Quote, Recollection};
+use parlor_model::{Name, Prompt, PromptLine, Purpose, Quote, Recollection};
 use std::fmt::Write;
 
 /// Maximum number of likes or catchphrases listed.
@@ -40,11 +39,8 @@ pub(super) struct System<'a> {
 impl System<'_> {
     pub(super) fn text(&self) -> String {
         let mut text = self.who();
-        section(
-            &mut text,
-            "persona",
-            &persona(self.prompt, &self.texts.persona),
-        );
+        let persona = persona(self.prompt, &self.texts.persona);
+        section(&mut text, "persona", &persona);
         section(&mut text, "scene", &self.scene());
         section(&mut text, "memories", &self.memories());
         section(&mut text, "examples", &self.sample());
@@ -85,12 +81,7 @@ impl System<'_> {
         let mood = prompt.mood.and_then(words::mood);
         lines.extend(mood.map(str::to_owned));
         if let Some(bond) = prompt.bond {
-            let to = self.names(&prompt.to);
-            let whom = if to.is_empty() {
-                "them".to_owned()
-            } else {
-                words::list(&to)
-            };
+            let whom = list_or(&self.names(&prompt.to), "them");
             lines.extend(words::bond(bond, &whom));
         }
         lines
@@ -100,17 +91,10 @@ impl System<'_> {
     fn company(&self) -> Vec<String> {
         let prompt = self.prompt;
         let to = self.names(&prompt.to);
-        let others: Vec<String> = self
-            .names(&prompt.present)
-            .into_iter()
-            .filter(|name| !to.contains(name))
-            .collect();
+        let mut others = self.names(&prompt.present);
+        others.retain(|name| !to.contains(name));
         if prompt.purpose == Purpose::Aside {
-            let whom = if others.is_empty() {
-                "others".to_owned()
-            } else {
-                words::list(&others)
-            };
+            let whom = list_or(&others, "others");
             return vec![format!(
                 "You overhear {whom}. You make a remark on what was just said, an aside to nobody in \
                  particular, and nobody answers it."
@@ -215,7 +199,7 @@ impl System<'_> {
 
 /// Who the speaker is: the text of the persona, and what the world file adds.
 pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
-    let speaker: &Character = &prompt.speaker;
+    let speaker = &prompt.speaker;
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
     if let Some(traits) = words::traits(&speaker.traits) {
         lines.push(format!("You are {traits}."));
@@ -234,6 +218,13 @@ pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
 pub(super) fn scene_note(note: &str) -> String {
     let note = data::paragraphs(note);
     format!("About the scene: {}", head(&note, NOTE_TOKENS_MAX))
+}
+
+fn list_or(names: &[String], nobody: &str) -> String {
+    match names {
+        [] => nobody.to_owned(),
+        _ => words::list(names),
+    }
 }
 
 fn several(texts: &[String], between: &str) -> String {
