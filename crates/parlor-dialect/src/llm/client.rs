@@ -25,7 +25,7 @@ use parlor_ports::{exemplar, metric};
 use super::gate::Gate;
 use super::keys::ProviderKeys;
 use super::options::ClientOptions;
-use super::spec::{ModelSpec, NamedModel, Provider};
+use super::spec::{ModelSpec, NamedModel};
 use super::tokens::estimate;
 use super::transport::{AttemptError, NextAttempt, Reply, Transport};
 
@@ -69,8 +69,7 @@ impl Client {
         dice: Dice,
     ) -> Result<Arc<dyn Model>, ClientBuildError> {
         let key = keys.get(named.provider());
-        let at_home = named.url().is_none() && named.provider() != Provider::Ollama;
-        if key.is_none() && at_home {
+        if key.is_none() && named.is_official() {
             return Err(ClientBuildError::NoKey {
                 model: named.name(),
                 variable: named.provider().key_variable(),
@@ -87,7 +86,7 @@ impl Client {
     }
 
     fn error(&self, kind: ModelFault, what: &str) -> ModelError {
-        self.transport.error(kind, what, self.clock.now())
+        self.transport.errors(self.clock.now()).error(kind, what)
     }
 
     /// Records a call's outcome in the metrics.

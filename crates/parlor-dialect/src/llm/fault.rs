@@ -16,6 +16,13 @@ use super::keys::ProviderKey;
 use super::model::{ModelError, ModelFault};
 use super::provider_error::{self, ProviderError, retry_after};
 
+// The endings of messages that more than one place gives.
+pub(super) const UNREADABLE: &str = "sent a reply that can't be read";
+pub(super) const NOT_JSON: &str = "sent something other than JSON; is it the right address?";
+pub(super) const TOO_SLOW: &str = "did not answer in time";
+pub(super) const FELL_SILENT: &str = "fell silent half-way through its reply";
+pub(super) const FILTERED: &str = "withheld its reply (content filter)";
+
 /// Which model an error is about, and when it happened.
 pub(super) struct ErrorContext<'a> {
     /// Provider and model.
@@ -54,9 +61,7 @@ impl ErrorContext<'_> {
             | genai::Error::InvalidJsonResponseElement { .. }
             | genai::Error::NoChatResponse { .. }
             | genai::Error::JsonValueExt(_)
-            | genai::Error::SerdeJson(_) => {
-                self.error(ModelFault::Garbage, "sent a reply that can't be read")
-            }
+            | genai::Error::SerdeJson(_) => self.error(ModelFault::Garbage, UNREADABLE),
             _ => self.error(ModelFault::BadRequest, "can't be asked this way"),
         }
     }
@@ -69,10 +74,7 @@ impl ErrorContext<'_> {
                 headers,
             } => self.status(*status, body, headers),
             webc::Error::Reqwest(error) => self.connection(error),
-            webc::Error::ResponseFailedNotJson { .. } => self.error(
-                ModelFault::Garbage,
-                "sent something else than JSON; is it the right address?",
-            ),
+            webc::Error::ResponseFailedNotJson { .. } => self.error(ModelFault::Garbage, NOT_JSON),
             webc::Error::ResponseFailedInvalidJson { .. } | webc::Error::JsonValueExt(_) => {
                 self.error(ModelFault::Garbage, "sent broken JSON")
             }
@@ -86,19 +88,16 @@ impl ErrorContext<'_> {
         if let Some(error) = error.downcast_ref::<reqwest::Error>() {
             return self.connection(error);
         }
-        if error.downcast_ref::<webc::StreamTimeout>().is_some() {
-            return self.error(
-                ModelFault::Timeout,
-                "fell silent half-way through its reply",
-            );
+        if error.is::<webc::StreamTimeout>() {
+            return self.error(ModelFault::Timeout, FELL_SILENT);
         }
-        self.error(ModelFault::Garbage, "sent a reply that can't be read")
+        self.error(ModelFault::Garbage, UNREADABLE)
     }
 
     /// Converts a connection error.
     pub(super) fn connection(&self, error: &reqwest::Error) -> ModelError {
         if error.is_timeout() {
-            return self.error(ModelFault::Timeout, "did not answer in time");
+            return self.error(ModelFault::Timeout, TOO_SLOW);
         }
         let cause = system_error(error).map_or("the connection broke", |kind| match kind {
             io::ErrorKind::ConnectionRefused => "nothing listens there",
@@ -109,22 +108,17 @@ impl ErrorContext<'_> {
             io::ErrorKind::InvalidData => "TLS failed; is it the right address and scheme?",
             _ => "there is no connection",
         });
-        self.error(
-            ModelFault::Unreachable,
-            &format!("can't be reached: {cause}"),
-        )
+        let what = format!("can't be reached: {cause}");
+        self.error(ModelFault::Unreachable, &what)
     }
 
     /// Converts an HTTP error status.
     pub(super) fn status(&self, status: StatusCode, body: &str, headers: &HeaderMap) -> ModelError {
         let said = ProviderError::read(body);
         let kind = kind_of(status, &said);
-        let word = said
-            .words
-            .iter()
-            .find(|word| !self.key.is_some_and(|key| key.is_in(word)))
-            .map(|word| format!(" ({word})"))
-            .unwrap_or_default();
+        let is_safe = |word: &&String| !self.key.is_some_and(|key| key.is_in(word));
+        let word = said.words.iter().find(is_safe);
+        let word = word.map(|word| format!(" ({word})")).unwrap_or_default();
         let what = format!("answered {}{word}; {}", status.as_u16(), advice(kind));
         let wait = retry_after(headers, self.now).or(said.retry_delay);
         self.error(kind, &what).with_retry_after(wait)
@@ -133,7 +127,7 @@ impl ErrorContext<'_> {
     /// Converts a successful response whose body holds an error: a content filter's or the provider's own.
     pub(super) fn refusal_or(&self, body: &Value) -> ModelError {
         if is_refusal(body) {
-            return self.error(ModelFault::Refused, "withheld its reply (content filter)");
+            return self.error(ModelFault::Refused, FILTERED);
         }
         let said = ProviderError::of(body);
         let kind = said.kind().unwrap_or(ModelFault::Garbage);
@@ -207,15 +201,11 @@ fn advice(kind: ModelFault) -> &'static str {
 
 /// The innermost I/O error behind a connection error.
 fn system_error(error: &reqwest::Error) -> Option<io::ErrorKind> {
-    let mut source = error.source();
-    let mut found = None;
-    while let Some(cause) = source {
-        if let Some(system) = cause.downcast_ref::<io::Error>() {
-            found = Some(system.kind());
-        }
-        source = cause.source();
-    }
-    found
+    let causes = std::iter::successors(error.source(), |&cause| cause.source());
+    let innermost = causes
+        .filter_map(|cause| cause.downcast_ref::<io::Error>())
+        .last();
+    innermost.map(io::Error::kind)
 }
 
 #[cfg(test)]

@@ -79,13 +79,12 @@ impl StreamState {
         }
     }
 
-    /// True if no event has arrived.
-    pub(super) fn are_none(&self) -> bool {
-        !self.any.load(Ordering::Relaxed)
+    pub(super) fn has_events(&self) -> bool {
+        self.any.load(Ordering::Relaxed)
     }
 
     /// True if an event said that a filter withheld the reply.
-    pub(super) fn tell_of_refusal(&self) -> bool {
+    pub(super) fn is_refused(&self) -> bool {
         self.refused.load(Ordering::Relaxed)
     }
 

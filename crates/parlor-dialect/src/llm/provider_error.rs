@@ -15,7 +15,7 @@ const BODY_BYTES_READ: usize = 16 * 1024;
 const WORD_CHARS_MAX: usize = 40;
 
 /// The fields in which providers and compatible servers explain what is wrong with a request.
-const TOLD: [&str; 11] = [
+const EXPLAINING_FIELDS: [&str; 11] = [
     "error",
     "message",
     "msg",
@@ -76,53 +76,46 @@ impl ProviderError {
         }
     }
 
-    fn has(&self, word: &str) -> bool {
-        self.words.iter().any(|known| known == word)
-    }
-
-    fn mentions(&self, parts: &[&str]) -> bool {
-        parts.iter().any(|part| self.text.contains(part))
-    }
-
     /// The kind of failure, judging by the body alone.
     pub(super) fn kind(&self) -> Option<ModelFault> {
-        let told = |words: &[&str]| words.iter().any(|word| self.has(word));
-        if told(&[
+        let has = |codes: &[&str]| self.words.iter().any(|word| codes.contains(&word.as_str()));
+        let mentions = |parts: &[&str]| parts.iter().any(|part| self.text.contains(part));
+        if has(&[
             "API_KEY_INVALID",
             "invalid_api_key",
             "authentication_error",
             "permission_error",
-        ]) || told(&["UNAUTHENTICATED", "PERMISSION_DENIED"])
-            || self.mentions(&["api key not valid"])
+        ]) || has(&["UNAUTHENTICATED", "PERMISSION_DENIED"])
+            || mentions(&["api key not valid"])
         {
             return Some(ModelFault::BadKey);
         }
-        if told(&["insufficient_quota", "billing_error"]) || self.mentions(&["credit balance"]) {
+        if has(&["insufficient_quota", "billing_error"]) || mentions(&["credit balance"]) {
             return Some(ModelFault::BudgetSpent);
         }
-        if told(&["model_not_found", "NOT_FOUND", "not_found_error"]) {
+        if has(&["model_not_found", "NOT_FOUND", "not_found_error"]) {
             return Some(ModelFault::UnknownModel);
         }
-        if told(&["content_filter", "content_policy_violation"]) {
+        if has(&["content_filter", "content_policy_violation"]) {
             return Some(ModelFault::Refused);
         }
-        if told(&[
+        if has(&[
             "context_length_exceeded",
             "request_too_large",
             "exceed_context_size_error",
-        ]) || self.mentions(&["context length", "context size", "prompt is too long"])
-            || self.mentions(&["maximum number of tokens", "context window"])
+        ]) || mentions(&["context length", "context size", "prompt is too long"])
+            || mentions(&["maximum number of tokens", "context window"])
         {
             return Some(ModelFault::TooLong);
         }
-        if told(&[
+        if has(&[
             "rate_limit_error",
             "rate_limit_exceeded",
             "RESOURCE_EXHAUSTED",
         ]) {
             return Some(ModelFault::RateLimited);
         }
-        if told(&[
+        if has(&[
             "overloaded_error",
             "api_error",
             "server_error",
@@ -162,10 +155,11 @@ fn gather(value: &Value, words: &mut String) {
         }
         Value::Array(items) => items.iter().for_each(|item| gather(item, words)),
         Value::Object(fields) => {
-            let told = fields
-                .iter()
-                .filter(|(key, _)| TOLD.contains(&key.as_str()));
-            told.for_each(|(_, value)| gather(value, words));
+            for (key, value) in fields {
+                if EXPLAINING_FIELDS.contains(&key.as_str()) {
+                    gather(value, words);
+                }
+            }
         }
         Value::Null | Value::Bool(_) | Value::Number(_) => {}
     }

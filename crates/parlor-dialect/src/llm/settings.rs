@@ -200,11 +200,11 @@ impl AcceptedSettings {
         self.replies = self.replies.saturating_add(1);
     }
 
-    /// Whether its replies may start with reasoning. Official endpoints (`at_home`) keep it out of the text.
-    pub(super) fn thinks_aloud(&self, at_home: bool) -> ThinksAloud {
+    /// Whether its replies may start with reasoning. Official endpoints keep it out of the text.
+    pub(super) fn thinks_aloud(&self, is_official: bool) -> ThinksAloud {
         match (self.thoughts, self.replies) {
             (Thoughts::Marked | Thoughts::EndAlone, _) => ThinksAloud::Perhaps,
-            _ if at_home => ThinksAloud::No,
+            _ if is_official => ThinksAloud::No,
             (Thoughts::None, 0) => ThinksAloud::Perhaps,
             (Thoughts::None, 1..PLAIN_REPLIES) => ThinksAloud::Hardly,
             (Thoughts::None, _) => ThinksAloud::No,

@@ -161,9 +161,8 @@ impl NamedModel {
     /// Another model at the same endpoint. `None` if `name` is invalid.
     pub(super) fn renamed(&self, name: &str) -> Option<Self> {
         check_model(self.provider, name).ok()?;
-        let model = name.to_owned();
         Some(Self {
-            model,
+            model: name.to_owned(),
             ..self.clone()
         })
     }
@@ -172,6 +171,11 @@ impl NamedModel {
     #[must_use]
     pub fn url(&self) -> Option<&str> {
         self.url.as_deref()
+    }
+
+    /// True at a hosted provider's own endpoint, which needs a key and keeps reasoning out of its replies.
+    pub(super) fn is_official(&self) -> bool {
+        self.url.is_none() && self.provider != Provider::Ollama
     }
 
     /// Provider and model, without the address: `gemini:gemini-3.5-flash-lite`.
@@ -187,13 +191,9 @@ impl NamedModel {
         let Some(url) = &self.url else {
             return self.provider.home().to_owned();
         };
-        let bare = url
-            .split_once("://")
-            .is_some_and(|(_, rest)| !rest.contains('/'));
-        if bare {
-            format!("{url}{}", self.provider.path())
-        } else {
-            url.clone()
+        match url.split_once("://") {
+            Some((_, rest)) if !rest.contains('/') => format!("{url}{}", self.provider.path()),
+            _ => url.clone(),
         }
     }
 
@@ -216,7 +216,13 @@ impl FromStr for ModelSpec {
         if text == "none" {
             return Ok(Self::None);
         }
-        let (name, url) = split_url(text)?;
+        let (name, url) = match text.split_once('@') {
+            None => (text, None),
+            Some((name, url)) if url.starts_with("http://") || url.starts_with("https://") => {
+                (name, Some(url))
+            }
+            Some(_) => return Err(wrong_url("must begin with http:// or https://")),
+        };
         let (provider, model) = name
             .split_once(':')
             .ok_or_else(|| SpecError::Form(shown(name)))?;
@@ -266,17 +272,8 @@ impl fmt::Display for NamedModel {
     }
 }
 
-/// Splits at the first `@` into name and address.
-fn split_url(text: &str) -> Result<(&str, Option<&str>), SpecError> {
-    match text.split_once('@') {
-        None => Ok((text, None)),
-        Some((name, url)) if url.starts_with("http://") || url.starts_with("https://") => {
-            Ok((name, Some(url)))
-        }
-        Some(_) => Err(SpecError::Url(
-            "must begin with http:// or https://".to_owned(),
-        )),
-    }
+fn wrong_url(why: impl Into<String>) -> SpecError {
+    SpecError::Url(why.into())
 }
 
 fn check_model(provider: Provider, model: &str) -> Result<(), SpecError> {
@@ -306,28 +303,24 @@ fn check_model(provider: Provider, model: &str) -> Result<(), SpecError> {
 
 /// Validates and normalizes an address, removing any trailing slash.
 fn check_url(text: &str) -> Result<String, SpecError> {
-    let wrong = |why: &str| SpecError::Url(why.to_owned());
     if text.len() > URL_BYTES_MAX {
-        return Err(wrong("is longer than 500 bytes"));
+        return Err(wrong_url("is longer than 500 bytes"));
     }
-    let url = Url::parse(text).map_err(|error| SpecError::Url(format!("is none: {error}")))?;
+    let url = Url::parse(text).map_err(|error| wrong_url(format!("is none: {error}")))?;
     if !url.username().is_empty() || url.password().is_some() {
-        return Err(wrong(
+        return Err(wrong_url(
             "must not hold a user or password; a key comes from the environment",
         ));
     }
     if url.query().is_some() || url.fragment().is_some() {
-        return Err(wrong("must not have a ? or # part"));
+        return Err(wrong_url("must not have a ? or # part"));
     }
     Ok(url.as_str().trim_end_matches('/').to_owned())
 }
 
 /// `text`, made safe to quote in an error.
 fn shown(text: &str) -> String {
-    text.chars()
-        .filter(|c| !c.is_control())
-        .take(60)
-        .collect::<String>()
+    text.chars().filter(|c| !c.is_control()).take(60).collect()
 }
 
 #[cfg(test)]

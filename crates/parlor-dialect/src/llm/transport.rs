@@ -12,7 +12,7 @@ use std::time::Duration;
 use chrono::{DateTime, Utc};
 use futures::{FutureExt, StreamExt};
 use genai::ServiceTarget;
-use genai::chat::{ChatResponse, ChatStreamEvent, StopReason, StreamEnd, Usage};
+use genai::chat::{ChatStreamEvent, StopReason, StreamEnd, Usage};
 use parking_lot::Mutex;
 use reqwest::header::CONTENT_TYPE;
 use tracing::instrument::WithSubscriber;
@@ -20,7 +20,7 @@ use tracing::subscriber::NoSubscriber;
 
 use super::clean::{is_all_thought, thoughts_of};
 use super::context::ReportedContext;
-use super::fault::{self, ErrorContext};
+use super::fault::{self, ErrorContext, FELL_SILENT, FILTERED, NOT_JSON, TOO_SLOW, UNREADABLE};
 use super::frames::{StreamState, StreamTimeout};
 use super::http;
 use super::keys::ProviderKey;
@@ -31,8 +31,8 @@ use super::spec::{NamedModel, Provider};
 use super::tokens::estimate;
 use super::wire;
 
-/// The content type of a request's body.
-const JSON: &str = "application/json";
+const BROKE_OFF: &str = "sent a reply that broke off";
+const TOO_LONG: &str = "sent a reply that is too long to be a line";
 
 /// The result of a successful attempt.
 pub(super) struct Reply {
@@ -82,10 +82,10 @@ pub(super) enum NextAttempt {
 /// A failure, and what it reveals about the model.
 struct Miss {
     error: ModelError,
-    sign: Option<Sign>,
+    clue: Option<Clue>,
 }
 
-enum Sign {
+enum Clue {
     /// What the provider says is wrong with the request.
     Complaint(String),
     /// The tokens ran out before anything was said.
@@ -96,25 +96,7 @@ enum Sign {
 
 impl From<ModelError> for Miss {
     fn from(error: ModelError) -> Self {
-        Self { error, sign: None }
-    }
-}
-
-impl Miss {
-    fn with(error: ModelError, sign: Sign) -> Self {
-        Self {
-            error,
-            sign: Some(sign),
-        }
-    }
-
-    fn of(error: &genai::Error, asked: &ErrorContext<'_>) -> Self {
-        let told = asked.fault(error);
-        let complaint = fault::complaint(error).filter(|_| told.kind == ModelFault::BadRequest);
-        Self {
-            error: told,
-            sign: complaint.map(Sign::Complaint),
-        }
+        Self { error, clue: None }
     }
 }
 
@@ -191,8 +173,7 @@ impl Transport {
 
     /// Whether the model's replies may start with reasoning.
     pub(super) fn thinks_aloud(&self) -> ThinksAloud {
-        let at_home = self.model.url().is_none() && self.provider() != Provider::Ollama;
-        self.accepted.lock().thinks_aloud(at_home)
+        self.accepted.lock().thinks_aloud(self.model.is_official())
     }
 
     /// Sends one request, bounded by the attempt timeout and by the call's remaining time `left`. The library runs
@@ -204,45 +185,29 @@ impl Transport {
         left: Duration,
         now: DateTime<Utc>,
     ) -> Result<Reply, AttemptError> {
-        let asked = self.asked(now);
-        let wants_stream = sink.is_some();
         let settings = self
             .accepted
             .lock()
-            .choose(request, &self.model, wants_stream);
+            .choose(request, &self.model, sink.is_some());
         // A stream enforces its own timeouts for the first piece and between pieces.
         let time_max = if request.is_long && settings.contains(&RequestSetting::Stream) {
             left
         } else {
             self.options.timeout.min(left)
         };
-        let attempt = async {
-            if self.provider() == Provider::Ollama {
-                return self.ask_ollama(request, &settings, sink, &asked).await;
-            }
-            let Some(sink) = sink else {
-                return self.ask(request, &settings, &asked).await;
-            };
-            if settings.contains(&RequestSetting::Stream) {
-                return self.stream(request, &settings, sink, &asked).await;
-            }
-            let reply = self.ask(request, &settings, &asked).await?;
-            // The reply is already complete, so a request to stop changes nothing.
-            let _ = sink.take(&reply.text);
-            Ok(reply)
+        let attempt = ModelAttempt {
+            transport: self,
+            request,
+            settings: &settings,
+            errors: self.errors(now),
         };
-        let guarded = AssertUnwindSafe(attempt)
+        let guarded = AssertUnwindSafe(attempt.run(sink))
             .catch_unwind()
             .with_subscriber(NoSubscriber::default());
         let reply = match tokio::time::timeout(time_max, guarded).await {
             Ok(Ok(reply)) => reply,
-            Ok(Err(_)) => {
-                let what = "sent a reply that can't be read";
-                Err(asked.error(ModelFault::Garbage, what).into())
-            }
-            Err(_) => Err(asked
-                .error(ModelFault::Timeout, "did not answer in time")
-                .into()),
+            Ok(Err(_)) => Err(attempt.miss(ModelFault::Garbage, UNREADABLE)),
+            Err(_) => Err(attempt.miss(ModelFault::Timeout, TOO_SLOW)),
         };
         self.learn(reply, &settings)
     }
@@ -263,8 +228,8 @@ impl Transport {
             Err(miss) => miss,
         };
         let provider = self.provider();
-        let next = match miss.sign {
-            Some(Sign::Complaint(complaint)) => {
+        let next = match miss.clue {
+            Some(Clue::Complaint(complaint)) => {
                 match accepted.refuse(&complaint, settings, provider) {
                     Some(refused) => {
                         let setting = refused.name(provider);
@@ -278,9 +243,9 @@ impl Transport {
                     None => NextAttempt::AsUsual,
                 }
             }
-            Some(Sign::RanOut) if accepted.ran_out(settings) => NextAttempt::WithRoom,
-            Some(Sign::RanOut) => NextAttempt::Never,
-            Some(Sign::NoEvents) => {
+            Some(Clue::RanOut) if accepted.ran_out(settings) => NextAttempt::WithRoom,
+            Some(Clue::RanOut) => NextAttempt::Never,
+            Some(Clue::NoEvents) => {
                 accepted.had_no_events();
                 NextAttempt::AsUsual
             }
@@ -293,12 +258,8 @@ impl Transport {
         Err(AttemptError { error, next })
     }
 
-    /// An error about this model.
-    pub(super) fn error(&self, kind: ModelFault, what: &str, now: DateTime<Utc>) -> ModelError {
-        self.asked(now).error(kind, what)
-    }
-
-    fn asked(&self, now: DateTime<Utc>) -> ErrorContext<'_> {
+    /// Makes errors about this model.
+    pub(super) fn errors(&self, now: DateTime<Utc>) -> ErrorContext<'_> {
         ErrorContext {
             name: &self.name,
             host: &self.host,
@@ -306,70 +267,78 @@ impl Transport {
             now,
         }
     }
+}
 
-    async fn ask(
-        &self,
-        request: &ModelRequest,
-        settings: &[RequestSetting],
-        asked: &ErrorContext<'_>,
-    ) -> Result<Reply, Miss> {
+/// One request on its way to the provider.
+struct ModelAttempt<'a> {
+    transport: &'a Transport,
+    request: &'a ModelRequest,
+    settings: &'a [RequestSetting],
+    errors: ErrorContext<'a>,
+}
+
+impl ModelAttempt<'_> {
+    async fn run(&self, sink: Option<&mut dyn ReplySink>) -> Result<Reply, Miss> {
+        if self.transport.provider() == Provider::Ollama {
+            return self.ask_ollama(sink).await;
+        }
+        let Some(sink) = sink else {
+            return self.ask().await;
+        };
+        if self.settings.contains(&RequestSetting::Stream) {
+            return self.stream(sink).await;
+        }
+        let reply = self.ask().await?;
+        // The reply is already complete, so a request to stop changes nothing.
+        let _ = sink.take(&reply.text);
+        Ok(reply)
+    }
+
+    async fn ask(&self) -> Result<Reply, Miss> {
+        let Transport {
+            genai,
+            model,
+            plain,
+            ..
+        } = self.transport;
         // Capture the raw body, to distinguish a filter's refusal from an empty reply.
         let options =
-            wire::chat_options(request, &self.model, settings).with_capture_raw_body(true);
-        let response = self
-            .genai
-            .exec_chat(
-                self.plain.clone(),
-                wire::chat_request(request),
-                Some(&options),
-            )
-            .await
-            .map_err(|error| Miss::of(&error, asked))?;
+            wire::chat_options(self.request, model, self.settings).with_capture_raw_body(true);
+        let chat = wire::chat_request(self.request);
+        let response = genai.exec_chat(plain.clone(), chat, Some(&options)).await;
+        let response = response.map_err(|error| self.failed(&error))?;
         let body = response.captured_raw_body.as_ref();
         let refused = body.is_some_and(fault::is_refusal);
         let (stop, usage) = (response.stop_reason.clone(), response.usage.clone());
-        let text = whole_text(response);
-        self.reply(text, stop.as_ref(), refused, &usage, asked)
+        let text = response.into_texts().concat();
+        self.reply(text, stop.as_ref(), refused, &usage)
     }
 
-    async fn stream(
-        &self,
-        request: &ModelRequest,
-        settings: &[RequestSetting],
-        sink: &mut dyn ReplySink,
-        asked: &ErrorContext<'_>,
-    ) -> Result<Reply, Miss> {
+    async fn stream(&self, sink: &mut dyn ReplySink) -> Result<Reply, Miss> {
+        let (transport, limits) = (self.transport, &self.transport.options);
         let frames = Arc::new(StreamState::default());
         let seen = Arc::clone(&frames);
-        let options = wire::chat_options(request, &self.model, settings)
+        let options = wire::chat_options(self.request, &transport.model, self.settings)
             .with_raw_frame_fn(move |_, frame| seen.see(frame.data));
-        let mut stream = self
+        let (target, chat) = (transport.streamed.clone(), wire::chat_request(self.request));
+        let response = transport
             .genai
-            .exec_chat_stream(
-                self.streamed.clone(),
-                wire::chat_request(request),
-                Some(&options),
-            )
-            .await
-            .map_err(|error| Miss::of(&error, asked))?
-            .stream;
+            .exec_chat_stream(target, chat, Some(&options));
+        let mut stream = response.await.map_err(|error| self.failed(&error))?.stream;
         let (mut text, mut thoughts) = (String::new(), String::new());
         // A model may think before its first words. After that, pieces should arrive quickly.
-        let mut patience = StreamTimeout::new(self.options.timeout);
+        let mut patience = StreamTimeout::new(limits.timeout);
         loop {
             let event = tokio::select! {
                 biased;
                 event = stream.next() => event,
-                () = patience.ends() => {
-                    let what = "fell silent half-way through its reply";
-                    return Err(asked.error(ModelFault::Timeout, what).into());
-                }
+                () = patience.ends() => return Err(self.miss(ModelFault::Timeout, FELL_SILENT)),
             };
             let Some(event) = event else { break };
-            match event.map_err(|error| Miss::of(&error, asked))? {
+            match event.map_err(|error| self.failed(&error))? {
                 ChatStreamEvent::Chunk(chunk) => {
                     text.push_str(&chunk.content);
-                    patience.renew(self.options.idle);
+                    patience.renew(limits.idle);
                     if sink.take(&chunk.content).is_break() {
                         return Ok(cut_short(text, &thoughts, &frames));
                     }
@@ -378,18 +347,16 @@ impl Transport {
                 | ChatStreamEvent::ThoughtSignatureChunk(chunk) => {
                     thoughts.push_str(&chunk.content);
                 }
-                ChatStreamEvent::End(end) => {
-                    return self.streamed_reply(text, &end, &frames, asked);
-                }
+                ChatStreamEvent::End(end) => return self.streamed_reply(text, &end, &frames),
                 ChatStreamEvent::Start
                 | ChatStreamEvent::Heartbeat
                 | ChatStreamEvent::ToolCallChunk(_) => {}
             }
-            if text.len() + thoughts.len() > self.options.reply_bytes_max {
-                return Err(too_long(asked).into());
+            if text.len() + thoughts.len() > limits.reply_bytes_max {
+                return Err(self.miss(ModelFault::Garbage, TOO_LONG));
             }
         }
-        Err(broken_off(&frames, asked))
+        Err(self.broken_off(&frames))
     }
 
     fn streamed_reply(
@@ -397,21 +364,15 @@ impl Transport {
         text: String,
         end: &StreamEnd,
         frames: &StreamState,
-        asked: &ErrorContext<'_>,
     ) -> Result<Reply, Miss> {
-        let (stop, refused) = (end.captured_stop_reason.as_ref(), frames.tell_of_refusal());
-        // If a stream has no end marker, the library synthesizes one when the connection closes. The stop reason or
-        // the token count is then missing.
-        let whole = match self.provider() {
-            Provider::Gemini => stop.is_some() || refused,
-            Provider::Ollama => stop.is_some() || end.captured_usage.is_some(),
-            Provider::OpenAi | Provider::Anthropic => true,
-        };
-        if !whole {
-            return Err(broken_off(frames, asked));
+        let (stop, refused) = (end.captured_stop_reason.as_ref(), frames.is_refused());
+        // If a stream has no end marker, the library synthesizes one when the connection closes. With Gemini, the
+        // stop reason is then missing.
+        if self.transport.provider() == Provider::Gemini && stop.is_none() && !refused {
+            return Err(self.broken_off(frames));
         }
         let usage = end.captured_usage.clone().unwrap_or_default();
-        self.reply(text, stop, refused, &usage, asked)
+        self.reply(text, stop, refused, &usage)
     }
 
     fn reply(
@@ -420,160 +381,129 @@ impl Transport {
         stop: Option<&StopReason>,
         refused: bool,
         usage: &Usage,
-        asked: &ErrorContext<'_>,
     ) -> Result<Reply, Miss> {
         if refused || matches!(stop, Some(StopReason::ContentFilter(_))) {
-            let what = "withheld its reply (content filter)";
-            return Err(asked.error(ModelFault::Refused, what).into());
+            return Err(self.miss(ModelFault::Refused, FILTERED));
         }
         let is_cut = stop.is_some_and(StopReason::is_max_tokens);
-        if is_cut && is_all_thought(&text, self.accepted.lock().begins_with_thoughts()) {
+        if is_cut && is_all_thought(&text, self.transport.accepted.lock().begins_with_thoughts()) {
             let what = "used up its tokens before it said anything; allow longer replies";
-            let error = asked.error(ModelFault::Garbage, what);
-            return Err(Miss::with(error, Sign::RanOut));
+            let error = self.errors.error(ModelFault::Garbage, what);
+            let clue = Some(Clue::RanOut);
+            return Err(Miss { error, clue });
         }
         if text.trim().is_empty() {
-            let what = "sent an empty reply";
-            return Err(asked.error(ModelFault::Garbage, what).into());
+            return Err(self.miss(ModelFault::Garbage, "sent an empty reply"));
         }
-        if text.len() > self.options.reply_bytes_max {
-            return Err(too_long(asked).into());
+        if text.len() > self.transport.options.reply_bytes_max {
+            return Err(self.miss(ModelFault::Garbage, TOO_LONG));
         }
         // Servers that don't count tokens report zero.
-        let tokens = |count: Option<i32>| {
-            let count = count.and_then(|count| u64::try_from(count).ok());
-            count.filter(|count| *count > 0)
-        };
-        let (tokens_in, tokens_out) =
-            (tokens(usage.prompt_tokens), tokens(usage.completion_tokens));
+        let tokens = |count: Option<i32>| u64::try_from(count?).ok().filter(|count| *count > 0);
         Ok(Reply {
             text,
             is_cut,
-            tokens_in,
-            tokens_out,
+            tokens_in: tokens(usage.prompt_tokens),
+            tokens_out: tokens(usage.completion_tokens),
         })
     }
 
     /// Calls Ollama, whose streamed replies have the same format as whole ones, only with more lines.
-    async fn ask_ollama(
-        &self,
-        request: &ModelRequest,
-        settings: &[RequestSetting],
-        mut sink: Option<&mut dyn ReplySink>,
-        asked: &ErrorContext<'_>,
-    ) -> Result<Reply, Miss> {
-        let mut response = self.open_ollama(request, settings, asked).await?;
+    async fn ask_ollama(&self, mut sink: Option<&mut dyn ReplySink>) -> Result<Reply, Miss> {
+        let limits = &self.transport.options;
+        let mut response = self.open_ollama().await?;
         let (mut text, mut thoughts) = (String::new(), String::new());
         let mut lines = ollama::ChunkSplitter::default();
-        let mut patience = StreamTimeout::new(self.options.timeout);
+        let mut patience = StreamTimeout::new(limits.timeout);
         loop {
             let chunk = tokio::select! {
                 biased;
-                chunk = response.chunk() => chunk.map_err(|error| asked.connection(&error))?,
-                () = patience.ends() => {
-                    let what = "fell silent half-way through its reply";
-                    return Err(asked.error(ModelFault::Timeout, what).into());
-                }
+                chunk = response.chunk() => chunk.map_err(|error| self.errors.connection(&error))?,
+                () = patience.ends() => return Err(self.miss(ModelFault::Timeout, FELL_SILENT)),
             };
             let is_end = chunk.is_none();
             lines.add(&chunk.unwrap_or_default());
             while let Some(part) = lines.next(is_end) {
-                let broken =
-                    |_| asked.error(ModelFault::Garbage, "sent a reply that can't be read");
-                let part = part.map_err(broken)?;
+                let part = part.map_err(|_| self.miss(ModelFault::Garbage, UNREADABLE))?;
                 if let Some(error) = &part.error {
-                    return Err(asked.refusal_or(error).into());
+                    return Err(self.errors.refusal_or(error).into());
                 }
                 thoughts.push_str(&part.message.thinking);
                 let piece = &part.message.content;
                 text.push_str(piece);
                 if !piece.is_empty() {
-                    patience.renew(self.options.idle);
+                    patience.renew(limits.idle);
                     let sink = reborrowed(&mut sink);
                     if sink.is_some_and(|sink| sink.take(piece).is_break()) {
                         return Ok(cut_short(text, &thoughts, &StreamState::default()));
                     }
                 }
                 if part.done {
-                    return self.reply(text, part.stop().as_ref(), false, &part.usage(), asked);
+                    return self.reply(text, part.stop().as_ref(), false, &part.usage());
                 }
             }
-            if text.len() + thoughts.len() + lines.waiting() > self.options.reply_bytes_max {
-                return Err(too_long(asked).into());
+            if text.len() + thoughts.len() + lines.waiting() > limits.reply_bytes_max {
+                return Err(self.miss(ModelFault::Garbage, TOO_LONG));
             }
             if is_end {
-                let what = "sent a reply that broke off";
-                return Err(asked.error(ModelFault::Garbage, what).into());
+                return Err(self.miss(ModelFault::Garbage, BROKE_OFF));
             }
         }
     }
 
-    async fn open_ollama(
-        &self,
-        request: &ModelRequest,
-        settings: &[RequestSetting],
-        asked: &ErrorContext<'_>,
-    ) -> Result<reqwest::Response, Miss> {
-        let needed = ollama::context_tokens(request, settings);
-        let context = self.accepted.lock().context(needed);
-        let body = ollama::body(request, self.model(), settings, context);
-        let (url, _) = wire::addresses(&self.model);
-        let post = self.http.post(url).header(CONTENT_TYPE, JSON);
-        let sent = post.body(body.to_string()).send().await;
-        let response = sent.map_err(|error| asked.connection(&error))?;
+    async fn open_ollama(&self) -> Result<reqwest::Response, Miss> {
+        let transport = self.transport;
+        let needed = ollama::context_tokens(self.request, self.settings);
+        let context = transport.accepted.lock().context(needed);
+        let body = ollama::body(self.request, transport.model(), self.settings, context);
+        let (url, _) = wire::addresses(&transport.model);
+        let sent = transport.http.post(url).json(&body).send().await;
+        let response = sent.map_err(|error| self.errors.connection(&error))?;
         let (status, headers) = (response.status(), response.headers().clone());
         if status.is_success() {
-            let kind = headers
-                .get(CONTENT_TYPE)
-                .and_then(|kind| kind.to_str().ok());
-            if kind.is_some_and(|kind| kind.contains("json")) {
-                return Ok(response);
-            }
-            let what = "sent something else than JSON; is it the right address?";
-            return Err(asked.error(ModelFault::Garbage, what).into());
+            let kind = headers.get(CONTENT_TYPE).map(|kind| kind.to_str());
+            return match kind {
+                Some(Ok(kind)) if kind.contains("json") => Ok(response),
+                _ => Err(self.miss(ModelFault::Garbage, NOT_JSON)),
+            };
         }
         let body = response.text().await.unwrap_or_default();
-        let error = asked.status(status, &body, &headers);
-        let complaint = fault::complaint_of(status, &body);
-        Err(
-            match complaint.filter(|_| error.kind == ModelFault::BadRequest) {
-                Some(complaint) => Miss::with(error, Sign::Complaint(complaint)),
-                None => error.into(),
-            },
-        )
+        let error = self.errors.status(status, &body, &headers);
+        Err(rejection(error, fault::complaint_of(status, &body)))
     }
+
+    fn miss(&self, kind: ModelFault, what: &str) -> Miss {
+        self.errors.error(kind, what).into()
+    }
+
+    fn failed(&self, error: &genai::Error) -> Miss {
+        rejection(self.errors.fault(error), fault::complaint(error))
+    }
+
+    fn broken_off(&self, frames: &StreamState) -> Miss {
+        Miss {
+            error: self.errors.error(ModelFault::Garbage, BROKE_OFF),
+            clue: (!frames.has_events()).then_some(Clue::NoEvents),
+        }
+    }
+}
+
+/// A provider's complaint counts only if it rejected the request as invalid.
+fn rejection(error: ModelError, complaint: Option<String>) -> Miss {
+    let complaint = complaint.filter(|_| error.kind == ModelFault::BadRequest);
+    let clue = complaint.map(Clue::Complaint);
+    Miss { error, clue }
 }
 
 /// A reply that the sink stopped early. Its usage is what the provider has reported, or an estimate from the text
 /// received.
 fn cut_short(text: String, thoughts: &str, frames: &StreamState) -> Reply {
-    let told = frames.tokens();
+    let reported = frames.tokens();
     let written = (estimate(&text) + estimate(thoughts)) as u64;
     Reply {
         text,
         is_cut: false,
-        tokens_in: told.read,
-        tokens_out: Some(written.max(told.written)),
+        tokens_in: reported.read,
+        tokens_out: Some(written.max(reported.written)),
     }
-}
-
-fn broken_off(frames: &StreamState, asked: &ErrorContext<'_>) -> Miss {
-    let error = asked.error(ModelFault::Garbage, "sent a reply that broke off");
-    if frames.are_none() {
-        Miss::with(error, Sign::NoEvents)
-    } else {
-        error.into()
-    }
-}
-
-fn too_long(asked: &ErrorContext<'_>) -> ModelError {
-    asked.error(
-        ModelFault::Garbage,
-        "sent a reply that is too long to be a line",
-    )
-}
-
-/// Concatenates all text parts of a reply.
-fn whole_text(response: ChatResponse) -> String {
-    response.into_texts().concat()
 }
