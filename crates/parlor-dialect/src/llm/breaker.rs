@@ -63,26 +63,15 @@ impl FailureStreak {
     }
 }
 
-/// The state reported by a breaker's gauge.
+/// A breaker's state, numbered as its gauge reports it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum BreakerState {
     /// Calls go through.
-    Closed,
+    Closed = 0,
     /// One probe call is in flight.
-    Trying,
+    Trying = 1,
     /// No call goes through.
-    Open,
-}
-
-impl BreakerState {
-    /// 0 closed, 1 trying, 2 open.
-    pub(super) fn as_gauge(self) -> f64 {
-        match self {
-            Self::Closed => 0.0,
-            Self::Trying => 1.0,
-            Self::Open => 2.0,
-        }
-    }
+    Open = 2,
 }
 
 impl Breaker {
@@ -95,10 +84,7 @@ impl Breaker {
         }
     }
 
-    /// Admits a call, or returns how long calls will be refused.
-    ///
-    /// # Errors
-    /// The time to wait, which is never zero.
+    /// Admits a call, or returns how long calls will be refused, which is never zero.
     pub(super) fn admit(&self) -> Result<Admission<'_>, Duration> {
         let mut state = self.state.lock();
         let probe = match *state {
@@ -154,15 +140,12 @@ impl Breaker {
     fn settle(&self, probe: bool, ok: bool) {
         let mut state = self.state.lock();
         *state = match (*state, probe, ok) {
-            (BreakerPhase::Trying { .. }, true, true) => {
+            (BreakerPhase::Trying { .. }, true, true) | (BreakerPhase::Closed(_), false, true) => {
                 BreakerPhase::Closed(FailureStreak::default())
             }
             (BreakerPhase::Trying { .. }, true, false) => BreakerPhase::Open {
                 since: self.clock.now(),
             },
-            (BreakerPhase::Closed(_), false, true) => {
-                BreakerPhase::Closed(FailureStreak::default())
-            }
             (BreakerPhase::Closed(run), false, false) => {
                 let now = self.clock.now();
                 let run = run.longer(now);

@@ -118,15 +118,9 @@ impl WorldBudget {
     pub(super) fn settle(&self, ticket: &Ticket, calls: u64, tokens: u64) {
         let calls_back = signed(ticket.aside.calls) - signed(calls);
         let tokens_back = signed(ticket.aside.tokens) - signed(tokens);
-        let mut state = self.state.lock();
-        if ticket.day == state.day {
-            state.lease.calls += calls_back;
-            state.lease.tokens += tokens_back;
-        } else {
-            let correction = state.corrections.entry(ticket.day).or_default();
-            correction.calls -= calls_back;
-            correction.tokens -= tokens_back;
-        }
+        self.state
+            .lock()
+            .credit(ticket.day, calls_back, tokens_back);
     }
 
     /// Writes pending corrections to the store: an ended lease (with `all`, or if it is idle or from a past day),
@@ -140,7 +134,7 @@ impl WorldBudget {
             let now = self.clock.now();
             let mut state = self.state.lock();
             let is_over = now - state.used_at >= LEASE_IDLE || now.date_naive() != state.day;
-            state.tell(all || is_over);
+            state.queue_correction(all || is_over);
             std::mem::take(&mut state.corrections)
         };
         for (day, by) in corrections {
@@ -163,7 +157,7 @@ impl WorldBudget {
         let now = self.clock.now();
         let mut state = self.state.lock();
         if state.day != now.date_naive() {
-            state.tell(true);
+            state.queue_correction(true);
             state.day = now.date_naive();
             state.shut_until = DateTime::UNIX_EPOCH;
         }
@@ -193,12 +187,11 @@ impl WorldBudget {
     fn missing(&self, state: &BudgetState, calls: u64, tokens: u64) -> UsageAmount {
         let lacks_calls = self.limits.calls_max.is_some() && state.lease.calls < 1;
         let lacks_tokens = self.limits.tokens_max.is_some() && state.lease.tokens < signed(tokens);
+        let short = signed(tokens).saturating_sub(state.lease.tokens);
         UsageAmount {
             calls: if lacks_calls { calls } else { 0 },
             tokens: if lacks_tokens {
-                signed(tokens)
-                    .saturating_sub(state.lease.tokens)
-                    .unsigned_abs()
+                short.unsigned_abs()
             } else {
                 0
             },
@@ -212,9 +205,8 @@ impl WorldBudget {
         if self.reserve(&of, self.whole(missing, tokens)).await? {
             return Ok(true);
         }
-        let spent = self
-            .asked("read what is spent", || self.store.spent(&of))
-            .await?;
+        let read = || self.store.spent(&of);
+        let spent = self.with_retries("read what is spent", read).await?;
         let (calls_left, _) = self.limits.left(spent);
         let rest = UsageAmount {
             calls: missing.calls.min(calls_left.unwrap_or(u64::MAX)),
@@ -243,27 +235,16 @@ impl WorldBudget {
     }
 
     async fn reserve(&self, of: &BudgetDay, want: UsageAmount) -> Result<bool, ModelError> {
-        let reserved = self
-            .asked("set calls aside", || {
-                self.store.reserve(of, want, self.limits)
-            })
-            .await?;
+        let reserve = || self.store.reserve(of, want, self.limits);
+        let reserved = self.with_retries("reserve calls", reserve).await?;
         if reserved {
-            let mut state = self.state.lock();
-            // The day may have changed in the meantime, in which case the lease is returned.
-            if state.day == of.day {
-                state.lease.calls += signed(want.calls);
-                state.lease.tokens += signed(want.tokens);
-            } else {
-                let correction = state.corrections.entry(of.day).or_default();
-                correction.calls -= signed(want.calls);
-                correction.tokens -= signed(want.tokens);
-            }
+            let (calls, tokens) = (signed(want.calls), signed(want.tokens));
+            self.state.lock().credit(of.day, calls, tokens);
         }
         Ok(reserved)
     }
 
-    async fn asked<T, F: Future<Output = Result<T, PortError>>>(
+    async fn with_retries<T, F: Future<Output = Result<T, PortError>>>(
         &self,
         what: &str,
         mut ask: impl FnMut() -> F,
@@ -287,28 +268,36 @@ impl WorldBudget {
             .and_time(chrono::NaiveTime::MIN)
             .and_utc();
         let wait = (midnight - now).to_std().unwrap_or_default();
-        ModelError::new(
-            ModelFault::BudgetSpent,
-            format!(
-                "the budget of '{}' is spent for today (UTC): raise calls_per_day_max or \
-                 tokens_per_day_max under [llm]",
-                self.world
-            ),
-        )
-        .with_retry_after(Some(wait.min(LOOK_AGAIN)))
+        let why = format!(
+            "the budget of '{}' is spent for today (UTC): raise calls_per_day_max or tokens_per_day_max under [llm]",
+            self.world
+        );
+        ModelError::new(ModelFault::BudgetSpent, why).with_retry_after(Some(wait.min(LOOK_AGAIN)))
     }
 }
 
 impl BudgetState {
+    /// Adds to the lease or, if `day` has passed in the meantime, queues the amount to be returned to the store.
+    fn credit(&mut self, day: NaiveDate, calls: i64, tokens: i64) {
+        if day == self.day {
+            self.lease.calls += calls;
+            self.lease.tokens += tokens;
+        } else {
+            let correction = self.corrections.entry(day).or_default();
+            correction.calls -= calls;
+            correction.tokens -= tokens;
+        }
+    }
+
     /// Queues a correction for any spending beyond the lease. If `over`, also returns the remainder.
-    fn tell(&mut self, over: bool) {
+    fn queue_correction(&mut self, over: bool) {
         let correction = self.corrections.entry(self.day).or_default();
-        for (lease, told) in [
+        for (lease, pending) in [
             (&mut self.lease.calls, &mut correction.calls),
             (&mut self.lease.tokens, &mut correction.tokens),
         ] {
             if over || *lease < 0 {
-                *told -= std::mem::take(lease);
+                *pending -= std::mem::take(lease);
             }
         }
     }

@@ -163,7 +163,7 @@ impl Model for Client {
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
         let number = self.calls.fetch_add(1, Ordering::Relaxed);
-        let tale = Tale::begin(number);
+        let span = CallSpan::begin(number);
         let mut call = ModelCall {
             client: self,
             request,
@@ -176,22 +176,22 @@ impl Model for Client {
         let result = result.map_err(|error| ModelError { requests, ..error });
         let took = call.started.elapsed();
         self.count(&result, took);
-        if let Some(tale) = tale {
-            tale.end(&self.transport, &result, took);
+        if let Some(span) = span {
+            span.end(&self.transport, &result, took);
         }
         result
     }
 }
 
 /// The span of a call that is part of a sampled trace.
-struct Tale {
+struct CallSpan {
     tracer: &'static dyn Tracer,
     place: SpanContext,
     began: DateTime<Utc>,
     number: u64,
 }
 
-impl Tale {
+impl CallSpan {
     fn begin(number: u64) -> Option<Self> {
         let tracer = trace::tracer()?;
         let place = ActiveSpan::now()?.place();
@@ -206,19 +206,17 @@ impl Tale {
     fn end(self, transport: &Transport, result: &Result<Completion, ModelError>, took: Duration) {
         let model = transport.model();
         let id = trace::within_id(self.place.span, self.number);
-        let mut span = Span::new(self.place, id, SpanKind::Client, format!("chat {model}"))
+        let span = Span::new(self.place, id, SpanKind::Client, format!("chat {model}"))
             .at(self.began, took)
             .with("gen_ai.operation.name", "chat")
             .with("gen_ai.provider.name", transport.provider().convention())
             .with("gen_ai.request.model", model);
-        match result {
-            Ok(reply) => {
-                span = span
-                    .with("gen_ai.usage.input_tokens", reply.tokens_in)
-                    .with("gen_ai.usage.output_tokens", reply.tokens_out);
-            }
-            Err(error) => span = span.failed(error.kind.as_str(), error.kind.as_str()),
-        }
+        let span = match result {
+            Ok(reply) => span
+                .with("gen_ai.usage.input_tokens", reply.tokens_in)
+                .with("gen_ai.usage.output_tokens", reply.tokens_out),
+            Err(error) => span.failed(error.kind.as_str(), error.kind.as_str()),
+        };
         self.tracer.record(span);
     }
 }
@@ -239,9 +237,8 @@ impl ModelCall<'_> {
         mut sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
         if self.request.turns.is_empty() {
-            return Err(self
-                .client
-                .error(ModelFault::BadRequest, "is asked nothing"));
+            let what = "was sent no messages";
+            return Err(self.client.error(ModelFault::BadRequest, what));
         }
         let requests_max = self.request.attempts_max.unwrap_or(u32::MAX);
         let attempts_max = self.client.options.attempts_max.min(requests_max);
@@ -308,11 +305,8 @@ impl ModelCall<'_> {
     /// How long to wait before the next attempt, or `None` to stop retrying. Unless the provider names a delay, this
     /// is "full jitter": a random time up to a bound that doubles with each attempt.
     fn wait_after(&mut self, error: &ModelError, attempts: u32) -> Option<Duration> {
-        let is_in_vain = matches!(
-            error.kind,
-            ModelFault::BreakerOpen | ModelFault::BudgetSpent
-        );
-        if !error.is_retryable() || is_in_vain {
+        let in_vain = [ModelFault::BreakerOpen, ModelFault::BudgetSpent];
+        if !error.is_retryable() || in_vain.contains(&error.kind) {
             return None;
         }
         let options = &self.client.options;
@@ -348,10 +342,7 @@ impl ModelCall<'_> {
 
 /// True when the provider is up, whatever it answered.
 fn is_up(result: &Result<Reply, AttemptError>) -> bool {
-    !result.as_ref().is_err_and(|failure| {
-        matches!(
-            failure.error.kind,
-            ModelFault::ServerError | ModelFault::Timeout | ModelFault::Unreachable
-        )
-    })
+    use ModelFault::{ServerError, Timeout, Unreachable};
+    let fault = result.as_ref().err().map(|failure| failure.error.kind);
+    !matches!(fault, Some(ServerError | Timeout | Unreachable))
 }

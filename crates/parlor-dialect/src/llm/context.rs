@@ -50,7 +50,7 @@ async fn ask(model: &NamedModel, http: &reqwest::Client) -> Option<u32> {
     let (base, name) = (model.base(), model.model());
     match model.provider() {
         Provider::Gemini | Provider::Anthropic => {
-            told(&body(http.get(format!("{base}/models/{name}"))).await?)
+            context_in(&body(http.get(format!("{base}/models/{name}"))).await?)
         }
         Provider::Ollama => {
             let show = http.post(format!("{base}/api/show"));
@@ -64,7 +64,7 @@ async fn ask(model: &NamedModel, http: &reqwest::Client) -> Option<u32> {
         Provider::OpenAi => {
             let list = body(http.get(format!("{base}/models"))).await;
             let entry = list.as_ref().and_then(|list| entry_of(list, name));
-            if let Some(tokens) = entry.and_then(told) {
+            if let Some(tokens) = entry.and_then(context_in) {
                 return Some(tokens);
             }
             // llama.cpp's model list has the trained size; `/props` has the size it was started with.
@@ -84,7 +84,7 @@ fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
     }
 }
 
-fn told(entry: &Value) -> Option<u32> {
+fn context_in(entry: &Value) -> Option<u32> {
     NAMES.iter().find_map(|name| count(entry.pointer(name)?))
 }
 
@@ -93,15 +93,7 @@ fn count(tokens: &Value) -> Option<u32> {
 }
 
 async fn body(request: RequestBuilder) -> Option<Value> {
-    let mut response = request.send().await.ok()?.error_for_status().ok()?;
-    let mut bytes = Vec::new();
-    while let Some(chunk) = response.chunk().await.ok()? {
-        bytes.extend_from_slice(&chunk);
-        if bytes.len() > BODY_BYTES_MAX {
-            return None;
-        }
-    }
-    serde_json::from_slice(&bytes).ok()
+    super::http::json(request, BODY_BYTES_MAX).await.ok()
 }
 
 #[cfg(test)]
@@ -110,7 +102,7 @@ mod tests {
 
     #[test]
     fn the_context_is_found_where_each_server_tells_it() {
-        let tokens = |list: Value| entry_of(&list, "b").and_then(told);
+        let tokens = |list: Value| entry_of(&list, "b").and_then(context_in);
         let two =
             json!({"data": [{"id": "a", "context_length": 1}, {"id": "b", "context_length": 9}]});
         assert_eq!(tokens(two), Some(9));

@@ -35,23 +35,19 @@ impl Gate {
 
     /// Writes the breaker's state to its gauge.
     pub(super) fn show(&self) {
-        gauge!(
-            metric::MODEL_BREAKER,
-            "provider" => self.provider.as_str(),
-            "endpoint" => self.host.clone()
-        )
-        .set(self.breaker.state().as_gauge());
+        let state = self.breaker.state() as u8;
+        self.gauge(metric::MODEL_BREAKER).set(state);
     }
 
     /// Counts a call as in flight until the returned permit is dropped.
     pub(super) fn pass(&self) -> CallPermit {
-        let on_its_way = gauge!(
-            metric::MODEL_IN_FLIGHT,
-            "provider" => self.provider.as_str(),
-            "endpoint" => self.host.clone()
-        );
-        on_its_way.increment(1.0);
-        CallPermit(on_its_way)
+        let in_flight = self.gauge(metric::MODEL_IN_FLIGHT);
+        in_flight.increment(1.0);
+        CallPermit(in_flight)
+    }
+
+    fn gauge(&self, name: &'static str) -> metrics::Gauge {
+        gauge!(name, "provider" => self.provider.as_str(), "endpoint" => self.host.clone())
     }
 }
 

@@ -1,7 +1,11 @@
 //! The HTTP client for model requests, and its TLS setup.
 
+use std::net::IpAddr;
+
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 use reqwest::redirect::Policy;
+use reqwest::{RequestBuilder, Response};
+use serde::de::DeserializeOwned;
 
 use super::keys::ProviderKey;
 use super::options::ClientOptions;
@@ -50,9 +54,9 @@ pub(super) fn client(
     key: Option<&ProviderKey>,
     options: &ClientOptions,
 ) -> Result<reqwest::Client, ClientBuildError> {
-    let broken = |error: String| ClientBuildError::Http(error);
+    let tls = tls().map_err(|error| ClientBuildError::Http(error.to_string()))?;
     let mut builder = reqwest::Client::builder()
-        .tls_backend_preconfigured(tls().map_err(|error| broken(error.to_string()))?)
+        .tls_backend_preconfigured(tls)
         .default_headers(headers(model.provider(), key)?)
         .redirect(Policy::none())
         .no_gzip()
@@ -63,7 +67,26 @@ pub(super) fn client(
     if is_near(&model.host()) {
         builder = builder.no_proxy();
     }
-    builder.build().map_err(|error| broken(error.to_string()))
+    let client = builder.build();
+    client.map_err(|error| ClientBuildError::Http(error.to_string()))
+}
+
+/// Sends a request and parses the response, which must be JSON of at most `bytes_max` bytes.
+pub(super) async fn json<T: DeserializeOwned>(
+    request: RequestBuilder,
+    bytes_max: usize,
+) -> Result<T, String> {
+    let without_url = |error: reqwest::Error| error.without_url().to_string();
+    let response = request.send().await.and_then(Response::error_for_status);
+    let mut response = response.map_err(without_url)?;
+    let mut body = Vec::new();
+    while let Some(chunk) = response.chunk().await.map_err(without_url)? {
+        body.extend_from_slice(&chunk);
+        if body.len() > bytes_max {
+            return Err("it is too long".to_owned());
+        }
+    }
+    serde_json::from_slice(&body).map_err(|error| error.to_string())
 }
 
 /// Uses Mozilla's roots and ring, like all of Parlor's connections, rather than the process's default TLS provider.
@@ -82,10 +105,8 @@ fn tls() -> Result<rustls::ClientConfig, rustls::Error> {
 fn headers(provider: Provider, key: Option<&ProviderKey>) -> Result<HeaderMap, ClientBuildError> {
     let mut headers = HeaderMap::new();
     if provider == Provider::Anthropic {
-        headers.insert(
-            "anthropic-version",
-            HeaderValue::from_static(ANTHROPIC_VERSION),
-        );
+        let version = HeaderValue::from_static(ANTHROPIC_VERSION);
+        headers.insert("anthropic-version", version);
     }
     if let Some(key) = key {
         let (name, text) = match provider {
@@ -106,18 +127,12 @@ fn headers(provider: Provider, key: Option<&ProviderKey>) -> Result<HeaderMap, C
 
 /// True for the local machine, which should not be reached through the environment's proxy.
 fn is_near(host: &str) -> bool {
-    let name = host.rsplit_once(':').map_or(host, |(name, port)| {
-        if port.chars().all(|c| c.is_ascii_digit()) {
-            name
-        } else {
-            host
-        }
-    });
+    let name = match host.rsplit_once(':') {
+        Some((name, port)) if port.chars().all(|c| c.is_ascii_digit()) => name,
+        _ => host,
+    };
     let name = name.trim_start_matches('[').trim_end_matches(']');
-    name == "localhost"
-        || name
-            .parse::<std::net::IpAddr>()
-            .is_ok_and(|address| address.is_loopback())
+    name == "localhost" || name.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
 }
 
 #[cfg(test)]

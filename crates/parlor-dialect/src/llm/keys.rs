@@ -114,7 +114,7 @@ impl ProviderKeys {
                     let text = read_short(&file).map_err(|why| KeyError::File {
                         variable: file_variable.clone(),
                         file,
-                        why,
+                        why: why.to_string(),
                     })?;
                     keys.put(provider, &text, file_variable)?;
                 }
@@ -144,23 +144,18 @@ impl ProviderKeys {
     }
 
     fn put(&mut self, provider: Provider, text: &str, from: String) -> Result<(), KeyError> {
-        let key = match ProviderKey::new(text) {
-            Ok(key) => key,
+        match ProviderKey::new(text) {
+            Ok(key) => self.held.insert(provider, KeyEntry { key, from }),
             Err(why) => return Err(KeyError::Unusable { from, why }),
         };
-        self.held.insert(provider, KeyEntry { key, from });
         Ok(())
     }
 }
 
 /// Reads a file, up to just over the maximum length of a key.
-fn read_short(path: &str) -> Result<String, String> {
-    let file = std::fs::File::open(path).map_err(|error| error.to_string())?;
-    let mut text = String::new();
-    file.take(KEY_BYTES_MAX as u64 + 3)
-        .read_to_string(&mut text)
-        .map_err(|error| error.to_string())?;
-    Ok(text)
+fn read_short(path: &str) -> std::io::Result<String> {
+    let file = std::fs::File::open(path)?;
+    std::io::read_to_string(file.take(KEY_BYTES_MAX as u64 + 3))
 }
 
 #[cfg(test)]

@@ -95,7 +95,7 @@ impl UsageMeter {
         while !cancel.is_cancelled() {
             tokio::select! {
                 () = cancel.cancelled() => {}
-                () = tokio::time::sleep(FLUSH_EVERY) => self.tell(false).await,
+                () = tokio::time::sleep(FLUSH_EVERY) => self.flush_or_warn(false).await,
             }
         }
         self.close().await;
@@ -103,10 +103,10 @@ impl UsageMeter {
 
     /// Writes all counts to the store and returns the reserved budget.
     pub async fn close(&self) {
-        self.tell(true).await;
+        self.flush_or_warn(true).await;
     }
 
-    async fn tell(&self, all: bool) {
+    async fn flush_or_warn(&self, all: bool) {
         if let Err(error) = self.flush(all).await {
             tracing::warn!(%error, "the usage of language models can't be written, trying again");
         }
@@ -125,13 +125,13 @@ impl UsageMeter {
             .into_iter()
             .map(|((of, model), usage)| UsageEntry { of, model, usage })
             .collect();
-        let told = self.store.add_usage(&entries).await;
-        if told.is_err() {
+        let written = self.store.add_usage(&entries).await;
+        if written.is_err() {
             for entry in entries {
                 self.count(entry.of, &entry.model, |usage| usage.add(&entry.usage));
             }
         }
-        told
+        written
     }
 
     fn count(&self, of: BudgetDay, model: &str, change: impl FnOnce(&mut Usage)) {
@@ -168,9 +168,9 @@ impl MeteredModel {
         tokens_in: u64,
     ) -> Result<(Ticket, Option<PersonCall>), ModelError> {
         let (people, day) = (&self.meter.people, self.meter.clock.now().date_naive());
-        let thought = people.rules.spending(self.name(), 1, tokens_in, 0);
+        let expected = people.rules.spending(self.name(), 1, tokens_in, 0);
         let person = match request.payer {
-            Some(account) => Some(people.admit(account, day, thought).await?),
+            Some(account) => Some(people.admit(account, day, expected).await?),
             None => None,
         };
         let tokens = tokens_in + u64::from(request.tokens_out_max);
@@ -218,10 +218,8 @@ impl Model for MeteredModel {
     ) -> Result<Completion, ModelError> {
         let tokens_in = request.tokens() as u64;
         let own_max = self.model.attempts_max();
-        let calls = request
-            .attempts_max
-            .unwrap_or(own_max)
-            .clamp(1, own_max.max(1));
+        let wanted = request.attempts_max.unwrap_or(own_max);
+        let calls = wanted.clamp(1, own_max.max(1));
         let (ticket, person) = match self.admit(request, calls, tokens_in).await {
             Ok(admitted) => admitted,
             Err(error) => {
@@ -365,9 +363,10 @@ impl Drop for MeteredCall<'_> {
         let Some(ticket) = self.ticket.take() else {
             return;
         };
-        let again = self.heard.map(|heard| heard.again.load(Ordering::Relaxed));
-        let written = self.heard.map(|heard| heard.tokens.load(Ordering::Relaxed));
-        let (calls, tokens_out) = (1 + again.unwrap_or(0), written.unwrap_or(0));
+        let (calls, tokens_out) = self.heard.map_or((1, 0), |heard| {
+            let again = heard.again.load(Ordering::Relaxed);
+            (1 + again, heard.tokens.load(Ordering::Relaxed))
+        });
         let tokens_in = self.tokens_in * calls;
         let (spent_calls, spent_tokens) = match self.heard {
             Some(_) => (calls, tokens_in + tokens_out),

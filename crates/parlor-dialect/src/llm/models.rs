@@ -92,16 +92,14 @@ impl Models {
     /// [`ModelRefusal`].
     pub fn named(&self, text: &str) -> Result<ModelSpec, ModelRefusal> {
         let spec: ModelSpec = text.parse()?;
-        let Some(named) = spec.named() else {
-            return Ok(spec);
-        };
-        let Some(url) = named.url() else {
-            return Ok(spec);
-        };
-        let base = named.base();
         let is_listed = |address: &str| self.endpoints.iter().any(|listed| listed == address);
-        if spec != self.default && !is_listed(url) && !is_listed(&base) {
-            return Err(ModelRefusal::Endpoint(base));
+        if let Some(named) = spec.named()
+            && named
+                .url()
+                .is_some_and(|url| !is_listed(url) && !is_listed(&named.base()))
+            && spec != self.default
+        {
+            return Err(ModelRefusal::Endpoint(named.base()));
         }
         Ok(spec)
     }

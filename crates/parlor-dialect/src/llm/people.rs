@@ -43,12 +43,7 @@ impl SpendingRules {
         tokens_in: u64,
         tokens_out: u64,
     ) -> Spending {
-        #[expect(
-            clippy::cast_precision_loss,
-            clippy::cast_possible_truncation,
-            clippy::cast_sign_loss,
-            reason = "tokens are far below 2^52, and prices are checked not to be negative"
-        )]
+        // The casts are safe: tokens are far below 2^52, and prices are checked not to be negative.
         let cost = |price: &TokenPrice| {
             (tokens_in as f64 * price.read + tokens_out as f64 * price.written).round() as u64
         };
@@ -74,7 +69,7 @@ pub(super) struct PersonCall {
     books: Arc<PersonBooks>,
     account: Uuid,
     day: NaiveDate,
-    thought: Spending,
+    estimate: Spending,
 }
 
 impl PersonBooks {
@@ -86,7 +81,7 @@ impl PersonBooks {
         })
     }
 
-    /// Admits a call whose estimated cost is `thought`.
+    /// Admits a call whose estimated cost is `estimate`.
     ///
     /// # Errors
     /// [`ModelFault::BudgetSpent`], or [`ModelFault::Unreachable`] if the store is unavailable.
@@ -94,7 +89,7 @@ impl PersonBooks {
         self: &Arc<Self>,
         account: Uuid,
         day: NaiveDate,
-        thought: Spending,
+        estimate: Spending,
     ) -> Result<PersonCall, ModelError> {
         let mut spent = {
             let mut under_way = self.under_way.lock();
@@ -102,14 +97,14 @@ impl PersonBooks {
             let before = theirs
                 .iter()
                 .fold(Spending::default(), |all, one| all + *one);
-            theirs.push(thought);
+            theirs.push(estimate);
             before
         };
         let call = PersonCall {
             books: self.clone(),
             account,
             day,
-            thought,
+            estimate,
         };
         let limits = self.rules.limits;
         if limits != PersonLimits::default() {
@@ -147,7 +142,7 @@ impl Drop for PersonCall {
         let Some(theirs) = under_way.get_mut(&self.account) else {
             return;
         };
-        if let Some(at) = theirs.iter().position(|one| *one == self.thought) {
+        if let Some(at) = theirs.iter().position(|one| *one == self.estimate) {
             theirs.swap_remove(at);
         }
         if theirs.is_empty() {

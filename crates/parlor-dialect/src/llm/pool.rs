@@ -24,11 +24,11 @@ pub struct Clients {
     options: ClientOptions,
     clock: Arc<dyn Clock>,
     dice: Dice,
-    made: Mutex<Made>,
+    cache: Mutex<ClientCache>,
 }
 
 #[derive(Default)]
-struct Made {
+struct ClientCache {
     clients: HashMap<ModelSpec, Arc<dyn Model>>,
     gates: HashMap<String, Arc<Gate>>,
 }
@@ -47,14 +47,8 @@ impl Clients {
             options,
             clock,
             dice,
-            made: Mutex::default(),
+            cache: Mutex::default(),
         }
-    }
-
-    /// The keys that the clients use.
-    #[must_use]
-    pub fn keys(&self) -> &ProviderKeys {
-        &self.keys
     }
 
     /// The client for `spec`; the same one each time.
@@ -63,21 +57,21 @@ impl Clients {
     /// As [`Client::build`], or there are [`MODELS_MAX`] already.
     pub fn get(&self, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
         let named = spec.named().ok_or(ClientBuildError::NoModel)?;
-        let mut made = self.made.lock();
-        if let Some(client) = made.clients.get(spec) {
+        let mut cache = self.cache.lock();
+        if let Some(client) = cache.clients.get(spec) {
             return Ok(Arc::clone(client));
         }
-        if made.clients.len() >= MODELS_MAX {
+        if cache.clients.len() >= MODELS_MAX {
             return Err(ClientBuildError::TooMany(MODELS_MAX));
         }
         let endpoint = format!("{} {}", named.provider(), named.base());
-        let gate = match made.gates.get(&endpoint) {
+        let gate = match cache.gates.get(&endpoint) {
             Some(gate) => Arc::clone(gate),
             None => Arc::new(Gate::new(named, &self.options, Arc::clone(&self.clock))),
         };
         let client = self.client(named, &gate)?;
-        made.gates.insert(endpoint, gate);
-        made.clients.insert(spec.clone(), Arc::clone(&client));
+        cache.gates.insert(endpoint, gate);
+        cache.clients.insert(spec.clone(), Arc::clone(&client));
         Ok(client)
     }
 

@@ -70,8 +70,7 @@ impl ModelWithSuccessor {
 
     /// The successor, looked up once. If the list can't be fetched, the next call tries again.
     async fn succeeded(&self) -> Option<&Arc<dyn Model>> {
-        let found = self.successor.get_or_try_init(|| self.find()).await;
-        match found {
+        match self.successor.get_or_try_init(|| self.find()).await {
             Ok(found) => found.as_ref(),
             Err(error) => {
                 tracing::warn!(
@@ -104,23 +103,11 @@ impl ModelWithSuccessor {
     }
 
     async fn listed(&self) -> Result<Vec<GeminiModel>, String> {
-        let told = |error: reqwest::Error| error.without_url().to_string();
         let key = self.keys.get(self.named.provider());
         let http = http::client(&self.named, key, &self.options).map_err(|e| e.to_string())?;
         let url = format!("{}/models?pageSize=1000", self.named.base());
-        let response = http.get(url).timeout(self.options.timeout).send().await;
-        let mut response = response
-            .and_then(reqwest::Response::error_for_status)
-            .map_err(told)?;
-        let mut body = Vec::new();
-        while let Some(chunk) = response.chunk().await.map_err(told)? {
-            body.extend_from_slice(&chunk);
-            if body.len() > LIST_BYTES_MAX {
-                return Err("it is too long".to_owned());
-            }
-        }
-        let list: GeminiModelList =
-            serde_json::from_slice(&body).map_err(|error| error.to_string())?;
+        let request = http.get(url).timeout(self.options.timeout);
+        let list: GeminiModelList = http::json(request, LIST_BYTES_MAX).await?;
         Ok(list.models)
     }
 }

@@ -19,13 +19,11 @@ impl CastNames {
             .map(key)
             .filter(|name| !name.is_empty())
             .collect();
+        let longest = names.iter().map(|name| name.chars().count()).max();
+        let longest_chars = longest.unwrap_or(0);
         Self {
-            longest_chars: names
-                .iter()
-                .map(|name| name.chars().count())
-                .max()
-                .unwrap_or(0),
             names,
+            longest_chars,
         }
     }
 }
@@ -235,10 +233,9 @@ fn bracketed(line: &str) -> Option<(&str, &str)> {
 }
 
 /// The text after a label's colon, without the label's closing emphasis (`**Ross:**`).
-fn after_label<'t>(label: &str, rest: &'t str) -> &'t str {
-    let open: usize = label.chars().take_while(|c| matches!(c, '*' | '_')).count();
+fn after_label<'t>(label: &str, mut rest: &'t str) -> &'t str {
+    let open = label.chars().take_while(|c| matches!(c, '*' | '_')).count();
     let closed = label.ends_with(['*', '_']);
-    let mut rest = rest;
     for _ in 0..(if closed { 0 } else { open }) {
         rest = rest.strip_prefix(['*', '_']).unwrap_or(rest);
     }

@@ -10,6 +10,8 @@ const SIGN_BYTES_MAX: usize = 48;
 /// Maximum words in an ordinary tag. A longer one only mentions the keywords.
 const TAG_WORDS_MAX: usize = 3;
 
+/// The name of a reasoning section, whichever of [`THOUGHTS`] marks it.
+const THINK: &str = "think";
 /// Words that mark reasoning.
 const THOUGHTS: [&str; 8] = [
     "think",
@@ -139,14 +141,14 @@ fn belongs(open: char, c: char) -> bool {
 /// stage directions, so only these known names are markers.
 fn in_square(name: &str) -> Option<Marker> {
     match name {
-        "THINK" => return Some(Marker::Thought(THOUGHTS[0])),
-        "/THINK" => return Some(Marker::ThoughtEnd(THOUGHTS[0])),
+        "THINK" => return Some(Marker::Thought(THINK)),
+        "/THINK" => return Some(Marker::ThoughtEnd(THINK)),
         "INST" | "/INST" | "SYSTEM_PROMPT" | "TOOL_CALLS" => return Some(Marker::TurnEnd),
         _ => {}
     }
     match name.to_ascii_lowercase().as_str() {
-        "start thinking" | "begin thinking" => Some(Marker::Thought(THOUGHTS[0])),
-        "end thinking" => Some(Marker::ThoughtEnd(THOUGHTS[0])),
+        "start thinking" | "begin thinking" => Some(Marker::Thought(THINK)),
+        "end thinking" => Some(Marker::ThoughtEnd(THINK)),
         "begin final response" => Some(Marker::Answer),
         "end final response" => Some(Marker::AnswerEnd),
         _ => None,
@@ -156,8 +158,8 @@ fn in_square(name: &str) -> Option<Marker> {
 /// Kimi's `◁think▷`.
 fn triangle(name: &str) -> Option<Marker> {
     match name {
-        "think" => Some(Marker::Thought(THOUGHTS[0])),
-        "/think" => Some(Marker::ThoughtEnd(THOUGHTS[0])),
+        "think" => Some(Marker::Thought(THINK)),
+        "/think" => Some(Marker::ThoughtEnd(THINK)),
         _ => None,
     }
 }
@@ -178,7 +180,7 @@ fn tag(name: &str) -> Option<Marker> {
         return None;
     }
     let thought = if has(&THOUGHTS) {
-        Some(THOUGHTS[0])
+        Some(THINK)
     } else {
         ASIDES.into_iter().find(|aside| words.contains(aside))
     };

@@ -28,8 +28,7 @@ const NO_DEEDS: [&str; 10] = [
 ];
 
 /// Strips the Markdown for bold, strikethrough and code from `line`.
-pub(super) fn without_emphasis(line: String) -> String {
-    let mut line = line;
+pub(super) fn without_emphasis(mut line: String) -> String {
     for sign in ["**", "~~", "`"] {
         if line.contains(sign) {
             line = line.replace(sign, "");
@@ -39,8 +38,8 @@ pub(super) fn without_emphasis(line: String) -> String {
 }
 
 /// Strips stage directions and single emphasis marks from `line`. If the line has nothing but directions, their
-/// words are kept. `tells` detects a sentence about the speaker.
-pub(super) fn without_directions(line: &str, tells: &dyn Fn(&str) -> bool) -> String {
+/// words are kept. `is_narration` detects a sentence about the speaker.
+pub(super) fn without_directions(line: &str, is_narration: &dyn Fn(&str) -> bool) -> String {
     if !line.contains(['*', '_', '[', '(', '（', '【', '［', '{']) {
         return line.to_owned();
     }
@@ -51,7 +50,7 @@ pub(super) fn without_directions(line: &str, tells: &dyn Fn(&str) -> bool) -> St
         match span(c, after_open, &spoken) {
             Some((inner, after))
                 if is_direction(c, inner, &spoken, after)
-                    || stands_alone(c, inner, &spoken, after) && tells(inner) =>
+                    || stands_alone(c, inner, &spoken, after) && is_narration(inner) =>
             {
                 close_gap(&mut spoken, after);
                 rest = after;
@@ -81,15 +80,9 @@ fn span<'t>(open: char, after_open: &'t str, before: &str) -> Option<(&'t str, &
         _ => BRACKETS.iter().find(|(o, _)| *o == open)?.1,
     };
     let mut depth = 1;
-    for (at, c) in after_open
-        .char_indices()
-        .take_while(|(at, _)| *at <= DIRECTION_BYTES_MAX)
-    {
-        if c == open {
-            depth += 1;
-        } else if c == close {
-            depth -= 1;
-        }
+    let chars = after_open.char_indices();
+    for (at, c) in chars.take_while(|(at, _)| *at <= DIRECTION_BYTES_MAX) {
+        depth += i32::from(c == open) - i32::from(c == close);
         if depth == 0 {
             return Some((&after_open[..at], &after_open[at + c.len_utf8()..]));
         }
@@ -121,11 +114,10 @@ fn is_direction(open: char, inner: &str, before: &str, after: &str) -> bool {
     if matches!(open, '[' | '【' | '［') {
         return true;
     }
-    let before = before.trim_end();
-    let at_start = before.is_empty();
+    let at_start = before.trim_end().is_empty();
     let at_end = !has_words(after);
     let goes_on = after.trim_start().starts_with(char::is_lowercase);
-    let between = at_start || before.ends_with(|c| ends_sentence(c) || is_quote(c));
+    let between = is_between_sentences(before);
     if is_deed(inner) {
         return between || at_end;
     }
@@ -142,20 +134,21 @@ fn is_direction(open: char, inner: &str, before: &str, after: &str) -> bool {
 
 /// Whether this could be narration next to the speech: `*She pours the tea.* Here you are.`
 fn stands_alone(open: char, inner: &str, before: &str, after: &str) -> bool {
-    let has_ended = |c| ends_sentence(c) || is_quote(c);
-    let is_between = before.trim_end().is_empty() || before.trim_end().ends_with(has_ended);
     matches!(open, '*' | '_')
         && inner.ends_with(['.', '…', '。'])
-        && is_between
+        && is_between_sentences(before)
         && (has_words(before) || has_words(after))
+}
+
+fn is_between_sentences(before: &str) -> bool {
+    let last = before.trim_end().chars().next_back();
+    last.is_none_or(|c| ends_sentence(c) || is_quote(c))
 }
 
 /// Whether the text starts with a lower-case third-person verb or participle: "sighs", "walking to the door".
 fn is_deed(inner: &str) -> bool {
-    let first = inner
-        .split(|c: char| !c.is_ascii_alphabetic())
-        .next()
-        .unwrap_or_default();
+    let mut words = inner.split(|c: char| !c.is_ascii_alphabetic());
+    let first = words.next().unwrap_or_default();
     first.len() >= 4
         && first.starts_with(|c: char| c.is_ascii_lowercase())
         && (first.ends_with('s') && !first.ends_with("ss") || first.ends_with("ing"))
@@ -171,10 +164,8 @@ fn close_gap(spoken: &mut String, after: &str) {
 
 /// Strips quotation marks that enclose all of `line`, or a single unmatched one.
 pub(super) fn unwrapped(line: &str) -> String {
-    let mut line = line.trim();
-    if let Some(inner) = tagged(line) {
-        line = inner;
-    }
+    let line = line.trim();
+    let line = tagged(line).unwrap_or(line);
     for (open, close) in QUOTES {
         if let Some(inner) = quoted(line, open, close) {
             return inner.trim().to_owned();

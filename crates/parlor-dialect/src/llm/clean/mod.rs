@@ -87,8 +87,8 @@ fn once(text: &str, speakers: &Speakers, chars_max: usize) -> String {
     let line = labels::until_others(&line, speakers);
     let line = marks::without_emphasis(line);
     let line = narration::quoted_speech(&line, speakers).unwrap_or(line);
-    let tells = |sentence: &str| narration::tells_of_speaker(sentence, speakers);
-    let line = marks::without_directions(&line, &tells);
+    let is_narration = |sentence: &str| narration::narrates_speaker(sentence, speakers);
+    let line = marks::without_directions(&line, &is_narration);
     let line = marks::unwrapped(&line);
     shape::limited(line.trim(), chars_max)
 }

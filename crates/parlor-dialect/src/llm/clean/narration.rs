@@ -20,13 +20,13 @@ const SPEECH_MARKS: [(char, char); 8] = [
     ('『', '』'),
 ];
 /// Third-person pronouns in the most common reply languages. Lower case.
-const TELLING: &[&str] = &[
+const PRONOUNS: &[&str] = &[
     "she", "he", "they", "her", "his", "their", "sie", "er", "ihre", "ihr", "seine", "elle", "il",
     "elles", "ils", "ses", "ella", "él", "sus", "lei", "lui", "ela", "ele", "hij", "ze", "zij",
     "haar", "она", "он", "её", "его", "ona", "jej", "jego", "هي", "هو", "वह",
 ];
 /// The same for scripts without spaces between words.
-const TELLING_CHARS: [char; 4] = ['她', '他', '彼', '그'];
+const PRONOUN_CHARS: [char; 4] = ['她', '他', '彼', '그'];
 
 /// A part of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -100,11 +100,8 @@ pub(super) fn speech_begins(text: &str) -> Option<usize> {
 }
 
 /// True for a complete sentence that narrates the speaker in the third person.
-pub(super) fn tells_of_speaker(sentence: &str, speakers: &Speakers) -> bool {
-    let is_telling = |word: &str| {
-        let word = word.to_lowercase();
-        TELLING.contains(&word.as_str())
-    };
+pub(super) fn narrates_speaker(sentence: &str, speakers: &Speakers) -> bool {
+    let is_pronoun = |word: &str| PRONOUNS.contains(&word.to_lowercase().as_str());
     let mut words = sentence
         .split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty());
@@ -113,7 +110,7 @@ pub(super) fn tells_of_speaker(sentence: &str, speakers: &Speakers) -> bool {
     };
     let is_sentence = words.next().is_some() || !first.is_ascii();
     let is_own = speakers.is_own(first) || speakers.begins(sentence);
-    is_sentence && (is_own || is_telling(first) || first.starts_with(TELLING_CHARS))
+    is_sentence && (is_own || is_pronoun(first) || first.starts_with(PRONOUN_CHARS))
 }
 
 fn parts(line: &str) -> Vec<NarrationPart<'_>> {
@@ -172,7 +169,7 @@ fn is_remark(speech: &str, words: &str, speakers: &Speakers) -> bool {
     let words = words.trim().trim_start_matches([',', '，']).trim_start();
     let goes_on = !words.starts_with(char::is_uppercase);
     let is_open = !speech.trim_end().ends_with(['.', '。']);
-    is_short(words) && (goes_on && is_open || tells_of_speaker(words, speakers))
+    is_short(words) && (goes_on && is_open || narrates_speaker(words, speakers))
 }
 
 /// Whether the text is at most one short sentence.

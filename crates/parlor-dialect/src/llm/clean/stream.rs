@@ -157,9 +157,8 @@ impl<'s> Stream<'s> {
             return;
         }
         let from = said.floor_char_boundary(self.listened.saturating_sub(HINT_BYTES_MAX));
-        let sounds_thought = may_be_thought(&said[from..]);
+        self.sounds_thought = may_be_thought(&said[from..]);
         self.listened = said.len();
-        self.sounds_thought = sounds_thought;
     }
 
     fn bytes_max(&self) -> usize {
@@ -209,8 +208,8 @@ fn undecided(text: &str) -> Option<usize> {
         };
     }
     let at_end = last.filter(|(_, end)| *end == text.len());
-    open.or(at_end.map(|(start, _)| (start, ' ')))
-        .map(|(start, _)| start)
+    let closed = at_end.map(|(start, _)| start);
+    open.map(|(start, _)| start).or(closed)
 }
 
 fn partner(open: char) -> char {

@@ -370,25 +370,19 @@ fn is_fence(line: &str) -> bool {
 /// True if the model talks about its task, which indicates reasoning opened by the chat template.
 pub(super) fn speaks_of_task(text: &str) -> bool {
     let text = text.to_lowercase();
-    phrases(false).any(|phrase| text.contains(phrase))
+    let mut sure = phrases().filter(|line| !line.starts_with("? "));
+    sure.any(|phrase| text.contains(phrase))
 }
 
 /// True if `text` may be such reasoning. Only the end marker, which may still come, would confirm it.
 pub(super) fn may_be_thought(text: &str) -> bool {
     let text = text.to_lowercase();
-    phrases(false)
-        .chain(phrases(true))
-        .any(|phrase| text.contains(phrase))
+    phrases().any(|line| text.contains(line.strip_prefix("? ").unwrap_or(line)))
 }
 
 /// Maximum length of a phrase, in bytes.
 pub(super) const HINT_BYTES_MAX: usize = 32;
 
-/// The reasoning phrases or, with `hints`, the weaker hints.
-fn phrases(hints: bool) -> impl Iterator<Item = &'static str> {
-    let lines = PHRASES.lines().filter(|line| !line.starts_with('#'));
-    lines.filter_map(move |line| match line.strip_prefix("? ") {
-        Some(hint) => hints.then_some(hint),
-        None => (!hints).then_some(line),
-    })
+fn phrases() -> impl Iterator<Item = &'static str> {
+    PHRASES.lines().filter(|line| !line.starts_with('#'))
 }
