@@ -108,10 +108,8 @@ impl BondGraph {
                 treatment,
                 is_back,
             };
-            self.pairs
-                .entry(if is_back { (to, from) } else { (from, to) })
-                .or_default()
-                .push(line);
+            let pair = if is_back { (to, from) } else { (from, to) };
+            self.pairs.entry(pair).or_default().push(line);
         }
     }
 

@@ -51,19 +51,15 @@ impl Engine {
     /// # Errors
     /// [`EngineError`] if the world switches on a mechanic that doesn't exist.
     pub fn new(world: Arc<World>, seed: u64, pace: Duration) -> Result<Self, EngineError> {
-        let mechanics = mechanics::of(&world)?;
-        let travel = settings::of(&world)?;
-        let bots = settings::of(&world)?;
-        let feed = settings::of(&world)?;
         Ok(Self {
-            travel,
-            bots,
-            feed,
+            mechanics: mechanics::of(&world)?,
+            travel: settings::of(&world)?,
+            bots: settings::of(&world)?,
+            feed: settings::of(&world)?,
             rooms: RoomRules::of(&world, seed)?,
             world,
             seed,
             pace,
-            mechanics,
         })
     }
 
@@ -119,23 +115,9 @@ impl Engine {
     /// Decides what an event leads to.
     #[must_use]
     pub fn decide(&self, scene: &Scene) -> Decision {
-        let first = match &scene.envelope.body {
-            EventBody::Opening(opening) => self.open_line(scene, opening.text.as_deref()),
-            EventBody::Said(_) => self.answer_line(scene),
-            EventBody::Overheard(_) => overheard(scene),
-            EventBody::Wrote(_) | EventBody::Answered(_) => Err(Decision::Refuse(
-                "what people say to characters is answered by a mind".to_owned(),
-            )),
-            EventBody::Arrival(_) => Err(Decision::Refuse(
-                "who arrives is received by the place".to_owned(),
-            )),
-            EventBody::Again(_) => Err(Decision::Refuse(
-                "what comes again is decided as it was the first time".to_owned(),
-            )),
-        };
-        let lines: Vec<_> = match first {
-            Ok(line) => line.into_iter().collect(),
-            Err(refusal) => return refusal,
+        let lines = match self.first_line(scene) {
+            Ok(line) => Vec::from_iter(line),
+            Err(decision) => return decision,
         };
         if let Some(gone) = lines.first().and_then(|line| self.who_is_gone(line)) {
             if self.bots.is_some() {
@@ -174,12 +156,8 @@ impl Engine {
         now: DateTime<Utc>,
     ) -> Effects {
         let mut effects = Effects::none(scene.envelope.id);
-        let Plan {
-            dice,
-            exchanges_max,
-            lines,
-        } = plan;
-        for (i, (line, words)) in lines.into_iter().zip(spoken).enumerate() {
+        let (dice, exchanges_max) = (plan.dice, plan.exchanges_max);
+        for (i, (line, words)) in plan.lines.into_iter().zip(spoken).enumerate() {
             if i == 0 {
                 effects.guard = guard_of(&line, exchanges_max, now);
             }
@@ -203,7 +181,7 @@ impl Engine {
         audience.extend(message.to.iter().filter(|to| **to != message.from).cloned());
         let trace_id = scene.envelope.trace_id();
         let pace = scene.pace.unwrap_or(self.pace);
-        let mut sends = std::mem::take(&mut effects.sends);
+        let sends = &mut effects.sends;
         if message.kind == MessageKind::Line {
             sends.extend(self.deliveries(&line.conversation, &message, pace, trace_id));
         }
@@ -216,12 +194,11 @@ impl Engine {
             pace,
             trace_id,
             audience: &mut audience,
-            sends: &mut sends,
+            sends,
         };
         for mechanic in &self.mechanics {
             mechanic.said(&self.world, &mut said);
         }
-        effects.sends = sends;
         effects.messages.push(NewMessage {
             message,
             audience: audience.into(),
@@ -251,21 +228,16 @@ impl Engine {
         pace: Duration,
         trace_id: Uuid,
     ) -> impl Iterator<Item = OutboxRow> + 'a {
-        message
-            .to
-            .iter()
-            .filter_map(|name| self.world.named(name))
-            .map(move |recipient| OutboxRow {
+        let recipients = message.to.iter().filter_map(|name| self.world.named(name));
+        recipients.map(move |recipient| {
+            let envelope = Envelope::said(&self.world.name, message, &recipient.slug, trace_id);
+            OutboxRow {
                 inbox: self.world.inbox_in(conversation, recipient),
-                envelope: Arc::new(Envelope::said(
-                    &self.world.name,
-                    message,
-                    &recipient.slug,
-                    trace_id,
-                )),
+                envelope: Arc::new(envelope),
                 due_at: message.created_at + pace,
                 parked: false,
-            })
+            }
+        })
     }
 
     /// The first addressee who is not in the cast. Sessions are exempt, because people are never in a cast.
@@ -273,22 +245,31 @@ impl Engine {
         if line.conversation.kind == ConversationKind::Session {
             return None;
         }
-        let mut gone = line
-            .to
-            .iter()
-            .filter(|name| self.world.named(name).is_none());
-        gone.next().map(Name::as_str)
+        let mut names = line.to.iter().map(Name::as_str);
+        names.find(|name| self.world.named(name).is_none())
     }
 
     fn dice(&self, scene: &Scene) -> Dice {
         Dice::new(self.seed, scene.envelope.id.0)
     }
 
-    fn open_line(
-        &self,
-        scene: &Scene,
-        text: Option<&str>,
-    ) -> Result<Option<PlannedLine>, Decision> {
+    /// The line that the event itself calls for, before the mechanics add theirs.
+    fn first_line(&self, scene: &Scene) -> Result<Option<PlannedLine>, Decision> {
+        let refuse = |why: &str| Err(Decision::Refuse(why.to_owned()));
+        match &scene.envelope.body {
+            EventBody::Opening(opening) => self.open_line(scene, opening.text.as_deref()).map(Some),
+            EventBody::Said(_) => self.answer_line(scene).map(Some),
+            // A mechanic may still add a remark by the character who overheard.
+            EventBody::Overheard(_) => heard(scene).map(|_| None),
+            EventBody::Wrote(_) | EventBody::Answered(_) => {
+                refuse("what people say to characters is answered by a mind")
+            }
+            EventBody::Arrival(_) => refuse("who arrives is received by the place"),
+            EventBody::Again(_) => refuse("what comes again is decided as it was the first time"),
+        }
+    }
+
+    fn open_line(&self, scene: &Scene, text: Option<&str>) -> Result<PlannedLine, Decision> {
         let conversation = &scene.conversation;
         if conversation.participants.first() != Some(&scene.me.name) {
             return Err(Decision::Refuse(format!(
@@ -305,16 +286,11 @@ impl Engine {
             Some(text) => WordSource::Given(text),
             None => WordSource::Prompt(Box::new(self.prompt(scene, Purpose::Open, to.clone()))),
         };
-        Ok(Some(line(scene, "open", to, words)))
+        Ok(PlannedLine::new(scene, "open", to, words))
     }
 
-    fn answer_line(&self, scene: &Scene) -> Result<Option<PlannedLine>, Decision> {
-        let Some(heard) = &scene.heard else {
-            return Err(Decision::Refuse(format!(
-                "the store has no such message in conversation {}",
-                scene.conversation.id
-            )));
-        };
+    fn answer_line(&self, scene: &Scene) -> Result<PlannedLine, Decision> {
+        let heard = heard(scene)?;
         if heard.kind != MessageKind::Line || !heard.to.contains(&scene.me.name) {
             return Err(Decision::Refuse(format!(
                 "message {} was not said to {}",
@@ -326,7 +302,7 @@ impl Engine {
         }
         let to = scene.conversation.others(&scene.me.name);
         let words = WordSource::Prompt(Box::new(self.prompt(scene, Purpose::Reply, to.clone())));
-        Ok(Some(line(scene, "reply", to, words)))
+        Ok(PlannedLine::new(scene, "reply", to, words))
     }
 
     fn prompt(&self, scene: &Scene, purpose: Purpose, to: Vec<Name>) -> Prompt {
@@ -345,29 +321,14 @@ impl Engine {
     }
 }
 
-fn line(scene: &Scene, part: &'static str, to: Vec<Name>, words: WordSource) -> PlannedLine {
-    PlannedLine {
-        part,
-        conversation: scene.conversation.clone(),
-        opens: false,
-        from: scene.me.clone(),
-        to,
-        kind: MessageKind::Line,
-        heard_from: Vec::new(),
-        late: false,
-        words,
-    }
-}
-
-fn overheard(scene: &Scene) -> Result<Option<PlannedLine>, Decision> {
-    if scene.heard.is_none() {
-        return Err(Decision::Refuse(format!(
-            "the store has no such message in conversation {}",
-            scene.conversation.id
-        )));
-    }
-    // A mechanic may still add a remark by the character who overheard.
-    Ok(None)
+/// The message that the event is about.
+fn heard(scene: &Scene) -> Result<&Message, Decision> {
+    scene.heard.as_deref().ok_or_else(|| {
+        let id = scene.conversation.id;
+        Decision::Refuse(format!(
+            "the store has no such message in conversation {id}"
+        ))
+    })
 }
 
 /// Drops the lines beyond the exchange limit and marks the last lines as such. If the first line is dropped, all

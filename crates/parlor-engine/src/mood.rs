@@ -120,11 +120,8 @@ pub fn bond_treated(lines: impl IntoIterator<Item = Option<Treatment>>) -> Optio
 /// The bond after one more line with this treatment, said `gap` after the previous one.
 #[must_use]
 pub fn bond_after(bond: f64, gap: TimeDelta, line: Option<Treatment>) -> f64 {
-    next(
-        bond * LEFT_OF_BOND * nearness(gap, BOND_HALF_LIFE),
-        line,
-        warmed,
-    )
+    let faded = bond * LEFT_OF_BOND * nearness(gap, BOND_HALF_LIFE);
+    next(faded, line, warmed)
 }
 
 /// The feeling that results from lines between characters, given in any order. `None` if there are none.

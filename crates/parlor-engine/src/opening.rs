@@ -71,11 +71,7 @@ impl Engine {
         let dice = Dice::new(self.seed(), key);
         let (from, to) = self.pair(&wish, dice)?;
         let topic = self.topic(wish.topic, dice)?;
-        if wish
-            .message
-            .as_ref()
-            .is_some_and(|text| text.trim().is_empty())
-        {
+        if wish.message.as_deref().map(str::trim) == Some("") {
             return Err(OpeningError::EmptyMessage);
         }
         let conversation = Conversation {
@@ -91,14 +87,9 @@ impl Engine {
             created_at: now,
             ended_at: None,
         };
-        let cue = self.cue(&conversation, &from, wish.message, now);
-        let mut effects = Effects::none(cue.envelope.id);
-        effects.guard = Guard::Open;
-        effects.opened = vec![conversation.clone()];
-        effects.sends = vec![cue];
         Ok(OpenedConversation {
+            effects: self.opening(conversation.clone(), &from, wish.message),
             conversation,
-            effects,
         })
     }
 
@@ -107,36 +98,36 @@ impl Engine {
     #[must_use]
     pub fn reopen(&self, conversation: Conversation, text: Option<String>) -> Option<Effects> {
         let from = self.world().named(conversation.participants.first()?)?;
-        let cue = self.cue(&conversation, from, text, conversation.created_at);
-        let mut effects = Effects::none(cue.envelope.id);
-        effects.guard = Guard::Open;
-        effects.sends = vec![cue];
-        effects.opened = vec![conversation];
-        Some(effects)
+        Some(self.opening(conversation, from, text))
     }
 
-    /// The envelope that asks the first speaker to begin.
-    fn cue(
+    /// Creates the conversation, with the envelope that asks the first speaker to begin.
+    fn opening(
         &self,
-        conversation: &Conversation,
+        conversation: Conversation,
         from: &Character,
         text: Option<String>,
-        now: DateTime<Utc>,
-    ) -> OutboxRow {
+    ) -> Effects {
         let id = EventId::derive(conversation.id.0, "opening");
-        OutboxRow {
-            inbox: self.world().inbox_in(conversation, from),
+        let cue = OutboxRow {
+            inbox: self.world().inbox_in(&conversation, from),
             envelope: Arc::new(Envelope {
                 id,
                 world: conversation.world.clone(),
                 conversation: conversation.id,
                 recipient: from.slug.clone(),
-                time: now,
+                time: conversation.created_at,
                 traceparent: SpanContext::made(conversation.id.0, id),
                 body: EventBody::Opening(Opening { text }),
             }),
-            due_at: now,
+            due_at: conversation.created_at,
             parked: false,
+        };
+        Effects {
+            guard: Guard::Open,
+            opened: vec![conversation],
+            sends: vec![cue],
+            ..Effects::none(id)
         }
     }
 
@@ -147,14 +138,10 @@ impl Engine {
     ) -> Result<(Arc<Character>, Arc<Character>), OpeningError> {
         let mut roll = dice.roll("pair");
         let mut other_than = |taken: Option<&Arc<Character>>| {
-            let free: Vec<_> = self
-                .world()
-                .public_cast()
-                .filter(|c| taken.is_none_or(|t| t.slug != c.slug))
-                .collect();
-            roll.pick(&free)
-                .map(|c| Arc::clone(c))
-                .ok_or(OpeningError::CastTooSmall)
+            let cast = self.world().public_cast();
+            let free = Vec::from_iter(cast.filter(|c| taken.is_none_or(|t| t.slug != c.slug)));
+            let picked = roll.pick(&free).ok_or(OpeningError::CastTooSmall);
+            picked.map(|c| Arc::clone(c))
         };
         let from = match &wish.from {
             Some(from) => from.clone(),
@@ -171,18 +158,14 @@ impl Engine {
     }
 
     fn topic(&self, wish: Option<String>, dice: Dice) -> Result<Option<String>, OpeningError> {
-        match wish
-            .map(|topic| printable(topic).trim().to_owned())
-            .filter(|topic| !topic.is_empty())
-        {
-            Some(topic) if topic.chars().count() > TOPIC_CHARS_MAX => {
-                Err(OpeningError::TopicTooLong(topic.chars().count()))
+        let topic = printable(wish.unwrap_or_default()).trim().to_owned();
+        match topic.chars().count() {
+            0 => {
+                let drawn = dice.roll("topic").pick(&self.world().topics);
+                Ok(drawn.map(|topic| topic.text.clone()))
             }
-            Some(topic) => Ok(Some(topic)),
-            None => Ok(dice
-                .roll("topic")
-                .pick(&self.world().topics)
-                .map(|t| t.text.clone())),
+            1..=TOPIC_CHARS_MAX => Ok(Some(topic)),
+            chars => Err(OpeningError::TopicTooLong(chars)),
         }
     }
 }

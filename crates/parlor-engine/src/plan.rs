@@ -1,5 +1,6 @@
 //! What a step is going to do, before it is put into words.
 
+use crate::scene::Scene;
 use parlor_model::{Character, Conversation, Dice, Message, MessageKind, Name, OutboxRow, Prompt};
 use std::sync::Arc;
 use std::time::Duration;
@@ -62,6 +63,20 @@ pub enum WordSource {
 }
 
 impl PlannedLine {
+    /// An ordinary line by the scene's character, in the scene's conversation.
+    pub(crate) fn new(scene: &Scene, part: &'static str, to: Vec<Name>, words: WordSource) -> Self {
+        Self {
+            part,
+            conversation: scene.conversation.clone(),
+            opens: false,
+            from: scene.me.clone(),
+            to,
+            kind: MessageKind::Line,
+            heard_from: Vec::new(),
+            late: false,
+            words,
+        }
+    }
     /// The count of exchanges once the line is said; an aside doesn't count.
     #[must_use]
     pub fn exchange(&self) -> u32 {

@@ -38,14 +38,18 @@ impl Scene {
     /// The part of the scene that a dialect may see. The addressees are left empty.
     #[must_use]
     pub fn prompt(&self, world: &World, purpose: Purpose, dice: Dice) -> Prompt {
+        let recollection = |message: &Message| Recollection {
+            line: self.line(message),
+            at: message.created_at,
+        };
         Prompt {
             setting: world.setting(),
             conversation: Some(self.conversation.id),
             present: self.conversation.participants.clone(),
             topic: self.conversation.topic.clone(),
             mood: self.mood(),
-            memory: self.remembered(),
-            recalled: self.recollections(),
+            memory: self.memory.iter().map(|said| self.line(said)).collect(),
+            recalled: self.recalled.iter().map(recollection).collect(),
             at: Some(self.envelope.time),
             ..Prompt::new(self.me.clone(), purpose, dice)
         }
@@ -66,34 +70,8 @@ impl Scene {
         if !self.shows_feelings {
             return None;
         }
-        bond(
-            &self.me.name,
-            others,
-            self.memory
-                .iter()
-                .map(|message| &**message)
-                .chain(&self.recalled),
-        )
-    }
-
-    /// The memory as a dialect sees it.
-    #[must_use]
-    pub fn remembered(&self) -> Vec<PromptLine> {
-        self.memory
-            .iter()
-            .map(|message| self.line(message))
-            .collect()
-    }
-
-    /// The recalled lines, as a dialect sees them.
-    fn recollections(&self) -> Vec<Recollection> {
-        self.recalled
-            .iter()
-            .map(|message| Recollection {
-                line: self.line(message),
-                at: message.created_at,
-            })
-            .collect()
+        let remembered = self.memory.iter().map(|message| &**message);
+        bond(&self.me.name, others, remembered.chain(&self.recalled))
     }
 
     /// A prompt line whose sentiment is how it treats its addressee. Session lines already store that.

@@ -70,14 +70,10 @@ impl Mechanic for Aside {
             return;
         }
         said.audience.push(commentator.name.clone());
+        let envelope = Envelope::overheard(&world.name, message, &commentator.slug, said.trace_id);
         said.sends.push(OutboxRow {
             inbox: world.inbox_in(said.conversation, commentator),
-            envelope: Arc::new(Envelope::overheard(
-                &world.name,
-                message,
-                &commentator.slug,
-                said.trace_id,
-            )),
+            envelope: Arc::new(envelope),
             due_at: message.created_at + said.pace / 2,
             parked: false,
         });
@@ -95,16 +91,10 @@ impl Mechanic for Aside {
             order: 0,
             ..scene.prompt(world, Purpose::Aside, plan.dice)
         };
-        plan.lines.push(PlannedLine {
-            part: "aside",
-            conversation: scene.conversation.clone(),
-            opens: false,
-            from: scene.me.clone(),
-            to: scene.conversation.participants.clone(),
-            kind: MessageKind::Aside,
-            heard_from: Vec::new(),
-            late: self.all,
-            words: WordSource::Prompt(Box::new(prompt)),
-        });
+        let to = scene.conversation.participants.clone();
+        let mut line = PlannedLine::new(scene, "aside", to, WordSource::Prompt(Box::new(prompt)));
+        line.kind = MessageKind::Aside;
+        line.late = self.all;
+        plan.lines.push(line);
     }
 }

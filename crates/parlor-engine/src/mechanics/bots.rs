@@ -8,14 +8,13 @@
 //! decides, at its own pace, when the bot opens a conversation, with whom, and when it leaves.
 
 use super::Mechanic;
-use crate::plan::Plan;
+use crate::plan::{Plan, PlannedLine};
 use crate::scene::Scene;
 use crate::settings::{MechanicSettings, NamedDialect};
 use foldhash::HashMap;
-use parlor_model::Name;
 use parlor_model::dice::Roll;
 use parlor_model::world::check::Needs;
-use parlor_model::{Character, EventBody, Slug, World};
+use parlor_model::{Character, EventBody, Name, Slug, World};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -137,11 +136,8 @@ impl Mechanic for Bots {
     fn decide(&self, _world: &World, scene: &Scene, plan: &mut Plan) {
         let answers = matches!(scene.envelope.body, EventBody::Said(_)) && !scene.speaks_itself;
         if answers && plan.dice.chance("bots.bored", self.bored) {
-            let next = plan.lines.first().map(crate::plan::PlannedLine::exchange);
-            plan.exchanges_max = match (plan.exchanges_max, next) {
-                (Some(max), Some(next)) => Some(max.min(next)),
-                (max, next) => max.or(next),
-            };
+            let next = plan.lines.first().map(PlannedLine::exchange);
+            plan.exchanges_max = plan.exchanges_max.into_iter().chain(next).min();
         }
     }
 }

@@ -10,10 +10,9 @@ use crate::plan::{Plan, PlannedLine, WordSource};
 use crate::scene::Scene;
 use crate::settings::MechanicSettings;
 use crate::treatment;
-use parlor_model::Name;
 use parlor_model::{
     Conversation, ConversationId, ConversationKind, ConversationStatus, EventBody, Message,
-    MessageKind, Prompt, Purpose, Quote, World,
+    MessageKind, Name, Prompt, Purpose, Quote, World,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

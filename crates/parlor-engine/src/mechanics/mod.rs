@@ -6,6 +6,7 @@ pub mod bots;
 pub mod exchange_limit;
 pub mod gossip;
 
+use crate::EngineError;
 use crate::plan::{Plan, SettledLine};
 use crate::scene::Scene;
 use crate::settings::{self, MechanicSettings};
@@ -63,11 +64,11 @@ pub const ALL: &[MechanicRegistration] = &[
 ];
 
 const fn acting<S: MechanicSettings + Mechanic>() -> MechanicRegistration {
-    entry::<S>(|value| Ok(Some(Box::new(serde_json::from_value::<S>(value.clone())?))))
+    entry::<S>(|value| Ok(Some(Box::new(S::deserialize(value)?))))
 }
 
 const fn settings_only<S: MechanicSettings>() -> MechanicRegistration {
-    entry::<S>(|value| serde_json::from_value::<S>(value.clone()).map(|_| None))
+    entry::<S>(|value| S::deserialize(value).map(|_| None))
 }
 
 const fn entry<S: MechanicSettings>(build: BuildMechanic) -> MechanicRegistration {
@@ -75,16 +76,8 @@ const fn entry<S: MechanicSettings>(build: BuildMechanic) -> MechanicRegistratio
         file: MechanicEntry {
             name: S::NAME,
             schema: || schemars::schema_for!(S).to_value(),
-            characters: |value| {
-                serde_json::from_value::<S>(value.clone())
-                    .map(|s| s.characters())
-                    .unwrap_or_default()
-            },
-            dialects: |value| {
-                serde_json::from_value::<S>(value.clone())
-                    .map(|s| s.dialects())
-                    .unwrap_or_default()
-            },
+            characters: |value| S::deserialize(value).map_or(Vec::new(), |s| s.characters()),
+            dialects: |value| S::deserialize(value).map_or(Vec::new(), |s| s.dialects()),
             needs_places: S::NEEDS_PLACES,
             brings_cast: S::BRINGS_CAST,
             needs_sessions: S::NEEDS_SESSIONS,
@@ -103,24 +96,16 @@ pub fn vocabulary() -> Vec<MechanicEntry> {
 ///
 /// # Errors
 /// One that doesn't exist, or whose settings can't be read; a checked world has neither.
-pub(crate) fn of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, crate::EngineError> {
-    if let Some(unknown) = world
-        .mechanics
-        .keys()
-        .find(|name| !ALL.iter().any(|e| e.file.name == **name))
-    {
-        return Err(crate::EngineError::UnknownMechanic(unknown.clone()));
+pub(crate) fn of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, EngineError> {
+    let mut names = world.mechanics.keys();
+    if let Some(unknown) = names.find(|name| !ALL.iter().any(|e| e.file.name == **name)) {
+        return Err(EngineError::UnknownMechanic(unknown.clone()));
     }
-    ALL.iter()
-        .filter_map(|entry| Some((entry, world.mechanics.get(entry.file.name)?)))
-        .map(|(entry, settings)| {
-            (entry.build)(settings).map_err(|e| crate::EngineError::MechanicSettings {
-                name: entry.file.name,
-                reason: e.to_string(),
-            })
-        })
-        .filter_map(Result::transpose)
-        .collect()
+    let mut mechanics = Vec::new();
+    for entry in ALL {
+        mechanics.extend(settings::read(world, entry.file.name, entry.build)?.flatten());
+    }
+    Ok(mechanics)
 }
 
 /// True if a world's activity ends by itself: conversations at an exchange limit, journeys after a maximum number of
@@ -128,7 +113,7 @@ pub(crate) fn of(world: &World) -> Result<Vec<Box<dyn Mechanic>>, crate::EngineE
 ///
 /// # Errors
 /// Fails if settings can't be parsed, which can't happen in a checked world.
-pub fn come_to_an_end(world: &World) -> Result<bool, crate::EngineError> {
+pub fn come_to_an_end(world: &World) -> Result<bool, EngineError> {
     let limit = settings::of::<exchange_limit::ExchangeLimit>(world)?;
     let travel = settings::of::<settings::travel::Travel>(world)?;
     Ok(travel.map_or(limit.is_some(), |travel| travel.max_moves.is_some()))

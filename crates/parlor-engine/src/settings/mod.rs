@@ -57,15 +57,18 @@ pub(crate) trait MechanicSettings:
 /// # Errors
 /// Fails if they can't be parsed, which can't happen in a checked world.
 pub(crate) fn of<S: MechanicSettings>(world: &World) -> Result<Option<S>, EngineError> {
-    let given = world.mechanics.get(S::NAME);
-    given
-        .map(|settings| {
-            serde_json::from_value(settings.clone()).map_err(|error| {
-                EngineError::MechanicSettings {
-                    name: S::NAME,
-                    reason: error.to_string(),
-                }
-            })
-        })
-        .transpose()
+    read(world, S::NAME, |value| S::deserialize(value))
+}
+
+/// Parses the table of the mechanic `name`, if the world has one.
+pub(crate) fn read<T>(
+    world: &World,
+    name: &'static str,
+    parse: fn(&serde_json::Value) -> serde_json::Result<T>,
+) -> Result<Option<T>, EngineError> {
+    let parsed = world.mechanics.get(name).map(parse).transpose();
+    parsed.map_err(|error| EngineError::MechanicSettings {
+        name,
+        reason: error.to_string(),
+    })
 }
