@@ -245,10 +245,8 @@ impl Generator {
         let subject = self.subject(agenda, household, &taking_part, dice, now)?;
         let traits: Vec<Traits> = taking_part.iter().map(|c| self.traits(c)).collect();
         let opinions = self.opinions(household, &taking_part, &traits, &subject, dice);
-        let sides: Vec<Side> = opinions
-            .iter()
-            .map(|opinion| self.rules.opinion.side(*opinion))
-            .collect();
+        let side = |opinion: &f64| self.rules.opinion.side(*opinion);
+        let sides: Vec<Side> = opinions.iter().map(side).collect();
         let mut feelings: Vec<ParticipantMood> = (0..size)
             .map(|at| ParticipantMood {
                 side: sides[at],
@@ -257,10 +255,8 @@ impl Generator {
                 unhappy_count: taking_part[at].unhappy_count,
             })
             .collect();
-        let conflict = self
-            .rules
-            .moods
-            .settle(&mut feelings, &mut dice.roll("moods"));
+        let mut roll = dice.roll("moods");
+        let conflict = self.rules.moods.settle(&mut feelings, &mut roll);
         let voices: Vec<ScriptSpeaker> = (0..size)
             .map(|at| ScriptSpeaker {
                 side: sides[at],
@@ -368,10 +364,10 @@ impl Generator {
         if let Some(synergy) = &self.rules.synergy {
             synergy.settle(&mut opinions, |at| taking_part[at].team_slot.is_some());
         }
+        for opinion in &mut opinions {
+            *opinion = opinion.clamp(-1.0, 1.0);
+        }
         opinions
-            .iter()
-            .map(|opinion| opinion.clamp(-1.0, 1.0))
-            .collect()
     }
 
     fn lean(&self, companion: &Companion, category: Option<&str>) -> f64 {
@@ -386,7 +382,6 @@ impl Generator {
         let Some(friendship) = &self.rules.friendship else {
             return own.to_vec();
         };
-        #[expect(clippy::cast_precision_loss, reason = "a handful of participants")]
         let others = (own.len() - 1) as f64;
         let swayed = |one: usize| {
             let moves = (0..own.len()).filter(|other| *other != one).map(|other| {
@@ -410,7 +405,7 @@ impl Generator {
                     (Side::Neutral, _) | (_, Side::Neutral) => None,
                     (own, other) => Some(own == other),
                 };
-                #[expect(clippy::cast_possible_truncation, reason = "-100 to 100")]
+                // -100 to 100, so it fits.
                 let before = (household.affinity(me, you) * 100.0).round() as i8;
                 Friendship::put(&mut ties, me, you, friendship.after(before, agreed));
             }

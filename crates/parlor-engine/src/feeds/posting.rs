@@ -4,12 +4,11 @@ use crate::engine::Engine;
 use crate::sentiment;
 use crate::treatment::Treatment;
 use chrono::{DateTime, Utc};
-use parlor_model::Name;
 use parlor_model::feed::{NewPost, Post, PostKind, feed_of};
 use parlor_model::text::printable;
 use parlor_model::{
     Character, Conversation, ConversationKind, ConversationStatus, Dice, Message, MessageId,
-    MessageKind, Prompt, PromptLine, Purpose, SpeakerRole,
+    MessageKind, Name, Prompt, PromptLine, Purpose, SpeakerRole,
 };
 use std::sync::Arc;
 
@@ -35,11 +34,7 @@ impl Engine {
             message: message(&feed, author, (id, text, sentiment), to, now),
             feed,
             author: author.slug.clone(),
-            kind: if about.is_some() {
-                PostKind::Reply
-            } else {
-                PostKind::Post
-            },
+            kind: about.map_or(PostKind::Post, |_| PostKind::Reply),
             about: about.map(Post::original),
         }
     }
@@ -74,11 +69,7 @@ impl Engine {
         now: DateTime<Utc>,
     ) -> Prompt {
         let world = self.world();
-        let purpose = if about.is_some() {
-            Purpose::Reply
-        } else {
-            Purpose::Open
-        };
+        let purpose = about.map_or(Purpose::Open, |_| Purpose::Reply);
         let topic = dice.roll("feed.topic").pick(&world.topics).cloned();
         Prompt {
             setting: world.setting(),

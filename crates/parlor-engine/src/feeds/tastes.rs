@@ -49,15 +49,12 @@ impl ReaderTastes {
     }
 
     fn interest_in(self, words: &[String]) -> f64 {
-        let (mut sum, mut count) = (0.0, 0.0_f64);
-        for word in words {
-            sum += self.0.roll(word).unit() * 2.0 - 1.0;
-            count += 1.0;
+        if words.is_empty() {
+            return 0.0;
         }
-        if count > 0.0 {
-            (sum / count.sqrt()).clamp(-1.0, 1.0)
-        } else {
-            0.0
-        }
+        let tastes = words
+            .iter()
+            .map(|word| self.0.roll(word).unit() * 2.0 - 1.0);
+        (tastes.sum::<f64>() / (words.len() as f64).sqrt()).clamp(-1.0, 1.0)
     }
 }

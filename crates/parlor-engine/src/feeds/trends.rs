@@ -42,11 +42,7 @@ pub fn trends<'a>(
     limit: usize,
 ) -> Vec<Trend> {
     let (now, usual) = (WordCounts::of(now), WordCounts::of(usual));
-    let ratio = if usual.texts == 0 {
-        0.0
-    } else {
-        f64::from(now.texts) / f64::from(usual.texts)
-    };
+    let ratio = f64::from(now.texts) / f64::from(usual.texts.max(1));
     let mut trends: Vec<Trend> = now
         .words
         .into_iter()

@@ -51,11 +51,8 @@ impl Addressing {
             return self.called;
         }
         let can_answer = |member: &RoomMember| member.is_present() && !member.is_person();
-        let named = self.named.into_iter();
-        named
-            .filter(|seat| room.member(*seat).is_some_and(can_answer))
-            .take(1)
-            .collect()
+        let mut named = self.named.into_iter();
+        Vec::from_iter(named.find(|seat| room.member(*seat).is_some_and(can_answer)))
     }
 }
 
@@ -76,9 +73,9 @@ fn mentions(names: &[(SeatNumber, Vec<String>)], clause: &str) -> Vec<Mention> {
             .collect();
         let is_own = |part: &str| {
             let mut others = names.iter().filter(|(other, _)| other != seat);
-            let tells =
+            let is_distinctive =
                 !is_filler(part) && part.chars().count() > 1 && !part.chars().all(char::is_numeric);
-            tells && others.all(|(_, name)| name.iter().all(|word| word != part))
+            is_distinctive && others.all(|(_, name)| name.iter().all(|word| word != part))
         };
         if parts.len() == name.len() || parts.iter().any(|word| is_own(&word.text)) {
             let start = parts.iter().map(|word| word.start).min();
@@ -102,11 +99,8 @@ fn only_calls(clause: &str, mentions: &[Mention]) -> bool {
     for (_, start, end) in mentions {
         let before = clause.get(from..*start).unwrap_or_default().trim();
         // A script without spaces says more in fewer letters.
-        let weight = before
-            .chars()
-            .map(|c| c.len_utf8().saturating_sub(1).max(1))
-            .sum::<usize>();
-        if before.contains(' ') || weight > BESIDE_CHARS_MAX {
+        let weights = before.chars().map(|c| (c.len_utf8() - 1).max(1));
+        if before.contains(' ') || weights.sum::<usize>() > BESIDE_CHARS_MAX {
             return false;
         }
         from = from.max(*end);

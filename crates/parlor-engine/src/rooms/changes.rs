@@ -21,9 +21,8 @@ impl RoomRules {
         let state = &mut room.state;
         state.changes += 1;
         state.changed.push(line.id);
-        state
-            .changed
-            .drain(..state.changed.len().saturating_sub(CHANGED_MAX));
+        let surplus = state.changed.len().saturating_sub(CHANGED_MAX);
+        state.changed.drain(..surplus);
         if edit.takes_back() {
             let is_void = |turn: &RoomTurn| {
                 let is_answer = turn.kind != RoomTurnKind::Gossip && !edited.changes.deleted;
@@ -88,8 +87,8 @@ impl RoomRules {
         let is_repeat = line.text == text || line.changes.versions.iter().any(|one| one == text);
         let again = &mut room.state.turns[place];
         if is_scripted && is_repeat && again.lines_left > 0 {
-            (again.id, again.lines_left) =
-                (MessageId::derive(turn.0, "again"), again.lines_left - 1);
+            again.id = MessageId::derive(turn.0, "again");
+            again.lines_left -= 1;
             return None;
         }
         room.state.turns.remove(place);

@@ -57,28 +57,15 @@ impl RoomRules {
     /// Picks a character without a seat who has not heard the line. Companions only tell their owner's other
     /// companions, who are members from the start.
     fn confidant(&self, room: &mut Room, line: &RoomLine, roll: &mut Roll) -> Option<SeatNumber> {
-        let outside = room
-            .members
-            .iter()
-            .filter(|member| !member.has_seat() && !member.is_person());
-        let known: Vec<_> = outside.map(|member| member.seat).collect();
-        let mut characters = room
-            .members
-            .iter()
-            .filter_map(|member| member.character.as_ref());
+        let members = || room.members.iter();
+        let characters = || members().filter_map(|member| member.character.as_ref());
+        let outside = members().filter(|member| !member.has_seat() && !member.is_person());
+        let mut known: Vec<_> = outside.map(|member| member.seat).collect();
         let is_closed =
-            known.len() >= CONFIDANTS_MAX || characters.any(|one| one.companion.is_some());
-        let known: Vec<_> = known
-            .into_iter()
-            .filter(|seat| !line.audience.contains(seat))
-            .collect();
-        let stranger = |me: &&Arc<Character>| {
-            let mut characters = room
-                .members
-                .iter()
-                .filter_map(|member| member.character.as_ref());
-            !is_closed && characters.all(|one| one.slug != me.slug)
-        };
+            known.len() >= CONFIDANTS_MAX || characters().any(|one| one.companion.is_some());
+        known.retain(|seat| !line.audience.contains(seat));
+        let stranger =
+            |me: &&Arc<Character>| !is_closed && characters().all(|one| one.slug != me.slug);
         let strangers: Vec<_> = self.world.public_cast().filter(stranger).collect();
         if known.is_empty() && strangers.is_empty() {
             return None;
@@ -92,11 +79,7 @@ impl RoomRules {
             slug: me.slug.clone(),
             companion: None,
         };
-        Some(Self::add_character(
-            room,
-            character,
-            &me.name,
-            MemberStanding::Outside,
-        ))
+        let seat = Self::add_character(room, character, &me.name, MemberStanding::Outside);
+        Some(seat)
     }
 }

@@ -83,11 +83,8 @@ impl RoomRules {
     pub fn say(&self, room: &mut Room, said: PersonLine, now: DateTime<Utc>) -> RoomLine {
         let hears =
             |seat: &SeatNumber| !said.whisper || *seat == said.seat || said.to.contains(seat);
-        let audience = room
-            .present()
-            .map(|member| member.seat)
-            .filter(hears)
-            .collect();
+        let present = room.present().map(|member| member.seat);
+        let audience = present.filter(hears).collect();
         let to = if said.to.is_empty() {
             Addressing::of(room, &said.text, said.seat).of_person(room)
         } else {
@@ -208,21 +205,14 @@ impl RoomRules {
         if line.to.is_empty() {
             let people = line.audience.iter().filter_map(|seat| room.member(*seat));
             let is_alone = people.filter(|member| member.is_person()).count() == 1;
-            let bar = match (
-                is_alone || is_troubled,
-                room.state.partners.contains_key(&line.seat),
-            ) {
+            let has_partner = room.state.partners.contains_key(&line.seat);
+            let bar = match (is_alone || is_troubled, has_partner) {
                 (true, _) => f64::MIN,
                 (false, true) => stake::TO_ANSWER_AGAIN,
                 (false, false) => stake::TO_ANSWER,
             };
-            speakers.extend(stake::keenest(
-                room,
-                line,
-                &listeners,
-                bar,
-                self.dice(room, line),
-            ));
+            let dice = self.dice(room, line);
+            speakers.extend(stake::keenest(room, line, &listeners, bar, dice));
         }
         let lines_max = self.settings.lines_max;
         speakers.truncate(lines_max as usize);
@@ -254,16 +244,11 @@ impl RoomRules {
         let called = Addressing::of(room, &line.text, line.seat).called;
         let is_person = |seat: &SeatNumber| room.member(*seat).is_some_and(RoomMember::is_person);
         let listens = |seat: &&SeatNumber| listeners.iter().any(|(other, _)| other == *seat);
+        let dice = self.dice(room, line);
         let speaker = match called.iter().find(listens) {
             Some(called) => Some(*called),
             None if is_question(&line.text) && called.iter().chain(&line.to).any(is_person) => None,
-            None => stake::keenest(
-                room,
-                line,
-                &listeners,
-                stake::TO_GO_ON,
-                self.dice(room, line),
-            ),
+            None => stake::keenest(room, line, &listeners, stake::TO_GO_ON, dice),
         };
         if let Some(speaker) = speaker {
             let turn = RoomTurn {
@@ -297,13 +282,8 @@ fn note(room: &mut Room, line: &RoomLine) {
         let listener = room.member(*seat).filter(|member| !member.is_person());
         if let Some(treatment) = listener.and_then(|member| Treatment::of(&line.text, &member.name))
         {
-            let bond = room
-                .state
-                .bonds
-                .entry(*seat)
-                .or_default()
-                .entry(line.seat)
-                .or_default();
+            let bonds = room.state.bonds.entry(*seat).or_default();
+            let bond = bonds.entry(line.seat).or_default();
             *bond = bond_after(*bond, TimeDelta::zero(), Some(treatment));
         }
     }
@@ -330,12 +310,8 @@ fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
 /// Queues a turn. If the queue is full, the oldest turn that nobody present is waiting for is evicted.
 fn queue(room: &mut Room, turn: RoomTurn) {
     if room.state.turns.len() >= TURNS_MAX {
-        let Some(idle) = room
-            .state
-            .turns
-            .iter()
-            .position(|turn| !is_awaited(room, turn))
-        else {
+        let mut turns = room.state.turns.iter();
+        let Some(idle) = turns.position(|turn| !is_awaited(room, turn)) else {
             return;
         };
         room.state.turns.remove(idle);

@@ -69,10 +69,8 @@ impl RoomRules {
             Some(member) => member.seat,
             None => add(room, Some(account), None, MemberStanding::Seated),
         };
-        let before = room
-            .members
-            .iter()
-            .filter(|member| member.is_person() && member.seat <= seat);
+        let members = room.members.iter();
+        let before = members.filter(|member| member.is_person() && member.seat <= seat);
         let guest = format!("{NAMELESS} {}", before.count());
         // A person must not be mistaken for one of the world's characters, who may join or be mentioned later.
         let is_cast = |name: &str| self.world.find(name).is_some_and(|me| me.is_public());
@@ -140,15 +138,10 @@ impl RoomRules {
 
     /// Stops characters talking among themselves if someone has come to the table since `before`.
     pub fn make_room_for_newcomers(room: &mut Room, before: &Room) {
-        let is_new = |member: &RoomMember| {
-            !before
-                .member(member.seat)
-                .is_some_and(RoomMember::is_present)
-        };
-        if room.present().any(is_new) {
-            room.state
-                .turns
-                .retain(|turn| turn.kind != RoomTurnKind::GoOn || turn.whisper);
+        let was_there = |seat| before.member(seat).is_some_and(RoomMember::is_present);
+        if room.present().any(|member| !was_there(member.seat)) {
+            let turns = &mut room.state.turns;
+            turns.retain(|turn| turn.kind != RoomTurnKind::GoOn || turn.whisper);
         }
     }
 
@@ -158,24 +151,16 @@ impl RoomRules {
     pub fn find_seat(&self, room: &Room, text: &str) -> Option<SeatNumber> {
         let text = text.trim().to_lowercase();
         if let Ok(seat) = text.parse() {
-            return room
-                .member(seat)
-                .filter(|member| member.has_seat())
-                .map(|member| member.seat);
+            return room.member(seat)?.has_seat().then_some(seat);
         }
         let is_called = |member: &&RoomMember| {
-            let slugs = self
-                .character(room, member)
-                .into_iter()
-                .flat_map(|me| [&me.slug, me.address()]);
+            let character = self.character(room, member).into_iter();
+            let slugs = character.flat_map(|me| [&me.slug, me.address()]);
             slugs.map(Slug::as_str).any(|slug| slug == text) || member.name.to_lowercase() == text
         };
         let has_word = |member: &&RoomMember| {
-            member
-                .name
-                .to_lowercase()
-                .split(' ')
-                .any(|word| word == text)
+            let name = member.name.to_lowercase();
+            name.split(' ').any(|word| word == text)
         };
         let mut found: Vec<_> = room.seated().filter(is_called).collect();
         if found.is_empty() {

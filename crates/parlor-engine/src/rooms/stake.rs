@@ -38,20 +38,12 @@ pub(super) fn keenest(
     let named = Addressing::of(room, &line.text, line.seat).named;
     let (state, mut roll) = (&room.state, dice.roll("stake"));
     let stakes = listeners.iter().map(|(seat, me)| {
-        let mut interests = me
-            .likes
-            .iter()
-            .chain(&me.dislikes)
-            .flat_map(|text| stems(text));
+        let interests = me.likes.iter().chain(&me.dislikes);
+        let mut interests = interests.flat_map(|text| stems(text));
         let is_touched = named.contains(seat) || interests.any(|stem| said.contains(&stem));
-        let bond = state
-            .bonds
-            .get(seat)
-            .and_then(|bonds| bonds.get(&line.seat));
-        let silent = state
-            .spoke
-            .get(seat)
-            .map_or(LONG_SILENCE, |last| line.order.saturating_sub(*last));
+        let bond = state.bonds.get(seat).and_then(|with| with.get(&line.seat));
+        let spoke = state.spoke.get(seat);
+        let silent = spoke.map_or(LONG_SILENCE, |last| line.order.saturating_sub(*last));
         let is_partner = state.partners.get(&line.seat) == Some(seat) || line.to.contains(seat);
         let stake = TOPIC * f64::from(is_touched)
             + BOND * bond.map_or(0.0, |bond| bond.abs())
@@ -68,13 +60,9 @@ pub(super) fn keenest(
 }
 
 fn stems(text: &str) -> impl Iterator<Item = String> {
-    let telling = words::query(text)
-        .into_iter()
-        .filter(|word| !is_filler(word));
-    telling.map(|word| {
-        word.trim_end_matches('s')
-            .chars()
-            .take(STEM_CHARS)
-            .collect()
+    let words = words::query(text).into_iter();
+    words.filter(|word| !is_filler(word)).map(|word| {
+        let singular = word.trim_end_matches('s');
+        singular.chars().take(STEM_CHARS).collect()
     })
 }

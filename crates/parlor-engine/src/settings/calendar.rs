@@ -8,8 +8,7 @@
 //! | `2027-02-06..2027-02-08` | in that year only |
 //! | `2027-02-06, 2028-01-26` | a list |
 
-use chrono::{Datelike, Days as Count, NaiveDate};
-use std::cmp::Ordering;
+use chrono::{Datelike, NaiveDate, TimeDelta};
 
 /// The syntax of days, as a regular expression.
 pub const PATTERN: &str = concat!(
@@ -108,14 +107,7 @@ impl Day {
                 let mut days = (1..=day).rev();
                 days.find_map(|day| NaiveDate::from_ymd_opt(year, month, day))
             }
-            Self::Easter(offset) => {
-                let count = Count::new(offset.unsigned_abs());
-                let easter = easter(year)?;
-                match offset.cmp(&0) {
-                    Ordering::Less => easter.checked_sub_days(count),
-                    _ => easter.checked_add_days(count),
-                }
-            }
+            Self::Easter(offset) => easter(year)?.checked_add_signed(TimeDelta::try_days(offset)?),
             Self::Dated(date) => (date.year() == year).then_some(date),
         }
     }

@@ -70,7 +70,6 @@ impl Moods {
     #[must_use]
     pub fn is_conflict(&self, sides: impl Iterator<Item = Side>) -> bool {
         let (fors, againsts, all) = count(sides);
-        #[expect(clippy::cast_precision_loss, reason = "a handful of participants")]
         let share = fors.min(againsts) as f64 / all.max(1) as f64;
         share >= self.conflict
     }
@@ -97,22 +96,17 @@ impl Moods {
             Side::Against => againsts <= fors,
             Side::Neutral => false,
         };
-        let mut hurt = 0;
-        let mut spared = false;
+        let mut is_anyone_hurt = false;
         for feeling in feelings.iter_mut() {
             if feeling.mood == Mood::Unhappy {
                 feeling.unhappy_count = feeling.unhappy_count.saturating_add(1);
-                hurt += 1;
-            } else if loses(feeling.side) {
-                if roll.chance(self.hurts(feeling.neuroticism)) {
-                    feeling.mood = Mood::Unhappy;
-                    hurt += 1;
-                } else {
-                    spared = true;
-                }
+                is_anyone_hurt = true;
+            } else if loses(feeling.side) && roll.chance(self.hurts(feeling.neuroticism)) {
+                feeling.mood = Mood::Unhappy;
+                is_anyone_hurt = true;
             }
         }
-        if hurt > 0 || !spared {
+        if is_anyone_hurt {
             return;
         }
         let spared = feelings.iter_mut().filter(|feeling| loses(feeling.side));

@@ -36,10 +36,6 @@ impl Nuance {
         for value in &mut traits {
             // Sixteen bits of the id's hash for each trait.
             bits = mix(bits);
-            #[expect(
-                clippy::cast_possible_truncation,
-                reason = "the lowest bits are wanted"
-            )]
             let unit = f64::from(bits as u16) / f64::from(u16::MAX);
             *value = (*value + self.spread * (2.0 * unit - 1.0)).clamp(0.0, 1.0);
         }
@@ -49,7 +45,6 @@ impl Nuance {
 
 /// One round of SplitMix64 over both halves.
 fn mix(bits: u128) -> u128 {
-    #[expect(clippy::cast_possible_truncation, reason = "both halves go in")]
     let mut z = ((bits >> 64) as u64 ^ bits as u64).wrapping_add(0x9e37_79b9_7f4a_7c15);
     z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);

@@ -125,19 +125,22 @@ impl Runaway {
     /// The outcome of an attempt to win `name` back.
     pub fn call(&self, name: &str, difficulty: Difficulty, roll: &mut Roll) -> RecoveryAttempt {
         let succeeds = self.comes_back(difficulty, roll);
-        let (difficulty_after, text) = if succeeds {
-            let text = format!("{name} peeked round the corner, sniffed, and came home with you.");
-            (difficulty, text)
+        let (difficulty_after, deed) = if succeeds {
+            (
+                difficulty,
+                "peeked round the corner, sniffed, and came home with you",
+            )
         } else {
-            let text =
-                format!("{name} listened to all of it, and then went a little further away.");
-            (difficulty.harder(), text)
+            (
+                difficulty.harder(),
+                "listened to all of it, and then went a little further away",
+            )
         };
         RecoveryAttempt {
             succeeds,
             price: self.price(difficulty),
             difficulty: difficulty_after,
-            text,
+            text: format!("{name} {deed}."),
         }
     }
 }

@@ -39,7 +39,6 @@ impl Synergy {
         if members.len() < 2 {
             return;
         }
-        #[expect(clippy::cast_precision_loss, reason = "a handful of participants")]
         let mean = members.iter().map(|place| opinions[*place]).sum::<f64>() / members.len() as f64;
         for place in members {
             opinions[place] += self.pull * (mean - opinions[place]);

@@ -1,6 +1,6 @@
 //! Who goes, with whom, to where: by preference and dice.
 
-use super::{Departure, Stop};
+use super::{Departure, Stop, is_home};
 use crate::settings::travel::Travel;
 use parlor_model::dice::Roll;
 use parlor_model::travel::Occupant;
@@ -25,25 +25,16 @@ const STRANGER: f64 = 8.0;
 pub(super) fn choose(stop: &Stop<'_>, travel: &Travel) -> Option<Departure> {
     let people = stop.people();
     let mut roll = stop.dice.roll("travel");
-    let first = {
-        let weight = |(here, who): &(&Occupant, &Arc<Character>)| {
-            if wants_home(stop.world, who, here, stop.place, travel) {
-                1.0 + WEARY
-            } else {
-                1.0
-            }
-        };
-        let weights: Vec<f64> = people.iter().map(weight).collect();
-        pick(&mut roll, &weights)?
+    let weight = |(here, who): &(&Occupant, &Arc<Character>)| {
+        1.0 + WEARY * f64::from(wants_home(stop, travel, here, who))
     };
+    let weights: Vec<f64> = people.iter().map(weight).collect();
+    let first = pick(&mut roll, &weights)?;
     let (here, leader) = *people.get(first)?;
     let aim = destination(stop, travel, here, leader, &mut roll)?;
     let to = stop.way_to(&aim)?;
     let mut go = vec![leader.clone()];
-    let group_max = usize::try_from(travel.group_max).unwrap_or(usize::MAX);
-    let group_max = stop
-        .room_at(&to)
-        .map_or(group_max, |room| room.min(group_max));
+    let group_max = stop.group_max(travel, &to);
     for (n, (here, other)) in people.iter().enumerate() {
         if n == first {
             continue;
@@ -66,11 +57,7 @@ fn comes_along(
     (here, who): (&Occupant, &Arc<Character>),
     to: &Place,
 ) -> f64 {
-    let is_home = stop
-        .world
-        .home_of(who)
-        .is_some_and(|home| home.slug == to.slug);
-    if wants_home(stop.world, who, here, stop.place, travel) && !is_home {
+    if wants_home(stop, travel, here, who) && !is_home(stop.world, who, &to.slug) {
         return 0.0;
     }
     let are_friends = leader.friends.contains(&who.slug) || who.friends.contains(&leader.slug);
@@ -78,16 +65,9 @@ fn comes_along(
     travel.company * base
 }
 
-fn wants_home(
-    world: &World,
-    who: &Character,
-    here: &Occupant,
-    place: &Place,
-    travel: &Travel,
-) -> bool {
-    let is_away = world
-        .home_of(who)
-        .is_some_and(|home| home.slug != place.slug);
+fn wants_home(stop: &Stop<'_>, travel: &Travel, here: &Occupant, who: &Character) -> bool {
+    let home = stop.world.home_of(who);
+    let is_away = home.is_some_and(|home| home.slug != stop.place.slug);
     is_away && here.tired >= travel.tired_after
 }
 
@@ -100,7 +80,7 @@ fn destination(
 ) -> Option<Arc<Place>> {
     let world = stop.world;
     let is_open = |place: &Arc<Place>| stop.has_room(place) && stop.way_to(place).is_some();
-    if wants_home(world, leader, here, stop.place, travel)
+    if wants_home(stop, travel, here, leader)
         && let Some(home) = world.home_of(leader).filter(|home| is_open(home))
     {
         return Some(home.clone());
@@ -109,12 +89,8 @@ fn destination(
     let open: Vec<&Arc<Place>> = places
         .filter(|place| place.slug != stop.place.slug && is_open(place))
         .collect();
-    let weights: Vec<f64> = open
-        .iter()
-        .map(|place| liking(world, leader, place))
-        .collect();
-    open.get(pick(roll, &weights)?)
-        .map(|place| (*place).clone())
+    let weights = Vec::from_iter(open.iter().map(|place| liking(world, leader, place)));
+    open.get(pick(roll, &weights)?).copied().cloned()
 }
 
 /// How much a character likes going to a place. The base is 1, or 0 for a place that is only a passage.
@@ -123,10 +99,7 @@ fn liking(world: &World, who: &Character, place: &Place) -> f64 {
     if who.haunts.contains(&place.slug) {
         liking += HAUNT;
     }
-    if world
-        .home_of(who)
-        .is_some_and(|home| home.slug == place.slug)
-    {
+    if is_home(world, who, &place.slug) {
         liking += HOME;
     }
     let is_liked = |draw: &&String| who.likes.iter().any(|like| like.eq_ignore_ascii_case(draw));

@@ -41,18 +41,14 @@ pub fn incident_of(place: &Place, departure: &Departure, words: Option<String>) 
     let plain = || plain(place, departure);
     let text = words.map(one_line).filter(|text| !text.is_empty());
     let text = fit(text.unwrap_or_else(plain)).unwrap_or_else(plain);
-    let (told, consequence) = match text.rsplit_once("; ") {
-        Some((told, consequence)) => (told, consequence.trim_end_matches('.').to_owned()),
-        None => (text.as_str(), onward(departure)),
+    let (event, consequence) = match text.rsplit_once("; ") {
+        Some((event, consequence)) => (event, consequence.trim_end_matches('.').to_owned()),
+        None => (text.as_str(), format!("off to {}", departure.to.name)),
     };
-    let took_part = departure
-        .go
-        .iter()
-        .chain(departure.stay.iter().filter(|c| mentions(told, &c.name)))
-        .map(|c| c.name.clone())
-        .collect();
+    let named = departure.stay.iter().filter(|c| mentions(event, &c.name));
+    let took_part = departure.go.iter().chain(named).map(|c| c.name.clone());
     Incident {
-        took_part,
+        took_part: took_part.collect(),
         consequence,
         text,
     }
@@ -69,33 +65,25 @@ fn fit(text: String) -> Option<String> {
     if fits(&text) {
         return Some(text);
     }
-    let (told, _) = text.rsplit_once("; ")?;
-    let told = format!("{told}.");
-    fits(&told).then_some(told)
+    let (event, _) = text.rsplit_once("; ")?;
+    let event = format!("{event}.");
+    fits(&event).then_some(event)
 }
 
 fn plain(place: &Place, departure: &Departure) -> String {
     let who = list(&names(&departure.go));
-    let verb = if departure.go.len() == 1 {
-        "leaves"
-    } else {
-        "leave"
-    };
+    let count = departure.go.len();
+    let verb = if count == 1 { "leaves" } else { "leave" };
     let text = format!("{who} {verb} {} for {}.", place.name, departure.to.name);
     if fits(&text) {
         return text;
     }
-    let count = departure.go.len();
     let all = format!("{count} of them leave for {}.", departure.to.name);
     if fits(&all) {
         all
     } else {
         format!("{count} of them leave.")
     }
-}
-
-fn onward(departure: &Departure) -> String {
-    format!("off to {}", departure.to.name)
 }
 
 pub(super) fn names(characters: &[Arc<Character>]) -> Vec<Name> {

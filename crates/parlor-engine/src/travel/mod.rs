@@ -102,10 +102,7 @@ impl Stop<'_> {
         if state == MoveState::Arrived || self.record.run != Some(self.arrival.run) {
             return Onward::Nothing;
         }
-        if !self.arrival.leads_on() || self.record.relieved {
-            return Onward::Stay;
-        }
-        if self.world.places.len() < 2 {
+        if !self.arrival.leads_on() || self.record.relieved || self.world.places.len() < 2 {
             return Onward::Stay;
         }
         let departure = self.passing().or_else(|| choose::choose(self, travel));
@@ -151,8 +148,10 @@ impl Stop<'_> {
         to: Arc<Place>,
         aim: &Arc<Place>,
     ) -> Departure {
+        let here = self.people().into_iter().map(|(_, who)| who);
+        let stay = here.filter(|who| !go.iter().any(|leaver| leaver.slug == who.slug));
         Departure {
-            stay: self.stays(&go),
+            stay: stay.cloned().collect(),
             bound_for: (aim.slug != to.slug).then(|| aim.clone()),
             go,
             to,
@@ -170,22 +169,16 @@ impl Stop<'_> {
             return Some(0);
         }
         let capacity = place.capacity?;
-        let n = self
-            .world
-            .places
-            .iter()
-            .position(|p| p.slug == place.slug)?;
+        let mut places = self.world.places.iter();
+        let n = places.position(|p| p.slug == place.slug)?;
         let crowd = self.record.crowds.get(n).copied().unwrap_or(0);
         Some(usize::try_from(capacity.saturating_sub(crowd)).unwrap_or(usize::MAX))
     }
 
-    /// The characters who stay if `go` leave.
-    pub(crate) fn stays(&self, go: &[Arc<Character>]) -> Vec<Arc<Character>> {
-        let people = self.people().into_iter().map(|(_, character)| character);
-        people
-            .filter(|character| !go.iter().any(|leaver| leaver.slug == character.slug))
-            .cloned()
-            .collect()
+    /// How many may leave together for `to`.
+    pub(crate) fn group_max(&self, travel: &Travel, to: &Place) -> usize {
+        let room = self.room_at(to).unwrap_or(usize::MAX);
+        room.min(travel.group_max as usize)
     }
 
     /// The effects of the arrival and, if there is one, of the departure that follows.
@@ -207,19 +200,12 @@ impl Stop<'_> {
         let Some((departure, incident, by)) = departure else {
             return effects;
         };
-        let tired = |slug: &Slug| {
-            let mut here = self.record.here.iter();
-            here.find(|here| here.slug == *slug)
-                .map_or(0, |here| here.tired)
+        let on_the_way = |who: &Arc<Character>| {
+            let here = self.record.here.iter().find(|here| here.slug == who.slug);
+            let tired = here.map_or(0, |here| here.tired);
+            traveller(self.world, who, tired, &departure.to.slug)
         };
-        let travellers: Vec<_> = departure
-            .go
-            .iter()
-            .map(|character| {
-                let tired = tired(&character.slug);
-                traveller(self.world, character, tired, &departure.to.slug)
-            })
-            .collect();
+        let travellers: Vec<_> = departure.go.iter().map(on_the_way).collect();
         let made = Move {
             id: Move::onward_id(arrival.id),
             world: self.world.name.clone(),
@@ -252,13 +238,15 @@ impl Stop<'_> {
 /// A character's tiredness after travelling to `to`.
 #[must_use]
 pub fn traveller(world: &World, character: &Character, tired: u32, to: &Slug) -> Traveller {
-    let is_home = world
-        .home_of(character)
-        .is_some_and(|home| home.slug == *to);
+    let is_home = is_home(world, character, to);
     Traveller {
         slug: character.slug.clone(),
         tired: if is_home { 0 } else { tired.saturating_add(1) },
     }
+}
+
+fn is_home(world: &World, who: &Character, place: &Slug) -> bool {
+    world.home_of(who).is_some_and(|home| home.slug == *place)
 }
 
 /// The envelope of a move, on its way to the place, due one pace later.

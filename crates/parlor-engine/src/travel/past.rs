@@ -47,12 +47,8 @@ pub fn past(arrival: &Move, lately: &[Move], window: u32) -> String {
     }
     for made in elsewhere {
         let place = made.from.as_ref().map_or("", |from| from.name.as_str());
-        let _ = writeln!(
-            text,
-            "* {} at {place}: {}",
-            travellers(made),
-            made.incident.text
-        );
+        let who = travellers(made);
+        let _ = writeln!(text, "* {who} at {place}: {}", made.incident.text);
     }
     text
 }

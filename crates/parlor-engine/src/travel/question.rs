@@ -70,13 +70,8 @@ pub fn question_of(stop: &Stop<'_>, travel: &Travel) -> TravelQuestion {
     }
     let mut task = "Other places:\n".to_owned();
     for place in &open {
-        let _ = writeln!(
-            task,
-            "- {}: {}{}",
-            place.name,
-            place.about,
-            way(stop, place)
-        );
+        let way = way(stop, place);
+        let _ = writeln!(task, "- {}: {}{way}", place.name, place.about);
     }
     let _ = write!(
         task,
@@ -198,10 +193,7 @@ impl TravelChoice {
         let aim = places.find(|place| place.name == self.to && place.slug != stop.place.slug)?;
         let to = stop.way_to(aim)?;
         let people = stop.people();
-        let group_max = usize::try_from(travel.group_max).unwrap_or(usize::MAX);
-        let group_max = stop
-            .room_at(&to)
-            .map_or(group_max, |room| room.min(group_max));
+        let group_max = stop.group_max(travel, &to);
         let mut go: Vec<Arc<Character>> = Vec::with_capacity(self.go.len().min(group_max));
         for name in &self.go {
             let found = people.iter().find(|(_, c)| c.name == *name);
@@ -217,7 +209,7 @@ impl TravelChoice {
         }
         let incident = Incident {
             text: one_line(self.scene.clone()),
-            took_part: go.iter().map(|c| c.name.clone()).collect(),
+            took_part: names(&go),
             consequence: one_line(self.consequence.clone()),
         };
         Some((stop.departure(go, to, aim), incident))

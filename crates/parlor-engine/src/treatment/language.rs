@@ -105,7 +105,7 @@ impl Languages {
     }
 
     fn read(files: &[(&str, &str)]) -> Result<Self, String> {
-        let mut vocabulary = Lexicon::new();
+        let mut vocabulary = Lexicon::default();
         let mut languages = Vec::new();
         for (name, text) in files {
             let file = toml::from_str(text).map_err(|error| format!("{name}: {error}"))?;
@@ -158,22 +158,11 @@ impl Languages {
 impl Language {
     fn new(file: &TreatmentFile, vocabulary: &mut Lexicon) -> Result<Self, String> {
         let treatment = PatternMeaning::Treatment;
+        let hostile = treatment(Treatment::Hostile);
         let parts = [
-            (
-                &file.hostile.anywhere,
-                treatment(Treatment::Hostile),
-                Scope::Clause,
-            ),
-            (
-                &file.hostile.sentence,
-                treatment(Treatment::Hostile),
-                Scope::Sentence,
-            ),
-            (
-                &file.hostile.line,
-                treatment(Treatment::Hostile),
-                Scope::Line,
-            ),
+            (&file.hostile.anywhere, hostile, Scope::Clause),
+            (&file.hostile.sentence, hostile, Scope::Sentence),
+            (&file.hostile.line, hostile, Scope::Line),
             (&file.polite, treatment(Treatment::Polite), Scope::Clause),
             (&file.kind, treatment(Treatment::Kind), Scope::Clause),
             (&file.elsewhere, PatternMeaning::Elsewhere, Scope::Clause),
@@ -255,11 +244,9 @@ impl Language {
     }
 
     fn around(&self, words: &[WordId]) -> Option<usize> {
-        let is_listener = words.first() == Some(&LISTENER);
-        if is_listener {
-            Some(1)
-        } else {
-            self.around.longest(words)
+        match words {
+            [LISTENER, ..] => Some(1),
+            _ => self.around.longest(words),
         }
     }
 

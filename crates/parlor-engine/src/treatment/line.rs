@@ -89,17 +89,10 @@ impl Tokenizer<'_> {
                 self.line.words.push(number.unwrap_or_default());
             }
             LineToken::Dense(run) => {
-                let name = self
-                    .names
-                    .iter()
-                    .find(|name| run.starts_with(name.as_str()));
-                let rest = match name {
-                    Some(name) => {
-                        self.line.words.push(LISTENER);
-                        &run[name.len()..]
-                    }
-                    None => run,
-                };
+                let mut names = self.names.iter();
+                let after_name = names.find_map(|name| run.strip_prefix(name.as_str()));
+                self.line.words.extend(after_name.map(|_| LISTENER));
+                let rest = after_name.unwrap_or(run);
                 self.line.words.extend(self.vocabulary.split(rest));
             }
             LineToken::Pause => self.end_clause(),

@@ -1,7 +1,7 @@
 //! Word patterns, as written in the files in `languages/`.
 
 use super::tokens::{LineToken, cut, fold};
-use foldhash::{HashMap, HashMapExt};
+use foldhash::HashMap;
 use std::collections::BTreeMap;
 
 /// A word's id. 0 is any word that no file contains.
@@ -20,13 +20,6 @@ pub(super) struct Lexicon {
 }
 
 impl Lexicon {
-    pub(super) fn new() -> Self {
-        Self {
-            numbers: HashMap::new(),
-            dense_max: 0,
-        }
-    }
-
     /// An exclusive upper bound on word ids.
     pub(super) fn len(&self) -> usize {
         self.numbers.len() + LISTENER as usize + 1

@@ -81,14 +81,12 @@ impl LineReading {
     pub(super) fn treatment(&self) -> Option<Treatment> {
         use Treatment::{Hostile, Kind, Polite};
         let is_whole = self.sentences.iter().all(|sentence| sentence.is_understood);
-        let counting = self
-            .findings
-            .iter()
-            .filter_map(|found| match found.meaning {
-                PatternMeaning::Treatment(Polite) => Some(Polite),
-                PatternMeaning::Treatment(other) => self.is_aimed(found, is_whole).then_some(other),
-                PatternMeaning::Elsewhere => None,
-            });
+        let findings = self.findings.iter();
+        let counting = findings.filter_map(|found| match found.meaning {
+            PatternMeaning::Treatment(Polite) => Some(Polite),
+            PatternMeaning::Treatment(other) => self.is_aimed(found, is_whole).then_some(other),
+            PatternMeaning::Elsewhere => None,
+        });
         counting.fold(None, |before, next| match (before, next) {
             (Some(Hostile), Kind) | (Some(Kind), Hostile) => None,
             (Some(Kind), Polite) => before,
