@@ -83,14 +83,11 @@ impl Openings {
     /// # Errors
     /// Fails if the bus doesn't accept an envelope.
     pub async fn release(&self, bus: &dyn Bus) -> anyhow::Result<()> {
-        let all: Vec<_> = self
-            .rows
-            .iter()
-            .map(|row| OutgoingEnvelope {
-                inbox: row.inbox.clone(),
-                envelope: row.envelope.clone(),
-            })
-            .collect();
+        let outgoing = |row: &OutboxRow| OutgoingEnvelope {
+            inbox: row.inbox.clone(),
+            envelope: row.envelope.clone(),
+        };
+        let all: Vec<_> = self.rows.iter().map(outgoing).collect();
         for result in bus.publish(&all).await {
             result?;
         }
@@ -132,12 +129,8 @@ pub async fn until_closed(
     };
     let started = Instant::now();
     while started.elapsed() < patience {
-        if store
-            .conversations(&active, None, 1)
-            .await?
-            .items
-            .is_empty()
-        {
+        let page = store.conversations(&active, None, 1).await?;
+        if page.items.is_empty() {
             return Ok(started.elapsed());
         }
         tokio::time::sleep(every).await;

@@ -54,25 +54,15 @@ impl Node {
     /// # Errors
     /// Fails if the bus refuses the world.
     pub async fn start_with(options: NodeOptions, runtime: WorldRuntime) -> anyhow::Result<Self> {
-        let NodeOptions {
-            world,
-            store,
-            bus,
-            clock,
-            ..
-        } = &options;
+        let (world, bus) = (&options.world, &options.bus);
         bus.declare(&world.topology()).await?;
         let runner = Arc::new(StepRunner::new(
             vec![runtime],
-            store.clone(),
-            clock.clone(),
+            options.store.clone(),
+            options.clock.clone(),
             bus.capabilities().durable,
         ));
-        let sweeps = if options.sweeps {
-            vec![world.name.clone()]
-        } else {
-            Vec::new()
-        };
+        let sweeps = Vec::from_iter(options.sweeps.then(|| world.name.clone()));
         let (service, relay) = Relay::new(runner.clone(), bus.clone(), RelayOptions { sweeps });
         let cancel = CancellationToken::new();
         let mut tasks = JoinSet::new();
@@ -148,20 +138,12 @@ fn characters(
         load: Concurrency::default(),
         handling: Handling::default(),
     };
-    Ok(CharacterRole::new(
-        role,
-        runner.clone(),
-        options.bus.clone(),
-        relay.clone(),
-    ))
+    let bus = options.bus.clone();
+    Ok(CharacterRole::new(role, runner.clone(), bus, relay.clone()))
 }
 
 /// Display names of a whole cast.
 #[must_use]
 pub fn whole_cast(world: &World) -> Vec<String> {
-    world
-        .cast
-        .iter()
-        .map(|character| character.name.to_string())
-        .collect()
+    world.cast.iter().map(|one| one.name.to_string()).collect()
 }

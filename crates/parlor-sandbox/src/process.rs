@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader, Lines};
+use tokio::io::{AsyncBufReadExt, BufReader, Lines};
 use tokio::process::{Child, ChildStdout, Command};
 
 /// How long a process may take to start or stop.
@@ -54,15 +54,10 @@ impl ServerProcess {
             .kill_on_drop(true);
         let started = Instant::now();
         let mut child = command.spawn().with_context(|| {
-            format!(
-                "'{}' can't be started: cargo build --release -p parlor",
-                program.display()
-            )
+            let program = program.display();
+            format!("'{program}' can't be started: cargo build --release -p parlor")
         })?;
-        let stdout = child
-            .stdout
-            .take()
-            .context("its standard output is piped")?;
+        let stdout = child.stdout.take().context("its output is not piped")?;
         Ok(Self {
             child,
             lines: BufReader::new(stdout).lines(),
@@ -98,8 +93,7 @@ impl ServerProcess {
         let Self { child, lines, .. } = self;
         let mut rest = lines.into_inner();
         let reader = tokio::spawn(async move {
-            let mut buffer = [0u8; 8192];
-            while rest.read(&mut buffer).await.is_ok_and(|n| n > 0) {}
+            let _ = tokio::io::copy(&mut rest, &mut tokio::io::sink()).await;
         });
         RunningServer { child, reader }
     }
@@ -147,16 +141,12 @@ impl RunningServer {
         }
         let ended = tokio::time::timeout(PATIENCE, self.child.wait()).await;
         self.reader.abort();
-        match ended {
-            Ok(status) => {
-                status?;
-                Ok(())
-            }
-            Err(_) => {
-                self.child.kill().await?;
-                bail!("the server did not end within {PATIENCE:?} and was killed")
-            }
-        }
+        let Ok(status) = ended else {
+            self.child.kill().await?;
+            bail!("the server did not end within {PATIENCE:?} and was killed")
+        };
+        status?;
+        Ok(())
     }
 }
 

@@ -24,18 +24,12 @@ impl Samples {
     /// not exceed. 0 if there are no samples.
     #[must_use]
     pub fn quantile(&self, q: f64) -> f64 {
-        let n = self.sorted.len();
-        #[expect(
-            clippy::cast_possible_truncation,
-            clippy::cast_sign_loss,
-            clippy::cast_precision_loss,
-            reason = "0..=n, and n is far below 2^52"
-        )]
-        let rank = (q.clamp(0.0, 1.0) * n as f64).ceil() as usize;
-        self.sorted
-            .get(rank.saturating_sub(1))
-            .copied()
-            .unwrap_or(0.0)
+        let rank = (q.clamp(0.0, 1.0) * self.len() as f64).ceil() as usize;
+        self.at(rank.saturating_sub(1))
+    }
+
+    fn at(&self, index: usize) -> f64 {
+        self.sorted.get(index).copied().unwrap_or(0.0)
     }
 
     /// How many.
@@ -53,17 +47,11 @@ impl Samples {
     /// The median, minimum and maximum.
     #[must_use]
     pub fn spread(&self) -> Spread {
-        let n = self.sorted.len();
-        let at = |i: usize| self.sorted.get(i).copied().unwrap_or(0.0);
-        let median = if n.is_multiple_of(2) {
-            f64::midpoint(at((n / 2).saturating_sub(1)), at(n / 2))
-        } else {
-            at(n / 2)
-        };
+        let last = self.len().saturating_sub(1);
         Spread {
-            median,
-            min: at(0),
-            max: at(n.saturating_sub(1)),
+            median: f64::midpoint(self.at(last / 2), self.at(self.len() / 2)),
+            min: self.at(0),
+            max: self.at(last),
         }
     }
 }
