@@ -80,7 +80,6 @@ pub enum BuildError {
     UnknownDialect {
         /// The character or fallback that names the dialect.
         user: String,
-        /// The missing dialect.
         name: String,
     },
 }
@@ -147,7 +146,6 @@ pub fn build(world: &World, options: &BuildOptions) -> Result<BuiltDialects, Bui
 
 /// Maximum number of names that a grammar looks for in each heard line. A larger cast is cut off.
 const NAMES_MAX: usize = 1_000;
-/// Token limit for a decision.
 const DECISION_TOKENS_MAX: u32 = 400;
 
 /// The decision model for the world's dialect `name`, backed by its language model. `None` if there is no model, in

@@ -9,11 +9,8 @@ use std::collections::{BTreeMap, HashMap};
 /// A period of time in UTC. Weeks start on Monday.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BondPeriod {
-    /// An hour.
     Hour,
-    /// A day.
     Day,
-    /// A week.
     Week,
 }
 
@@ -33,9 +30,7 @@ impl BondPeriod {
 pub struct BondFigures {
     /// When the first line was said, or when its period began.
     pub start: DateTime<Utc>,
-    /// When the last line was said.
     pub last_at: DateTime<Utc>,
-    /// The number of lines.
     pub lines: u32,
     /// Their mean sentiment.
     pub warmth: f64,
@@ -64,17 +59,13 @@ impl BondFigures {
 /// One direction of a pair's relationship.
 #[derive(Debug, Clone, PartialEq)]
 pub struct BondEdge {
-    /// Who speaks.
     pub from: Name,
-    /// To whom.
     pub to: Name,
-    /// The totals over all time.
     pub total: BondFigures,
     /// For each period with lines, oldest first.
     pub periods: Vec<BondFigures>,
 }
 
-/// The relevant data of a line between a pair.
 struct PairLine {
     at: DateTime<Utc>,
     sentiment: f64,

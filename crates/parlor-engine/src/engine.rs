@@ -63,7 +63,6 @@ impl Engine {
         })
     }
 
-    /// The world.
     #[must_use]
     pub fn world(&self) -> &Arc<World> {
         &self.world
@@ -75,19 +74,16 @@ impl Engine {
         self.pace
     }
 
-    /// The seed of the dice.
     #[must_use]
     pub fn seed(&self) -> u64 {
         self.seed
     }
 
-    /// The travel settings, in a world that has them.
     #[must_use]
     pub fn travel(&self) -> Option<&Travel> {
         self.travel.as_ref()
     }
 
-    /// How bots behave, in a world that has them.
     #[must_use]
     pub fn bots(&self) -> Option<&Bots> {
         self.bots.as_ref()

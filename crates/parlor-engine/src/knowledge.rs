@@ -18,7 +18,6 @@ pub enum TalkKind {
 /// A line that carries the queried information: it contains the words, or gossip links it to one that does.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WitnessedLine {
-    /// Its id.
     pub id: MessageId,
     /// Its conversation, session or room.
     pub conversation: ConversationId,
@@ -26,13 +25,10 @@ pub struct WitnessedLine {
     pub talk: TalkKind,
     /// Its order within that conversation.
     pub order: u32,
-    /// Who said it.
     pub from: Name,
     /// Everybody who said, heard or overheard it.
     pub audience: Vec<Name>,
-    /// The words.
     pub text: String,
-    /// When.
     pub at: DateTime<Utc>,
     /// For gossip: the line that it passes on.
     pub passes_on: Option<MessageId>,
@@ -41,7 +37,6 @@ pub struct WitnessedLine {
 /// Someone who knows the information.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Witness<'a> {
-    /// Their name.
     pub name: &'a Name,
     /// The line from which they first learned it.
     pub line: &'a WitnessedLine,

@@ -22,9 +22,7 @@ use parlor_model::recall::nearness;
 use parlor_model::{Message, Name};
 use std::collections::BTreeMap;
 
-/// The half-life of a mood.
 pub const MOOD_HALF_LIFE: TimeDelta = TimeDelta::minutes(10);
-/// The half-life of a bond.
 pub const BOND_HALF_LIFE: TimeDelta = TimeDelta::days(14);
 
 /// The mood of `one` after the lines that they said or that were said to them. `None` if there are none.

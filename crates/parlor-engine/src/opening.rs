@@ -19,9 +19,7 @@ pub const TOPIC_CHARS_MAX: usize = 500;
 pub struct OpeningRequest {
     /// The first speaker.
     pub from: Option<Arc<Character>>,
-    /// With whom.
     pub to: Option<Arc<Character>>,
-    /// About what.
     pub topic: Option<String>,
     /// The first line.
     pub message: Option<String>,
@@ -29,16 +27,12 @@ pub struct OpeningRequest {
     pub scripted: bool,
 }
 
-/// A conversation about to be opened.
 #[derive(Debug, Clone)]
 pub struct OpenedConversation {
-    /// The conversation.
     pub conversation: Conversation,
-    /// The effects to commit.
     pub effects: Effects,
 }
 
-/// Why a request is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OpeningError {
     /// Nobody talks to themselves.
@@ -46,22 +40,16 @@ pub enum OpeningError {
         "'{0}' can't start a conversation with themselves: name somebody else, or leave 'to' out"
     )]
     Alone(String),
-    /// The cast is too small.
     #[error("a conversation needs two characters, and the cast has fewer")]
     CastTooSmall,
-    /// The topic is too long.
     #[error("the topic has {0} characters, at most {TOPIC_CHARS_MAX} are allowed")]
     TopicTooLong(usize),
-    /// The first line is empty.
     #[error("the message is empty: say something, or leave 'message' out")]
     EmptyMessage,
 }
 
 impl Engine {
     /// Opens a conversation. All ids are derived from `key`, so the same key opens the same conversation.
-    ///
-    /// # Errors
-    /// [`OpeningError`] says what is wrong with the request.
     pub fn open(
         &self,
         wish: OpeningRequest,

@@ -22,7 +22,6 @@ pub enum Decision {
 /// The lines that one event leads to.
 #[derive(Debug)]
 pub struct Plan {
-    /// The event's dice.
     pub dice: Dice,
     /// The exchange with which a conversation ends, including exchanges carried over. `None` means never.
     pub exchanges_max: Option<u32>,
@@ -30,7 +29,6 @@ pub struct Plan {
     pub lines: Vec<PlannedLine>,
 }
 
-/// A line that somebody will say.
 #[derive(Debug)]
 pub struct PlannedLine {
     /// The line's label within its event (`reply`, `gossip`), from which ids are derived.
@@ -39,24 +37,20 @@ pub struct PlannedLine {
     pub conversation: Arc<Conversation>,
     /// True if this line creates the conversation.
     pub opens: bool,
-    /// Who says it.
     pub from: Arc<Character>,
     /// To whom (display names).
     pub to: Vec<Name>,
-    /// Line, aside or scene.
     pub kind: MessageKind,
     /// See [`parlor_model::Message::heard_from`].
     pub heard_from: Vec<Name>,
     /// The line may be said after the conversation has ended. Only for asides.
     pub late: bool,
-    /// Where the words come from.
     pub words: WordSource,
 }
 
 /// Where a line's words come from.
 #[derive(Debug)]
 pub enum WordSource {
-    /// Fixed text.
     Given(String),
     /// A dialect generates them from this prompt.
     Prompt(Box<Prompt>),
@@ -95,7 +89,6 @@ impl PlannedLine {
 
 /// A line that has just been put into words, and what a mechanic may add to it.
 pub struct SettledLine<'a> {
-    /// The message.
     pub message: &'a Arc<Message>,
     /// Its conversation, as it stands before the line.
     pub conversation: &'a Conversation,
@@ -103,11 +96,9 @@ pub struct SettledLine<'a> {
     pub part: &'static str,
     /// True when the line is the last of its conversation.
     pub closes: bool,
-    /// The event's dice.
     pub dice: Dice,
     /// Pause between lines.
     pub pace: Duration,
-    /// The trace that the line belongs to.
     pub trace_id: Uuid,
     /// The line's audience so far.
     pub audience: &'a mut Vec<Name>,

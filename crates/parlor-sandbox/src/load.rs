@@ -12,7 +12,6 @@ use uuid::Uuid;
 
 /// Openings written in one transaction.
 const COMMIT_MAX: usize = 1_000;
-/// Items per page.
 const PAGE: u32 = 1_000;
 
 /// Conversations that are in the store, and whose first speakers have not been asked yet.
@@ -29,14 +28,11 @@ pub struct Counts {
     pub active: u64,
     /// Lines according to the conversations' own counters (exchanges minus those carried over).
     pub lines_counted: u64,
-    /// Lines stored.
     pub lines: u64,
-    /// Asides stored.
     pub asides: u64,
 }
 
 impl Counts {
-    /// Lines plus asides.
     #[must_use]
     pub fn messages(&self) -> u64 {
         self.lines + self.asides

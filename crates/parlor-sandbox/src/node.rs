@@ -13,17 +13,13 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-/// The parts a node is built from.
 pub struct NodeOptions {
-    /// The world.
     pub world: Arc<World>,
     /// Pause between lines.
     pub pace: Duration,
     /// Any store, migrated.
     pub store: Arc<dyn Store>,
-    /// Any bus.
     pub bus: Arc<dyn Bus>,
-    /// The time.
     pub clock: Arc<dyn Clock>,
     /// Display names of the characters it acts for. If empty, it only directs and relays.
     pub acts_for: Vec<String>,
@@ -84,7 +80,6 @@ impl Node {
         })
     }
 
-    /// The node's step runner.
     #[must_use]
     pub fn runner(&self) -> &Arc<StepRunner> {
         &self.runner

@@ -13,9 +13,7 @@ pub struct Samples {
 pub struct Spread {
     /// The middle value, or the mean of the middle two for an even count.
     pub median: f64,
-    /// The smallest value.
     pub min: f64,
-    /// The largest value.
     pub max: f64,
 }
 
@@ -32,19 +30,16 @@ impl Samples {
         self.sorted.get(index).copied().unwrap_or(0.0)
     }
 
-    /// How many.
     #[must_use]
     pub fn len(&self) -> usize {
         self.sorted.len()
     }
 
-    /// True when there are none.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.sorted.is_empty()
     }
 
-    /// The median, minimum and maximum.
     #[must_use]
     pub fn spread(&self) -> Spread {
         let last = self.len().saturating_sub(1);

@@ -15,7 +15,6 @@ pub(super) enum Occasion {
     Last,
 }
 
-/// Occasions by name.
 pub(super) const OCCASIONS: [(&str, Occasion); 5] = [
     ("open", Occasion::Open),
     ("reply", Occasion::Reply),
@@ -57,7 +56,6 @@ struct Entrance {
     by_slug: WordMap<SymbolId>,
 }
 
-/// The entrances of a grammar.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Entrances {
     table: HashMap<(Occasion, Option<CueId>), Entrance, BuildHasherDefault<Fnv>>,

@@ -13,7 +13,6 @@ const STEPS_MAX: usize = 10_000;
 /// Writing this many bytes counts as one step. This also bounds the text that actions save.
 const STEP_BYTES: usize = 100;
 
-/// The state of one line's expansion.
 pub(super) struct Expansion<'a> {
     grammar: &'a Grammar,
     facts: Option<Facts<'a>>,
@@ -36,7 +35,6 @@ impl<'a> Expansion<'a> {
         }
     }
 
-    /// Expands `origin` and returns the text.
     pub(super) fn run(mut self, origin: SymbolId) -> String {
         self.symbol(origin, 0);
         self.out

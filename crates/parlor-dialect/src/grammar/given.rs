@@ -8,7 +8,6 @@ use parlor_model::text::shorten;
 use parlor_model::{Name, Prompt, PromptLine, Purpose};
 use std::borrow::Cow;
 
-/// A symbol that the prompt provides.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum PromptSymbol {
     Me,

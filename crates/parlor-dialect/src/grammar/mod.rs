@@ -97,7 +97,6 @@ enum Feature {
 #[error("{}", .0.join("; "))]
 pub struct InvalidGrammar(pub Vec<String>);
 
-/// A compiled grammar.
 #[derive(Debug, Clone)]
 pub struct Grammar {
     names: SymbolTable,
@@ -127,9 +126,6 @@ impl Grammar {
     }
 
     /// Compiles rules written inline in a world file.
-    ///
-    /// # Errors
-    /// [`InvalidGrammar`], as above.
     pub fn from_rules(rules: &serde_json::Value) -> Result<Self, InvalidGrammar> {
         sheet::from_value(rules).and_then(|sheet| Self::compile(&sheet))
     }

@@ -5,26 +5,17 @@ use parlor_model::text::LINE_CHARS_MAX;
 /// Maximum bytes in a line, at up to four per character.
 pub(super) const BYTES_MAX: usize = 4 * LINE_CHARS_MAX;
 
-/// A modifier.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Modifier {
-    /// First letter upper case.
     Capitalize,
-    /// First letter of each word upper case.
     CapitalizeAll,
     /// `a` or `an` before it.
     Article,
-    /// The plural.
     Plural,
-    /// The past tense.
     Past,
-    /// The plural of the first word.
     FirstPlural,
-    /// All letters upper case.
     Uppercase,
-    /// All letters lower case.
     Lowercase,
-    /// In double quotes.
     InQuotes,
     /// A comma after it, unless it ends with punctuation.
     Comma,
@@ -34,7 +25,6 @@ pub(super) enum Modifier {
     Unknown(Box<str>),
 }
 
-/// The modifiers' names in a grammar.
 pub(super) const NAMES: [&str; 11] = [
     "capitalize",
     "capitalizeAll",
@@ -50,7 +40,6 @@ pub(super) const NAMES: [&str; 11] = [
 ];
 
 impl Modifier {
-    /// The modifier that a grammar calls `name`.
     pub(super) fn new(name: &str, parameters: &[String]) -> Result<Self, String> {
         Ok(match name {
             "capitalize" => Self::Capitalize,

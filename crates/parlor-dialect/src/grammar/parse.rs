@@ -3,14 +3,11 @@
 use super::modifier::Modifier;
 use std::collections::HashMap;
 
-/// A symbol of one grammar.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(super) struct SymbolId(pub(super) u32);
 
-/// A piece of a rule.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum RuleNode {
-    /// Plain text.
     Text(Box<str>),
     /// `#symbol#`.
     Symbol(SymbolId),
@@ -39,7 +36,6 @@ impl RuleNode {
     }
 }
 
-/// A rule.
 pub(super) type Rule = Box<[RuleNode]>;
 
 /// A tag with actions before its symbol or modifiers after it.
@@ -64,12 +60,10 @@ pub(super) enum Action {
     Run(Rule),
 }
 
-/// What is wrong with a rule, and where.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct SyntaxError {
     /// 1-based, counted in characters.
     pub(super) column: usize,
-    /// What is wrong.
     pub(super) message: String,
 }
 
@@ -92,12 +86,10 @@ impl SymbolTable {
         id
     }
 
-    /// The id of `name`, if it has one.
     pub(super) fn find(&self, name: &str) -> Option<SymbolId> {
         self.by_name.get(name).copied()
     }
 
-    /// The name for an id that this table assigned.
     pub(super) fn name(&self, id: SymbolId) -> &str {
         &self.names[id.0 as usize]
     }
@@ -111,7 +103,6 @@ impl SymbolTable {
 /// Maximum nesting depth of tags and actions in one rule.
 const NESTING_MAX: usize = 32;
 
-/// Parses one rule.
 pub(super) fn parse_rule(text: &str, names: &mut SymbolTable) -> Result<Rule, SyntaxError> {
     let mut parser = RuleParser {
         text,

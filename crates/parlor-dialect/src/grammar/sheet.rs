@@ -8,7 +8,6 @@ use std::fmt;
 /// Symbols with their rules, in the file's order.
 pub(super) type Sheet = Vec<(String, Vec<String>)>;
 
-/// Reads the text of a grammar file.
 pub(super) fn read(json: &str) -> Result<Sheet, InvalidGrammar> {
     let raw: Symbols =
         serde_json::from_str(json.trim_start_matches('\u{feff}')).map_err(invalid)?;

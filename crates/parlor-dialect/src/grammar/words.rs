@@ -10,11 +10,9 @@ const HEARD_BYTES_MAX: usize = 2_000;
 /// The allowed length, in characters, of a word that is repeated back to someone.
 const TELLING_CHARS: RangeInclusive<usize> = 3..=24;
 
-/// A cue of one grammar.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(super) struct CueId(pub(super) u16);
 
-/// A word of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct LineWord<'a> {
     /// Letters and digits, with apostrophes inside.
@@ -25,7 +23,6 @@ pub(super) struct LineWord<'a> {
     pub(super) first: bool,
 }
 
-/// The words of a line.
 pub(super) fn words(line: &str) -> LineWords<'_> {
     LineWords {
         line,
@@ -35,7 +32,6 @@ pub(super) fn words(line: &str) -> LineWords<'_> {
     }
 }
 
-/// See [`words`].
 pub(super) struct LineWords<'a> {
     line: &'a str,
     at: usize,
@@ -123,7 +119,6 @@ impl Hasher for Fnv {
     }
 }
 
-/// A map keyed by word.
 pub(super) type WordMap<T> = HashMap<Box<str>, T, BuildHasherDefault<Fnv>>;
 
 /// A phrase that triggers a cue, stored without its first word.
@@ -143,7 +138,6 @@ pub(super) struct LineAnalysis {
     pub(super) phrase_last: bool,
 }
 
-/// Finds cues in lines.
 #[derive(Debug, Clone, Default)]
 pub(super) struct CueIndex {
     by_first: WordMap<Vec<CuePhrase>>,

@@ -46,7 +46,6 @@ enum BreakerPhase {
     Trying { since: DateTime<Utc> },
 }
 
-/// Failures in a row.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 struct FailureStreak {
     failures: u32,
@@ -75,7 +74,6 @@ pub(super) enum BreakerState {
 }
 
 impl Breaker {
-    /// A closed breaker.
     pub(super) fn new(options: BreakerOptions, clock: Arc<dyn Clock>) -> Self {
         Self {
             options,
@@ -114,7 +112,6 @@ impl Breaker {
         }
     }
 
-    /// The state, for the gauge.
     pub(super) fn state(&self) -> BreakerState {
         match *self.state.lock() {
             BreakerPhase::Closed(_) => BreakerState::Closed,

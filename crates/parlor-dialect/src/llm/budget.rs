@@ -15,7 +15,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Maximum number of calls in a lease.
 const LEASE_CALLS_MAX: u64 = 32;
 /// A lease is at most the daily limit divided by this, because a process that dies loses its lease.
 const LEASE_SHARE: u64 = 100;
@@ -42,7 +41,6 @@ pub(super) struct Ticket {
     pub(super) aside: UsageAmount,
 }
 
-/// The budget of one world.
 pub(super) struct WorldBudget {
     world: Slug,
     limits: DailyLimits,

@@ -59,7 +59,6 @@ impl Client {
         Self::behind(gate, named, keys, options, clock, dice)
     }
 
-    /// A client for `named` that goes through `gate`.
     pub(super) fn behind(
         gate: Arc<Gate>,
         named: &NamedModel,

@@ -23,7 +23,6 @@ pub struct Decider {
 }
 
 impl Decider {
-    /// Asks `model`, for decisions of up to `tokens_out_max` tokens.
     #[must_use]
     pub fn new(model: Arc<dyn Model>, tokens_out_max: u32) -> Self {
         Self {

@@ -34,13 +34,11 @@ const CONTEXT_TOKENS_MIN: u32 = 1_024;
 enum ModelChoice {
     /// No model is named anywhere.
     Nobody,
-    /// This model.
     Model(Arc<dyn Model>),
     /// A model is named but can't be used, for this reason.
     Missing(String),
 }
 
-/// A dialect of kind `llm` of one world.
 pub struct LlmDialect {
     choice: ModelChoice,
     /// The models that individual characters name, keyed by the model string as written.
@@ -104,7 +102,6 @@ impl LlmDialect {
         }
     }
 
-    /// True if at least one model is usable.
     #[must_use]
     pub fn has_models(&self) -> bool {
         std::iter::once(&self.choice)

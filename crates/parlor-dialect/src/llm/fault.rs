@@ -41,7 +41,6 @@ impl ErrorContext<'_> {
         ModelError::new(kind, format!("{} at {} {what}", self.name, self.host))
     }
 
-    /// Converts the client library's error.
     pub(super) fn fault(&self, error: &genai::Error) -> ModelError {
         match error {
             genai::Error::HttpError {
@@ -94,7 +93,6 @@ impl ErrorContext<'_> {
         self.error(ModelFault::Garbage, UNREADABLE)
     }
 
-    /// Converts a connection error.
     pub(super) fn connection(&self, error: &reqwest::Error) -> ModelError {
         if error.is_timeout() {
             return self.error(ModelFault::Timeout, TOO_SLOW);
@@ -112,7 +110,6 @@ impl ErrorContext<'_> {
         self.error(ModelFault::Unreachable, &what)
     }
 
-    /// Converts an HTTP error status.
     pub(super) fn status(&self, status: StatusCode, body: &str, headers: &HeaderMap) -> ModelError {
         let said = ProviderError::read(body);
         let kind = kind_of(status, &said);

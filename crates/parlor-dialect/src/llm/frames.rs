@@ -27,7 +27,6 @@ impl StreamTimeout {
         Self { timer, until }
     }
 
-    /// Restarts the timeout.
     pub(super) fn renew(&mut self, patience: Duration) {
         self.until = Instant::now() + patience;
         if self.until < self.timer.deadline() {
@@ -65,7 +64,6 @@ pub(super) struct TokensSoFar {
 }
 
 impl StreamState {
-    /// Inspects one event.
     pub(super) fn see(&self, data: &str) {
         let has = |marks: &[&str]| marks.iter().any(|mark| data.contains(mark));
         if !data.is_empty() {

@@ -51,7 +51,6 @@ impl Gate {
     }
 }
 
-/// A call in flight.
 pub(super) struct CallPermit(metrics::Gauge);
 
 impl Drop for CallPermit {

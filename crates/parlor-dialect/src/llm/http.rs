@@ -14,7 +14,6 @@ use super::spec::{NamedModel, Provider};
 /// The version of Anthropic's API that the requests are written for.
 const ANTHROPIC_VERSION: &str = "2023-06-01";
 
-/// Maximum number of idle connections per provider.
 const IDLE_CONNECTIONS_MAX: usize = 256;
 
 /// Installs ring as the process's TLS provider, unless one is already set. A binary calls this at startup: once it
@@ -33,15 +32,12 @@ pub enum ClientBuildError {
     /// The provider's official endpoint needs a key, and none is set.
     #[error("{model} needs a key: set {variable}, or {variable}_FILE to a file that holds it")]
     NoKey {
-        /// The model.
         model: String,
-        /// The variable that holds the key.
         variable: &'static str,
     },
     /// More models than one process may talk to.
     #[error("there are {0} models already; name fewer different ones")]
     TooMany(usize),
-    /// The HTTP client can't be created.
     #[error("the HTTP client can't be made: {0}")]
     Http(String),
 }

@@ -37,7 +37,6 @@ impl ProviderKey {
         &self.0
     }
 
-    /// True if `text` contains the key.
     pub(crate) fn is_in(&self, text: &str) -> bool {
         text.contains(&self.0)
     }
@@ -55,7 +54,6 @@ impl fmt::Display for ProviderKey {
     }
 }
 
-/// The keys of this process.
 #[derive(Debug, Clone, Default)]
 pub struct ProviderKeys {
     held: BTreeMap<Provider, KeyEntry>,
@@ -70,25 +68,18 @@ struct KeyEntry {
 /// Why the keys can't be read. Never includes a key.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum KeyError {
-    /// A value that is not a valid key.
     #[error("{from} holds no usable key: {why}")]
     Unusable {
         /// The variable or file.
         from: String,
-        /// What is wrong.
         why: &'static str,
     },
-    /// A file that can't be read.
     #[error("{variable} names a file that can't be read ('{file}'): {why}")]
     File {
-        /// The variable.
         variable: String,
-        /// The file it names.
         file: String,
-        /// The operating system's error.
         why: String,
     },
-    /// A key given twice.
     #[error("{0} and {0}_FILE are both set; set one of them")]
     Twice(&'static str),
 }
@@ -123,7 +114,6 @@ impl ProviderKeys {
         Ok(keys)
     }
 
-    /// Adds a key.
     #[must_use]
     pub fn with(mut self, provider: Provider, key: ProviderKey, from: &str) -> Self {
         let from = from.to_owned();
@@ -131,7 +121,6 @@ impl ProviderKeys {
         self
     }
 
-    /// The key of `provider`, if there is one.
     #[must_use]
     pub fn get(&self, provider: Provider) -> Option<&ProviderKey> {
         self.held.get(&provider).map(|held| &held.key)

@@ -37,7 +37,6 @@ const COUNTED_WITHIN: Duration = Duration::from_millis(500);
 
 type Figures = HashMap<(BudgetDay, String), Usage>;
 
-/// A process's usage accounting.
 pub struct UsageMeter {
     store: Arc<dyn UsageStore>,
     clock: Arc<dyn Clock>,
@@ -47,7 +46,6 @@ pub struct UsageMeter {
 }
 
 impl UsageMeter {
-    /// Creates an empty meter that writes to `store`.
     #[must_use]
     pub fn new(store: Arc<dyn UsageStore>, clock: Arc<dyn Clock>) -> Arc<Self> {
         Self::with_rules(store, clock, SpendingRules::default())

@@ -101,7 +101,6 @@ pub enum ThinksAloud {
     Perhaps,
 }
 
-/// A request to a model.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct ModelRequest {
     /// Who the model is and what the rules are.
@@ -158,27 +157,22 @@ impl ModelRequest {
     }
 }
 
-/// One turn of a request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PromptTurn {
-    /// Whose turn it is.
     pub role: TurnRole,
     /// Who spoke, for the caller's use only. It is not sent to providers, so the text must contain everything that
     /// the model needs.
     pub name: Option<String>,
-    /// What was said.
     pub text: String,
 }
 
 impl PromptTurn {
-    /// A turn without a name.
     pub(super) fn new(role: TurnRole, text: impl Into<String>) -> Self {
         let (name, text) = (None, text.into());
         Self { role, name, text }
     }
 }
 
-/// Whose turn it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum TurnRole {
@@ -197,7 +191,6 @@ pub struct Schema {
     pub schema: serde_json::Value,
 }
 
-/// A model's reply.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Completion {
     /// The raw reply. Never empty.
@@ -214,7 +207,6 @@ pub struct Completion {
     pub elapsed: Duration,
 }
 
-/// What kind of failure a [`ModelError`] is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ModelFault {
@@ -307,7 +299,6 @@ impl fmt::Display for ModelFault {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
 pub struct ModelError {
-    /// What kind of failure.
     pub kind: ModelFault,
     /// What happened where, and how to fix it.
     pub message: String,
@@ -329,14 +320,12 @@ impl ModelError {
         }
     }
 
-    /// Sets how long to wait before retrying.
     #[must_use]
     pub fn with_retry_after(mut self, wait: Option<Duration>) -> Self {
         self.retry_after = wait;
         self
     }
 
-    /// True when the same call may succeed later.
     #[must_use]
     pub fn is_retryable(&self) -> bool {
         self.kind.is_retryable()

@@ -16,7 +16,6 @@ use std::sync::Arc;
 /// Wraps a model for one world, for example with a budget or a recorder.
 pub type Wrap = Arc<dyn Fn(&World, Arc<dyn Model>) -> Arc<dyn Model> + Send + Sync>;
 
-/// The models of this process.
 pub struct Models {
     clients: Clients,
     default: ModelSpec,
@@ -87,9 +86,6 @@ impl Models {
     }
 
     /// Parses a model name from a world file and checks that the world may use it.
-    ///
-    /// # Errors
-    /// [`ModelRefusal`].
     pub fn named(&self, text: &str) -> Result<ModelSpec, ModelRefusal> {
         let spec: ModelSpec = text.parse()?;
         let is_listed = |address: &str| self.endpoints.iter().any(|listed| listed == address);

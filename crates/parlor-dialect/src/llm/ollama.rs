@@ -81,7 +81,6 @@ pub(super) struct OllamaChunk {
     pub(super) error: Option<Value>,
 }
 
-/// The message in an [`OllamaChunk`].
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct OllamaMessage {
     #[serde(default)]

@@ -13,7 +13,6 @@ pub struct ClientOptions {
     pub deadline: Duration,
     /// Timeout between two pieces of a streamed reply, once text has started to arrive.
     pub idle: Duration,
-    /// Timeout for establishing a connection.
     pub connect_timeout: Duration,
     /// Maximum attempts per call, at least 1.
     pub attempts_max: u32,

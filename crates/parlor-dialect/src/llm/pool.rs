@@ -34,7 +34,6 @@ struct ClientCache {
 }
 
 impl Clients {
-    /// Creates an empty pool.
     #[must_use]
     pub fn new(
         keys: ProviderKeys,
@@ -75,7 +74,6 @@ impl Clients {
         Ok(client)
     }
 
-    /// A new client that goes through `gate`.
     fn client(
         &self,
         model: &NamedModel,

@@ -36,7 +36,6 @@ pub(super) struct ProviderError {
     pub(super) words: Vec<String>,
     /// The message in lower case, searched for failures that have no code.
     text: String,
-    /// How long the provider asks us to wait.
     pub(super) retry_delay: Option<Duration>,
 }
 

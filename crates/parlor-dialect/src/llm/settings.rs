@@ -27,7 +27,6 @@ pub(super) enum RequestSetting {
     /// The schema of the reply, which is in the prompt as well.
     Schema,
     Temperature,
-    /// Stop sequences.
     Stop,
     /// Token usage at the end of a stream.
     StreamUsage,
@@ -100,7 +99,6 @@ impl RequestSetting {
     }
 }
 
-/// The token limit for the reply to `request`.
 pub(super) fn reply_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> u32 {
     let has_room = settings.contains(&RequestSetting::Room);
     let room = if has_room { ROOM_TOKENS } else { 0 };
@@ -121,7 +119,6 @@ pub(super) struct AcceptedSettings {
     whole_next: bool,
     /// The strongest evidence of reasoning in its replies so far.
     thoughts: Thoughts,
-    /// The number of replies so far.
     replies: u32,
     /// The context size last requested, in tokens.
     context: usize,

@@ -15,18 +15,14 @@ const URL_BYTES_MAX: usize = 500;
 /// The API through which a model is called.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Provider {
-    /// Google's Gemini API.
     Gemini,
     /// OpenAI's chat completions API, and every compatible server.
     OpenAi,
-    /// Anthropic's Messages API.
     Anthropic,
-    /// Ollama's own API.
     Ollama,
 }
 
 impl Provider {
-    /// Every provider.
     pub const ALL: [Self; 4] = [Self::Gemini, Self::OpenAi, Self::Anthropic, Self::Ollama];
 
     /// The provider's name in a [`ModelSpec`].
@@ -95,7 +91,6 @@ pub enum ModelSpec {
     /// No model: dialects of kind `llm` fall back.
     #[default]
     None,
-    /// A specific model.
     Named(NamedModel),
 }
 
@@ -108,7 +103,6 @@ pub struct NamedModel {
     url: Option<String>,
 }
 
-/// Why a string is not a valid model spec.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SpecError {
     /// Neither `none` nor `PROVIDER:MODEL`.
@@ -117,10 +111,8 @@ pub enum SpecError {
          ollama:MODEL, and where it is not at the provider's own address, @http://host after it"
     )]
     Form(String),
-    /// Unknown provider.
     #[error("there is no provider '{0}'; the providers are gemini, openai, anthropic and ollama")]
     Provider(String),
-    /// Invalid model name.
     #[error("'{0}' is no model's name: {1}")]
     Model(String, &'static str),
     /// Invalid address. It is not included in the message, since it may contain a password.
@@ -129,7 +121,6 @@ pub enum SpecError {
 }
 
 impl ModelSpec {
-    /// The model, unless there is none.
     #[must_use]
     pub fn named(&self) -> Option<&NamedModel> {
         match self {
@@ -138,7 +129,6 @@ impl ModelSpec {
         }
     }
 
-    /// True for `none`.
     #[must_use]
     pub fn is_none(&self) -> bool {
         matches!(self, Self::None)
@@ -146,7 +136,6 @@ impl ModelSpec {
 }
 
 impl NamedModel {
-    /// The API through which the model is called.
     #[must_use]
     pub fn provider(&self) -> Provider {
         self.provider

@@ -34,10 +34,8 @@ use super::wire;
 const BROKE_OFF: &str = "sent a reply that broke off";
 const TOO_LONG: &str = "sent a reply that is too long to be a line";
 
-/// The result of a successful attempt.
 pub(super) struct Reply {
     pub(super) text: String,
-    /// The reply was truncated by the token limit.
     pub(super) is_cut: bool,
     /// Tokens read and written, if the provider reports them.
     pub(super) tokens_in: Option<u64>,
@@ -52,7 +50,6 @@ impl Reply {
     }
 }
 
-/// Why an attempt failed.
 pub(super) struct AttemptError {
     pub(super) error: ModelError,
     pub(super) next: NextAttempt,
@@ -161,7 +158,6 @@ impl Transport {
         self.context.of(&self.model, &self.http).await
     }
 
-    /// The settings that the provider has refused so far.
     pub(super) fn refused_settings(&self) -> Vec<&'static str> {
         self.accepted.lock().refused(self.provider())
     }
@@ -258,7 +254,6 @@ impl Transport {
         Err(AttemptError { error, next })
     }
 
-    /// Makes errors about this model.
     pub(super) fn errors(&self, now: DateTime<Utc>) -> ErrorContext<'_> {
         ErrorContext {
             name: &self.name,

@@ -17,50 +17,38 @@ use std::io::{Read, Write};
 
 /// The first bytes of every model file.
 pub(super) const MAGIC: &[u8] = b"parlor-markov\n";
-/// The format version that is written and read.
 pub(super) const VERSION: u8 = 1;
 /// The length of the header, in bytes.
 const HEAD_BYTES: usize = MAGIC.len() + 3;
-/// The body is not compressed.
 pub(super) const PLAIN: u8 = 0;
-/// The body is compressed.
 const PACKED: u8 = 1;
 /// Maximum uncompressed size of a model, in bytes.
 const PLAIN_BYTES_MAX: usize = 64 << 20;
 /// Maximum number of nodes in a trie, at 16 bytes of memory each.
 const NODES_MAX: usize = 8 << 20;
 
-/// Why the bytes are not a valid model.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidModel {
-    /// Some other kind of file.
     #[error("not a markov model: make one with 'parlor dialect train FILE --out NAME.markov'")]
     NotAModel,
-    /// An unsupported format version.
     #[error(
         "a markov model of version {0}, and this program reads version {VERSION}: train it again"
     )]
     Version(u8),
-    /// The order is out of range.
     #[error("a markov model of order {0}, and there are orders 1 to 4")]
     Order(u8),
-    /// It can't be decompressed.
     #[error("the markov model can't be unpacked ({0}): copy or train it again")]
     Packing(&'static str),
-    /// The file is truncated.
     #[error("the markov model ends too early, at byte {0}: copy or train it again")]
     CutShort(usize),
-    /// The contents are inconsistent.
     #[error("the markov model is damaged at byte {at} ({what}): copy or train it again")]
     Damaged {
         /// The byte offset, from 0.
         at: usize,
-        /// What is wrong there.
         what: &'static str,
     },
 }
 
-/// Appends the tokens.
 pub(super) fn write_words(bytes: &mut Vec<u8>, texts: &[Box<str>]) {
     write(bytes, texts.len() as u64);
     for text in texts {

@@ -25,7 +25,6 @@ impl MarkovOrder {
         (1..=4).contains(&order).then_some(Self(order))
     }
 
-    /// The number.
     #[must_use]
     pub fn get(self) -> u8 {
         self.0
@@ -40,7 +39,6 @@ impl MarkovOrder {
 /// Statistics of a training run.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Learnt {
-    /// Sentences.
     pub sentences: u64,
     /// Tokens: words and marks.
     pub tokens: u64,
@@ -52,10 +50,8 @@ pub struct Learnt {
     pub thinned: bool,
 }
 
-/// Why training failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TrainError {
-    /// The text has no sentences.
     #[error("there is no sentence to learn from: give a file with text")]
     NoText,
 }

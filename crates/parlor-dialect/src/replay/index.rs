@@ -20,10 +20,8 @@ const HEARD_BYTES_MAX: usize = 500;
 const RAREST: usize = 8;
 /// Maximum number of lines scored against a heard one.
 const CANDIDATES_MAX: usize = 256;
-/// Maximum number of search results.
 const FOUND_MAX: usize = 64;
 
-/// An inverted index of lines.
 #[derive(Debug, Default)]
 pub(super) struct LineIndex {
     terms: HashMap<Box<str>, u32>,

@@ -31,26 +31,17 @@ const ALIKE: f32 = 0.8;
 /// Maximum number of names listed in an error.
 const NAMES_LISTED: usize = 8;
 
-/// Why a file can't be used for replay.
 #[derive(Debug, thiserror::Error)]
 pub enum InvalidReplay {
-    /// It is not a chat export.
     #[error(transparent)]
     Import(#[from] ImportError),
-    /// It has no messages.
     #[error("there are no messages in it: export a chat in which somebody writes")]
     Empty,
-    /// It has more text than can be kept.
     #[error("it has too much text: import the part that matters with 'parlor dialect import'")]
     TooLarge,
     /// The person named in `who` is not in the export.
     #[error("nobody in it is called '{who}' (there are {people})")]
-    Nobody {
-        /// The name.
-        who: String,
-        /// The people who are in the export.
-        people: String,
-    },
+    Nobody { who: String, people: String },
 }
 
 #[derive(Debug, Clone, Copy)]

@@ -33,7 +33,6 @@ enum TemplatePiece {
     Hole(Variable),
 }
 
-/// A template.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct LineTemplate(Box<[TemplatePiece]>);
 
@@ -103,13 +102,11 @@ impl LineTemplate {
     }
 }
 
-/// True if the next word would start a sentence.
 fn starts_sentence(text: &str) -> bool {
     let before = text.trim_end();
     before.is_empty() || (before.len() < text.len() && before.ends_with(['.', '!', '?']))
 }
 
-/// Appends words, capitalizing the first letter.
 fn push_capital(text: &mut String, words: &str) {
     let mut letters = words.chars();
     if let Some(first) = letters.next() {

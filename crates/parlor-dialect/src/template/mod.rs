@@ -64,9 +64,6 @@ impl Templates {
     }
 
     /// Reads templates written inline in a world file.
-    ///
-    /// # Errors
-    /// [`InvalidTemplates`].
     pub fn from_rules(rules: &serde_json::Value) -> Result<Self, InvalidTemplates> {
         Ok(Self {
             sheet: sheet::from_value(rules)?,

@@ -18,7 +18,6 @@ pub struct Phrasebook {
 }
 
 impl Phrasebook {
-    /// Indexes the templates.
     #[must_use]
     pub fn new(templates: &Templates) -> Self {
         let all = templates.sheet.all();

@@ -8,7 +8,6 @@ use serde_json::Value;
 
 /// Maximum number of mistakes reported at once.
 const FAULTS_MAX: usize = 50;
-/// Maximum number of lines.
 const LINES_MAX: usize = 100_000;
 
 /// Why templates can't be used: every mistake that was found.
@@ -50,7 +49,6 @@ impl TemplateSheet {
         of.flat_map(|group| &group.lines).collect()
     }
 
-    /// Every line.
     pub(super) fn all(&self) -> Vec<&LineTemplate> {
         self.groups.iter().flat_map(|group| &group.lines).collect()
     }

@@ -62,13 +62,11 @@ impl Agenda {
         self.categories.len() - 1
     }
 
-    /// How many topics there are.
     #[must_use]
     pub fn len(&self) -> usize {
         self.topics.len()
     }
 
-    /// True when there is nothing to talk about.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.topics.is_empty()

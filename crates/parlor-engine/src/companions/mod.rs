@@ -42,33 +42,19 @@ use std::sync::Arc;
 /// The mechanics of a world with companions. `None` means switched off.
 #[derive(Debug, Clone, Default)]
 pub struct CompanionRules {
-    /// Who talks.
     pub group: Group,
-    /// What they think.
     pub opinion: Opinion,
-    /// How a conversation affects them.
     pub moods: Moods,
-    /// The topics.
     pub pool: Pool,
-    /// Running away.
     pub runaway: Option<Runaway>,
-    /// Which companions a new person starts with.
     pub newcomers: Option<Newcomers>,
-    /// Variation between copies of a character.
     pub nuance: Option<Nuance>,
-    /// Likes and dislikes.
     pub tastes: Option<Tastes>,
-    /// Bonds.
     pub friendship: Option<Friendship>,
-    /// The team.
     pub synergy: Option<Synergy>,
-    /// An activity that restores moods.
     pub meditation: Option<Meditation>,
-    /// Topics of the season.
     pub seasons: Option<Seasons>,
-    /// Topics while the owner is away.
     pub absence: Option<Absence>,
-    /// Special conversations.
     pub rare_events: Option<RareEvents>,
 }
 
@@ -140,7 +126,6 @@ impl Generator {
         }))
     }
 
-    /// The rules.
     #[must_use]
     pub fn rules(&self) -> &CompanionRules {
         &self.rules

@@ -13,7 +13,6 @@ pub(super) struct ScriptSpeaker {
     pub(super) extraversion: f64,
 }
 
-/// The inputs of a script.
 pub(super) struct TalkScript<'a> {
     pub(super) voices: &'a [ScriptSpeaker],
     /// Who says each line.

@@ -47,14 +47,12 @@ pub enum Skip {
     TooFewCompanions,
     /// There are enough companions, but fewer than two are free.
     Meditating,
-    /// There is nothing to talk about.
     NoTopics,
     /// The rollout has not reached the person.
     NotRolledOut,
 }
 
 impl Skip {
-    /// All of them.
     pub const ALL: [Self; 4] = [
         Self::TooFewCompanions,
         Self::Meditating,
@@ -62,7 +60,6 @@ impl Skip {
         Self::NotRolledOut,
     ];
 
-    /// Its serialized name.
     #[must_use]
     pub fn as_str(self) -> &'static str {
         match self {
@@ -77,15 +74,11 @@ impl Skip {
 /// A conversation before it is put into words.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PlannedTalk {
-    /// What it is about.
     pub topic: String,
-    /// Where the topic comes from.
     pub about: About,
     /// The participants, starting with the one who opens.
     pub participants: Vec<Participant>,
-    /// The lines.
     pub cues: Vec<Cue>,
-    /// True if they had a conflict.
     pub conflict: bool,
     /// Coins that the owner finds.
     pub coins: u32,
@@ -98,18 +91,15 @@ pub enum About {
     Topic,
     /// The owner, who is away.
     Absence,
-    /// A rare event.
     RareEvent,
 }
 
-/// A participant in a conversation.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Participant {
     /// The companion's index in the household.
     pub companion: usize,
     /// What they think of the topic, -1.0 to 1.0.
     pub opinion: f64,
-    /// Their side.
     pub side: Side,
     /// Their mood before the conversation.
     pub before: Mood,
@@ -122,11 +112,9 @@ pub struct Participant {
 pub struct CompanionUpdate {
     /// The companion's index in the household.
     pub companion: usize,
-    /// Its mood.
     pub mood: Mood,
     /// Its strikes.
     pub unhappy_count: u32,
-    /// What it is doing.
     pub activity: Activity,
     /// When the activity ends.
     pub busy_until: Option<DateTime<Utc>>,
@@ -430,7 +418,6 @@ impl Generator {
     }
 }
 
-/// What a conversation is about.
 struct TalkSubject<'a> {
     text: &'a str,
     category: Option<&'a str>,

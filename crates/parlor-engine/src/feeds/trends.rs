@@ -11,13 +11,10 @@ const CHARS_MIN: usize = 2;
 /// A text, and who wrote it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AuthoredText<'a> {
-    /// The author's name.
     pub from: &'a str,
-    /// The words.
     pub text: &'a str,
 }
 
-/// A trending word.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Trend {
     /// The word, folded: lower case, without accents.
@@ -67,14 +64,12 @@ pub fn trends<'a>(
     trends
 }
 
-/// How often words are said.
 #[derive(Default)]
 struct WordCounts<'a> {
     texts: u32,
     words: HashMap<String, WordCount<'a>>,
 }
 
-/// How often one word is said.
 #[derive(Default)]
 struct WordCount<'a> {
     texts: u32,

@@ -155,7 +155,6 @@ const SECOND: [&str; 32] = [
 ];
 
 impl Names {
-    /// Draws a random name.
     #[must_use]
     pub fn draw(self, roll: &mut Roll) -> Slug {
         let name = match self {

@@ -27,7 +27,6 @@ pub trait Mechanic: Send + Sync {
     }
 }
 
-/// A mechanic's entry in the registry.
 #[derive(Clone, Copy)]
 pub struct MechanicRegistration {
     /// What the file format needs to know.

@@ -56,7 +56,6 @@ impl Addressing {
     }
 }
 
-/// True for a line that ends in a question.
 pub(super) fn is_question(text: &str) -> bool {
     text.trim_end_matches(|c: char| c.is_whitespace() || "\"”»*)!".contains(c))
         .ends_with(['?', '？', '؟'])

@@ -34,7 +34,6 @@ const GENTLE_LINES: u32 = 20;
 /// A line at or below this sentiment is answered, but not discussed further or passed on, unless it is an insult.
 const SAD: f64 = -0.45;
 
-/// The rules of one world's rooms.
 pub struct RoomRules {
     world: Arc<World>,
     seed: u64,
@@ -45,11 +44,8 @@ pub struct RoomRules {
 /// What a person says.
 #[derive(Debug, Clone)]
 pub struct PersonLine {
-    /// Its id.
     pub id: MessageId,
-    /// Who says it.
     pub seat: SeatNumber,
-    /// The words.
     pub text: String,
     /// The addressees they chose. If empty, they are inferred from the words.
     pub to: Vec<SeatNumber>,

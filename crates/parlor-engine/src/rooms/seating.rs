@@ -9,19 +9,15 @@ use parlor_model::{Name, Slug};
 use std::borrow::Cow;
 use uuid::Uuid;
 
-/// Why a seat is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SeatRefusal {
-    /// All seats for people are taken.
     #[error("a room of this world has seats for {0} people: its owner can remove somebody")]
     People(usize),
-    /// All seats for characters are taken.
     #[error("a room of this world has seats for {0} characters: take fewer")]
     Characters(usize),
 }
 
 impl RoomRules {
-    /// The maximum number of seated characters in one room.
     #[must_use]
     pub fn characters_max(&self) -> usize {
         self.settings.characters_max

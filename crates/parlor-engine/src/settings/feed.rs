@@ -113,15 +113,11 @@ impl MechanicSettings for Feed {
 /// A post that somebody may be shown.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct CandidatePost {
-    /// How long ago it was posted.
     pub age_seconds: f64,
     /// How much the reader likes its content: -1 (can't stand it) to 1 (loves it). See [`interest`].
     pub interest: f64,
-    /// The number of likes.
     pub likes: u32,
-    /// The number of replies.
     pub replies: u32,
-    /// Number of reposts.
     pub reposts: u32,
     /// Whether the reader follows its author.
     pub followed: bool,
@@ -132,11 +128,8 @@ pub struct CandidatePost {
 pub enum Reaction {
     /// Reads on.
     Ignore,
-    /// Likes it.
     Like,
-    /// Replies.
     Reply,
-    /// Reposts it.
     Repost,
 }
 

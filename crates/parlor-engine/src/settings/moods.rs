@@ -55,11 +55,9 @@ impl MechanicSettings for Moods {
 /// The properties of a participant that matter for moods.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct ParticipantMood {
-    /// Which side they were on.
     pub side: Side,
     /// 0 to 1.
     pub neuroticism: f64,
-    /// Their mood.
     pub mood: Mood,
     /// Their strikes.
     pub unhappy_count: u32,

@@ -134,11 +134,8 @@ impl MechanicSettings for Opinion {
 /// Which side somebody is on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Side {
-    /// For the topic.
     For,
-    /// Neither.
     Neutral,
-    /// Against it.
     Against,
 }
 
@@ -161,7 +158,6 @@ impl Opinion {
         self.feeling * sentiment + self.character.of(traits) + interest + self.whim * whim
     }
 
-    /// The side of an opinion.
     #[must_use]
     pub fn side(&self, opinion: f64) -> Side {
         if opinion >= self.firm {

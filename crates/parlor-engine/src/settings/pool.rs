@@ -53,7 +53,6 @@ impl MechanicSettings for Pool {
 }
 
 impl Pool {
-    /// The weight of a category.
     #[must_use]
     pub fn weight(&self, category: Option<&str>) -> f64 {
         let listed = category.and_then(|category| self.weights.get(category));

@@ -39,12 +39,10 @@ impl MechanicSettings for RareEvents {
     const NAME: &'static str = "rare_events";
 }
 
-/// A rare event that came up.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RareEvent<'a> {
     /// Its topic, if it has one of its own.
     pub topic: Option<&'a str>,
-    /// The coins that the owner finds.
     pub coins: u32,
 }
 

@@ -148,7 +148,6 @@ impl Runaway {
 /// An attempt to win somebody back.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RecoveryAttempt {
-    /// True if the companion comes back.
     pub succeeds: bool,
     /// What it costs, in coins.
     pub price: u32,

@@ -39,17 +39,13 @@ impl MechanicSettings for Tastes {
 /// How someone feels about a category.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Taste {
-    /// They like it.
     Liked,
-    /// They don't mind it.
     #[default]
     Indifferent,
-    /// They can't stand it.
     Disliked,
 }
 
 impl Taste {
-    /// How a character feels about a category.
     #[must_use]
     pub fn of(character: &Character, category: Option<&str>) -> Self {
         let Some(category) = category else {

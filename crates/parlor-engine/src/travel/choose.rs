@@ -49,7 +49,6 @@ pub(super) fn choose(stop: &Stop<'_>, travel: &Travel) -> Option<Departure> {
     Some(stop.departure(go, to, &aim))
 }
 
-/// Chance that somebody comes along.
 fn comes_along(
     stop: &Stop<'_>,
     travel: &Travel,

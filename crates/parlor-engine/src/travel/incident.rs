@@ -54,7 +54,6 @@ pub fn incident_of(place: &Place, departure: &Departure, words: Option<String>) 
     }
 }
 
-/// True when a sentence is short enough.
 #[must_use]
 pub(super) fn fits(text: &str) -> bool {
     text.split_whitespace().count() <= SCENE_WORDS_MAX && text.chars().count() <= SCENE_CHARS_MAX

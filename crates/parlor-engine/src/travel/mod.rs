@@ -37,9 +37,7 @@ use std::time::Duration;
 /// An arrival at a place, as the rules see it.
 #[derive(Clone, Copy)]
 pub struct Stop<'a> {
-    /// The world.
     pub world: &'a World,
-    /// The place.
     pub place: &'a Arc<Place>,
     /// The arriving move.
     pub arrival: &'a Move,
@@ -47,7 +45,6 @@ pub struct Stop<'a> {
     pub record: &'a PlaceRecord,
     /// The slugs of places that are down. Nobody goes there.
     pub down: &'a [Slug],
-    /// The dice of the arrival.
     pub dice: Dice,
 }
 
@@ -75,7 +72,6 @@ pub struct Departure {
     pub to: Arc<Place>,
     /// Their final destination, if `to` is only a stop on the way.
     pub bound_for: Option<Arc<Place>>,
-    /// The characters who stay behind.
     pub stay: Vec<Arc<Character>>,
 }
 

@@ -6,7 +6,6 @@ use std::fmt::Write;
 
 /// Maximum scenes from elsewhere, per scene in the place's own window.
 const ELSEWHERE: usize = 3;
-/// Maximum scenes in total.
 const SCENES_MAX: usize = 40;
 
 /// Describes the scene that sent the arrivals here, the place's latest `window` scenes, and what else happened to

@@ -30,7 +30,6 @@ pub struct TravelChoice {
 pub struct TravelQuestion {
     /// The background: the world, the place and any directions.
     pub setting: String,
-    /// Who is here.
     here: String,
     /// Where one can go, and what is to be decided.
     task: String,
@@ -53,7 +52,6 @@ impl TravelQuestion {
 /// Maximum number of a character's friends that are named to a model.
 const FRIENDS_MAX: usize = 8;
 
-/// Builds the question for an arrival.
 #[must_use]
 pub fn question_of(stop: &Stop<'_>, travel: &Travel) -> TravelQuestion {
     let passing = stop.passing();

@@ -50,7 +50,6 @@ struct Hostile {
     line: Vec<String>,
 }
 
-/// What a pattern stands for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum PatternMeaning {
     Treatment(Treatment),
@@ -87,7 +86,6 @@ pub(super) struct Language {
     unless: PhraseSet,
 }
 
-/// All known languages.
 #[derive(Debug)]
 pub(super) struct Languages {
     pub(super) vocabulary: Lexicon,

@@ -21,7 +21,6 @@ pub(super) struct Clause {
     pub(super) may_be_name: bool,
 }
 
-/// A line.
 #[derive(Debug, Default)]
 pub(super) struct TokenizedLine {
     pub(super) words: Vec<WordId>,

@@ -18,7 +18,6 @@ mod tokens;
 use language::Languages;
 use parlor_model::Message;
 
-/// How a line treats its listener.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Treatment {
     /// An insult, a threat, contempt.
@@ -36,7 +35,6 @@ impl Treatment {
         Languages::built_in().treatment(text, listener)
     }
 
-    /// How a line treats its addressees.
     #[must_use]
     pub fn of_line(line: &Message) -> Option<Self> {
         let of = |listener: &str| {

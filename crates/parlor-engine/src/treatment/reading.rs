@@ -108,7 +108,6 @@ impl LineReading {
 }
 
 impl Languages {
-    /// How a text treats `listener`.
     pub(super) fn treatment(&self, text: &str, listener: &str) -> Option<Treatment> {
         let line = TokenizedLine::read(text, listener, &self.vocabulary);
         LineReading::new(&line, self).treatment()

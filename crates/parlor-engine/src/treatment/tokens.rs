@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 use unicode_normalization::UnicodeNormalization;
 
-/// A piece of a text.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum LineToken<'a> {
     Word(&'a str),

@@ -11,7 +11,6 @@ pub struct CastNames {
 }
 
 impl CastNames {
-    /// Builds the set from display names.
     #[must_use]
     pub fn new<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
         let names: HashSet<String> = names
@@ -84,7 +83,6 @@ impl Speakers {
         }
     }
 
-    /// True if replies keep their formatting.
     pub(super) fn is_roleplay(&self) -> bool {
         self.is_roleplay
     }
@@ -96,7 +94,6 @@ impl Speakers {
         longest.max(self.cast.longest_chars)
     }
 
-    /// True if `name` is a member of the cast.
     pub(in crate::llm) fn is_cast(&self, name: &str) -> bool {
         self.cast.names.contains(&key(name))
     }

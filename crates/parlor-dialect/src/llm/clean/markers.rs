@@ -56,7 +56,6 @@ pub(super) enum Marker {
     ThoughtEnd(&'static str),
     /// The answer starts. Nothing before this was part of it.
     Answer,
-    /// The answer ends.
     AnswerEnd,
     /// A message ends. Another one of the same turn may follow.
     MessageEnd,

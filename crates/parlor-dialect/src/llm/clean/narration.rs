@@ -28,7 +28,6 @@ const PRONOUNS: &[&str] = &[
 /// The same for scripts without spaces between words.
 const PRONOUN_CHARS: [char; 4] = ['她', '他', '彼', '그'];
 
-/// A part of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum NarrationPart<'t> {
     /// Between emphasis marks.

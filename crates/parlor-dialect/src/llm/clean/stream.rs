@@ -95,7 +95,6 @@ impl<'s> Stream<'s> {
         Some(more)
     }
 
-    /// The text shown so far.
     #[must_use]
     pub fn shown(&self) -> &str {
         &self.shown

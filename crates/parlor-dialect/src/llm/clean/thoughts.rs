@@ -38,10 +38,8 @@ const SILENT: [&str; 8] = [
 /// Header words that mark a message as another speaker's.
 const OTHERS: [&str; 5] = ["user", "system", "developer", "tool", "human"];
 
-/// The reasoning markers in a reply.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(in crate::llm) enum Thoughts {
-    /// No markers.
     #[default]
     None,
     /// Markers show where the reasoning starts and ends.
@@ -58,7 +56,6 @@ enum ReplySection {
     Said,
     /// The reasoning section with this name.
     Thought(&'static str),
-    /// A message header.
     Head(HeadEnd),
     /// After a message. Only another message may follow.
     Between,
@@ -83,7 +80,6 @@ pub(super) struct Splitter {
 }
 
 impl Splitter {
-    /// Adds the next piece of the reply.
     pub(super) fn feed(&mut self, piece: &str) {
         if self.place == ReplySection::Over {
             return;
@@ -341,7 +337,6 @@ pub(super) fn without(text: &str) -> Cow<'_, str> {
     text
 }
 
-/// Splits a complete reply.
 pub(super) fn split(text: &str) -> Splitter {
     let mut splitter = Splitter::default();
     splitter.feed(text);

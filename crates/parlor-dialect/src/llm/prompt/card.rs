@@ -11,7 +11,6 @@ use parlor_model::{Character, Prompt};
 
 /// Token limit for each of the author's instructions and the scenario.
 const AUTHOR_TOKENS_MAX: usize = 256;
-/// Maximum number of example dialogues considered.
 const EXAMPLES_MAX: usize = 16;
 
 /// A speaker's sanitized texts. Without a card they come from the world file alone.

@@ -371,7 +371,6 @@ impl<'a> ChatLayout<'a> {
         turns
     }
 
-    /// Builds the request.
     pub(super) fn build(mut self) -> Built {
         self.report.memory_dropped = self.lines_out_of_sight();
         let memories = self.memories();

@@ -48,7 +48,6 @@ const HEARD_TOKENS_MIN: usize = 128;
 pub struct PromptLimits {
     /// Token limit for the system text and turns, excluding the reply.
     pub context_tokens_max: u32,
-    /// Token limit for the reply.
     pub reply_tokens_max: u32,
     /// Character limit for the line extracted from the reply.
     pub line_chars_max: u32,
@@ -73,9 +72,7 @@ impl Default for PromptLimits {
 /// A request, and what did not fit into it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Built {
-    /// The request to the model.
     pub request: ModelRequest,
-    /// How long it is, and what was left out.
     pub report: PromptSize,
 }
 
@@ -84,21 +81,14 @@ pub struct Built {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PromptSize {
-    /// Tokens of the system text.
     pub system_tokens: usize,
-    /// Tokens of each turn.
     pub turn_tokens: Vec<usize>,
     /// The total.
     pub tokens: usize,
-    /// Lore entries that were left out.
     pub lore_dropped: usize,
-    /// Example dialogues that were left out.
     pub examples_dropped: usize,
-    /// Recalled lines that were left out.
     pub recalled_dropped: usize,
-    /// Lines of the conversation that were left out.
     pub memory_dropped: usize,
-    /// The persona was cut.
     pub persona_cut: bool,
     /// The line to answer was cut, because it alone exceeds the limit.
     pub heard_cut: bool,

@@ -7,7 +7,6 @@ use crate::llm::tokens::{estimate, head};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{Prompt, PromptLine};
 
-/// Token limit for a summary.
 pub(in crate::llm) const SUMMARY_TOKENS_MAX: usize = 200;
 /// Token limits per line. The person's lines get more, since the summary is about them.
 const PERSON_TOKENS_MAX: usize = 200;

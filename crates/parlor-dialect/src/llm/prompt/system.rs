@@ -21,7 +21,6 @@ const FACT_TOKENS_MAX: usize = 96;
 /// Token limit for an externally supplied note about the scene.
 const NOTE_TOKENS_MAX: usize = 512;
 
-/// The inputs of the system text.
 pub(super) struct System<'a> {
     pub(super) prompt: &'a Prompt,
     pub(super) names: &'a SpeakerNames,
