@@ -7,7 +7,7 @@ use crate::llm::dialect::LlmDialect;
 use crate::llm::{ModelSpec, Models};
 use crate::scripted;
 use crate::template::Phrasebook;
-use crate::voice::{First, ScriptedDialect};
+use crate::voice::{DialectWithFallback, FirstChoice};
 use parlor_model::World;
 use parlor_model::world::check::DialectEntry;
 use parlor_model::world::{DialectKind, DialectSpec};
@@ -128,10 +128,10 @@ pub fn build(world: &World, options: &BuildOptions) -> Result<BuiltDialects, Bui
     for (name, spec) in &world.dialects {
         let fallback = fallback_of(name, spec, &bare)?;
         let first = match bare.get(name.as_str()).cloned().flatten() {
-            Some(scripted) => First::Scripted(scripted),
-            None => First::Llm(llm(world, name, spec, options)?),
+            Some(scripted) => FirstChoice::Scripted(scripted),
+            None => FirstChoice::Llm(llm(world, name, spec, options)?),
         };
-        let dialect = ScriptedDialect::new(name.clone(), first, fallback);
+        let dialect = DialectWithFallback::new(name.clone(), first, fallback);
         by_name.insert(name.clone(), Arc::new(dialect));
     }
     let mut cast = world.cast.iter();

@@ -19,7 +19,7 @@ const CRISIS_PATIENCE: Duration = Duration::from_secs(20);
 
 /// The source of lines that a dialect tries first.
 #[derive(Clone)]
-pub(crate) enum First {
+pub(crate) enum FirstChoice {
     /// A dialect that always produces a line.
     Scripted(Arc<dyn Dialect>),
     /// A language model, if one is named for the speaker.
@@ -27,15 +27,19 @@ pub(crate) enum First {
 }
 
 /// A dialect that a step can ask.
-pub(crate) struct ScriptedDialect {
+pub(crate) struct DialectWithFallback {
     name: String,
-    first: First,
+    first: FirstChoice,
     fallback: Option<Arc<dyn Dialect>>,
     failures: AtomicU64,
 }
 
-impl ScriptedDialect {
-    pub(crate) fn new(name: String, first: First, fallback: Option<Arc<dyn Dialect>>) -> Self {
+impl DialectWithFallback {
+    pub(crate) fn new(
+        name: String,
+        first: FirstChoice,
+        fallback: Option<Arc<dyn Dialect>>,
+    ) -> Self {
         Self {
             name,
             first,
@@ -62,11 +66,11 @@ impl ScriptedDialect {
         match said {
             Ok(said) => {
                 let text = match &self.first {
-                    First::Scripted(_) => said_to(&prompt.to, tidy(said.text)),
-                    First::Llm(_) if prompt.is_roleplay() => said.text,
+                    FirstChoice::Scripted(_) => said_to(&prompt.to, tidy(said.text)),
+                    FirstChoice::Llm(_) if prompt.is_roleplay() => said.text,
                     // No `said_to`: the model was told not to use the placeholder name, and pieces may already be
                     // shown.
-                    First::Llm(_) => tidy(said.text),
+                    FirstChoice::Llm(_) => tidy(said.text),
                 };
                 Ok(Utterance { text, ..said })
             }
@@ -98,8 +102,8 @@ impl ScriptedDialect {
     /// scripted line would not suit what a person in crisis has said.
     fn is_silent(&self, prompt: &Prompt) -> bool {
         match &self.first {
-            First::Scripted(_) => prompt.crisis.is_told(),
-            First::Llm(llm) => {
+            FirstChoice::Scripted(_) => prompt.crisis.is_told(),
+            FirstChoice::Llm(llm) => {
                 !llm.speaks_for(&prompt.speaker)
                     || prompt.conversation.is_some_and(ConversationId::is_scripted)
             }
@@ -108,8 +112,8 @@ impl ScriptedDialect {
 
     fn dialect(&self) -> &dyn Dialect {
         match &self.first {
-            First::Scripted(dialect) => &**dialect,
-            First::Llm(llm) => &**llm,
+            FirstChoice::Scripted(dialect) => &**dialect,
+            FirstChoice::Llm(llm) => &**llm,
         }
     }
 }
@@ -135,7 +139,7 @@ async fn in_time(
 }
 
 #[async_trait]
-impl Dialect for ScriptedDialect {
+impl Dialect for DialectWithFallback {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         if self.is_silent(prompt) {
             return self.fall_back(prompt, false).await;
@@ -170,7 +174,7 @@ impl Dialect for ScriptedDialect {
         prompt: &Prompt,
         pieces: &mpsc::Sender<String>,
     ) -> PortResult<Utterance> {
-        let is_scripted = matches!(self.first, First::Scripted(_));
+        let is_scripted = matches!(self.first, FirstChoice::Scripted(_));
         if is_scripted || self.is_silent(prompt) {
             let said = self.speak(prompt).await?;
             let _ = pieces.send(said.text.clone()).await;

@@ -1,7 +1,7 @@
 //! Symbols that the prompt provides. Their words are data: they are never parsed.
 
 use super::Grammar;
-use super::words::telling_word;
+use super::words::keyword_of;
 use crate::phrases::{QUOTE_CHARS_MAX, addressees, heard, in_a_sentence};
 use parlor_model::dice::Roll;
 use parlor_model::text::shorten;
@@ -99,8 +99,8 @@ impl<'a> Facts<'a> {
         let now = self.keyword();
         earlier
             .iter()
-            .filter(|line| line.from == last.from && !self.grammar.tells_of_grief(&line.text))
-            .filter_map(|line| telling_word(&line.text, &self.names()))
+            .filter(|line| line.from == last.from && !self.grammar.is_about_grief(&line.text))
+            .filter_map(|line| keyword_of(&line.text, &self.names()))
             .find(|word| Some(word) != now.as_ref())
     }
 
@@ -116,7 +116,7 @@ impl<'a> Facts<'a> {
     }
 
     fn keyword(&self) -> Option<String> {
-        telling_word(heard(self.prompt)?, &self.names())
+        keyword_of(heard(self.prompt)?, &self.names())
     }
 
     fn quote(&self) -> Option<&'a parlor_model::Quote> {

@@ -327,7 +327,7 @@ impl Grammar {
         u16::try_from(at).ok().map(CueId)
     }
 
-    fn tells_of_grief(&self, line: &str) -> bool {
+    fn is_about_grief(&self, line: &str) -> bool {
         self.cue(GRIEF)
             .is_some_and(|grief| self.cue_index.find(line).cues.contains(&grief))
     }

@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 /// How many bytes of a heard line are analyzed. The end is used, since the last words matter most.
 const HEARD_BYTES_MAX: usize = 2_000;
 /// The allowed length, in characters, of a word that is repeated back to someone.
-const TELLING_CHARS: RangeInclusive<usize> = 3..=24;
+const KEYWORD_CHARS: RangeInclusive<usize> = 3..=24;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(super) struct CueId(pub(super) u16);
@@ -216,13 +216,13 @@ fn bare(word: &str) -> &str {
 
 /// The word that best indicates what `line` is about: the first longest one that is neither a stop word nor in
 /// `names`. It is lowercased if it was only capitalized because it starts a sentence.
-pub(super) fn telling_word(line: &str, names: &[&str]) -> Option<String> {
+pub(super) fn keyword_of(line: &str, names: &[&str]) -> Option<String> {
     let mut best: Option<(usize, LineWord<'_>)> = None;
     for word in words(tail(line, HEARD_BYTES_MAX)) {
         let text = bare(word.text);
         let chars = text.chars().count();
         let longer = best.as_ref().is_none_or(|(most, _)| chars > *most);
-        if longer && TELLING_CHARS.contains(&chars) && is_telling(text, names) {
+        if longer && KEYWORD_CHARS.contains(&chars) && is_distinctive(text, names) {
             best = Some((chars, LineWord { text, ..word }));
         }
     }
@@ -235,7 +235,7 @@ pub(super) fn telling_word(line: &str, names: &[&str]) -> Option<String> {
     })
 }
 
-fn is_telling(word: &str, names: &[&str]) -> bool {
+fn is_distinctive(word: &str, names: &[&str]) -> bool {
     let lower = word.to_lowercase();
     !word.contains(['\'', '’'])
         && word.chars().any(char::is_alphabetic)
@@ -329,7 +329,7 @@ mod tests {
 
     #[test]
     fn the_telling_word_is_the_longest_that_says_something() {
-        let word = |line| telling_word(line, &["Ross", "Rachel"]);
+        let word = |line| keyword_of(line, &["Ross", "Rachel"]);
         assert_eq!(
             word("Somebody should really feed the pigeons").as_deref(),
             Some("pigeons")

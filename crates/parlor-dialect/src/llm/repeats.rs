@@ -4,7 +4,7 @@ use super::clean::Speakers;
 use parlor_model::Prompt;
 
 /// Minimum word count for a line to count as a repeat when it first recurs: people do say "Yes." twice.
-const TELLING_WORDS: usize = 3;
+const DISTINCTIVE_WORDS_MIN: usize = 3;
 
 /// In a chat with a person, only this many recent lines are checked for repeats.
 const CHAT_LINES_MAX: usize = 30;
@@ -39,8 +39,8 @@ impl SaidBefore {
     pub(super) fn has(&self, line: &str) -> bool {
         let line = key(line);
         let times = self.lines.iter().filter(|said| **said == line).count();
-        let is_telling = line.split(' ').count() >= TELLING_WORDS || !line.is_ascii();
-        times > usize::from(!is_telling)
+        let is_distinctive = line.split(' ').count() >= DISTINCTIVE_WORDS_MIN || !line.is_ascii();
+        times > usize::from(!is_distinctive)
     }
 
     /// True while the partial line is a prefix of an earlier one.

@@ -40,11 +40,11 @@ const DRAWS_MAX: usize = 4;
 /// How many bytes at the end of a heard line are analyzed.
 const HEARD_BYTES_MAX: usize = 240;
 /// A word that makes up more than this share of the training text is too common to be distinctive.
-const TELLING_SHARE_MAX: f64 = 0.01;
+const SEED_SHARE_MAX: f64 = 0.01;
 /// The probability that a line is seeded with a heard word, if there is one.
 const ANSWERS: f64 = 0.8;
 /// How many candidate seed words are kept. The rarest are the most distinctive.
-const TELLING_WORDS_MAX: usize = 3;
+const SEED_WORDS_MAX: usize = 3;
 
 /// A trained chain, ready to speak.
 #[derive(Debug, Clone)]
@@ -112,13 +112,13 @@ impl Markov {
     #[must_use]
     pub fn line(&self, prompt: &Prompt) -> String {
         let mut roll = prompt.dice.roll("dialect.markov");
-        let telling = self.telling_words(heard(prompt).unwrap_or_default());
+        let seeds = self.seed_words(heard(prompt).unwrap_or_default());
         let mut line = String::new();
         for draw in 0..DRAWS_MAX {
             // After two draws, give up on the seed word.
-            let start = Some(&telling)
-                .filter(|telling| !telling.is_empty() && draw < 2 && roll.chance(ANSWERS))
-                .and_then(|telling| roll.pick(telling).copied());
+            let start = Some(&seeds)
+                .filter(|seeds| !seeds.is_empty() && draw < 2 && roll.chance(ANSWERS))
+                .and_then(|seeds| roll.pick(seeds).copied());
             let (tokens, ended) = self.sentence(start, &mut roll);
             line = self.written(&tokens, ended);
             if ended && !prompt.memory.iter().any(|said| said.text == line) {
@@ -129,8 +129,8 @@ impl Markov {
     }
 
     /// The rarest words of a line that the model knows.
-    fn telling_words(&self, heard: &str) -> Vec<u32> {
-        let most = f64::from(self.forward.total()) * TELLING_SHARE_MAX + 3.0;
+    fn seed_words(&self, heard: &str) -> Vec<u32> {
+        let most = f64::from(self.forward.total()) * SEED_SHARE_MAX + 3.0;
         let mut found: Vec<(u32, u32)> = tail(heard, HEARD_BYTES_MAX)
             .unicode_words()
             .filter_map(|word| self.by_word.get(word.to_lowercase().as_str()).copied())
@@ -139,7 +139,7 @@ impl Markov {
             .collect();
         found.sort_unstable();
         found.dedup();
-        found.truncate(TELLING_WORDS_MAX);
+        found.truncate(SEED_WORDS_MAX);
         found.into_iter().map(|(_, id)| id).collect()
     }
 

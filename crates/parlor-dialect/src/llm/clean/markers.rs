@@ -6,7 +6,7 @@
 /// Characters that can start a marker.
 pub(super) const OPENERS: [char; 3] = ['<', '[', '◁'];
 /// Maximum length of a marker, in bytes.
-const SIGN_BYTES_MAX: usize = 48;
+const MARKER_BYTES_MAX: usize = 48;
 /// Maximum words in an ordinary tag. A longer one only mentions the keywords.
 const TAG_WORDS_MAX: usize = 3;
 
@@ -73,7 +73,7 @@ pub(super) enum Marker {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum HeadEnd {
     /// At a [`Marker::Body`].
-    Sign,
+    Body,
     /// At the end of its line.
     Line,
     /// At a [`Marker::Body`]. The header names the section that has ended.
@@ -84,7 +84,7 @@ pub(super) enum HeadEnd {
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum MarkerMatch {
     /// A marker, and its length in bytes.
-    Sign(Marker, usize),
+    Whole(Marker, usize),
     /// Plain text: the first character does not start a marker.
     Words,
     /// Incomplete: more text may turn it into a marker.
@@ -103,16 +103,16 @@ pub(super) fn read(text: &str) -> MarkerMatch {
     for (at, c) in chars {
         if c == close {
             let name = &text[open.len_utf8()..at];
-            let sign = match open {
+            let marker = match open {
                 '[' => in_square(name),
                 '◁' => triangle(name),
                 _ => tag(name),
             };
-            return sign.map_or(MarkerMatch::Words, |sign| {
-                MarkerMatch::Sign(sign, at + c.len_utf8())
+            return marker.map_or(MarkerMatch::Words, |marker| {
+                MarkerMatch::Whole(marker, at + c.len_utf8())
             });
         }
-        if at > SIGN_BYTES_MAX || !belongs(open, c) {
+        if at > MARKER_BYTES_MAX || !belongs(open, c) {
             return MarkerMatch::Words;
         }
     }
@@ -167,8 +167,8 @@ fn triangle(name: &str) -> Option<Marker> {
 fn tag(name: &str) -> Option<Marker> {
     // DeepSeek's tags use full-width bars, and `▁` for spaces.
     let name = name.replace('｜', "|").replace('▁', "_").to_lowercase();
-    if let Some(sign) = framing(&name) {
-        return Some(sign);
+    if let Some(marker) = framing(&name) {
+        return Some(marker);
     }
     let is_special = name.starts_with('|') || name.ends_with('|');
     let words = name.split(|c: char| !c.is_ascii_alphanumeric());
@@ -207,7 +207,7 @@ fn tag(name: &str) -> Option<Marker> {
 fn framing(name: &str) -> Option<Marker> {
     Some(match name {
         "|channel|" | "|start|" | "|begin|" | "|open|" | "|start_header_id|" | "|im_assistant|" => {
-            Marker::Head(HeadEnd::Sign)
+            Marker::Head(HeadEnd::Body)
         }
         "|close|" => Marker::Head(HeadEnd::Closing),
         "|channel" | "|turn" | "|im_start|" | "start_of_turn" => Marker::Head(HeadEnd::Line),
@@ -224,11 +224,11 @@ fn framing(name: &str) -> Option<Marker> {
 mod tests {
     use super::*;
 
-    fn sign(text: &str) -> Option<Marker> {
+    fn marker(text: &str) -> Option<Marker> {
         match read(text) {
-            MarkerMatch::Sign(sign, length) => {
+            MarkerMatch::Whole(marker, length) => {
                 assert_eq!(length, text.len(), "{text}");
-                Some(sign)
+                Some(marker)
             }
             MarkerMatch::Words => None,
             MarkerMatch::Open => panic!("{text} is whole"),
@@ -251,11 +251,14 @@ mod tests {
             ("[Start thinking]", "[End thinking]"),
             ("◁think▷", "◁/think▷"),
         ] {
-            assert_eq!(sign(open), Some(Marker::Thought("think")), "{open}");
-            assert_eq!(sign(close), Some(Marker::ThoughtEnd("think")), "{close}");
+            assert_eq!(marker(open), Some(Marker::Thought("think")), "{open}");
+            assert_eq!(marker(close), Some(Marker::ThoughtEnd("think")), "{close}");
         }
-        assert_eq!(sign("<|inner_prefix|>"), Some(Marker::Thought("inner")));
-        assert_eq!(sign("<|inner_suffix|>"), Some(Marker::ThoughtEnd("inner")));
+        assert_eq!(marker("<|inner_prefix|>"), Some(Marker::Thought("inner")));
+        assert_eq!(
+            marker("<|inner_suffix|>"),
+            Some(Marker::ThoughtEnd("inner"))
+        );
     }
 
     #[test]
@@ -273,7 +276,7 @@ mod tests {
             "<turn|>",
             "</s>",
         ] {
-            assert_eq!(sign(end), Some(Marker::TurnEnd), "{end}");
+            assert_eq!(marker(end), Some(Marker::TurnEnd), "{end}");
         }
     }
 
@@ -288,7 +291,7 @@ mod tests {
             "[Ross]",
             "<I-do-not-think-so>",
         ] {
-            assert_eq!(sign(words), None, "{words}");
+            assert_eq!(marker(words), None, "{words}");
         }
         assert_eq!(read("< 3"), MarkerMatch::Words);
         assert_eq!(read("<thi"), MarkerMatch::Open);

@@ -61,7 +61,7 @@ pub fn broken_off(line: &str, shown: &str, chars_max: usize) -> String {
 pub(super) fn is_all_thought(reply: &str, begins: bool) -> bool {
     let splitter = thoughts::split(reply);
     let said = splitter.said();
-    let is_unclosed = || !splitter.has_signs() && (begins || thoughts::speaks_of_task(said));
+    let is_unclosed = || !splitter.has_markers() && (begins || thoughts::speaks_of_task(said));
     said.trim().is_empty() || is_unclosed()
 }
 

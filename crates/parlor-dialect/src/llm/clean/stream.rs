@@ -72,7 +72,7 @@ impl<'s> Stream<'s> {
             ThinksAloud::No => false,
             ThinksAloud::Hardly => said.len() < DOUBT_SHOWN_BYTES,
             ThinksAloud::Perhaps => true,
-        } && !self.splitter.has_signs();
+        } && !self.splitter.has_markers();
         if self.splitter.is_thinking() || is_doubtful || said.len() > self.bytes_max() {
             return None;
         }
@@ -109,7 +109,7 @@ impl<'s> Stream<'s> {
             return clean(said, self.speakers, self.chars_max);
         }
         let is_doubtful = self.thinks != ThinksAloud::No
-            && !self.splitter.has_signs()
+            && !self.splitter.has_markers()
             && said.len() < DOUBT_BYTES;
         if is_doubtful || self.splitter.is_thinking() {
             return None;
@@ -141,7 +141,7 @@ impl<'s> Stream<'s> {
     /// speaker, which people rarely do.
     fn may_think(&self, line: &str) -> bool {
         let is_odd = !self.speakers.is_roleplay() && self.speakers.are_named_in(line);
-        !self.splitter.has_signs() && (self.sounds_thought || is_odd)
+        !self.splitter.has_markers() && (self.sounds_thought || is_odd)
     }
 
     /// Checks whether the newly received text sounds like reasoning.

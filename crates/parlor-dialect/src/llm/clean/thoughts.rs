@@ -21,7 +21,7 @@ const ANSWERS: [&str; 3] = [
 /// An upper bound on the length of these phrases, in bytes.
 const PHRASE_BYTES_MAX: usize = 32;
 /// The section name for reasoning without markers.
-const UNSIGNED: &str = "unsigned";
+const UNMARKED: &str = "unsigned";
 /// The section name for reasoning that is a separate message.
 const MESSAGE: &str = "message";
 /// Header words that mark a message as not spoken aloud.
@@ -91,9 +91,9 @@ impl Splitter {
         while let Some(at) = rest[words..].find(OPENERS) {
             let at = words + at;
             match markers::read(&rest[at..]) {
-                MarkerMatch::Sign(sign, length) => {
+                MarkerMatch::Whole(marker, length) => {
                     self.words(&rest[..at]);
-                    self.sign(sign);
+                    self.marker(marker);
                     rest = &rest[at + length..];
                     words = 0;
                 }
@@ -127,7 +127,7 @@ impl Splitter {
     }
 
     /// True once a marker has separated reasoning from the answer.
-    pub(super) fn has_signs(&self) -> bool {
+    pub(super) fn has_markers(&self) -> bool {
         self.thoughts != Thoughts::None
     }
 
@@ -155,7 +155,7 @@ impl Splitter {
                 self.said.push_str(words);
                 self.look(from);
             }
-            ReplySection::Thought(UNSIGNED) => {
+            ReplySection::Thought(UNMARKED) => {
                 self.aside.push_str(words);
                 if let Some(end) = last_of(&ANSWERS, &self.aside) {
                     let answer = self.aside.split_off(end);
@@ -195,7 +195,7 @@ impl Splitter {
                 if phrase.ends_with(':') || after.is_some_and(char::is_alphanumeric) {
                     let thought = start[phrase.len()..].to_owned();
                     self.said.clear();
-                    self.place = ReplySection::Thought(UNSIGNED);
+                    self.place = ReplySection::Thought(UNMARKED);
                     self.has_begun = true;
                     self.words(&thought);
                     return;
@@ -215,17 +215,17 @@ impl Splitter {
         }
     }
 
-    fn sign(&mut self, sign: Marker) {
-        match (self.place, sign) {
+    fn marker(&mut self, marker: Marker) {
+        match (self.place, marker) {
             // Reasoning may contain nested reasoning, or mention tags.
             (ReplySection::Over, _)
             | (_, Marker::Empty)
             | (ReplySection::Thought(_), Marker::Thought(_) | Marker::Body) => {}
             (_, Marker::TurnEnd) => self.place = ReplySection::Over,
             (ReplySection::Thought(name), Marker::Answer | Marker::AnswerEnd)
-                if name != UNSIGNED => {}
+                if name != UNMARKED => {}
             (ReplySection::Thought(name), Marker::ThoughtEnd(of)) => {
-                if of == name || of.is_empty() || matches!(name, UNSIGNED | MESSAGE) {
+                if of == name || of.is_empty() || matches!(name, UNMARKED | MESSAGE) {
                     self.place = ReplySection::Said;
                 }
             }
@@ -236,7 +236,7 @@ impl Splitter {
             (ReplySection::Said, Marker::ThoughtEnd(_)) if self.is_answer => {}
             // The text so far was reasoning that has only an end marker.
             (_, Marker::ThoughtEnd(_)) => {
-                if !self.has_signs() && !self.said.trim().is_empty() {
+                if !self.has_markers() && !self.said.trim().is_empty() {
                     self.thoughts = Thoughts::EndAlone;
                 }
                 self.answer();
@@ -257,10 +257,10 @@ impl Splitter {
             // The template opened the header, and the model closes it.
             (ReplySection::Said, Marker::Body) => {
                 self.aside = std::mem::take(&mut self.said);
-                self.enter(HeadEnd::Sign);
+                self.enter(HeadEnd::Body);
             }
             (ReplySection::Head(end), Marker::Body) => self.enter(end),
-            (ReplySection::Between, Marker::Body) => self.enter(HeadEnd::Sign),
+            (ReplySection::Between, Marker::Body) => self.enter(HeadEnd::Body),
         }
     }
 

@@ -11,7 +11,7 @@ use std::collections::HashSet;
 /// Maximum length of a displayed name, in characters.
 pub(super) const NAME_CHARS_MAX: usize = 60;
 /// Chat template markers that start with a square bracket.
-const BRACKET_SIGNS: [&str; 6] = ["[INST]", "[/INST]", "[SYS]", "[/SYS]", "[BOS]", "[EOS]"];
+const BRACKET_MARKERS: [&str; 6] = ["[INST]", "[/INST]", "[SYS]", "[/SYS]", "[BOS]", "[EOS]"];
 
 /// Turn labels used in models' chat templates.
 const TURNS: [&str; 6] = ["system", "assistant", "user", "human", "model", "developer"];
@@ -138,7 +138,7 @@ fn disarm(text: &str) -> String {
             c => safe.push(c),
         }
     }
-    for sign in BRACKET_SIGNS {
+    for sign in BRACKET_MARKERS {
         if safe.contains(sign) {
             safe = safe.replace(sign, &format!("({})", sign.trim_matches(['[', ']'])));
         }

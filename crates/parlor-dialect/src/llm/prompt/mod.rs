@@ -163,7 +163,7 @@ impl<'a> PromptDraft<'a> {
         let bare = System {
             examples: &[],
             recalled: &[],
-            told: &[],
+            lead_up: &[],
             ..self.parts()
         };
         let deep = self.deep.iter();
@@ -233,7 +233,7 @@ impl<'a> PromptDraft<'a> {
 
     fn parts(&self) -> System<'_> {
         // The quoted line is shown separately; the other lines are what led up to it.
-        let told = match (&self.prompt.purpose, self.memory.split_last()) {
+        let lead_up = match (&self.prompt.purpose, self.memory.split_last()) {
             (Purpose::Gossip(quote), Some((last, before))) if last.text == quote.text => before,
             (Purpose::Gossip(_), _) => &self.memory,
             (Purpose::Open | Purpose::Reply | Purpose::Aside, _) => &[],
@@ -244,7 +244,7 @@ impl<'a> PromptDraft<'a> {
             texts: &self.texts,
             examples: &self.texts.examples,
             recalled: &self.recalled,
-            told,
+            lead_up,
             line_chars_max: self.limits.line_chars_max,
         }
     }

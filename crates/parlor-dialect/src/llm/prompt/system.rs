@@ -31,7 +31,7 @@ pub(super) struct System<'a> {
     /// Best first.
     pub(super) recalled: &'a [&'a Recollection],
     /// Lines of another conversation that led to this one, oldest first.
-    pub(super) told: &'a [&'a PromptLine],
+    pub(super) lead_up: &'a [&'a PromptLine],
     pub(super) line_chars_max: u32,
 }
 
@@ -118,9 +118,9 @@ impl System<'_> {
              it on. Name {who}, and tell it in your own words."
         )];
         lines.push(format!("What {who} said to you: {words}"));
-        if !self.told.is_empty() {
+        if !self.lead_up.is_empty() {
             lines.push("What was said before that, oldest first:".to_owned());
-            lines.extend(self.told.iter().map(|line| self.listed(line)));
+            lines.extend(self.lead_up.iter().map(|line| self.listed(line)));
         }
         lines
     }
