@@ -23,7 +23,7 @@ use std::time::Duration;
 /// With more candidates than this, a bot does not scan them all to find a free one.
 const CROWD: usize = 1_000;
 
-/// How bots call themselves.
+/// How bots name themselves.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Names {
@@ -38,7 +38,7 @@ pub enum Names {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Choose {
-    /// Somebody who is in no conversation; nobody where all are.
+    /// Somebody who is in no conversation; nobody if everyone is in one.
     #[default]
     Free,
     /// Anybody.
@@ -51,11 +51,11 @@ pub enum Choose {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Acknowledge {
-    /// When its work is stored. Until then the broker keeps it, and hands it to somebody else when the one
-    /// who had it is gone.
+    /// When its work is stored. Until then the broker keeps it, and hands it to another consumer if the first one
+/// is gone.
     #[default]
     Manual,
-    /// At once. Whoever is killed with it in hand loses it for good.
+    /// At once. It is lost for good if its process is killed while handling it.
     Auto,
 }
 
@@ -66,12 +66,12 @@ pub struct Bots {
     /// How many `parlor up` starts.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub count: u32,
-    /// How they call themselves: "short" (abc123) or "readable" (quiet-heron-42).
+    /// How they name themselves: "short" (abc123) or "readable" (quiet-heron-42).
     pub names: Names,
-    /// How often a bot that is free opens a conversation, a minute.
+    /// How many conversations a free bot opens per minute.
     #[schemars(range(min = 0.0, max = 60_000.0))]
     pub opens_per_minute: f64,
-    /// In how many conversations a bot is free to open another one: it is free with fewer than these.
+    /// A bot is free to open a conversation while it is in fewer than this many.
     #[schemars(range(min = 1, max = 1_000))]
     pub talks_max: u32,
     /// Whom it picks: "free" (somebody who is in no conversation), "anybody", or "quietest" (whoever is in
@@ -80,23 +80,23 @@ pub struct Bots {
     /// The chance, for each line heard, that the answer to it is the last line.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub bored: f64,
-    /// How often a bot leaves for good, an hour; another one comes in its place.
+    /// How often a bot leaves for good, per hour; another one takes its place.
     #[schemars(range(min = 0.0, max = 3_600.0))]
     pub leaves_per_hour: f64,
-    /// Seconds after which a bot of which nothing was heard is no longer in the directory.
+    /// Seconds after which a bot that shows no sign of life is removed from the directory.
     #[schemars(range(min = 2, max = 3_600))]
     pub lease_seconds: u32,
     /// Seconds after which a bot gives up a conversation in which nothing is said.
     #[schemars(range(min = 5, max = 86_400))]
     pub patience_seconds: u32,
-    /// What they speak where they name nothing else: a name under [dialects]. Default: the first one.
+    /// Their dialect, unless they name another: a name under [dialects]. Default: the first one.
     #[schemars(with = "String")]
     pub dialect: Option<String>,
     /// When a message that a bot has taken counts as done: "manual" (when its work is stored: nothing is
-    /// lost) or "auto" (at once: who is killed loses what they had in hand, and it is counted).
+    /// lost) or "auto" (at once: a killed process loses what it was handling, and the loss is counted).
     pub acknowledge: Acknowledge,
     /// Milliseconds that a process of bots works on each message, one after the other, on top of what it
-    /// really takes. To see what becomes of a queue whose consumers are slow.
+    /// really takes. Shows what happens to a queue whose consumers are slow.
     #[schemars(range(min = 0, max = 60_000))]
     pub effort_ms: u32,
 }

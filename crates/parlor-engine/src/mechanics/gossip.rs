@@ -30,20 +30,20 @@ pub struct Gossip {
     #[serde(default = "default_boost")]
     #[schemars(range(min = 1.0, max = 100.0))]
     pub anger_boost: f64,
-    /// What a message is angry by: "aim" (an insult, a threat or contempt for the one it is said to), or
-    /// "words" (how negative its words are, also where somebody is only sad).
+    /// How a message's anger is measured: "aim" (an insult, a threat or contempt for its addressee), or "words"
+/// (how negative its words are, even if the speaker is only sad).
     #[serde(default)]
     pub anger_by: AngerBy,
 }
 
-/// What a message is angry by.
+/// How a message's anger is measured.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum AngerBy {
-    /// What it does to the one it is said to.
+    /// How it treats its addressee.
     #[default]
     Aim,
-    /// The sentiment of its words. Runs that were recorded by it are replayed so.
+    /// The sentiment of its words. Runs that were recorded with this measure are replayed with it.
     Words,
 }
 

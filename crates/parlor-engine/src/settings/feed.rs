@@ -16,21 +16,20 @@ use uuid::Uuid;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Feed {
-    /// How often somebody posts, an hour.
+    /// How often somebody posts, per hour.
     #[schemars(range(min = 0.0, max = 3_600.0))]
     pub posts_per_hour: f64,
-    /// How often somebody reads, an hour.
+    /// How often somebody reads, per hour.
     #[schemars(range(min = 0.0, max = 3_600.0))]
     pub reads_per_hour: f64,
     /// How many posts they see each time.
     #[schemars(range(min = 1, max = 100))]
     pub sees: u32,
-    /// What they see: "time" (the latest of those whom they follow) or "interest" (what the recommender
-    /// chooses, of anybody).
+    /// What they see: "time" (the latest posts of those they follow) or "interest" (what the recommender chooses
+/// from everyone's posts).
     pub by: By,
-    /// The chance that a post which leaves its reader neither warm nor cold is liked. Whoever loves what it
-    /// says likes it twice as often, whoever can't stand it never does; so it is with `reply`, `repost` and
-    /// `follow`.
+    /// The chance that an indifferent reader likes a post. It is twice as high for a reader who loves what the post
+/// says, and 0 for one who can't stand it. The same goes for `reply`, `repost` and `follow`.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub like: f64,
     /// The chance that it is replied to.
@@ -39,39 +38,38 @@ pub struct Feed {
     /// The chance that it is passed on to the reader's own followers.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub repost: f64,
-    /// The chance that its reader follows who wrote it from now on.
+    /// The chance that its reader starts to follow its author.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub follow: f64,
-    /// The chance that a reader who follows them no longer does: twice as high for what they can't stand,
-    /// none for what they love.
+    /// The chance that a reader stops following its author: twice as high for a post that they can't stand, 0 for
+/// one that they love.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub unfollow: f64,
     /// What the recommender goes by.
     pub weights: RankingWeights,
-    /// Hours that count as now when it is asked what is being talked about; the seven times as long before
-    /// them are what is usual.
+    /// The hours in which trends are looked for. They are compared with a period seven times as long before them.
     #[schemars(range(min = 1, max = 168))]
     pub trends_hours: u32,
 }
 
-/// What the recommender goes by: how much each matters. Below 0 it speaks against a post.
+/// How much each factor matters to the recommender. A weight below 0 counts against a post.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Weights")]
 pub struct RankingWeights {
-    /// That it is new: 1 for a post of this moment, half of that after each `half_life_minutes`.
+    /// How new it is: 1 for a brand-new post, halved after each `half_life_minutes`.
     #[schemars(range(min = -100.0, max = 100.0))]
     pub recency: f64,
     /// Minutes after which a post is half as new.
     #[schemars(range(min = 1.0, max = 525_600.0))]
     pub half_life_minutes: f64,
-    /// That the reader cares for what it says: from -1 (can't stand it) to 1 (loves it).
+    /// How much the reader likes what it says: from -1 (can't stand it) to 1 (loves it).
     #[schemars(range(min = -100.0, max = 100.0))]
     pub interest: f64,
-    /// That others took it up: 1 for 9 likes, replies and reposts, 2 for 99, 3 for 999.
+    /// How popular it is: 1 for 9 likes, replies and reposts, 2 for 99, 3 for 999.
     #[schemars(range(min = -100.0, max = 100.0))]
     pub popularity: f64,
-    /// That the reader follows who wrote it: 1, otherwise 0.
+    /// 1 if the reader follows its author, otherwise 0.
     #[schemars(range(min = -100.0, max = 100.0))]
     pub closeness: f64,
 }

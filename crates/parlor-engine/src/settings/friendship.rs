@@ -18,13 +18,13 @@ pub struct Friendship {
     /// What it loses when they were on opposite sides.
     #[schemars(range(min = 0, max = 100))]
     pub shrink: i8,
-    /// From here on two are friends, below its opposite rivals.
+    /// The bond at which two are friends; at its negative they are rivals.
     #[schemars(range(min = 1, max = 100))]
     pub known_from: i8,
     /// Chance that a line between friends or rivals is about that.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub mention: f64,
-    /// How much of a friend's opinion somebody takes over, at most.
+    /// How much of a friend's opinion somebody adopts, at most.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub pull: f64,
 }

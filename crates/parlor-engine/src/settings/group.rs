@@ -14,8 +14,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Group {
-    /// How often two, three, four and five take part, by weight. Where fewer are free to talk, all
-    /// of those do.
+    /// How often two, three, four and five take part, by weight. If fewer are free to talk, all of them do.
     #[schemars(length(min = 1, max = 7))]
     pub weights: Vec<u32>,
     /// Fewest lines of each participant.
@@ -24,8 +23,8 @@ pub struct Group {
     /// Most lines of each participant.
     #[schemars(range(min = 1, max = 20))]
     pub lines_max: u32,
-    /// Share of the people that runs of the schedule reach, in percent: always the same ones, and more
-    /// of them with a larger share.
+    /// The percentage of people that scheduled runs reach. They are always the same ones, and a larger share adds
+/// more.
     #[schemars(range(min = 0.0, max = 100.0))]
     pub percent: f64,
 }

@@ -17,7 +17,7 @@ pub struct Meditation {
     /// Rungs that a mood moves up with each run.
     #[schemars(range(min = 0, max = 2))]
     pub rise: u32,
-    /// Strikes that each run forgets.
+    /// Strikes that each run forgives.
     #[schemars(range(min = 0, max = 1000))]
     pub forgive: u32,
 }

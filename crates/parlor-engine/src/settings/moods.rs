@@ -20,18 +20,18 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Moods {
-    /// The share of participants on the smaller side from which it is a conflict.
+    /// It is a conflict if at least this share of the participants is on the smaller side.
     #[schemars(range(min = 0.01, max = 0.5))]
     pub conflict: f64,
     /// Rungs that a good conversation moves everybody up.
     #[schemars(range(min = 1, max = 2))]
     pub rise: u32,
-    /// Whoever is happy after a good conversation has their strikes forgotten.
+    /// Whoever is happy after a good conversation has their strikes forgiven.
     pub forgive: bool,
     /// Chance that somebody calm on the smaller side becomes unhappy.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub hurt_min: f64,
-    /// Chance that somebody as anxious as can be does.
+    /// The same chance for the most anxious.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub hurt_max: f64,
 }

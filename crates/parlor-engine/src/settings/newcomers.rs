@@ -6,7 +6,7 @@ use parlor_model::{Mood, Roll};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Who moves in with somebody new, and how they are.
+/// The companions that a new person starts with, and their moods.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Newcomers {

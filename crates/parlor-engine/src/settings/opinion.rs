@@ -105,7 +105,7 @@ pub struct Opinion {
     /// How much of it is a whim of the moment.
     #[schemars(range(min = 0.0, max = 2.0))]
     pub whim: f64,
-    /// From here on somebody is for a topic, below its opposite against it.
+    /// The opinion at which somebody is for a topic; at its negative they are against it.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub firm: f64,
 }

@@ -18,17 +18,17 @@ pub struct Pool {
     /// of the world's first dialect of that kind. Default: nowhere, the world's own topics stay.
     #[schemars(with = "String", length(min = 1, max = 2000))]
     pub source: Option<String>,
-    /// At most so many of the source's topics at a time, and others the next time. Those that belong to a
+    /// Use at most this many of the source's topics, and others the next time. Those that belong to a
     /// season always come along. Default: all of them.
     #[schemars(with = "u32", range(min = 1, max = 1000))]
     pub at_once: Option<u32>,
-    /// Category of what a feed brings, where it says none.
+    /// The category of a feed's topics, if the feed gives none.
     #[schemars(with = "String", length(min = 1, max = 60))]
     pub category: Option<String>,
     /// Hours after which the source is asked again. A week by default.
     #[schemars(range(min = 1, max = 8760))]
     pub refresh_hours: u32,
-    /// Days after which what a source brought is no longer talked about.
+    /// Days after which a source's topics are no longer talked about.
     #[schemars(range(min = 1, max = 3650))]
     pub expire_days: u32,
     /// How often topics of a category come up, by weight; 1 for a category that is not listed, 0 never.

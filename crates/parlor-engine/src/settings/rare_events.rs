@@ -19,7 +19,7 @@ pub struct RareEvents {
     /// Most coins.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub coins_max: u32,
-    /// What it is about. Without any: a topic like any other.
+    /// What it is about. If empty, an ordinary topic is used.
     #[schemars(length(max = 1000))]
     pub topics: Vec<String>,
 }

@@ -28,7 +28,7 @@ pub struct Rooms {
     /// Characters with a seat in one room, at most.
     #[schemars(range(min = 1, max = 100))]
     pub characters_max: usize,
-    /// Chance that a character passes on what a person says who has joined in, 0 to 1. Left out: that of
+    /// Chance that a character passes on what a person says after joining in, 0 to 1. Default: that of
     /// `[mechanics.gossip]`.
     #[schemars(with = "f64", range(min = 0.0, max = 1.0))]
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Runaway {
-    /// Strikes from which an unhappy companion may run away.
+    /// An unhappy companion with at least this many strikes may run away.
     #[schemars(range(min = 1, max = 1000))]
     pub strikes: u32,
     /// Chance that it does, after each run.
@@ -29,13 +29,13 @@ pub struct Runaway {
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Odds {
-    /// Where it is easy.
+    /// When it is easy.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub easy: f64,
-    /// Where it is normal.
+    /// When it is normal.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub normal: f64,
-    /// Where it is hard.
+    /// When it is hard.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub hard: f64,
 }
@@ -54,13 +54,13 @@ impl Default for Odds {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Price {
-    /// Where it is easy.
+    /// When it is easy.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub easy: u32,
-    /// Where it is normal.
+    /// When it is normal.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub normal: u32,
-    /// Where it is hard.
+    /// When it is hard.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub hard: u32,
 }

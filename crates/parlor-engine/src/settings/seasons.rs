@@ -33,7 +33,7 @@ const HOLIDAY_DAYS_MAX: i64 = 14;
 #[serde(default, deny_unknown_fields)]
 pub struct Seasons {
     /// Seasons and holidays by name, besides those that are known, or instead of them: "12-01..02-28",
-    /// "10-31", "easter-2..easter+1" (Easter Sunday is counted from), "2027-02-06..2027-02-08" (that year
+    /// "10-31", "easter-2..easter+1" (counted from Easter Sunday), "2027-02-06..2027-02-08" (that year
     /// alone), or several of these with commas between.
     #[schemars(extend("additionalProperties" = { "type": "string", "pattern": crate::settings::calendar::PATTERN }))]
     pub days: BTreeMap<String, String>,

@@ -19,7 +19,7 @@ pub struct Travel {
     /// Moves of a run, all groups together; then everybody stays where they are. Default: it runs on.
     #[schemars(with = "u32", range(min = 1))]
     pub max_moves: Option<u32>,
-    /// Groups that are on their way at once; no more than people are enough for, where they are at home.
+    /// How many groups travel at once; fewer if there are not enough people at the places where they live.
     #[schemars(range(min = 1, max = 1000))]
     pub groups: u32,
     /// How many travel together at most.
@@ -38,7 +38,7 @@ pub struct Travel {
     /// The language model that decides: a name under [dialects] of kind "llm". Default: the rules decide.
     #[schemars(with = "String")]
     pub mind: Option<String>,
-    /// What the language model is told of what happens here, in a sentence or two: "Now and then somebody
+    /// Directions to the language model about what happens here, in a sentence or two: "Now and then somebody
     /// casts a spell."
     #[schemars(with = "String", length(min = 1, max = 2000))]
     pub directions: Option<String>,
