@@ -134,7 +134,7 @@ async fn in_time(
     }
     // Boxed, or the timer would make the future of every line several times as large.
     let said = Box::pin(timeout(CRISIS_PATIENCE, speaking)).await;
-    let why = "too slow for this talk";
+    let why = "too slow for a person in crisis";
     said.unwrap_or_else(|_| Err(PortError::terminal("language model", why)))
 }
 

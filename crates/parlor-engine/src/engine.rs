@@ -258,10 +258,10 @@ impl Engine {
             // A mechanic may still add a remark by the character who overheard.
             EventBody::Overheard(_) => heard(scene).map(|_| None),
             EventBody::Wrote(_) | EventBody::Answered(_) => {
-                refuse("what people say to characters is answered by a mind")
+                refuse("a chat event is for the role 'mind', not for a step")
             }
-            EventBody::Arrival(_) => refuse("who arrives is received by the place"),
-            EventBody::Again(_) => refuse("what comes again is decided as it was the first time"),
+            EventBody::Arrival(_) => refuse("an arrival is for a place, not for a character"),
+            EventBody::Again(_) => refuse("a redelivery must be decided as its original event"),
         }
     }
 

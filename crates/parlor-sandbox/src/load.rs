@@ -131,7 +131,7 @@ pub async fn until_closed(
         }
         tokio::time::sleep(every).await;
     }
-    bail!("some conversations of '{world}' have not come to their end within {patience:?}")
+    bail!("some conversations of '{world}' have not ended within {patience:?}")
 }
 
 /// Waits until the outbox has no rows for the world. Asides still in flight when the last conversation closes are
@@ -215,7 +215,7 @@ pub fn check(counts: &Counts) -> anyhow::Result<()> {
 /// Fails only if the clock is set before 1970.
 pub fn salt(clock: &dyn Clock) -> anyhow::Result<Uuid> {
     let moment = clock.now().timestamp_micros();
-    let moment = u64::try_from(moment).context("the clock stands before 1970")?;
+    let moment = u64::try_from(moment).context("the clock is set before 1970")?;
     let mut roll = Dice::new(moment, Uuid::from_u128(u128::from(std::process::id()))).roll("salt");
     Ok(Uuid::from_u64_pair(roll.bits(), roll.bits()))
 }

@@ -80,11 +80,11 @@ impl ServerProcess {
                     return Ok((line, at));
                 }
             }
-            bail!("the server ended before it said what was waited for")
+            bail!("the server ended before it printed the expected line")
         };
         match tokio::time::timeout(PATIENCE, reading).await {
             Ok(line) => line,
-            Err(_) => bail!("the server did not say what was waited for within {PATIENCE:?}"),
+            Err(_) => bail!("the server did not print the expected line within {PATIENCE:?}"),
         }
     }
 

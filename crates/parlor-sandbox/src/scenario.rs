@@ -32,7 +32,7 @@ impl Scenario {
             .with_context(|| format!("'{}' can't be read", path.display()))?;
         let file = text
             .parse()
-            .with_context(|| format!("'{}' is no TOML", path.display()))?;
+            .with_context(|| format!("'{}' is not valid TOML", path.display()))?;
         Ok(Self { file, source_dir })
     }
 

@@ -48,11 +48,11 @@ fn unknown_cue(grammar: &Grammar, name: &str) -> Option<String> {
         return None;
     }
     let help = match nearest(cue, grammar.cue_names.iter().map(String::as_str)) {
-        Some(near) => format!("is it '{near}'? else add a list of words 'cue:{cue}'"),
+        Some(near) => format!("is it '{near}'? otherwise add a list of words 'cue:{cue}'"),
         None => format!("add a list of words 'cue:{cue}'"),
     };
     Some(format!(
-        "the symbol '{name}' answers to '{cue}', which is no cue ({help})"
+        "the symbol '{name}' answers to '{cue}', which is not a cue ({help})"
     ))
 }
 

@@ -46,7 +46,7 @@ impl<'de> Visitor<'de> for SymbolsVisitor {
         while let Some(name) = map.next_key::<String>()? {
             if !seen.insert(name.clone()) {
                 return Err(A::Error::custom(format_args!(
-                    "the symbol '{name}' stands here a second time"
+                    "the symbol '{name}' is defined twice"
                 )));
             }
             let SymbolRules(rules) = map.next_value()?;

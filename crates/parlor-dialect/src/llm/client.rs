@@ -279,7 +279,7 @@ impl ModelCall<'_> {
             return Err(self.shut(wait).into());
         }
         let Ok(Ok(_slot)) = tokio::time::timeout(self.left(), gate.slots.acquire()).await else {
-            let what = "has too many calls on their way; allow more, or ask less often";
+            let what = "has too many calls in flight; allow more, or ask less often";
             return Err(client.error(ModelFault::Timeout, what).into());
         };
         let admission = gate.breaker.admit().map_err(|wait| self.shut(wait))?;

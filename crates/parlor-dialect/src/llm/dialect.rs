@@ -289,7 +289,7 @@ impl ChatModel for LlmDialect {
         lines: &[PromptLine],
     ) -> PortResult<String> {
         let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
-            return Err(PortError::terminal("language model", "none can be asked"));
+            return Err(PortError::terminal("language model", "none is available"));
         };
         let request = summary_request(prompt, &self.limits(prompt).await, before, lines);
         let reply = model.complete(&request, None).await;

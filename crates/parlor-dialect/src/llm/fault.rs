@@ -61,7 +61,7 @@ impl ErrorContext<'_> {
             | genai::Error::NoChatResponse { .. }
             | genai::Error::JsonValueExt(_)
             | genai::Error::SerdeJson(_) => self.error(ModelFault::Garbage, UNREADABLE),
-            _ => self.error(ModelFault::BadRequest, "can't be asked this way"),
+            _ => self.error(ModelFault::BadRequest, "does not support this request"),
         }
     }
 
@@ -185,14 +185,14 @@ fn kind_of(status: StatusCode, said: &ProviderError) -> ModelFault {
 /// The remedy to suggest for an HTTP error status.
 fn advice(kind: ModelFault) -> &'static str {
     match kind {
-        ModelFault::BadKey => "set a key that it takes",
+        ModelFault::BadKey => "set a key that it accepts",
         ModelFault::UnknownModel => "name a model that it has",
         ModelFault::RateLimited => "ask less often, or raise the quota",
-        ModelFault::BudgetSpent => "the credit there is used up: add to it",
+        ModelFault::BudgetSpent => "the credit there is used up: add more",
         ModelFault::TooLong => "give it less context",
         ModelFault::Refused => "its content filter withheld the reply",
-        ModelFault::BadRequest => "it does not take such a request; is it the right address?",
-        _ => "it may be better later",
+        ModelFault::BadRequest => "it does not accept such a request; is it the right address?",
+        _ => "try again later",
     }
 }
 
@@ -294,7 +294,7 @@ mod tests {
 
         assert_eq!(
             error.message,
-            "openai:m at h:1 answered 401 (invalid_api_key); set a key that it takes"
+            "openai:m at h:1 answered 401 (invalid_api_key); set a key that it accepts"
         );
     }
 }

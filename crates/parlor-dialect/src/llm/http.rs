@@ -38,7 +38,7 @@ pub enum ClientBuildError {
     /// More models than one process may talk to.
     #[error("there are {0} models already; name fewer different ones")]
     TooMany(usize),
-    #[error("the HTTP client can't be made: {0}")]
+    #[error("the HTTP client can't be created: {0}")]
     Http(String),
 }
 

@@ -113,7 +113,7 @@ pub enum SpecError {
     Form(String),
     #[error("there is no provider '{0}'; the providers are gemini, openai, anthropic and ollama")]
     Provider(String),
-    #[error("'{0}' is no model's name: {1}")]
+    #[error("'{0}' is not a valid model name: {1}")]
     Model(String, &'static str),
     /// Invalid address. It is not included in the message, since it may contain a password.
     #[error("the address after @ {0}")]
@@ -275,7 +275,7 @@ fn check_model(provider: Provider, model: &str) -> Result<(), SpecError> {
     }
     let known = |c: char| c.is_ascii_alphanumeric() || "._-+:/".contains(c);
     if !model.chars().all(known) {
-        return wrong("a name has letters, digits and . _ - + : / alone");
+        return wrong("a name may have only letters, digits and . _ - + : /");
     }
     // The client library reads `a::b` as a namespace, and Gemini's name is part of a path.
     if model.contains("::") {
@@ -295,7 +295,8 @@ fn check_url(text: &str) -> Result<String, SpecError> {
     if text.len() > URL_BYTES_MAX {
         return Err(wrong_url("is longer than 500 bytes"));
     }
-    let url = Url::parse(text).map_err(|error| wrong_url(format!("is none: {error}")))?;
+    let url =
+        Url::parse(text).map_err(|error| wrong_url(format!("is not a valid URL: {error}")))?;
     if !url.username().is_empty() || url.password().is_some() {
         return Err(wrong_url(
             "must not hold a user or password; a key comes from the environment",
@@ -363,7 +364,7 @@ mod tests {
             ("openai:..", "two dots"),
             ("openai:gpt@localhost:8000", "must begin with http"),
             ("openai:gpt@ftp://h", "must begin with http"),
-            ("openai:gpt@http://", "is none"),
+            ("openai:gpt@http://", "is not a valid URL"),
             ("openai:gpt@http://h/?key=1", "? or #"),
         ] {
             let error = text.parse::<ModelSpec>().unwrap_err().to_string();

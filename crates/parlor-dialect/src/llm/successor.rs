@@ -76,7 +76,7 @@ impl ModelWithSuccessor {
                 tracing::warn!(
                     model = self.first.name(),
                     error,
-                    "the default model is no more, and the provider's list of models can't be read"
+                    "the default model was retired, and the provider's list of models can't be read"
                 );
                 None
             }
@@ -92,11 +92,11 @@ impl ModelWithSuccessor {
             Some(model) => tracing::warn!(
                 model = self.first.name(),
                 successor = model.name(),
-                "the default model is no more; a newer one speaks in its place (--llm names another)"
+                "the default model was retired; a newer one speaks in its place (--llm names another)"
             ),
             None => tracing::warn!(
                 model = self.first.name(),
-                "the default model is no more, and the provider lists none like it: name one with --llm"
+                "the default model was retired, and the provider lists none like it: name one with --llm"
             ),
         }
         Ok(successor)

@@ -35,7 +35,7 @@ pub enum InvalidModel {
         "a markov model of version {0}, and this program reads version {VERSION}: train it again"
     )]
     Version(u8),
-    #[error("a markov model of order {0}, and there are orders 1 to 4")]
+    #[error("a markov model of order {0}, but the order must be 1 to 4")]
     Order(u8),
     #[error("the markov model can't be unpacked ({0}): copy or train it again")]
     Packing(&'static str),
@@ -123,7 +123,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Markov, InvalidModel> {
     match form {
         PLAIN => read_plain(bytes, order),
         PACKED => read_plain(&unpack(bytes)?, order),
-        _ => Err(InvalidModel::Packing("of no form that is known")),
+        _ => Err(InvalidModel::Packing("unknown encoding")),
     }
 }
 
@@ -156,7 +156,7 @@ fn unpack(packed: &[u8]) -> Result<Vec<u8>, InvalidModel> {
         Err(_) => Err(InvalidModel::Packing("damaged, or cut short")),
         Ok(read) if read as u64 > most => Err(InvalidModel::Packing("too large")),
         Ok(_) if decoder.total_in() < body.len() as u64 => {
-            Err(InvalidModel::Packing("there is more behind its end"))
+            Err(InvalidModel::Packing("there is data after its end"))
         }
         Ok(_) => Ok(plain),
     }
@@ -171,7 +171,7 @@ fn read_plain(bytes: &[u8], order: u8) -> Result<Markov, InvalidModel> {
     let forward = reader.trie(order, ends.len())?;
     let backward = reader.trie(order.saturating_sub(1).max(1), ends.len())?;
     if reader.at != bytes.len() {
-        return Err(reader.damaged("there is more behind its end"));
+        return Err(reader.damaged("there is data after its end"));
     }
     Ok(Markov {
         order,

@@ -146,7 +146,7 @@ impl SheetReader {
                     Err(format!("there are more than {LINES_MAX} lines"))
                 }
                 Some(text) => LineTemplate::parse(text),
-                None => Err("a line is a text in quotes".to_owned()),
+                None => Err("a line must be text in quotes".to_owned()),
             };
             match parsed {
                 Ok(line) => lines.push(line),

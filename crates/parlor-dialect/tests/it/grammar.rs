@@ -300,7 +300,7 @@ fn a_fault_names_its_place() {
         "{}",
         fault("{\n  \"a\": 1}")
     );
-    assert!(fault("{\"a\": \"x\", \"a\": \"y\"}").contains("'a' stands here a second time"));
+    assert!(fault("{\"a\": \"x\", \"a\": \"y\"}").contains("'a' is defined twice"));
     assert!(fault("[1]").contains("expected an object of symbols"));
     let two = fault(r#"{"a": ["ok", "no #b"], "c": "]"}"#);
     assert!(

@@ -174,7 +174,7 @@ fn every_mistake_has_its_place() {
         "neutral, line 3: there is no variable [x] (there are",
         "neutral, line 4: a '[' is not closed",
         "neutral, line 5: a line is empty",
-        "neutral, line 6: a line is a text",
+        "neutral, line 6: a line must be text",
         "there is no stance 'agre' (is it 'agree'?)",
         "agree: there is no mood 'hapy' (is it 'happy'?)",
     ] {

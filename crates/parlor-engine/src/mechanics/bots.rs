@@ -52,7 +52,7 @@ pub enum Choose {
 #[serde(rename_all = "lowercase")]
 pub enum Acknowledge {
     /// When its work is stored. Until then the broker keeps it, and hands it to another consumer if the first one
-/// is gone.
+    /// is gone.
     #[default]
     Manual,
     /// At once. It is lost for good if its process is killed while handling it.

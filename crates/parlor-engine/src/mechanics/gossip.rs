@@ -31,7 +31,7 @@ pub struct Gossip {
     #[schemars(range(min = 1.0, max = 100.0))]
     pub anger_boost: f64,
     /// How a message's anger is measured: "aim" (an insult, a threat or contempt for its addressee), or "words"
-/// (how negative its words are, even if the speaker is only sad).
+    /// (how negative its words are, even if the speaker is only sad).
     #[serde(default)]
     pub anger_by: AngerBy,
 }

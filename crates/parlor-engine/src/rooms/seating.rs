@@ -13,7 +13,7 @@ use uuid::Uuid;
 pub enum SeatRefusal {
     #[error("a room of this world has seats for {0} people: its owner can remove somebody")]
     People(usize),
-    #[error("a room of this world has seats for {0} characters: take fewer")]
+    #[error("a room of this world has seats for {0} characters: choose fewer")]
     Characters(usize),
 }
 

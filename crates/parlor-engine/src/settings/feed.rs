@@ -26,10 +26,10 @@ pub struct Feed {
     #[schemars(range(min = 1, max = 100))]
     pub sees: u32,
     /// What they see: "time" (the latest posts of those they follow) or "interest" (what the recommender chooses
-/// from everyone's posts).
+    /// from everyone's posts).
     pub by: By,
     /// The chance that an indifferent reader likes a post. It is twice as high for a reader who loves what the post
-/// says, and 0 for one who can't stand it. The same goes for `reply`, `repost` and `follow`.
+    /// says, and 0 for one who can't stand it. The same goes for `reply`, `repost` and `follow`.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub like: f64,
     /// The chance that it is replied to.
@@ -42,7 +42,7 @@ pub struct Feed {
     #[schemars(range(min = 0.0, max = 1.0))]
     pub follow: f64,
     /// The chance that a reader stops following its author: twice as high for a post that they can't stand, 0 for
-/// one that they love.
+    /// one that they love.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub unfollow: f64,
     /// What the recommender goes by.

@@ -24,7 +24,7 @@ pub struct Group {
     #[schemars(range(min = 1, max = 20))]
     pub lines_max: u32,
     /// The percentage of people that scheduled runs reach. They are always the same ones, and a larger share adds
-/// more.
+    /// more.
     #[schemars(range(min = 0.0, max = 100.0))]
     pub percent: f64,
 }

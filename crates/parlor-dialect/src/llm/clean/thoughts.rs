@@ -21,7 +21,7 @@ const ANSWERS: [&str; 3] = [
 /// An upper bound on the length of these phrases, in bytes.
 const PHRASE_BYTES_MAX: usize = 32;
 /// The section name for reasoning without markers.
-const UNMARKED: &str = "unsigned";
+const UNMARKED: &str = "unmarked";
 /// The section name for reasoning that is a separate message.
 const MESSAGE: &str = "message";
 /// Header words that mark a message as not spoken aloud.
