@@ -1,5 +1,7 @@
 //! The parts of the OpenAPI document that don't come from individual handlers.
 
+pub(crate) mod errors;
+
 use crate::auth::COOKIE;
 use crate::json;
 use crate::problem::{PROBLEM_JSON, Problem};
@@ -79,16 +81,16 @@ pub(crate) fn complete<'a>(document: &mut OpenApi, aliases: impl Iterator<Item =
         }
     }
     for item in document.paths.paths.values_mut() {
-        for operation in [
-            &mut item.get,
+        let reads = item.get.iter_mut().map(|operation| (operation, false));
+        let writes = [
             &mut item.post,
             &mut item.put,
             &mut item.patch,
             &mut item.delete,
-        ]
-        .into_iter()
-        .flatten()
-        {
+        ];
+        let writes = writes.into_iter().flatten();
+        for (operation, is_write) in reads.chain(writes.map(|operation| (operation, true))) {
+            errors::add_shared(operation, is_write);
             add_problem_bodies(operation);
             describe_responses(operation);
             add_common(operation);
@@ -111,7 +113,7 @@ fn describe_responses(operation: &mut Operation) {
     for response in operation.responses.responses.values_mut() {
         if let RefOr::T(response) = response {
             if response.description.is_empty() {
-                "As it is now.".clone_into(&mut response.description);
+                "Success.".clone_into(&mut response.description);
             }
             response.content.iter_mut().for_each(mark_file);
         }

@@ -4,6 +4,7 @@ use crate::access::Viewer;
 use crate::extract::{KnownFields, Path, Query, read_body};
 use crate::limits::RequestLimits;
 use crate::middleware::etag;
+use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::operator::Operator;
 use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
@@ -82,11 +83,10 @@ pub(crate) struct Imported {
     responses(
         (status = 200, body = Imported, description = "It took the place of an earlier one."),
         (status = 201, body = Imported, description = "It is new."),
-        (status = 400, description = "`invalid_card`, `broken_body`, `invalid_query`, `unknown_field`"),
-        (status = 403, description = "`cross_site`, `not_operator`, `ops_off`"),
+        (status = 400, description = "`invalid_card`"),
         (status = 404, description = "`unknown_world`"),
         (status = 409, description = "`name_taken`, `catalogue_full`, `cast_recorded`"),
-        (status = 413, description = "`body_too_large`"),
+        OperatorErrors,
     ))]
 async fn import(
     _: Operator,
@@ -189,9 +189,10 @@ fn refused(error: CardImportError) -> Problem {
     ),
     responses(
         (status = 204, description = "They are out of the catalogue."),
-        (status = 403, description = "`cross_site`, `not_operator`, `not_admin`, `ops_off`"),
+        (status = 403, description = "`not_admin`"),
         (status = 404, description = "`unknown_world`, `unknown_character`"),
         (status = 409, description = "`not_in_catalogue`, `several_characters`, `cast_recorded`"),
+        OperatorErrors,
     ))]
 async fn remove(
     viewer: Viewer,
@@ -278,9 +279,8 @@ fn casts_change(app: &AppState) -> Result<(), Problem> {
         (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
             description = "The picture of their card, or their face beside the world's file."),
         (status = 304, description = "It is the one whose `ETag` the caller has."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `unknown_character`, `no_picture`"),
+        (status = 404, description = "`unknown_character`, `no_picture`"),
+        WorldErrors,
     ))]
 async fn picture(
     viewer: Viewer,

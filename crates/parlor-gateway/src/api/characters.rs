@@ -3,6 +3,7 @@
 use crate::access::Viewer;
 use crate::extract::Path;
 use crate::json::{Character, List, Message};
+use crate::openapi::errors::WorldErrors;
 use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
 use axum::Json;
@@ -67,10 +68,9 @@ pub(crate) struct Bond {
         ("slug" = String, Path, description = "Slug of the character.", example = "ross"),
     ),
     responses(
-        (status = 200, body = CharacterDetail, description = "As they are now."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `unknown_character`"),
+        (status = 200, body = CharacterDetail),
+        (status = 404, description = "`unknown_character`"),
+        WorldErrors,
     ))]
 async fn character(
     viewer: Viewer,
@@ -113,12 +113,7 @@ pub(crate) struct CharacterMood {
 /// Those who take part in the latest 200 lines of the world, by these lines: what was said to them, and by them.
 #[utoipa::path(get, path = "/api/worlds/{world}/moods", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
-    responses(
-        (status = 200, body = List<CharacterMood>, description = "As they are now."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = List<CharacterMood>), WorldErrors))]
 async fn character_moods(
     viewer: Viewer,
     State(app): State<AppState>,

@@ -6,6 +6,7 @@ use crate::extract::{KnownFields, Query};
 use crate::ids::Ids;
 use crate::json::{Started, SyncLine};
 use crate::middleware::observe::{RouteLabel, json};
+use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -46,13 +47,7 @@ impl KnownFields for SyncQuery {
 /// Newest first, as one flat list.
 #[utoipa::path(get, path = "/api/sync", tag = "messages",
     params(SyncQuery),
-    responses(
-        (status = 200, body = Vec<SyncLine>, description = "At most 20."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = Vec<SyncLine>, description = "At most 20."), WorldErrors))]
 async fn sync(
     viewer: Viewer,
     State(app): State<AppState>,

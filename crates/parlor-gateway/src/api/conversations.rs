@@ -4,6 +4,7 @@ use crate::access::Viewer;
 use crate::extract::{Id, JsonBody, KnownFields, Path};
 use crate::json::{Conversation, Started};
 use crate::middleware::observe::json;
+use crate::openapi::errors::{IdErrors, OperatorErrors, WorldErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -66,15 +67,10 @@ impl KnownFields for StartConversation {
     responses(
         (status = 202, body = Started, description = "Started.",
             headers(("location" = String, description = "Path of the conversation."))),
-        (status = 400,
-            description = "`invalid_json`, `unknown_field` (with the nearest known one), `wrong_type`, `invalid_idempotency_key`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 400, description = "`invalid_idempotency_key`"),
         (status = 422,
             description = "`unknown_character` (with the cast), `not_public`, `same_character`, `message_too_long`, `topic_too_long` (with the limit), `invalid_text`, `idempotency_key_reused`, `refused`"),
+        WorldErrors,
     ))]
 async fn start(
     viewer: Viewer,
@@ -268,9 +264,9 @@ fn digest(body: &StartConversation) -> String {
 #[utoipa::path(get, path = "/api/conversations/{id}", tag = "conversations",
     params(("id" = Uuid, Path, description = "Id of the conversation.")),
     responses(
-        (status = 200, body = Conversation, description = "As it is now."),
-        (status = 400, description = "`invalid_id`"),
+        (status = 200, body = Conversation),
         (status = 404, description = "`unknown_conversation`"),
+        IdErrors,
     ))]
 async fn conversation(
     viewer: Viewer,
@@ -287,10 +283,9 @@ async fn conversation(
 #[utoipa::path(post, path = "/api/conversations/{id}/close", tag = "conversations",
     params(("id" = Uuid, Path, description = "Id of the conversation.")),
     responses(
-        (status = 200, body = Conversation, description = "As it is now."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 403, description = "`cross_site`, `not_operator`, `ops_off`"),
+        (status = 200, body = Conversation),
         (status = 404, description = "`unknown_conversation`"),
+        OperatorErrors, IdErrors,
     ))]
 async fn close(
     viewer: Viewer,

@@ -5,6 +5,7 @@ use crate::access::Viewer;
 use crate::auth::SignInWatch;
 use crate::extract::{KnownFields, Query};
 use crate::live::EventFilter;
+use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::body::Body;
@@ -69,10 +70,9 @@ impl KnownFields for EventsQuery {
     responses(
         (status = 200, body = String, content_type = "text/event-stream", description = "The stream.",
             example = "id: 0-2a\nevent: world.paused\ndata: {\"world\":\"friends\",\"paused\":true}\n\n"),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `unknown_conversation`"),
+        (status = 400, description = "`invalid_cursor`"),
+        (status = 404, description = "`unknown_conversation`"),
+        WorldErrors,
     ))]
 async fn events(
     viewer: Viewer,

@@ -4,6 +4,7 @@ use super::{cursor, limit};
 use crate::access::Viewer;
 use crate::extract::{KnownFields, Path, Query};
 use crate::json::{Conversation, ConversationKind, ConversationStatus, List};
+use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -103,13 +104,7 @@ impl KnownFields for AllConversationsQuery {
 /// Of those that the caller may enter; newest first.
 #[utoipa::path(get, path = "/api/conversations", tag = "conversations",
     params(AllConversationsQuery),
-    responses(
-        (status = 200, body = List<Conversation>, description = "A part of the list."),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = List<Conversation>, description = "A part of the list."), WorldErrors))]
 async fn all_conversations(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -188,13 +183,7 @@ fn display_name(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         ConversationQuery,
     ),
-    responses(
-        (status = 200, body = List<Conversation>, description = "A part of the list."),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = List<Conversation>, description = "A part of the list."), WorldErrors))]
 async fn conversations(
     viewer: Viewer,
     State(app): State<AppState>,

@@ -49,7 +49,6 @@ struct Sight {
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
         (status = 200, body = Sight, description = "What came of it."),
-        (status = 403, description = "`cross_site`"),
         (status = 404, description = "`unknown_world`"),
     ))]
 async fn look(

@@ -4,6 +4,7 @@ use super::{cursor, limit};
 use crate::access::Viewer;
 use crate::extract::{Id, KnownFields, Path, Query};
 use crate::json::{List, Message};
+use crate::openapi::errors::{IdErrors, WorldErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -46,13 +47,7 @@ impl KnownFields for WorldMessagesQuery {
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         WorldMessagesQuery,
     ),
-    responses(
-        (status = 200, body = List<Message>, description = "A part of the list."),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = List<Message>, description = "A part of the list."), WorldErrors))]
 async fn world_messages(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -97,8 +92,9 @@ impl KnownFields for ConversationMessagesQuery {
     ),
     responses(
         (status = 200, body = List<Message>, description = "A part of the list."),
-        (status = 400, description = "`invalid_id`, `invalid_query`, `unknown_field`, `invalid_cursor`"),
+        (status = 400, description = "`invalid_cursor`"),
         (status = 404, description = "`unknown_conversation`"),
+        IdErrors,
     ))]
 async fn conversation_messages(
     viewer: Viewer,

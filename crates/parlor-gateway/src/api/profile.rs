@@ -107,7 +107,7 @@ struct BestLine {
         ("slug" = String, Path, description = "Slug, id or name of the character.", example = "ross"),
     ),
     responses(
-        (status = 200, body = CharacterProfile, description = "As they are now."),
+        (status = 200, body = CharacterProfile),
         (status = 404, description = "`unknown_world`, `unknown_character`"),
     ))]
 async fn character_profile(

@@ -4,6 +4,7 @@ use super::{cursor, limit};
 use crate::access::Viewer;
 use crate::extract::{KnownFields, Query};
 use crate::json::{Conversation, List, Message};
+use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -100,14 +101,7 @@ pub(crate) struct Mark {
 /// for words that are in very many lines looks at a bounded number of them at a time.
 #[utoipa::path(get, path = "/api/search", tag = "messages",
     params(SearchQuery),
-    responses(
-        (status = 200, body = List<Hit>, description = "A part of what was found."),
-        (status = 400,
-            description = "`invalid_query` (also a question without a word, or one that is too long: with the limit), `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = List<Hit>, description = "A part of what was found."), WorldErrors))]
 async fn search(
     viewer: Viewer,
     State(app): State<AppState>,

@@ -3,6 +3,7 @@
 use crate::access::Viewer;
 use crate::extract::{JsonBody, KnownFields, Path};
 use crate::json::{Character, List, World};
+use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -43,7 +44,7 @@ async fn worlds(viewer: Viewer, State(app): State<AppState>) -> Result<Json<List
 #[utoipa::path(get, path = "/api/worlds/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
-        (status = 200, body = World, description = "As it is now."),
+        (status = 200, body = World),
         (status = 404, description = "`unknown_world`"),
     ))]
 async fn world(
@@ -78,14 +79,9 @@ impl KnownFields for WorldChange {
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     request_body = WorldChange,
     responses(
-        (status = 200, body = World, description = "As it is now."),
-        (status = 400, description = "`invalid_json`, `unknown_field`, `wrong_type`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `not_admin`, `not_operator`, `ops_off`"),
-        (status = 404, description = "`unknown_world`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 200, body = World),
         (status = 422, description = "`invalid_pace`"),
+        WorldErrors, OperatorErrors,
     ))]
 async fn change(
     viewer: Viewer,
@@ -149,12 +145,7 @@ async fn characters(
 /// nothing. For who may operate the server.
 #[utoipa::path(post, path = "/api/worlds/{world}/pause", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
-    responses(
-        (status = 200, body = World, description = "As it is now."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `not_admin`, `not_operator`, `ops_off`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = World), WorldErrors, OperatorErrors))]
 async fn pause(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -168,12 +159,7 @@ async fn pause(
 /// Resuming a world that is not paused changes nothing. For who may operate the server.
 #[utoipa::path(post, path = "/api/worlds/{world}/resume", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
-    responses(
-        (status = 200, body = World, description = "As it is now."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `not_admin`, `not_operator`, `ops_off`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = World), WorldErrors, OperatorErrors))]
 async fn resume(
     viewer: Viewer,
     State(app): State<AppState>,

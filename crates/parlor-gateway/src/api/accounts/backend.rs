@@ -3,6 +3,7 @@
 use super::json::Account;
 use crate::auth::{ACCESS_LIFE, AuthService, FormOrJson, bearer, invalid_key};
 use crate::extract::KnownFields;
+use crate::openapi::errors::FormErrors;
 use crate::problem::Problem;
 use axum::Json;
 use axum::extract::{FromRequestParts, State};
@@ -83,12 +84,10 @@ struct UserTokens {
 #[utoipa::path(post, path = "/api/tokens", tag = "people", security(("bearer" = [])), request_body(content = BackendUser),
     responses(
         (status = 200, body = UserTokens, description = "They are signed in."),
-        (status = 400, description = "`invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`"),
         (status = 401, description = "`invalid_api_key`"),
-        (status = 403, description = "`not_a_backend`, `cross_site`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 403, description = "`not_a_backend`"),
         (status = 422, description = "`invalid_user`, `invalid_name`"),
+        FormErrors,
     ))]
 async fn create_tokens(
     _: Backend,

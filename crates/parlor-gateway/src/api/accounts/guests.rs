@@ -41,7 +41,7 @@ pub(crate) fn in_gateway(options: &GatewayOptions) -> Router {
 #[utoipa::path(post, path = "/guests", tag = "people",
     responses(
         (status = 200, body = SignedIn, description = "They are signed in."),
-        (status = 403, description = "`no_guests`, `cross_site`"),
+        (status = 403, description = "`no_guests`"),
         (status = 429, description = "`too_many_tries`"),
     ))]
 async fn come_as_guest(

@@ -7,6 +7,7 @@ use crate::auth::{
     key_set,
 };
 use crate::extract::KnownFields;
+use crate::openapi::errors::FormErrors;
 use crate::operator::FromHere;
 use crate::problem::Problem;
 use axum::Json;
@@ -80,13 +81,11 @@ impl KnownFields for Register {
     request_body(content = Register),
     responses(
         (status = 201, body = Account, description = "They have an account now."),
-        (status = 400, description = "`invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`"),
-        (status = 403, description = "`cross_site`, `sign_up_closed`, `invitation_required`"),
+        (status = 403, description = "`sign_up_closed`, `invitation_required`"),
         (status = 409, description = "`username_taken`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`invalid_username`, `invalid_name`, `weak_password`"),
         (status = 429, description = "`too_many_tries`"),
+        FormErrors,
     ))]
 async fn register(
     State(service): State<AuthService>,
@@ -168,13 +167,10 @@ pub(crate) struct Tokens {
     request_body(content((Login = "application/x-www-form-urlencoded"), (Login = "application/json"))),
     responses(
         (status = 200, body = Tokens, description = "They are signed in."),
-        (status = 400,
-            description = "`invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`, `unsupported_grant_type`"),
+        (status = 400, description = "`unsupported_grant_type`"),
         (status = 401, description = "`wrong_credentials`, `invalid_refresh_token`"),
-        (status = 403, description = "`cross_site`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 429, description = "`too_many_tries`"),
+        FormErrors,
     ))]
 async fn login(
     State(service): State<AuthService>,
@@ -192,13 +188,10 @@ async fn login(
     request_body(content((Login = "application/x-www-form-urlencoded"), (Login = "application/json"))),
     responses(
         (status = 200, body = Tokens, description = "They are signed in."),
-        (status = 400,
-            description = "`invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`, `unsupported_grant_type`"),
+        (status = 400, description = "`unsupported_grant_type`"),
         (status = 401, description = "`wrong_credentials`, `invalid_refresh_token`"),
-        (status = 403, description = "`cross_site`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 429, description = "`too_many_tries`"),
+        FormErrors,
     ))]
 async fn token(
     State(service): State<AuthService>,
@@ -287,11 +280,8 @@ pub(crate) struct Valid {
     request_body(content = Validate, description = "May be empty."),
     responses(
         (status = 200, body = Valid, description = "It is good."),
-        (status = 400, description = "`invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`"),
         (status = 401, description = "`invalid_token`"),
-        (status = 403, description = "`cross_site`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        FormErrors,
     ))]
 async fn validate(
     State(service): State<AuthService>,
@@ -333,11 +323,8 @@ impl KnownFields for Refresh {
     request_body(content = Refresh),
     responses(
         (status = 200, body = Tokens, description = "The next ones."),
-        (status = 400, description = "`invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`"),
         (status = 401, description = "`invalid_refresh_token`"),
-        (status = 403, description = "`cross_site`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        FormErrors,
     ))]
 async fn refresh(
     State(service): State<AuthService>,
@@ -354,11 +341,9 @@ async fn refresh(
     request_body(content = Refresh, description = "May be empty."),
     responses(
         (status = 204, description = "They are signed out."),
-        (status = 400, description = "`invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`"),
         (status = 401, description = "`invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 403, description = "`csrf`"),
+        FormErrors,
     ))]
 async fn logout(
     State(service): State<AuthService>,
@@ -415,12 +400,9 @@ pub(crate) struct SignedIn {
     request_body(content = PageSignIn),
     responses(
         (status = 200, body = SignedIn, description = "They are signed in."),
-        (status = 400, description = "`invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`"),
         (status = 401, description = "`wrong_credentials`"),
-        (status = 403, description = "`cross_site`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 429, description = "`too_many_tries`"),
+        FormErrors,
     ))]
 async fn sign_in(
     State(service): State<AuthService>,
@@ -506,12 +488,9 @@ impl KnownFields for OwnPassword {
     request_body(content = OwnPassword),
     responses(
         (status = 204, description = "It is theirs."),
-        (status = 400, description = "`invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`wrong_password`, `cross_site`, `csrf`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 403, description = "`wrong_password`"),
         (status = 429, description = "`too_many_tries`"),
+        FormErrors,
     ))]
 async fn check_password(
     person: Person,
@@ -545,13 +524,10 @@ impl KnownFields for NewPassword {
     request_body(content = NewPassword),
     responses(
         (status = 204, description = "The new one is in force."),
-        (status = 400, description = "`invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`wrong_password`, `cross_site`, `csrf`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 403, description = "`wrong_password`"),
         (status = 422, description = "`weak_password`"),
         (status = 429, description = "`too_many_tries`"),
+        FormErrors,
     ))]
 async fn change_password(
     person: Person,

@@ -4,6 +4,7 @@ mod graphml;
 
 use crate::access::Viewer;
 use crate::extract::{KnownFields, Path, Query};
+use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -242,10 +243,7 @@ impl KnownFields for BondsQuery {
     responses(
         (status = 200, description = "From the latest 200,000 lines.",
             content((WorldBonds = "application/json"), (String = "application/graphml+xml"))),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
+        WorldErrors,
     ))]
 async fn world_bonds(
     viewer: Viewer,

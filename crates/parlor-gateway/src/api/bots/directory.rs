@@ -4,6 +4,7 @@ use crate::access::Viewer;
 use crate::api::bots::json::{Bot, BotList};
 use crate::api::limit;
 use crate::extract::{KnownFields, Query};
+use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -52,10 +53,8 @@ impl KnownFields for DirectoryQuery {
     params(DirectoryQuery),
     responses(
         (status = 200, body = BotList, description = "A part of the directory."),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `no_bots`"),
+        (status = 404, description = "`no_bots`"),
+        WorldErrors,
     ))]
 async fn directory(
     viewer: Viewer,

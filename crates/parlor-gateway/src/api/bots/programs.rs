@@ -8,6 +8,7 @@ use super::directory::of_bots;
 use super::unanswered::{PREFETCH, UnansweredLines};
 use crate::access::Viewer;
 use crate::extract::{JsonBody, KnownFields, Query};
+use crate::openapi::errors::{FeedErrors, WorldErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -123,17 +124,13 @@ impl KnownFields for BotAsk {
     request_body = BotAsk,
     responses(
         (status = 200, body = Value, description = "The reply."),
-        (status = 400,
-            description = "`invalid_json`, `unknown_field`, `invalid_request`, `invalid_name`, `invalid_text`, \
-                `invalid_cursor`, `refused`"),
-        (status = 401, description = "`unknown_key`, `sign_in_required`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404,
-            description = "`unknown_world`, `no_bots`, `no_feeds`, `unknown_bot`, `unknown_conversation`, `unknown_post`"),
+        (status = 400, description = "`invalid_request`, `invalid_name`, `invalid_text`, `invalid_cursor`, `refused`"),
+        (status = 401, description = "`unknown_key`"),
+        (status = 404, description = "`unknown_bot`, `unknown_conversation`, `unknown_post`"),
         (status = 409, description = "`name_taken`, `stale`"),
         (status = 413, description = "`too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 503, description = "`unavailable`, `full`, `nobody_is_free`, `paused`"),
+        WorldErrors, FeedErrors,
     ))]
 async fn ask(
     viewer: Viewer,
@@ -175,10 +172,8 @@ impl KnownFields for ConnectQuery {
     params(ConnectQuery),
     responses(
         (status = 101, description = "Switched to the WebSocket protocol."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
         (status = 401, description = "`unknown_key`"),
         (status = 426, description = "`websocket_required`"),
-        (status = 503, description = "`unavailable`"),
     ))]
 async fn connect(
     State(app): State<AppState>,

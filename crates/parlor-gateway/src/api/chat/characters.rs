@@ -156,11 +156,7 @@ impl KnownFields for GalleryQuery {
 
 /// Characters to talk with
 #[utoipa::path(get, path = "/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(GalleryQuery),
-    responses(
-        (status = 200, body = GalleryList),
-        (status = 400, description = "`invalid_query`, `invalid_cursor`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = GalleryList)))]
 async fn gallery(
     NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
@@ -173,11 +169,7 @@ async fn gallery(
 ///
 /// The same as `GET /characters`.
 #[utoipa::path(get, path = "/api/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(GalleryQuery),
-    responses(
-        (status = 200, body = GalleryList),
-        (status = 400, description = "`invalid_query`, `invalid_cursor`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = GalleryList)))]
 async fn list_gallery(
     NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
@@ -233,7 +225,6 @@ fn shown(person: &Person, app: &AppState, query: &GalleryQuery) -> Result<Galler
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 200, body = GalleryCharacter),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 404, description = "`unknown_character`"),
     ))]
 async fn gallery_character(
@@ -251,7 +242,6 @@ async fn gallery_character(
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 200, body = GalleryCharacter),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 404, description = "`unknown_character`"),
     ))]
 async fn gallery_details(
@@ -304,13 +294,9 @@ fn unknown(id: &str) -> Problem {
 #[utoipa::path(post, path = "/api/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), request_body(content = Wanted),
     responses(
         (status = 201, body = GalleryCharacter),
-        (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`account_required`, `cross_site`, `csrf`"),
+        (status = 403, description = "`account_required`"),
         (status = 404, description = "`unknown_world`"),
         (status = 409, description = "`name_taken`, `catalogue_full`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`too_long`, `invalid_character`"),
     ))]
 async fn create_character(
@@ -493,13 +479,9 @@ fn mine(person: &Person, app: &AppState, id: &str) -> Result<Seen, Problem> {
     request_body(content = Wanted),
     responses(
         (status = 200, body = GalleryCharacter),
-        (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_yours`, `cross_site`, `csrf`"),
+        (status = 403, description = "`not_yours`"),
         (status = 404, description = "`unknown_character`"),
         (status = 409, description = "`name_taken`, `catalogue_full`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`too_long`, `invalid_character`"),
     ))]
 async fn change_character(
@@ -527,7 +509,6 @@ async fn change_character(
         (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
             description = "Their picture."),
         (status = 304, description = "It is the one whose `ETag` the caller has."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 404, description = "`unknown_character`, `no_picture`"),
     ))]
 async fn gallery_picture(
@@ -550,12 +531,9 @@ async fn gallery_picture(
         description = "The picture's file."),
     responses(
         (status = 200, body = GalleryCharacter),
-        (status = 400, description = "`broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_yours`, `cross_site`, `csrf`"),
+        (status = 403, description = "`not_yours`"),
         (status = 404, description = "`unknown_character`"),
         (status = 409, description = "`name_taken`, `catalogue_full`"),
-        (status = 413, description = "`body_too_large`"),
         (status = 422, description = "`invalid_picture`"),
     ))]
 async fn change_picture(
@@ -581,8 +559,7 @@ async fn change_picture(
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 204, description = "They are gone."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_yours`, `cross_site`, `csrf`"),
+        (status = 403, description = "`not_yours`"),
         (status = 404, description = "`unknown_character`"),
     ))]
 async fn delete_character(

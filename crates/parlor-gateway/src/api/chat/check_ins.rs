@@ -66,10 +66,7 @@ struct CheckInList {
 
 /// Who may write to you first
 #[utoipa::path(get, path = "/me/check-ins", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    responses(
-        (status = 200, body = CheckInList, description = "All of them."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = CheckInList, description = "All of them.")))]
 async fn my_check_ins(
     person: Person,
     State(app): State<AppState>,
@@ -140,13 +137,9 @@ impl CheckInWish {
     params(("id" = String, Path, description = "Id or slug of the character.")),
     request_body(content = CheckInWish),
     responses(
-        (status = 200, body = CheckInShape, description = "As it is now."),
-        (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`account_required`, `cross_site`, `csrf`"),
+        (status = 200, body = CheckInShape),
+        (status = 403, description = "`account_required`"),
         (status = 404, description = "`unknown_character`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`invalid_check_in`"),
     ))]
 async fn allow_check_ins(
@@ -182,8 +175,6 @@ async fn allow_check_ins(
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 204, description = "They wait for you from now on."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
         (status = 404, description = "`unknown_character`"),
     ))]
 async fn end_check_ins(

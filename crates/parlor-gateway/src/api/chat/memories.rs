@@ -65,8 +65,7 @@ impl MemoryShape {
 #[utoipa::path(get, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
-        (status = 200, body = MemoryShape, description = "As it is now."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
+        (status = 200, body = MemoryShape),
         (status = 404, description = "`unknown_character`"),
     ))]
 async fn read_memory(
@@ -114,13 +113,8 @@ impl KnownFields for MemoryChange {
     params(("id" = String, Path, description = "Id or slug of the character.")),
     request_body(content = MemoryChange),
     responses(
-        (status = 200, body = MemoryShape, description = "As it is now."),
-        (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
+        (status = 200, body = MemoryShape),
         (status = 404, description = "`unknown_character`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`invalid_text`"),
     ))]
 async fn correct_memory(
@@ -147,8 +141,6 @@ async fn correct_memory(
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
         (status = 204, description = "It is forgotten."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
         (status = 404, description = "`unknown_character`"),
     ))]
 async fn delete_memory(

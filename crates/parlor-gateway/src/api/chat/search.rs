@@ -87,11 +87,7 @@ struct FoundTalkLine {
 ///
 /// In your chats, and in what you heard in rooms in which you have a seat.
 #[utoipa::path(get, path = "/me/search", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(TalkSearchQuery),
-    responses(
-        (status = 200, body = TalkSearchResult),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = TalkSearchResult)))]
 async fn search_own_talks(
     person: Person,
     State(app): State<AppState>,

@@ -13,6 +13,7 @@ use crate::auth::{Admin, Person};
 use crate::extract::{JsonBody, KnownFields, Path, Query};
 use crate::json::List;
 use crate::middleware::etag;
+use crate::openapi::errors::{CompanionErrors, SignInErrors, WorldErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -150,12 +151,7 @@ fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
 /// With all their lines, newest first.
 #[utoipa::path(get, path = "/api/chatroom/conversations", tag = "chatroom",
     params(PartQuery),
-    responses(
-        (status = 200, body = List<Talk>, description = "A part of the list."),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 404, description = "`unknown_world`, `no_companions`"),
-    ))]
+    responses((status = 200, body = List<Talk>, description = "A part of the list."), SignInErrors, CompanionErrors))]
 async fn chatroom_conversations(
     person: Person,
     State(app): State<AppState>,
@@ -185,8 +181,8 @@ async fn chatroom_conversations(
         (status = 200, body = Talk, description = "With all its lines."),
         (status = 304, description = "It is as the one whose `ETag` the caller has."),
         (status = 400, description = "`invalid_path`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 404, description = "`unknown_conversation`: also one of somebody else's companions"),
+        (status = 404, description = "`unknown_conversation` (also one of somebody else's companions)"),
+        SignInErrors,
     ))]
 async fn chatroom_conversation(
     person: Person,
@@ -209,10 +205,9 @@ async fn chatroom_conversation(
     ),
     responses(
         (status = 200, body = Unread, description = "It is read; how many of that world are not."),
-        (status = 400, description = "`invalid_path`, `invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_conversation`, `unknown_world`, `no_companions`"),
+        (status = 400, description = "`invalid_path`"),
+        (status = 404, description = "`unknown_conversation`"),
+        SignInErrors, CompanionErrors,
     ))]
 async fn mark_read(
     person: Person,
@@ -238,10 +233,7 @@ async fn mark_read(
     params(WorldQuery),
     responses(
         (status = 200, body = Unread, description = "How many have come meanwhile."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_world`, `no_companions`"),
+        SignInErrors, CompanionErrors,
     ))]
 async fn mark_all_read(
     person: Person,
@@ -267,12 +259,7 @@ async fn mark_all_read(
 /// Counted up to a hundred.
 #[utoipa::path(get, path = "/api/chatroom/unread", tag = "chatroom",
     params(WorldQuery),
-    responses(
-        (status = 200, body = Unread, description = "How many."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 404, description = "`unknown_world`, `no_companions`"),
-    ))]
+    responses((status = 200, body = Unread, description = "How many."), SignInErrors, CompanionErrors))]
 async fn unread(
     person: Person,
     State(app): State<AppState>,
@@ -294,9 +281,7 @@ async fn unread(
     params(WorldQuery),
     responses(
         (status = 200, body = List<Runaway>, description = "All of them, the latest first."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 404, description = "`unknown_world`, `no_companions`"),
+        SignInErrors, CompanionErrors,
     ))]
 async fn runaways(
     person: Person,
@@ -326,12 +311,11 @@ async fn runaways(
     ),
     responses(
         (status = 200, body = Recovered, description = "The attempt was made: what came of it."),
-        (status = 400, description = "`invalid_path`, `invalid_query`, `unknown_field`, `invalid_idempotency_key`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_creature`: you have no such runaway; `unknown_world`, `no_companions`"),
-        (status = 409, description = "`changed_meanwhile`: another attempt was made at the same moment"),
+        (status = 400, description = "`invalid_path`, `invalid_idempotency_key`"),
+        (status = 404, description = "`unknown_creature` (you have no such runaway)"),
+        (status = 409, description = "`changed_meanwhile` (another attempt was made at the same moment)"),
         (status = 422, description = "`not_enough_coins`, `idempotency_key_reused`"),
+        SignInErrors, CompanionErrors,
     ))]
 async fn recover(
     person: Person,
@@ -402,12 +386,7 @@ fn attempt(
 /// Now, and after each conversation of the last seven days; and who of them are friends.
 #[utoipa::path(get, path = "/api/chatroom/moods", tag = "chatroom",
     params(WorldQuery),
-    responses(
-        (status = 200, body = Moods, description = "All of them."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 404, description = "`unknown_world`, `no_companions`"),
-    ))]
+    responses((status = 200, body = Moods, description = "All of them."), SignInErrors, CompanionErrors))]
 async fn moods(
     person: Person,
     State(app): State<AppState>,
@@ -450,12 +429,11 @@ pub(super) async fn moods_of(
         WorldQuery,
     ),
     responses(
-        (status = 200, body = crate::api::companions::json::Creature, description = "As it is now."),
-        (status = 400, description = "`invalid_path`, `invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_creature`, `unknown_world`, `no_companions`"),
-        (status = 422, description = "`no_meditation`: the world does not know it"),
+        (status = 200, body = crate::api::companions::json::Creature),
+        (status = 400, description = "`invalid_path`"),
+        (status = 404, description = "`unknown_creature`"),
+        (status = 422, description = "`no_meditation` (the world does not know it)"),
+        SignInErrors, CompanionErrors,
     ))]
 async fn meditate(
     person: Person,
@@ -488,11 +466,7 @@ async fn meditate(
 /// Runaways, who is back, and what was found; newest first.
 #[utoipa::path(get, path = "/api/notifications", tag = "chatroom",
     params(PartQuery),
-    responses(
-        (status = 200, body = List<Notification>, description = "A part of the list."),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = List<Notification>, description = "A part of the list."), SignInErrors))]
 async fn notifications(
     person: Person,
     State(app): State<AppState>,
@@ -535,13 +509,8 @@ impl KnownFields for Generate {
     request_body(content = Generate, description = "May be empty."),
     responses(
         (status = 202, body = Generated, description = "The run."),
-        (status = 400, description = "`invalid_json`, `unknown_field`, `wrong_type`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_world`, `no_companions`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`invalid_share`"),
+        WorldErrors, CompanionErrors,
     ))]
 async fn generate(
     _: Admin,

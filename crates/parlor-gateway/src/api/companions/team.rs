@@ -5,6 +5,7 @@ use crate::api::companions::{CompanionWorld, WorldQuery, moods_of};
 use crate::auth::Person;
 use crate::extract::{JsonBody, KnownFields, Query};
 use crate::json::List;
+use crate::openapi::errors::{CompanionErrors, SignInErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -63,11 +64,7 @@ impl Candidate {
 /// Who could be your first companion
 #[utoipa::path(get, path = "/api/chatroom/companions", tag = "chatroom",
     params(WorldQuery),
-    responses(
-        (status = 200, body = List<Candidate>, description = "The cast of the world's file."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 404, description = "`unknown_world`, `no_companions`"),
-    ))]
+    responses((status = 200, body = List<Candidate>, description = "The cast of the world's file."), CompanionErrors))]
 async fn candidates(
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
@@ -101,14 +98,11 @@ impl KnownFields for FirstCompanion {
     request_body(content = FirstCompanion),
     responses(
         (status = 201, body = Moods, description = "They have moved in."),
-        (status = 400, description = "`invalid_query`, `invalid_json`, `unknown_field`, `wrong_type`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`account_required`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_character`, `unknown_world`, `no_companions`"),
-        (status = 409, description = "`has_companions`: at least two are at home"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 403, description = "`account_required`"),
+        (status = 404, description = "`unknown_character`"),
+        (status = 409, description = "`has_companions` (at least two are at home)"),
         (status = 422, description = "`invalid_name`"),
+        SignInErrors, CompanionErrors,
     ))]
 async fn choose_first(
     person: Person,
@@ -221,15 +215,10 @@ impl KnownFields for Team {
     request_body(content = Team),
     responses(
         (status = 200, body = Moods, description = "All your companions, as they are now."),
-        (status = 400, description = "`invalid_query`, `invalid_json`, `unknown_field`, `wrong_type`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 404,
-            description = "`unknown_creature`: one of them is not yours, or not at home; `unknown_world`, `no_companions`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 404, description = "`unknown_creature` (one of them is not yours, or not at home)"),
         (status = 422,
-            description = "`no_team`: the world has none; `invalid_team`: there are too many, or somebody twice"),
+            description = "`no_team` (the world has none), `invalid_team` (there are too many, or somebody twice)"),
+        SignInErrors, CompanionErrors,
     ))]
 async fn choose_team(
     person: Person,

@@ -9,6 +9,7 @@ use crate::access::Viewer;
 use crate::api::feeds::json::{Post, Profile, Trend};
 use crate::extract::{KnownFields, Path, Query};
 use crate::json::List;
+use crate::openapi::errors::{FeedErrors, WorldErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -57,11 +58,9 @@ impl KnownFields for FeedQuery {
     params(("name" = String, Path, description = "Whose.", example = "parrot"), FeedQuery),
     responses(
         (status = 200, body = List<Post>, description = "A part of the feed."),
-        (status = 400,
-            description = "`invalid_query`, `unknown_field`, `invalid_cursor`, `invalid_name`, `invalid_path`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `no_bots`, `no_feeds`, `unknown_bot`"),
+        (status = 400, description = "`invalid_name`, `invalid_path`"),
+        (status = 404, description = "`unknown_bot`"),
+        WorldErrors, FeedErrors,
     ))]
 async fn feed(
     viewer: Viewer,
@@ -95,10 +94,9 @@ impl KnownFields for ProfileQuery {
     params(("name" = String, Path, description = "Who.", example = "parrot"), ProfileQuery),
     responses(
         (status = 200, body = Profile, description = "Whom they follow, and who follows them."),
-        (status = 400, description = "`unknown_field`, `invalid_name`, `invalid_path`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `no_bots`, `no_feeds`, `unknown_bot`"),
+        (status = 400, description = "`invalid_name`, `invalid_path`"),
+        (status = 404, description = "`unknown_bot`"),
+        WorldErrors, FeedErrors,
     ))]
 async fn profile(
     viewer: Viewer,
@@ -124,13 +122,7 @@ async fn profile(
 /// What anybody posted, replied and passed on, newest first.
 #[utoipa::path(get, path = "/api/posts", tag = "feeds",
     params(FeedQuery),
-    responses(
-        (status = 200, body = List<Post>, description = "A part of the list."),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `no_bots`, `no_feeds`"),
-    ))]
+    responses((status = 200, body = List<Post>, description = "A part of the list."), WorldErrors, FeedErrors))]
 async fn latest(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -150,10 +142,9 @@ async fn latest(
     params(("id" = Uuid, Path, description = "The post."), FeedQuery),
     responses(
         (status = 200, body = List<Post>, description = "A part of the replies."),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`, `invalid_path`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `no_bots`, `no_feeds`, `unknown_post`"),
+        (status = 400, description = "`invalid_path`"),
+        (status = 404, description = "`unknown_post`"),
+        WorldErrors, FeedErrors,
     ))]
 async fn replies(
     viewer: Viewer,
@@ -197,11 +188,9 @@ impl KnownFields for TimelineQuery {
     params(("name" = String, Path, description = "Who reads.", example = "parrot"), TimelineQuery),
     responses(
         (status = 200, body = List<Post>, description = "A part of the timeline."),
-        (status = 400,
-            description = "`invalid_query`, `unknown_field`, `invalid_cursor`, `invalid_name`, `invalid_path`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `no_bots`, `no_feeds`, `unknown_bot`"),
+        (status = 400, description = "`invalid_name`, `invalid_path`"),
+        (status = 404, description = "`unknown_bot`"),
+        WorldErrors, FeedErrors,
     ))]
 async fn timeline(
     viewer: Viewer,
@@ -240,13 +229,7 @@ impl KnownFields for TrendsQuery {
 /// count.
 #[utoipa::path(get, path = "/api/trends", tag = "feeds",
     params(TrendsQuery),
-    responses(
-        (status = 200, body = List<Trend>, description = "The words."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `no_bots`, `no_feeds`"),
-    ))]
+    responses((status = 200, body = List<Trend>, description = "The words."), WorldErrors, FeedErrors))]
 async fn trending(
     viewer: Viewer,
     State(app): State<AppState>,

@@ -5,6 +5,7 @@ mod search;
 use super::search::words_of;
 use crate::access::Viewer;
 use crate::extract::{KnownFields, Path, Query};
+use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -185,13 +186,7 @@ impl KnownFields for KnowsQuery {
 /// for a signed-in administrator alone, and that is logged.
 #[utoipa::path(get, path = "/api/worlds/{world}/knows", tag = "messages",
     params(("world" = String, Path, description = "Slug of the world."), KnowsQuery),
-    responses(
-        (status = 200, body = Knowledge),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = Knowledge), WorldErrors))]
 async fn who_knows(
     viewer: Viewer,
     State(app): State<AppState>,

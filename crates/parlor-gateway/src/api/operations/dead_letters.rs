@@ -5,6 +5,7 @@ use crate::api::limit;
 use crate::api::operations::json::{DeadLetter, DeadLettersTaken};
 use crate::extract::{JsonBody, KnownFields, Query};
 use crate::json::List;
+use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -47,13 +48,7 @@ impl KnownFields for DeadLettersQuery {
 /// world first. They stay where they are.
 #[utoipa::path(get, path = "/api/dead-letters", tag = "operation",
     params(DeadLettersQuery),
-    responses(
-        (status = 200, body = List<DeadLetter>, description = "The first of them."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = List<DeadLetter>, description = "The first of them."), WorldErrors))]
 async fn dead_letters(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -118,13 +113,8 @@ impl DeadLetterChoice {
     request_body = DeadLetterChoice,
     responses(
         (status = 200, body = DeadLettersTaken, description = "How many were sent again."),
-        (status = 400, description = "`invalid_json`, `unknown_field`, `wrong_type`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `not_admin`, `not_operator`, `ops_off`"),
-        (status = 404, description = "`unknown_world`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`no_choice`"),
+        WorldErrors, OperatorErrors,
     ))]
 async fn replay(
     viewer: Viewer,
@@ -143,13 +133,8 @@ async fn replay(
     request_body = DeadLetterChoice,
     responses(
         (status = 200, body = DeadLettersTaken, description = "How many were thrown away."),
-        (status = 400, description = "`invalid_json`, `unknown_field`, `wrong_type`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `not_admin`, `not_operator`, `ops_off`"),
-        (status = 404, description = "`unknown_world`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`no_choice`"),
+        WorldErrors, OperatorErrors,
     ))]
 async fn drop_some(
     viewer: Viewer,

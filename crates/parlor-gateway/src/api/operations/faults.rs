@@ -1,6 +1,7 @@
 //! Fault injection, on a server that was started with faults enabled.
 
 use crate::extract::{JsonBody, KnownFields, Path};
+use crate::openapi::errors::OperatorErrors;
 use crate::operator::Operator;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -86,13 +87,10 @@ async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
     request_body = FaultRequest,
     responses(
         (status = 200, body = Faults, description = "It is on."),
-        (status = 400, description = "`invalid_json`, `unknown_field`, `wrong_type`"),
-        (status = 403, description = "`cross_site`, `not_operator`, `ops_off`"),
         (status = 404, description = "`unknown_fault`"),
         (status = 409, description = "`faults_off`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`invalid_fault`"),
+        OperatorErrors,
     ))]
 async fn begin_fault(
     _: Operator,
@@ -127,9 +125,9 @@ async fn begin_fault(
     params(("kind" = String, Path, description = "As the list has it.", example = "delay")),
     responses(
         (status = 200, body = Faults, description = "It is off."),
-        (status = 403, description = "`cross_site`, `not_operator`, `ops_off`"),
         (status = 404, description = "`unknown_fault`"),
         (status = 409, description = "`faults_off`"),
+        OperatorErrors,
     ))]
 async fn end_fault(
     _: Operator,
@@ -147,8 +145,8 @@ async fn end_fault(
 #[utoipa::path(delete, path = "/api/faults", tag = "operation",
     responses(
         (status = 200, body = Faults, description = "All are off."),
-        (status = 403, description = "`cross_site`, `not_operator`, `ops_off`"),
         (status = 409, description = "`faults_off`"),
+        OperatorErrors,
     ))]
 async fn end_faults(_: Operator, State(app): State<AppState>) -> Result<Json<Faults>, Problem> {
     switches(&app)?.switch_off(None);

@@ -7,6 +7,7 @@ use crate::api::{cursor, limit};
 use crate::extract::{KnownFields, Query};
 use crate::inboxes::InboxAddress;
 use crate::json::List;
+use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -89,13 +90,7 @@ impl KnownFields for InboxesQuery {
 /// Those of the worlds that the caller may enter, in the order of the world files.
 #[utoipa::path(get, path = "/api/bus/inboxes", tag = "operation",
     params(InboxesQuery),
-    responses(
-        (status = 200, body = List<Inbox>, description = "A part of the list."),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = List<Inbox>, description = "A part of the list."), WorldErrors))]
 async fn inboxes(
     viewer: Viewer,
     State(app): State<AppState>,

@@ -3,6 +3,7 @@
 use crate::access::Viewer;
 use crate::api::operations::json::{BusDelivery, BusEnvelope, Hop, InspectedMessage};
 use crate::extract::{Id, KnownFields, Query};
+use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -45,10 +46,10 @@ impl KnownFields for InspectQuery {
     params(("id" = Uuid, Path, description = "Id of the message."), InspectQuery),
     responses(
         (status = 200, body = InspectedMessage, description = "All that is known."),
-        (status = 400, description = "`invalid_id`, `invalid_query`, `unknown_field`"),
         (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 403, description = "`not_admin`"),
         (status = 404, description = "`unknown_message`"),
+        IdErrors,
     ))]
 async fn message(
     viewer: Viewer,

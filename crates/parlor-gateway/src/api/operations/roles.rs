@@ -5,6 +5,7 @@ use crate::api::limit;
 use crate::api::operations::json::Role;
 use crate::extract::{Id, KnownFields, Query};
 use crate::json::List;
+use crate::openapi::errors::{IdErrors, OperatorErrors};
 use crate::operator::Operator;
 use crate::problem::Problem;
 use crate::state::{AppState, ROLES_MAX};
@@ -46,10 +47,7 @@ impl KnownFields for RolesQuery {
 /// process, is for who may operate the server.
 #[utoipa::path(get, path = "/api/roles", tag = "operation",
     params(RolesQuery),
-    responses(
-        (status = 200, body = List<Role>, description = "As they are now."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-    ))]
+    responses((status = 200, body = List<Role>)))]
 async fn roles(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -75,10 +73,9 @@ async fn roles(
     params(("id" = Uuid, Path, description = "Id of the role.")),
     responses(
         (status = 202, body = Role, description = "It is going to be stopped."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 403, description = "`cross_site`, `not_operator`, `ops_off`"),
         (status = 404, description = "`unknown_role`"),
         (status = 409, description = "`not_supervised`, `gateway_stays`"),
+        OperatorErrors, IdErrors,
     ))]
 async fn stop(
     _: Operator,
@@ -104,10 +101,9 @@ async fn stop(
     params(("id" = Uuid, Path, description = "Id of the role.")),
     responses(
         (status = 202, body = Role, description = "It is going to be started."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 403, description = "`cross_site`, `not_operator`, `ops_off`"),
         (status = 404, description = "`unknown_role`"),
         (status = 409, description = "`not_supervised`"),
+        OperatorErrors, IdErrors,
     ))]
 async fn start(
     _: Operator,

@@ -3,6 +3,7 @@
 use crate::access::Viewer;
 use crate::extract::{KnownFields, Query};
 use crate::json::Stats;
+use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -40,13 +41,7 @@ impl KnownFields for StatsQuery {
 /// Of the worlds that the caller may enter. At most a second old.
 #[utoipa::path(get, path = "/api/stats", tag = "operation",
     params(StatsQuery),
-    responses(
-        (status = 200, body = Stats, description = "As it is now."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = Stats), WorldErrors))]
 async fn stats(
     viewer: Viewer,
     State(app): State<AppState>,

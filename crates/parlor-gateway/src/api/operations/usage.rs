@@ -3,6 +3,7 @@
 use crate::access::Viewer;
 use crate::auth::{Admin, Person};
 use crate::extract::{KnownFields, Query};
+use crate::openapi::errors::{AdminErrors, WorldErrors};
 use crate::person_usage::{self, PersonUsageReport};
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -48,13 +49,7 @@ impl KnownFields for UsageQuery {
 /// worlds' budgets today. Days are days of UTC.
 #[utoipa::path(get, path = "/api/usage", tag = "operation",
     params(UsageQuery),
-    responses(
-        (status = 200, body = UsageReport, description = "The last days, newest first."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = UsageReport, description = "The last days, newest first."), WorldErrors))]
 async fn model_usage(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -109,11 +104,7 @@ impl KnownFields for DaysQuery {
 /// What language models were asked for on your behalf
 #[utoipa::path(get, path = "/me/usage", tag = "people", security(("bearer" = []), ("cookie" = [])),
     params(DaysQuery),
-    responses(
-        (status = 200, body = PersonUsageReport, description = "The last days, newest first."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = PersonUsageReport, description = "The last days, newest first.")))]
 async fn my_usage(
     person: Person,
     State(app): State<AppState>,
@@ -127,12 +118,7 @@ async fn my_usage(
 /// For administrators.
 #[utoipa::path(get, path = "/api/usage/people", tag = "operation", security(("bearer" = []), ("cookie" = [])),
     params(DaysQuery),
-    responses(
-        (status = 200, body = PersonUsageReport, description = "The last days, newest first."),
-        (status = 403, description = "`not_admin`"),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = PersonUsageReport, description = "The last days, newest first."), AdminErrors))]
 async fn usage_of_people(
     _: Admin,
     State(app): State<AppState>,

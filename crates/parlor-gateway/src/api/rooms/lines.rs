@@ -4,6 +4,7 @@ use super::json::{RoomLineShape, RoomShape};
 use crate::api::chat::talk::lines::{LineChange, LinePath};
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody};
+use crate::openapi::errors::{IdErrors, RoomErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -42,15 +43,11 @@ async fn command(
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = LineChange),
     responses(
-        (status = 200, body = RoomLineShape, description = "As it is now."),
-        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 200, body = RoomLineShape),
+        (status = 403, description = "`not_owner`"),
+        (status = 404, description = "`unknown_line`"),
         (status = 422, description = "`invalid_content`, `too_long`, `impossible`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_room`, `unknown_line`, `no_rooms_here`"),
-        (status = 429, description = "`too_fast`"),
+        IdErrors, RoomErrors,
     ))]
 async fn change_room_line(
     person: Person,
@@ -72,11 +69,9 @@ async fn change_room_line(
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 204, description = "It is gone."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_room`, `unknown_line`, `no_rooms_here`"),
-        (status = 429, description = "`too_fast`"),
+        (status = 403, description = "`not_owner`"),
+        (status = 404, description = "`unknown_line`"),
+        IdErrors, RoomErrors,
     ))]
 async fn delete_room_line(
     person: Person,
@@ -94,12 +89,10 @@ async fn delete_room_line(
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 202, description = "The character is asked."),
-        (status = 400, description = "`invalid_id`"),
+        (status = 403, description = "`not_owner`, `guest_lines_spent`"),
+        (status = 404, description = "`unknown_line`"),
         (status = 422, description = "`impossible`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_owner`, `guest_lines_spent`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_room`, `unknown_line`, `no_rooms_here`"),
-        (status = 429, description = "`too_fast`"),
+        IdErrors, RoomErrors,
     ))]
 async fn regenerate_room_line(
     person: Person,
@@ -118,12 +111,10 @@ async fn regenerate_room_line(
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 201, body = RoomShape, description = "The new room."),
-        (status = 400, description = "`invalid_id`"),
+        (status = 403, description = "`guest_lines_spent`"),
+        (status = 404, description = "`unknown_line`"),
         (status = 409, description = "`too_many_rooms`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`guest_lines_spent`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_room`, `unknown_line`, `no_rooms_here`"),
-        (status = 429, description = "`too_fast`"),
+        IdErrors, RoomErrors,
     ))]
 async fn branch_room(
     person: Person,
@@ -144,14 +135,7 @@ async fn branch_room(
 /// They say no more until somebody speaks.
 #[utoipa::path(post, path = "/me/rooms/{id}/stop", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
-    responses(
-        (status = 204, description = "They have stopped."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_room`, `no_rooms_here`"),
-        (status = 429, description = "`too_fast`"),
-    ))]
+    responses((status = 204, description = "They have stopped."), IdErrors, RoomErrors))]
 async fn stop_room(
     person: Person,
     State(app): State<AppState>,

@@ -4,6 +4,7 @@ use super::json::RoomShape;
 use super::seating::Seating;
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, KnownFields, Path, parse_id};
+use crate::openapi::errors::{IdErrors, RoomErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -44,13 +45,9 @@ impl KnownFields for RoomInvitation {
     request_body(content = RoomInvitation),
     responses(
         (status = 200, body = RoomShape),
-        (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`account_required`, `cross_site`, `csrf`"),
+        (status = 403, description = "`account_required`"),
         (status = 404, description = "`unknown_invitation`, `no_rooms_here`"),
         (status = 409, description = "`room_full`, `too_many_rooms`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 429, description = "`too_fast`"),
     ))]
 async fn accept_room_invitation(
@@ -72,10 +69,9 @@ async fn accept_room_invitation(
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
         (status = 200, body = RoomShape, description = "The room, with `invite` and `link`."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
+        (status = 403, description = "`not_owner`"),
         (status = 404, description = "`unknown_room`, `no_rooms_here`"),
+        IdErrors,
     ))]
 async fn renew_room_invitation(
     person: Person,
@@ -95,11 +91,8 @@ async fn renew_room_invitation(
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
         (status = 204, description = "It gives no seat any more."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_room`, `no_rooms_here`"),
-        (status = 429, description = "`too_fast`"),
+        (status = 403, description = "`not_owner`"),
+        IdErrors, RoomErrors,
     ))]
 async fn revoke_room_invitation(
     person: Person,
@@ -131,14 +124,10 @@ impl KnownFields for RoomNewcomer {
     params(("id" = Uuid, Path, description = "Id of the room.")), request_body(content = RoomNewcomer),
     responses(
         (status = 200, body = RoomShape),
-        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_room`, `unknown_character`, `unknown_world`, `no_rooms_here`"),
+        (status = 403, description = "`not_owner`"),
+        (status = 404, description = "`unknown_character`, `unknown_world`"),
         (status = 409, description = "`room_full`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
-        (status = 429, description = "`too_fast`"),
+        IdErrors, RoomErrors,
     ))]
 async fn bring_character(
     person: Person,
@@ -181,14 +170,9 @@ impl KnownFields for RoomPresence {
     params(("id" = Uuid, Path, description = "Id of the room."), ("seat" = u32, Path, description = "Seat of the member.")), request_body(content = RoomPresence),
     responses(
         (status = 200, body = RoomShape),
-        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_room`, `unknown_member`, `no_rooms_here`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
-        (status = 422, description = "`impossible`: the seat is another person's"),
-        (status = 429, description = "`too_fast`"),
+        (status = 404, description = "`unknown_member`"),
+        (status = 422, description = "`impossible` (the seat is another person's)"),
+        IdErrors, RoomErrors,
     ))]
 async fn set_member_present(
     person: Person,
@@ -211,12 +195,10 @@ async fn set_member_present(
     params(("id" = Uuid, Path, description = "Id of the room."), ("seat" = u32, Path, description = "Seat of the member.")),
     responses(
         (status = 204, description = "They have no seat any more."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_room`, `unknown_member`, `no_rooms_here`"),
-        (status = 422, description = "`impossible`: the seat is the owner's"),
-        (status = 429, description = "`too_fast`"),
+        (status = 403, description = "`not_owner`"),
+        (status = 404, description = "`unknown_member`"),
+        (status = 422, description = "`impossible` (the seat is the owner's)"),
+        IdErrors, RoomErrors,
     ))]
 async fn remove_member(
     person: Person,

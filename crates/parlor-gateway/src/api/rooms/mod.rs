@@ -11,6 +11,7 @@ use super::limit;
 use crate::api::chat::json::LastWords;
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, KnownFields, Query};
+use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -48,13 +49,10 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
     request_body(content = RoomRequest),
     responses(
         (status = 201, body = RoomShape, description = "The room, with `invite` and `link`."),
-        (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`account_required`, `cross_site`, `csrf`, `not_admin`"),
-        (status = 404, description = "`no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`"),
+        (status = 403, description = "`account_required`, `not_admin`"),
+        (status = 404,
+            description = "`no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`"),
         (status = 409, description = "`room_full`, `too_many_rooms`, `nobody_there`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`invalid_room`, `invalid_title`"),
         (status = 429, description = "`too_fast`"),
     ))]
@@ -81,10 +79,7 @@ async fn make_room(
 
 /// Your rooms
 #[utoipa::path(get, path = "/me/rooms", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    responses(
-        (status = 200, body = RoomList, description = "All in which you have a seat."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = RoomList, description = "All in which you have a seat.")))]
 async fn list_rooms(
     person: Person,
     State(app): State<AppState>,
@@ -118,9 +113,8 @@ async fn list_rooms(
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
         (status = 200, body = RoomShape),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 404, description = "`unknown_room`"),
+        IdErrors,
     ))]
 async fn read_room(
     person: Person,
@@ -140,10 +134,9 @@ async fn read_room(
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
         (status = 204, description = "It is gone."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_owner`, `cross_site`, `csrf`"),
+        (status = 403, description = "`not_owner`"),
         (status = 404, description = "`unknown_room`, `no_rooms_here`"),
+        IdErrors,
     ))]
 async fn delete_room(
     person: Person,
@@ -187,9 +180,8 @@ impl RoomLinesQuery {
     params(("id" = Uuid, Path, description = "Id of the room."), RoomLinesQuery),
     responses(
         (status = 200, body = RoomLineList, description = "Nothing that was said while you were away, or whispered to others."),
-        (status = 400, description = "`invalid_id`, `invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 404, description = "`unknown_room`"),
+        IdErrors,
     ))]
 async fn room_lines(
     person: Person,
@@ -215,9 +207,8 @@ async fn room_lines(
     params(("id" = Uuid, Path, description = "Id of the room."), RoomLinesQuery),
     responses(
         (status = 200, body = RoomLineList, description = "What characters told others of your lines."),
-        (status = 400, description = "`invalid_id`, `invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 404, description = "`unknown_room`"),
+        IdErrors,
     ))]
 async fn room_gossip(
     person: Person,

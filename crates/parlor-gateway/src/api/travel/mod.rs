@@ -7,6 +7,7 @@ use crate::access::Viewer;
 use crate::api::travel::json::{Journey, PlaceNow, PlaceState, RunBegun, States};
 use crate::extract::{JsonBody, KnownFields, Path, Query};
 use crate::json::{List, Move};
+use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
 use axum::Json;
@@ -59,13 +60,7 @@ impl KnownFields for TravelWorldQuery {
 /// all.
 #[utoipa::path(get, path = "/states", tag = "journeys",
     params(TravelWorldQuery),
-    responses(
-        (status = 200, body = States, description = "As it is now."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = States), WorldErrors))]
 async fn states(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -80,12 +75,7 @@ async fn states(
 /// In the order of the world file, with who is there.
 #[utoipa::path(get, path = "/api/worlds/{world}/places", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
-    responses(
-        (status = 200, body = List<PlaceState>, description = "All of them."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = List<PlaceState>, description = "All of them."), WorldErrors))]
 async fn places(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -144,10 +134,8 @@ fn runs(text: Option<&str>) -> Result<RunFilter, Problem> {
     ),
     responses(
         (status = 200, body = Journey, description = "A part of the journey."),
-        (status = 400, description = "`invalid_query`, `unknown_field`, `invalid_cursor`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`, `unknown_character`"),
+        (status = 404, description = "`unknown_character`"),
+        WorldErrors,
     ))]
 async fn journey(
     viewer: Viewer,
@@ -211,13 +199,7 @@ impl KnownFields for MovesQuery {
 /// Moves of this run that have a scene, newest first: of the latest few of each of the first 200 characters.
 #[utoipa::path(get, path = "/api/worlds/{world}/moves", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends"), MovesQuery),
-    responses(
-        (status = 200, body = List<Move>, description = "There is no next part."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-    ))]
+    responses((status = 200, body = List<Move>, description = "There is no next part."), WorldErrors))]
 async fn latest_moves(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -254,14 +236,9 @@ async fn latest_moves(
     request_body = MoveRequest,
     responses(
         (status = 202, body = Move, description = "They are on their way."),
-        (status = 400, description = "`invalid_json`, `unknown_field`, `wrong_type`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-        (status = 409, description = "`not_together`: they are not at one place, or just on their way."),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 409, description = "`not_together` (they are not at one place, or just on their way)"),
         (status = 422, description = "`unknown_character`, `unknown_place`, `refused`"),
+        WorldErrors,
     ))]
 async fn send(
     viewer: Viewer,
@@ -291,10 +268,8 @@ async fn send(
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
         (status = 202, body = RunBegun, description = "It has begun."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `not_admin`"),
-        (status = 404, description = "`unknown_world`"),
-        (status = 422, description = "`refused`: nobody travels in this world."),
+        (status = 422, description = "`refused` (nobody travels in this world)"),
+        WorldErrors,
     ))]
 async fn begin(
     viewer: Viewer,
@@ -314,11 +289,8 @@ async fn begin(
     params(TravelWorldQuery),
     responses(
         (status = 200, body = States, description = "Everybody is at home."),
-        (status = 400, description = "`invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `not_admin`, `not_operator`, `ops_off`"),
-        (status = 404, description = "`unknown_world`"),
-        (status = 422, description = "`refused`: nobody travels in this world."),
+        (status = 422, description = "`refused` (nobody travels in this world)"),
+        WorldErrors, OperatorErrors,
     ))]
 async fn reset(
     viewer: Viewer,

@@ -32,10 +32,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 /// Your account
 #[utoipa::path(get, path = "/me", tag = "people",
     security(("bearer" = []), ("cookie" = [])),
-    responses(
-        (status = 200, body = Account, description = "As it is now."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = Account)))]
 async fn me(person: Person, State(app): State<AppState>) -> Result<Json<Account>, Problem> {
     let account = own(&app, &person).await?;
     Ok(Json(
@@ -63,12 +60,7 @@ impl KnownFields for AccountChange {
 #[utoipa::path(patch, path = "/me", tag = "people", operation_id = "change_account",
     security(("bearer" = []), ("cookie" = [])), request_body(content = AccountChange),
     responses(
-        (status = 200, body = Account, description = "As it is now."),
-        (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 200, body = Account),
         (status = 422, description = "`invalid_name`"),
     ))]
 async fn change(
@@ -93,10 +85,7 @@ async fn change(
 /// All that is kept of you
 #[utoipa::path(get, path = "/me/export", tag = "people", operation_id = "export",
     security(("bearer" = []), ("cookie" = [])),
-    responses(
-        (status = 200, body = PersonExport, description = "Nothing secret in it: no password, no token."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = PersonExport, description = "Nothing secret in it: no password, no token.")))]
 async fn whole(person: Person, State(app): State<AppState>) -> Result<Response, Problem> {
     app.auth.is_still(&person).await?;
     let account = own(&app, &person).await?;
@@ -120,11 +109,7 @@ async fn whole(person: Person, State(app): State<AppState>) -> Result<Response, 
 /// With all that belongs to it, for good. Every token and connection of yours ends.
 #[utoipa::path(delete, path = "/me", tag = "people",
     security(("bearer" = []), ("cookie" = [])),
-    responses(
-        (status = 204, description = "It is gone."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-    ))]
+    responses((status = 204, description = "It is gone.")))]
 async fn delete(person: Person, State(app): State<AppState>) -> Result<StatusCode, Problem> {
     app.auth.is_still(&person).await?;
     let account = person.account.0;

@@ -4,6 +4,7 @@ use crate::api::accounts::json::{Grant, SignIn};
 use crate::auth::{Person, SignInWatch};
 use crate::extract::Id;
 use crate::limits::ChatLimits;
+use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use crate::ws::{CloseReason, close};
@@ -55,10 +56,7 @@ pub(crate) struct SignInList {
 
 /// Where you are signed in
 #[utoipa::path(get, path = "/me/sign-ins", tag = "people", security(("bearer" = []), ("cookie" = [])),
-    responses(
-        (status = 200, body = SignInList),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = SignInList)))]
 async fn sign_ins(
     person: Person,
     State(app): State<AppState>,
@@ -77,11 +75,7 @@ async fn sign_ins(
 
 /// Sign out everywhere else
 #[utoipa::path(delete, path = "/me/sign-ins", tag = "people", security(("bearer" = []), ("cookie" = [])),
-    responses(
-        (status = 204, description = "Only the signing in by which you ask is left."),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-    ))]
+    responses((status = 204, description = "Only the signing in by which you ask is left.")))]
 async fn end_others(person: Person, State(app): State<AppState>) -> Result<StatusCode, Problem> {
     end(&app, &person, GrantFilter::Others(person.sign_in)).await?;
     Ok(StatusCode::NO_CONTENT)
@@ -92,10 +86,8 @@ async fn end_others(person: Person, State(app): State<AppState>) -> Result<Statu
     params(("id" = Uuid, Path, description = "Id of the signing in.")),
     responses(
         (status = 204, description = "It has ended, with every token and connection that came from it."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
         (status = 404, description = "`unknown_sign_in`"),
+        IdErrors,
     ))]
 async fn end_one(
     person: Person,

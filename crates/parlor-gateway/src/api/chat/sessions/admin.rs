@@ -4,6 +4,7 @@
 use super::{LineList, LinesQuery, ListQuery, SessionList, listed, said};
 use crate::auth::Admin;
 use crate::extract::{Id, Path, Query};
+use crate::openapi::errors::{AdminErrors, IdErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -27,10 +28,8 @@ pub(super) fn router() -> OpenApiRouter<AppState> {
     params(("username" = String, Path, description = "By what they sign in.", example = "marla"), ListQuery),
     responses(
         (status = 200, body = SessionList),
-        (status = 400, description = "`invalid_query`, `invalid_cursor`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
         (status = 404, description = "`unknown_account`"),
+        AdminErrors,
     ))]
 async fn sessions_of(
     Admin(admin): Admin,
@@ -59,10 +58,8 @@ async fn sessions_of(
     params(("id" = Uuid, Path, description = "Id of the session."), LinesQuery),
     responses(
         (status = 200, body = LineList),
-        (status = 400, description = "`invalid_id`, `invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`not_admin`"),
         (status = 404, description = "`unknown_session`"),
+        AdminErrors, IdErrors,
     ))]
 async fn messages_of(
     Admin(admin): Admin,

@@ -6,6 +6,7 @@ use super::json::{LastWords, LineList, SessionList, SessionShape, with_help};
 use crate::api::{cursor, limit};
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, KnownFields, Query};
+use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -46,11 +47,7 @@ impl KnownFields for ListQuery {
 
 /// Your talks with characters
 #[utoipa::path(get, path = "/me/sessions", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(ListQuery),
-    responses(
-        (status = 200, body = SessionList),
-        (status = 400, description = "`invalid_query`, `invalid_cursor`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-    ))]
+    responses((status = 200, body = SessionList)))]
 async fn my_sessions(
     person: Person,
     State(app): State<AppState>,
@@ -136,9 +133,8 @@ impl KnownFields for LinesQuery {
     params(("id" = Uuid, Path, description = "Id of the session."), LinesQuery),
     responses(
         (status = 200, body = LineList),
-        (status = 400, description = "`invalid_id`, `invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
         (status = 404, description = "`unknown_session`"),
+        IdErrors,
     ))]
 async fn session_messages(
     person: Person,
@@ -188,13 +184,9 @@ impl KnownFields for Renaming {
     request_body(content = Renaming),
     responses(
         (status = 200, body = SessionShape),
-        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
         (status = 404, description = "`unknown_session`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 422, description = "`invalid_title`"),
+        IdErrors,
     ))]
 async fn rename_session(
     person: Person,
@@ -223,10 +215,8 @@ async fn rename_session(
     params(("id" = Uuid, Path, description = "Id of the session.")),
     responses(
         (status = 204, description = "It is gone; who was in it is shown out."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
         (status = 404, description = "`unknown_session`"),
+        IdErrors,
     ))]
 async fn delete_session(
     person: Person,

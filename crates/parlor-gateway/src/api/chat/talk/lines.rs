@@ -7,6 +7,7 @@ use super::stream;
 use crate::api::chat::json::{LineShape, SessionShape, with_help};
 use crate::auth::Person;
 use crate::extract::{JsonBody, KnownFields, Path, parse_id};
+use crate::openapi::errors::{IdErrors, SessionErrors};
 use crate::problem::Problem;
 use crate::ws::client_frame::checked;
 use crate::ws::endpoint::ChatEndpoint;
@@ -88,15 +89,11 @@ impl LineChange {
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = LineChange),
     responses(
-        (status = 200, body = LineShape, description = "As it is now."),
-        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_session`, `unknown_line`, `no_talks_here`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 200, body = LineShape),
+        (status = 404, description = "`unknown_line`"),
         (status = 422, description = "`invalid_content`, `too_long`, `impossible`"),
         (status = 429, description = "`too_fast`"),
+        IdErrors, SessionErrors,
     ))]
 async fn change_line(
     person: Person,
@@ -123,11 +120,9 @@ async fn change_line(
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 204, description = "It is gone."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_session`, `unknown_line`, `no_talks_here`"),
+        (status = 404, description = "`unknown_line`"),
         (status = 429, description = "`too_fast`"),
+        IdErrors, SessionErrors,
     ))]
 async fn delete_line(
     person: Person,
@@ -167,13 +162,10 @@ impl KnownFields for AnswerWish {
         (status = 200, content((AnsweredLine = "application/json"), (String = "text/event-stream")),
             description = "The answer is there, or none will come."),
         (status = 202, body = AnsweredLine, description = "The answer is still being written."),
-        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`guest_lines_spent`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_session`, `unknown_line`, `unknown_character`, `no_talks_here`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 403, description = "`guest_lines_spent`"),
+        (status = 404, description = "`unknown_line`, `unknown_character`"),
         (status = 429, description = "`too_fast`, `full`"),
+        IdErrors, SessionErrors,
     ))]
 async fn regenerate_line(
     person: Person,
@@ -201,14 +193,11 @@ async fn regenerate_line(
         (status = 200, content((AnsweredLine = "application/json"), (String = "text/event-stream")),
             description = "The answer is there, or none will come."),
         (status = 202, body = AnsweredLine, description = "The answer is still being written."),
-        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`guest_lines_spent`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_session`, `unknown_line`, `unknown_character`, `no_talks_here`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 403, description = "`guest_lines_spent`"),
+        (status = 404, description = "`unknown_line`, `unknown_character`"),
         (status = 422, description = "`impossible`"),
         (status = 429, description = "`too_fast`, `full`"),
+        IdErrors, SessionErrors,
     ))]
 async fn continue_line(
     person: Person,
@@ -256,11 +245,10 @@ async fn ask(
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
         (status = 201, body = SessionShape, description = "The new talk."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`guest_lines_spent`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_session`, `unknown_line`, `unknown_character`, `no_talks_here`"),
+        (status = 403, description = "`guest_lines_spent`"),
+        (status = 404, description = "`unknown_line`, `unknown_character`"),
         (status = 429, description = "`too_fast`"),
+        IdErrors, SessionErrors,
     ))]
 async fn branch_session(
     person: Person,

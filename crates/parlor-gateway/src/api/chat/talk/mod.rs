@@ -10,6 +10,7 @@ use super::json::SessionShape;
 use crate::access::Viewer;
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, KnownFields, Query};
+use crate::openapi::errors::{IdErrors, SessionErrors};
 use crate::problem::Problem;
 use crate::proxy::{HttpProxy, forward};
 use crate::state::AppState;
@@ -100,12 +101,7 @@ impl KnownFields for NewSession {
     request_body(content = NewSession),
     responses(
         (status = 201, body = SessionShape, description = "The talk, with the character's greeting."),
-        (status = 400, description = "`invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
         (status = 404, description = "`unknown_character`, `no_talks_here`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
         (status = 429, description = "`too_fast`, `full`"),
     ))]
 async fn begin_session(
@@ -153,14 +149,11 @@ impl KnownFields for SaidLine {
         (status = 200, content((AnsweredLine = "application/json"), (String = "text/event-stream")),
             description = "The answer is there, or none will come."),
         (status = 202, body = AnsweredLine, description = "The answer is still being written."),
-        (status = 400, description = "`invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`guest_lines_spent`, `cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_session`, `unknown_character`, `no_talks_here`"),
-        (status = 413, description = "`body_too_large`"),
-        (status = 415, description = "`not_json`"),
+        (status = 403, description = "`guest_lines_spent`"),
+        (status = 404, description = "`unknown_character`"),
         (status = 422, description = "`invalid_content`, `too_long`"),
         (status = 429, description = "`too_fast`, `full`"),
+        IdErrors, SessionErrors,
     ))]
 async fn say(
     person: Person,
@@ -186,13 +179,7 @@ async fn say(
 /// What was shown of it stays as the character's line.
 #[utoipa::path(post, path = "/me/sessions/{id}/stop", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
-    responses(
-        (status = 204, description = "It is being stopped, if there is one."),
-        (status = 400, description = "`invalid_id`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 403, description = "`cross_site`, `csrf`"),
-        (status = 404, description = "`unknown_session`, `no_talks_here`"),
-    ))]
+    responses((status = 204, description = "It is being stopped, if there is one."), IdErrors, SessionErrors))]
 async fn stop_answer(
     person: Person,
     State(chat): State<ChatEndpoint>,
@@ -220,10 +207,9 @@ impl KnownFields for AfterLine {
     params(("id" = Uuid, Path, description = "Id of the session."), AfterLine),
     responses(
         (status = 200, body = String, content_type = "text/event-stream", description = "The stream."),
-        (status = 400, description = "`invalid_id`, `invalid_query`, `unknown_field`"),
-        (status = 401, description = "`sign_in_required`, `invalid_token`"),
-        (status = 404, description = "`unknown_session`, `unknown_character`, `no_talks_here`"),
+        (status = 404, description = "`unknown_character`"),
         (status = 429, description = "`full`"),
+        IdErrors, SessionErrors,
     ))]
 async fn session_events(
     person: Person,
