@@ -12,6 +12,7 @@ use utoipa::openapi::{
     Content, ContentBuilder, KnownFormat, ObjectBuilder, OpenApi, Ref, RefOr, Required, Response,
     ResponseBuilder, Schema, SchemaFormat, Type,
 };
+use utoipa_axum::router::UtoipaMethodRouter;
 
 /// The title, the tags, and schemas that no operation refers to.
 #[derive(utoipa::OpenApi)]
@@ -60,6 +61,23 @@ pub(crate) fn frame() -> OpenApi {
     let cookie = ApiKey::Cookie(ApiKeyValue::new(COOKIE));
     components.add_security_scheme("cookie", SecurityScheme::ApiKey(cookie));
     document
+}
+
+/// Serves the `GET` or `POST` handler of `route` at a second path too, as an operation with its own id.
+pub(crate) fn also_at<S>(
+    path: &str,
+    operation_id: &str,
+    mut route: UtoipaMethodRouter<S>,
+) -> UtoipaMethodRouter<S> {
+    let paths = &mut route.1.paths;
+    let (first, item) = paths.iter().next().expect("a route has a path");
+    let mut item = item.clone();
+    for operation in item.get.iter_mut().chain(&mut item.post) {
+        operation.operation_id = Some(operation_id.to_owned());
+        operation.description = Some(format!("The same as `{first}`."));
+    }
+    paths.insert(path.to_owned(), item);
+    route
 }
 
 /// Adds the worlds' aliases, and adds the errors common to all requests to every operation.

@@ -7,6 +7,7 @@ use crate::auth::{
     key_set,
 };
 use crate::extract::KnownFields;
+use crate::openapi::also_at;
 use crate::openapi::errors::FormErrors;
 use crate::operator::FromHere;
 use crate::problem::Problem;
@@ -40,8 +41,7 @@ pub(crate) const PATHS: [&str; 11] = [
 pub(crate) fn router() -> OpenApiRouter<AuthService> {
     OpenApiRouter::new()
         .routes(routes!(register))
-        .routes(routes!(login))
-        .routes(routes!(token))
+        .routes(also_at("/token", "token", routes!(login)))
         .routes(routes!(validate))
         .routes(routes!(refresh))
         .routes(routes!(logout))
@@ -178,36 +178,6 @@ async fn login(
     headers: HeaderMap,
     FormOrJson(login): FormOrJson<Login>,
 ) -> Result<Response, Problem> {
-    by_grant(&service, origin, &headers, login).await
-}
-
-/// Sign in, under the name that OAuth 2 knows it by
-///
-/// As `POST /login`.
-#[utoipa::path(post, path = "/token", tag = "people",
-    request_body(content((Login = "application/x-www-form-urlencoded"), (Login = "application/json"))),
-    responses(
-        (status = 200, body = Tokens, description = "They are signed in."),
-        (status = 400, description = "`unsupported_grant_type`"),
-        (status = 401, description = "`wrong_credentials`, `invalid_refresh_token`"),
-        (status = 429, description = "`too_many_tries`"),
-        FormErrors,
-    ))]
-async fn token(
-    State(service): State<AuthService>,
-    origin: ClientAddress,
-    headers: HeaderMap,
-    FormOrJson(login): FormOrJson<Login>,
-) -> Result<Response, Problem> {
-    by_grant(&service, origin, &headers, login).await
-}
-
-async fn by_grant(
-    service: &AuthService,
-    origin: ClientAddress,
-    headers: &HeaderMap,
-    login: Login,
-) -> Result<Response, Problem> {
     match login.grant_type.as_deref() {
         None | Some("password" | "") => {
             let credentials = Credentials {
@@ -215,7 +185,7 @@ async fn by_grant(
                 password: login.password,
                 address: origin.0,
             };
-            let signed_in = service.sign_in(credentials, GrantKind::Refresh, headers);
+            let signed_in = service.sign_in(credentials, GrantKind::Refresh, &headers);
             let (account, refresh) = signed_in.await?;
             Ok(tokens(&service.tokens(&account, refresh).await?))
         }

@@ -8,6 +8,7 @@ use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
 use crate::extract::{JsonBody, KnownFields, Path, Query, read_body};
 use crate::limits::RequestLimits;
+use crate::openapi::also_at;
 use crate::problem::Problem;
 use crate::state::AppState;
 use crate::ws::endpoint::find;
@@ -48,9 +49,9 @@ pub(crate) const PATHS: [&str; 5] = [
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
-        .routes(routes!(gallery))
+        .routes(also_at("/api/characters", "list_gallery", routes!(gallery)))
         .routes(routes!(gallery_character))
-        .routes(routes!(list_gallery, create_character))
+        .routes(routes!(create_character))
         .routes(routes!(gallery_details, change_character, delete_character))
         .routes(routes!(gallery_picture, change_picture))
 }
@@ -162,23 +163,6 @@ async fn gallery(
     State(app): State<AppState>,
     Query(query): Query<GalleryQuery>,
 ) -> Result<Json<GalleryList>, Problem> {
-    shown(&person, &app, &query).map(Json)
-}
-
-/// Characters to talk with
-///
-/// The same as `GET /characters`.
-#[utoipa::path(get, path = "/api/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), params(GalleryQuery),
-    responses((status = 200, body = GalleryList)))]
-async fn list_gallery(
-    NamedPerson(person): NamedPerson,
-    State(app): State<AppState>,
-    Query(query): Query<GalleryQuery>,
-) -> Result<Json<GalleryList>, Problem> {
-    shown(&person, &app, &query).map(Json)
-}
-
-fn shown(person: &Person, app: &AppState, query: &GalleryQuery) -> Result<GalleryList, Problem> {
     let limit = limit(query.limit)? as usize;
     let skip: usize = match &query.cursor {
         None => 0,
@@ -202,22 +186,19 @@ fn shown(person: &Person, app: &AppState, query: &GalleryQuery) -> Result<Galler
             && (viewer.owns(character) || query.own != Some(true))
     };
     let mut items = Vec::new();
-    let mut next = None;
+    let mut next_cursor = None;
     // The cursor is visible to the caller, so it counts only characters they may list.
     for (place, (world, character)) in all.filter(is_wanted).enumerate().skip(skip) {
         if items.len() == limit {
-            next = Some(place.to_string());
+            next_cursor = Some(place.to_string());
             break;
         }
         items.push(GalleryCharacter {
             system_prompt: None,
-            ..GalleryCharacter::seen_by(person, world, character)
+            ..GalleryCharacter::seen_by(&person, world, character)
         });
     }
-    Ok(GalleryList {
-        items,
-        next_cursor: next,
-    })
+    Ok(Json(GalleryList { items, next_cursor }))
 }
 
 /// One character
