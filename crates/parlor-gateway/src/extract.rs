@@ -7,20 +7,14 @@ use axum::extract::{FromRef, FromRequest, FromRequestParts, Request};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
 use futures::StreamExt;
-use serde::de::DeserializeOwned;
+use serde::de::{self, DeserializeOwned, Deserializer, Visitor};
 use serde_json::Value;
 use std::str::FromStr;
-
-/// A set of named fields: a JSON object or a query.
-pub(crate) trait KnownFields: DeserializeOwned {
-    /// Their names.
-    const NAMES: &'static [&'static str];
-}
 
 /// A body that is a JSON object, or empty, which reads as `{}`.
 pub(crate) struct JsonBody<T>(pub(crate) T);
 
-impl<T: KnownFields, S: Send + Sync> FromRequest<S> for JsonBody<T>
+impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for JsonBody<T>
 where
     RequestLimits: FromRef<S>,
 {
@@ -83,18 +77,19 @@ fn too_large(limit: usize) -> Problem {
     .with("limit", limit)
 }
 
-pub(crate) fn parse_object<T: KnownFields>(value: Value) -> Result<T, Problem> {
+pub(crate) fn parse_object<T: DeserializeOwned>(value: Value) -> Result<T, Problem> {
+    let known = field_names::<T>();
     let Value::Object(object) = &value else {
         return Err(Problem::malformed(
             "wrong_type",
             format!(
                 "the body must be a JSON object with the fields {}",
-                T::NAMES.join(", ")
+                known.join(", ")
             ),
         ));
     };
     for name in object.keys() {
-        check_name::<T>(name)?;
+        check_name(name, known)?;
     }
     serde_path_to_error::deserialize(value).map_err(|e| {
         Problem::malformed("wrong_type", format!("field '{}': {}", e.path(), e.inner()))
@@ -105,7 +100,7 @@ pub(crate) fn parse_object<T: KnownFields>(value: Value) -> Result<T, Problem> {
 /// The fields of the query.
 pub(crate) struct Query<T>(pub(crate) T);
 
-impl<T: KnownFields, S: Send + Sync> FromRequestParts<S> for Query<T> {
+impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for Query<T> {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Self::Rejection> {
@@ -121,8 +116,9 @@ impl<T: KnownFields, S: Send + Sync> FromRequestParts<S> for Query<T> {
         };
         let pairs = axum::extract::Query::<Vec<(String, String)>>::try_from_uri(&parts.uri)
             .map_err(unreadable)?;
+        let known = field_names::<T>();
         for (name, _) in &pairs.0 {
-            check_name::<T>(name)?;
+            check_name(name, known)?;
         }
         let query = axum::extract::Query::<T>::try_from_uri(&parts.uri).map_err(unreadable)?;
         Ok(Self(query.0))
@@ -166,29 +162,77 @@ pub(crate) fn parse_id<T: FromStr>(text: &str) -> Result<T, Problem> {
     })
 }
 
-fn check_name<T: KnownFields>(name: &str) -> Result<(), Problem> {
-    if T::NAMES.contains(&name) {
+fn check_name(name: &str, known: &[&'static str]) -> Result<(), Problem> {
+    if known.contains(&name) {
         return Ok(());
     }
     let shown: String = name.chars().take(80).collect();
-    let nearest = T::NAMES
+    let nearest = known
         .iter()
         .map(|known| (strsim::damerau_levenshtein(&shown, known), *known))
         .min()
         .filter(|(distance, _)| *distance <= 3);
-    let known = T::NAMES.join(", ");
-    Err(match nearest {
-        Some((_, nearest)) => Problem::malformed(
-            "unknown_field",
-            format!(
-                "there is no field '{shown}': did you mean '{nearest}'? The fields are {known}"
-            ),
-        )
-        .with("didYouMean", nearest),
-        None => Problem::malformed(
-            "unknown_field",
-            format!("there is no field '{shown}': the fields are {known}"),
-        ),
+    let unknown = |hint: &str| {
+        let detail = format!("there is no field '{shown}': {hint} {}", known.join(", "));
+        Problem::malformed("unknown_field", detail)
+    };
+    let problem = match nearest {
+        Some((_, nearest)) => unknown(&format!("did you mean '{nearest}'? The fields are"))
+            .with("didYouMean", nearest),
+        None => unknown("the fields are"),
+    };
+    Err(problem.with("field", shown))
+}
+
+/// The names and aliases of the fields of `T`, a struct that derives `Deserialize` and flattens nothing.
+fn field_names<T: DeserializeOwned>() -> &'static [&'static str] {
+    let mut probe = FieldProbe(&[]);
+    // This always fails, after the probe has seen the names.
+    let _ = T::deserialize(&mut probe);
+    probe.0
+}
+
+/// A deserializer that has no data, and only notes which fields it is asked for.
+struct FieldProbe(&'static [&'static str]);
+
+impl<'de> Deserializer<'de> for &mut FieldProbe {
+    type Error = de::value::Error;
+
+    fn deserialize_struct<V: Visitor<'de>>(
+        self,
+        _: &'static str,
+        fields: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Self::Error> {
+        self.0 = fields;
+        self.deserialize_any(visitor)
     }
-    .with("field", shown))
+
+    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Self::Error> {
+        Err(de::Error::custom(""))
+    }
+
+    serde::forward_to_deserialize_any! {
+        bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit
+        unit_struct newtype_struct seq tuple tuple_struct map enum identifier ignored_any
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_fields_of_a_struct_are_known_by_their_names_and_aliases() {
+        #[derive(serde::Deserialize)]
+        struct Page {
+            #[serde(rename = "cursor", alias = "after")]
+            _cursor: Option<String>,
+            #[serde(rename = "limit")]
+            _limit: u32,
+        }
+        let mut names = field_names::<Page>().to_vec();
+        names.sort_unstable();
+        assert_eq!(names, ["after", "cursor", "limit"]);
+    }
 }

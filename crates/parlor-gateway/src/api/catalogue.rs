@@ -1,7 +1,7 @@
 //! Adding character cards to a running world, removing them, and serving pictures.
 
 use crate::access::Viewer;
-use crate::extract::{KnownFields, Path, Query, read_body};
+use crate::extract::{Path, Query, read_body};
 use crate::limits::RequestLimits;
 use crate::middleware::etag;
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
@@ -36,9 +36,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(picture))
 }
 
-/// Where a character goes to.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ImportQuery {
     /// Slug of the world; the first of the server where it is left out.
@@ -48,10 +46,6 @@ pub(crate) struct ImportQuery {
     slug: Option<String>,
     /// The card may take the place of the character with this slug, or else with its name.
     replace: Option<bool>,
-}
-
-impl KnownFields for ImportQuery {
-    const NAMES: &'static [&'static str] = &["world", "as", "replace"];
 }
 
 /// A character has come in.

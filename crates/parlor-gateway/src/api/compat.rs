@@ -2,7 +2,7 @@
 
 use crate::access::Viewer;
 use crate::api::travel::json::RunBegun;
-use crate::extract::{KnownFields, Query};
+use crate::extract::Query;
 use crate::ids::Ids;
 use crate::json::{Started, SyncLine};
 use crate::middleware::observe::{RouteLabel, json};
@@ -29,17 +29,11 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(sync))
 }
 
-/// Which world.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct SyncQuery {
     /// Slug of the world; the server's first one where left out.
     world: Option<String>,
-}
-
-impl KnownFields for SyncQuery {
-    const NAMES: &'static [&'static str] = &["world"];
 }
 
 /// The last 20 messages

@@ -1,7 +1,7 @@
 //! Conversations: start, read, close.
 
 use crate::access::Viewer;
-use crate::extract::{Id, JsonBody, KnownFields, Path};
+use crate::extract::{Id, JsonBody, Path};
 use crate::json::{Conversation, Started};
 use crate::middleware::observe::json;
 use crate::openapi::errors::{IdErrors, OperatorErrors, WorldErrors};
@@ -45,10 +45,6 @@ pub(crate) struct StartConversation {
     topic: Option<String>,
     /// The first line, said by `from`.
     message: Option<String>,
-}
-
-impl KnownFields for StartConversation {
-    const NAMES: &'static [&'static str] = &["from", "to", "topic", "message"];
 }
 
 /// Start a conversation

@@ -3,7 +3,7 @@
 use super::cursor;
 use crate::access::Viewer;
 use crate::auth::SignInWatch;
-use crate::extract::{KnownFields, Query};
+use crate::extract::Query;
 use crate::live::EventFilter;
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
@@ -29,9 +29,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(events))
 }
 
-/// Which events.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct EventsQuery {
     /// Only of this world (its slug).
@@ -41,10 +39,6 @@ pub(crate) struct EventsQuery {
     /// Only what came after the event with this id; `Last-Event-ID` goes before it. `0-0` is the
     /// beginning of everything.
     after: Option<String>,
-}
-
-impl KnownFields for EventsQuery {
-    const NAMES: &'static [&'static str] = &["world", "conversation", "after"];
 }
 
 /// What happens, live

@@ -2,7 +2,7 @@
 
 use super::{cursor, limit};
 use crate::access::Viewer;
-use crate::extract::{KnownFields, Path, Query};
+use crate::extract::{Path, Query};
 use crate::json::{Conversation, ConversationKind, ConversationStatus, List};
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
@@ -26,9 +26,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(all_conversations))
 }
 
-/// Which conversations.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ConversationQuery {
     /// Active or closed ones.
@@ -49,21 +47,7 @@ pub(crate) struct ConversationQuery {
     limit: Option<u32>,
 }
 
-impl KnownFields for ConversationQuery {
-    const NAMES: &'static [&'static str] = &[
-        "status",
-        "kind",
-        "parent",
-        "participant",
-        "cursor",
-        "after",
-        "limit",
-    ];
-}
-
-/// Which conversations of which worlds.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct AllConversationsQuery {
     /// Of this world.
@@ -84,19 +68,6 @@ pub(crate) struct AllConversationsQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for AllConversationsQuery {
-    const NAMES: &'static [&'static str] = &[
-        "world",
-        "status",
-        "kind",
-        "parent",
-        "participant",
-        "cursor",
-        "after",
-        "limit",
-    ];
 }
 
 /// Conversations of all worlds

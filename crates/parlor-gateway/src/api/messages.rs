@@ -2,7 +2,7 @@
 
 use super::{cursor, limit};
 use crate::access::Viewer;
-use crate::extract::{Id, KnownFields, Path, Query};
+use crate::extract::{Id, Path, Query};
 use crate::json::{List, Message};
 use crate::openapi::errors::{IdErrors, WorldErrors};
 use crate::problem::Problem;
@@ -22,9 +22,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(conversation_messages))
 }
 
-/// Which part of a world's messages.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct WorldMessagesQuery {
     /// The `nextCursor` of the part before.
@@ -33,10 +31,6 @@ pub(crate) struct WorldMessagesQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for WorldMessagesQuery {
-    const NAMES: &'static [&'static str] = &["cursor", "after", "limit"];
 }
 
 /// Messages of a world
@@ -65,9 +59,7 @@ async fn world_messages(
     Ok(Json(List::of(page)))
 }
 
-/// Which part of a conversation's messages.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ConversationMessagesQuery {
     /// Only what came after: a `nextCursor`, the `order` of a line, or the id of a message.
@@ -76,10 +68,6 @@ pub(crate) struct ConversationMessagesQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for ConversationMessagesQuery {
-    const NAMES: &'static [&'static str] = &["after", "cursor", "limit"];
 }
 
 /// Messages of a conversation

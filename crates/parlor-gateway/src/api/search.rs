@@ -2,7 +2,7 @@
 
 use super::{cursor, limit};
 use crate::access::Viewer;
-use crate::extract::{KnownFields, Query};
+use crate::extract::Query;
 use crate::json::{Conversation, List, Message};
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
@@ -38,9 +38,7 @@ pub(crate) enum Sort {
     Best,
 }
 
-/// What to look for.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct SearchQuery {
     /// Words that all stand in the line, whole, in any order; case and accents don't count, and
@@ -58,10 +56,6 @@ pub(crate) struct SearchQuery {
     /// How many at most.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for SearchQuery {
-    const NAMES: &'static [&'static str] = &["q", "world", "sort", "cursor", "after", "limit"];
 }
 
 /// A line that was found.

@@ -1,7 +1,7 @@
 //! Worlds and their cast.
 
 use crate::access::Viewer;
-use crate::extract::{JsonBody, KnownFields, Path};
+use crate::extract::{JsonBody, Path};
 use crate::json::{Character, List, World};
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::problem::Problem;
@@ -65,10 +65,6 @@ pub(crate) struct WorldChange {
     pace: Option<String>,
     /// Nothing is said while it is paused.
     paused: Option<bool>,
-}
-
-impl KnownFields for WorldChange {
-    const NAMES: &'static [&'static str] = &["pace", "paused"];
 }
 
 /// Set the pace of a world, pause or resume it

@@ -1,6 +1,6 @@
 //! Extractors for small JSON or form bodies, and for the client's address.
 
-use crate::extract::{KnownFields, is_json, parse_object, read_body};
+use crate::extract::{is_json, parse_object, read_body};
 use crate::limits::RequestLimits;
 use crate::problem::Problem;
 use axum::body::Body;
@@ -8,6 +8,7 @@ use axum::extract::{ConnectInfo, Form, FromRef, FromRequest, FromRequestParts, R
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
 use ipnet::IpNet;
+use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 use std::convert::Infallible;
 use std::net::{IpAddr, SocketAddr};
@@ -19,7 +20,7 @@ const FORM: &str = "application/x-www-form-urlencoded";
 /// A JSON object or a form; an empty body counts as no fields.
 pub(crate) struct FormOrJson<T>(pub(crate) T);
 
-impl<T: KnownFields, S: Send + Sync> FromRequest<S> for FormOrJson<T> {
+impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for FormOrJson<T> {
     type Rejection = Problem;
 
     async fn from_request(request: Request, _: &S) -> Result<Self, Problem> {

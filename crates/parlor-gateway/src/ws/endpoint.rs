@@ -7,7 +7,7 @@ use super::socket::{CloseReason, close};
 use crate::access::Viewer;
 use crate::access_log;
 use crate::auth::{Auth, Person};
-use crate::extract::{KnownFields, Path, Query};
+use crate::extract::{Path, Query};
 use crate::ids::Ids;
 use crate::limits::{ChatLimits, RequestLimits};
 use crate::problem::Problem;
@@ -92,11 +92,6 @@ impl ChatQuery {
     fn has_commands(&self) -> bool {
         self.frames.is_some_and(|set| set >= 2)
     }
-}
-
-impl KnownFields for ChatQuery {
-    const NAMES: &'static [&'static str] =
-        &["token", "session", "after", "stream", "world", "frames"];
 }
 
 async fn enter(

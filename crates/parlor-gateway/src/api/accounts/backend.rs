@@ -2,7 +2,6 @@
 
 use super::json::Account;
 use crate::auth::{ACCESS_LIFE, AuthService, FormOrJson, bearer, invalid_key};
-use crate::extract::KnownFields;
 use crate::openapi::errors::FormErrors;
 use crate::problem::Problem;
 use axum::Json;
@@ -56,10 +55,6 @@ struct BackendUser {
     user: String,
     /// What characters call them; it stays where it is left out.
     name: Option<String>,
-}
-
-impl KnownFields for BackendUser {
-    const NAMES: &'static [&'static str] = &["user", "name"];
 }
 
 /// What a backend hands on to its user.

@@ -6,7 +6,6 @@ use crate::auth::{
     GrantToken, Person, PresentedCredential, SignUp, SignUpRequest, TokenPair, invalid_token,
     key_set,
 };
-use crate::extract::KnownFields;
 use crate::openapi::also_at;
 use crate::openapi::errors::FormErrors;
 use crate::operator::FromHere;
@@ -18,6 +17,7 @@ use axum::response::{IntoResponse, Response};
 use chrono::{DateTime, Utc};
 use parlor_ports::accounts::GrantKind;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -67,10 +67,6 @@ pub(crate) struct Register {
     password: String,
     /// The code of an invitation, where the server asks for one.
     invitation: String,
-}
-
-impl KnownFields for Register {
-    const NAMES: &'static [&'static str] = &["username", "name", "password", "invitation"];
 }
 
 /// Sign up
@@ -129,19 +125,16 @@ pub(crate) struct Login {
     grant_type: Option<String>,
     /// With `grant_type=refresh_token`: the refresh token.
     refresh_token: Option<String>,
-}
-
-impl KnownFields for Login {
-    const NAMES: &'static [&'static str] = &[
-        "username",
-        "password",
-        "grant_type",
-        "refresh_token",
-        // OAuth 2 clients also send these.
-        "scope",
-        "client_id",
-        "client_secret",
-    ];
+    // OAuth 2 clients also send these three, which are ignored.
+    #[serde(rename = "scope")]
+    #[schema(ignore)]
+    _scope: Value,
+    #[serde(rename = "client_id")]
+    #[schema(ignore)]
+    _client_id: Value,
+    #[serde(rename = "client_secret")]
+    #[schema(ignore)]
+    _client_secret: Value,
 }
 
 /// What keeps a program signed in (RFC 6749, section 5.1).
@@ -226,10 +219,6 @@ pub(crate) struct Validate {
     token: Option<String>,
 }
 
-impl KnownFields for Validate {
-    const NAMES: &'static [&'static str] = &["token"];
-}
-
 /// What a good access token says.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub(crate) struct Valid {
@@ -279,10 +268,6 @@ async fn validate(
 pub(crate) struct Refresh {
     /// As `POST /login` or the last refresh gave it.
     refresh_token: String,
-}
-
-impl KnownFields for Refresh {
-    const NAMES: &'static [&'static str] = &["refresh_token"];
 }
 
 /// Renew the tokens
@@ -345,10 +330,6 @@ pub(crate) struct PageSignIn {
     username: String,
     /// What only they know.
     password: String,
-}
-
-impl KnownFields for PageSignIn {
-    const NAMES: &'static [&'static str] = &["username", "password"];
 }
 
 /// Whether somebody is signed in on this page.
@@ -446,10 +427,6 @@ pub(crate) struct OwnPassword {
     password: String,
 }
 
-impl KnownFields for OwnPassword {
-    const NAMES: &'static [&'static str] = &["password"];
-}
-
 /// Check your password
 ///
 /// For programs that want to be sure who sits there before they do what can't be undone. Whoever guesses has to
@@ -481,10 +458,6 @@ pub(crate) struct NewPassword {
     password: String,
     /// The next one: 8 to 256 characters, and none that everybody tries first.
     new: String,
-}
-
-impl KnownFields for NewPassword {
-    const NAMES: &'static [&'static str] = &["password", "new"];
 }
 
 /// Change your password

@@ -3,7 +3,7 @@
 mod graphml;
 
 use crate::access::Viewer;
-use crate::extract::{KnownFields, Path, Query};
+use crate::extract::{Path, Query};
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -216,7 +216,6 @@ enum BondsForm {
     Graphml,
 }
 
-/// Which graph.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct BondsQuery {
@@ -231,10 +230,6 @@ struct BondsQuery {
     /// `json` where it is left out.
     #[param(inline)]
     format: Option<BondsForm>,
-}
-
-impl KnownFields for BondsQuery {
-    const NAMES: &'static [&'static str] = &["every", "since", "until", "format"];
 }
 
 /// Who speaks to whom, how often and how warmly

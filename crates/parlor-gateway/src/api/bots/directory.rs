@@ -3,7 +3,7 @@
 use crate::access::Viewer;
 use crate::api::bots::json::{Bot, BotList};
 use crate::api::limit;
-use crate::extract::{KnownFields, Query};
+use crate::extract::Query;
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -24,9 +24,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(directory))
 }
 
-/// Which bots.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct DirectoryQuery {
     /// Of this world. Left out: of the first one to which bots come.
@@ -39,10 +37,6 @@ pub(crate) struct DirectoryQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for DirectoryQuery {
-    const NAMES: &'static [&'static str] = &["world", "name", "cursor", "after", "limit"];
 }
 
 /// Bots that are there

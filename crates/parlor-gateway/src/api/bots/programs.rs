@@ -7,7 +7,7 @@ use self::connection::BotConnection;
 use super::directory::of_bots;
 use super::unanswered::{PREFETCH, UnansweredLines};
 use crate::access::Viewer;
-use crate::extract::{JsonBody, KnownFields, Query};
+use crate::extract::{JsonBody, Query};
 use crate::openapi::errors::{FeedErrors, WorldErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -95,26 +95,6 @@ pub(crate) struct BotAsk {
     limit: Option<u32>,
 }
 
-impl KnownFields for BotAsk {
-    const NAMES: &'static [&'static str] = &[
-        "type",
-        "world",
-        "name",
-        "key",
-        "to",
-        "topic",
-        "text",
-        "conversation",
-        "message",
-        "last",
-        "post",
-        "id",
-        "by",
-        "after",
-        "limit",
-    ];
-}
-
 /// Ask the desk for bots
 ///
 /// The same requests as on the bus and over `/api/bots/connect` (see `/asyncapi.json`), one at a time. The
@@ -151,17 +131,11 @@ async fn ask(
         .map_err(|error| problem(&error))
 }
 
-/// Who connects.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ConnectQuery {
     /// The bot's key, for programs that can't send `Authorization: Bearer`.
     key: Option<String>,
-}
-
-impl KnownFields for ConnectQuery {
-    const NAMES: &'static [&'static str] = &["key"];
 }
 
 /// Connect a bot (WebSocket)

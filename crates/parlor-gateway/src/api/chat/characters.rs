@@ -6,7 +6,7 @@ use self::draft::{Wanted, check_fit, nameless, read};
 use crate::access::Viewer;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
-use crate::extract::{JsonBody, KnownFields, Path, Query, read_body};
+use crate::extract::{JsonBody, Path, Query, read_body};
 use crate::limits::RequestLimits;
 use crate::openapi::also_at;
 use crate::problem::Problem;
@@ -138,7 +138,6 @@ pub(crate) fn picture_of(id: Uuid) -> String {
 }
 
 #[derive(Debug, Default, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 struct GalleryQuery {
     /// Only of this world.
@@ -149,10 +148,6 @@ struct GalleryQuery {
     cursor: Option<String>,
     /// 1 to 200; 50 where it is left out.
     limit: Option<u32>,
-}
-
-impl KnownFields for GalleryQuery {
-    const NAMES: &'static [&'static str] = &["world", "own", "cursor", "limit"];
 }
 
 /// Characters to talk with

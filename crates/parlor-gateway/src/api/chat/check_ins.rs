@@ -2,7 +2,7 @@
 
 use super::acquaintance::{known, present};
 use crate::auth::{Person, signed_out};
-use crate::extract::{JsonBody, KnownFields, Path};
+use crate::extract::{JsonBody, Path};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -90,10 +90,6 @@ struct CheckInWish {
     /// How many in any seven days, at most.
     #[schema(minimum = 1, maximum = 7)]
     per_week: u32,
-}
-
-impl KnownFields for CheckInWish {
-    const NAMES: &'static [&'static str] = &["reason", "time", "zone", "per_week"];
 }
 
 impl CheckInWish {

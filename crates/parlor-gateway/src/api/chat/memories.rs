@@ -2,7 +2,7 @@
 
 use super::acquaintance::known;
 use crate::auth::Person;
-use crate::extract::{JsonBody, KnownFields, Path};
+use crate::extract::{JsonBody, Path};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -99,10 +99,6 @@ struct MemoryChange {
     /// At most 2,000 characters.
     #[schema(max_length = 2000)]
     text: String,
-}
-
-impl KnownFields for MemoryChange {
-    const NAMES: &'static [&'static str] = &["text"];
 }
 
 /// Correct what a character remembers of you

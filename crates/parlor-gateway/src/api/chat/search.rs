@@ -4,7 +4,7 @@
 use super::json::SessionShape;
 use crate::api::limit;
 use crate::auth::Person;
-use crate::extract::{KnownFields, Query};
+use crate::extract::Query;
 use crate::json::TalkKind;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -35,7 +35,6 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 struct TalkSearchQuery {
     /// Words, or parts of words, that are all in a line; in any script, case and accents aside.
@@ -44,10 +43,6 @@ struct TalkSearchQuery {
     /// How many lines at most.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for TalkSearchQuery {
-    const NAMES: &'static [&'static str] = &["q", "limit"];
 }
 
 /// Lines of your talks.

@@ -10,7 +10,7 @@ use crate::api::companions::json::{
 };
 use crate::api::conversations::idempotency_key;
 use crate::auth::{Admin, Person};
-use crate::extract::{JsonBody, KnownFields, Path, Query};
+use crate::extract::{JsonBody, Path, Query};
 use crate::json::List;
 use crate::middleware::etag;
 use crate::openapi::errors::{CompanionErrors, SignInErrors, WorldErrors};
@@ -52,9 +52,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(generate))
 }
 
-/// Which world.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct WorldQuery {
     /// Slug of the world; the first with companions where it is left out.
@@ -68,13 +66,7 @@ impl WorldQuery {
     }
 }
 
-impl KnownFields for WorldQuery {
-    const NAMES: &'static [&'static str] = &["world"];
-}
-
-/// Which part of a list.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct PartQuery {
     /// Slug of the world; the first with companions where it is left out.
@@ -85,10 +77,6 @@ pub(crate) struct PartQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for PartQuery {
-    const NAMES: &'static [&'static str] = &["world", "cursor", "limit"];
 }
 
 /// A world whose people have companions, and its rules.
@@ -495,10 +483,6 @@ pub(crate) struct Generate {
     /// Share of the people that it reaches: always the same ones.
     #[schema(minimum = 0, maximum = 100)]
     percent: Option<f64>,
-}
-
-impl KnownFields for Generate {
-    const NAMES: &'static [&'static str] = &["world", "users", "percent"];
 }
 
 /// Let everybody's companions talk now

@@ -3,7 +3,7 @@
 use crate::api::companions::json::Moods;
 use crate::api::companions::{CompanionWorld, WorldQuery, moods_of};
 use crate::auth::Person;
-use crate::extract::{JsonBody, KnownFields, Query};
+use crate::extract::{JsonBody, Query};
 use crate::json::List;
 use crate::openapi::errors::{CompanionErrors, SignInErrors};
 use crate::problem::Problem;
@@ -83,10 +83,6 @@ pub(crate) struct FirstCompanion {
     character: String,
     /// What it is called, in one line of at most 60 characters; left out: as the character.
     name: Option<String>,
-}
-
-impl KnownFields for FirstCompanion {
-    const NAMES: &'static [&'static str] = &["character", "name"];
 }
 
 /// Choose your first companion
@@ -201,10 +197,6 @@ pub(crate) struct Team {
     /// Ids of companions, for each place one: all who are to be in the team.
     #[schema(max_items = 20)]
     members: Vec<Uuid>,
-}
-
-impl KnownFields for Team {
-    const NAMES: &'static [&'static str] = &["members"];
 }
 
 /// Choose your team

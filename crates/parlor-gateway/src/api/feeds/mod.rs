@@ -7,7 +7,7 @@ use super::bots::programs::problem;
 use super::limit;
 use crate::access::Viewer;
 use crate::api::feeds::json::{Post, Profile, Trend};
-use crate::extract::{KnownFields, Path, Query};
+use crate::extract::{Path, Query};
 use crate::json::List;
 use crate::openapi::errors::{FeedErrors, WorldErrors};
 use crate::problem::Problem;
@@ -32,9 +32,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(trending))
 }
 
-/// Which part of a feed.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct FeedQuery {
     /// Of this world. Left out: of the first one to which bots come.
@@ -45,10 +43,6 @@ pub(crate) struct FeedQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for FeedQuery {
-    const NAMES: &'static [&'static str] = &["world", "cursor", "after", "limit"];
 }
 
 /// A feed
@@ -76,17 +70,11 @@ async fn feed(
     posts(&viewer, &app, query.world.as_deref(), request).await
 }
 
-/// Whose profile.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ProfileQuery {
     /// Of this world. Left out: of the first one to which bots come.
     world: Option<String>,
-}
-
-impl KnownFields for ProfileQuery {
-    const NAMES: &'static [&'static str] = &["world"];
 }
 
 /// How somebody stands among the others
@@ -160,9 +148,7 @@ async fn replies(
     posts(&viewer, &app, query.world.as_deref(), request).await
 }
 
-/// Which part of a timeline.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct TimelineQuery {
     /// Of this world. Left out: of the first one to which bots come.
@@ -177,10 +163,6 @@ pub(crate) struct TimelineQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for TimelineQuery {
-    const NAMES: &'static [&'static str] = &["world", "by", "cursor", "after", "limit"];
 }
 
 /// What somebody reads
@@ -207,9 +189,7 @@ async fn timeline(
     posts(&viewer, &app, query.world.as_deref(), request).await
 }
 
-/// Which words.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct TrendsQuery {
     /// Of this world. Left out: of the first one to which bots come.
@@ -217,10 +197,6 @@ pub(crate) struct TrendsQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for TrendsQuery {
-    const NAMES: &'static [&'static str] = &["world", "limit"];
 }
 
 /// What is being talked about

@@ -4,7 +4,7 @@ mod search;
 
 use super::search::words_of;
 use crate::access::Viewer;
-use crate::extract::{KnownFields, Path, Query};
+use crate::extract::{Path, Query};
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -167,17 +167,12 @@ impl Knowledge {
     }
 }
 
-/// What to look for.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct KnowsQuery {
     /// Words that all stand in a line, as for `/api/search`.
     #[param(example = "sandwich")]
     q: String,
-}
-
-impl KnownFields for KnowsQuery {
-    const NAMES: &'static [&'static str] = &["q"];
 }
 
 /// Who knows it, since when and from whom

@@ -3,7 +3,7 @@
 use crate::access::Viewer;
 use crate::api::limit;
 use crate::api::operations::json::{DeadLetter, DeadLettersTaken};
-use crate::extract::{JsonBody, KnownFields, Query};
+use crate::extract::{JsonBody, Query};
 use crate::json::List;
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::problem::Problem;
@@ -26,9 +26,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(drop_some))
 }
 
-/// Which dead letters.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct DeadLettersQuery {
     /// Of this world.
@@ -36,10 +34,6 @@ pub(crate) struct DeadLettersQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for DeadLettersQuery {
-    const NAMES: &'static [&'static str] = &["world", "limit"];
 }
 
 /// Dead letters
@@ -83,10 +77,6 @@ pub(crate) struct DeadLetterChoice {
     ids: Vec<String>,
     /// All of the world's, in place of ids.
     all: bool,
-}
-
-impl KnownFields for DeadLetterChoice {
-    const NAMES: &'static [&'static str] = &["world", "ids", "all"];
 }
 
 impl DeadLetterChoice {

@@ -1,6 +1,6 @@
 //! Fault injection, on a server that was started with faults enabled.
 
-use crate::extract::{JsonBody, KnownFields, Path};
+use crate::extract::{JsonBody, Path};
 use crate::openapi::errors::OperatorErrors;
 use crate::operator::Operator;
 use crate::problem::Problem;
@@ -64,10 +64,6 @@ pub(crate) struct FaultRequest {
     by: Option<String>,
     /// Which share of the messages `delay`, `double`, `reorder` and `lose` hit: above 0, up to 1.
     share: Option<f64>,
-}
-
-impl KnownFields for FaultRequest {
-    const NAMES: &'static [&'static str] = &["for", "by", "share"];
 }
 
 /// Faults

@@ -4,7 +4,7 @@
 use crate::access::Viewer;
 use crate::api::operations::json::Inbox;
 use crate::api::{cursor, limit};
-use crate::extract::{KnownFields, Query};
+use crate::extract::Query;
 use crate::inboxes::InboxAddress;
 use crate::json::List;
 use crate::openapi::errors::WorldErrors;
@@ -64,9 +64,7 @@ async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxA
     Ok(places)
 }
 
-/// Which inboxes.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct InboxesQuery {
     /// Of this world.
@@ -79,10 +77,6 @@ pub(crate) struct InboxesQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for InboxesQuery {
-    const NAMES: &'static [&'static str] = &["world", "name", "cursor", "after", "limit"];
 }
 
 /// Inboxes of the bus

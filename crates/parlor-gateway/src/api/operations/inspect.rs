@@ -2,7 +2,7 @@
 
 use crate::access::Viewer;
 use crate::api::operations::json::{BusDelivery, BusEnvelope, Hop, InspectedMessage};
-use crate::extract::{Id, KnownFields, Query};
+use crate::extract::{Id, Query};
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -26,17 +26,11 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(message))
 }
 
-/// Where to look.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct InspectQuery {
     /// Its conversation. Without it only the newest 10,000 messages are looked through.
     conversation: Option<Uuid>,
-}
-
-impl KnownFields for InspectQuery {
-    const NAMES: &'static [&'static str] = &["conversation"];
 }
 
 /// A message and its way

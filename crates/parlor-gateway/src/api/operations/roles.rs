@@ -3,7 +3,7 @@
 use crate::access::Viewer;
 use crate::api::limit;
 use crate::api::operations::json::Role;
-use crate::extract::{Id, KnownFields, Query};
+use crate::extract::{Id, Query};
 use crate::json::List;
 use crate::openapi::errors::{IdErrors, OperatorErrors};
 use crate::operator::Operator;
@@ -26,18 +26,12 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(start))
 }
 
-/// Which roles.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct RolesQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for RolesQuery {
-    const NAMES: &'static [&'static str] = &["limit"];
 }
 
 /// Role processes

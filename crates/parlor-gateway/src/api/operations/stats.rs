@@ -1,7 +1,7 @@
 //! Server load statistics, computed from cheap queries at most once a second.
 
 use crate::access::Viewer;
-use crate::extract::{KnownFields, Query};
+use crate::extract::Query;
 use crate::json::Stats;
 use crate::openapi::errors::WorldErrors;
 use crate::problem::Problem;
@@ -23,17 +23,11 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(stats))
 }
 
-/// Of what.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct StatsQuery {
     /// Of this world.
     world: Option<String>,
-}
-
-impl KnownFields for StatsQuery {
-    const NAMES: &'static [&'static str] = &["world"];
 }
 
 /// How busy the server is

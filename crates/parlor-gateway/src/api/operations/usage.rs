@@ -2,7 +2,7 @@
 
 use crate::access::Viewer;
 use crate::auth::{Admin, Person};
-use crate::extract::{KnownFields, Query};
+use crate::extract::Query;
 use crate::openapi::errors::{AdminErrors, WorldErrors};
 use crate::person_usage::{self, PersonUsageReport};
 use crate::problem::Problem;
@@ -27,9 +27,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(usage_of_people))
 }
 
-/// Which usage.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct UsageQuery {
     /// Only this world.
@@ -37,10 +35,6 @@ pub(crate) struct UsageQuery {
     /// So many days, today among them.
     #[param(minimum = 1, maximum = 366, default = 7)]
     days: Option<u32>,
-}
-
-impl KnownFields for UsageQuery {
-    const NAMES: &'static [&'static str] = &["world", "days"];
 }
 
 /// What language models were asked for
@@ -95,10 +89,6 @@ struct DaysQuery {
     /// So many days, today among them.
     #[param(minimum = 1, maximum = 366, default = 7)]
     days: Option<u32>,
-}
-
-impl KnownFields for DaysQuery {
-    const NAMES: &'static [&'static str] = &["days"];
 }
 
 /// What language models were asked for on your behalf

@@ -3,7 +3,7 @@
 use super::json::RoomShape;
 use super::seating::Seating;
 use crate::auth::Person;
-use crate::extract::{Id, JsonBody, KnownFields, Path, parse_id};
+use crate::extract::{Id, JsonBody, Path, parse_id};
 use crate::openapi::errors::{IdErrors, RoomErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -32,10 +32,6 @@ pub(super) fn router() -> OpenApiRouter<AppState> {
 struct RoomInvitation {
     /// Its code, or the whole link.
     invite: String,
-}
-
-impl KnownFields for RoomInvitation {
-    const NAMES: &'static [&'static str] = &["invite"];
 }
 
 /// Take the seat that an invitation gives
@@ -113,10 +109,6 @@ struct RoomNewcomer {
     character: String,
 }
 
-impl KnownFields for RoomNewcomer {
-    const NAMES: &'static [&'static str] = &["character"];
-}
-
 /// Bring a character
 ///
 /// They know nothing of what was said without them.
@@ -159,10 +151,6 @@ async fn bring_character(
 struct RoomPresence {
     /// False: they hear nothing until they are back.
     present: bool,
-}
-
-impl KnownFields for RoomPresence {
-    const NAMES: &'static [&'static str] = &["present"];
 }
 
 /// Send a character away or call them back; leave the table or return

@@ -10,7 +10,7 @@ mod seating;
 use super::limit;
 use crate::api::chat::json::LastWords;
 use crate::auth::Person;
-use crate::extract::{Id, JsonBody, KnownFields, Query};
+use crate::extract::{Id, JsonBody, Query};
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -147,7 +147,6 @@ async fn delete_room(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Which lines.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct RoomLinesQuery {
@@ -158,10 +157,6 @@ struct RoomLinesQuery {
     /// How many at most.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for RoomLinesQuery {
-    const NAMES: &'static [&'static str] = &["after", "before", "limit"];
 }
 
 impl RoomLinesQuery {

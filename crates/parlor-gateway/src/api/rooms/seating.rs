@@ -1,7 +1,6 @@
 //! Chooses the characters for a new room: the ones a person picks, or those talking where the person joins in.
 
 use crate::access::Viewer;
-use crate::extract::KnownFields;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::http::StatusCode;
@@ -44,11 +43,6 @@ pub(super) struct RoomRequest {
     /// For lists; left out: the names of the characters.
     #[schema(max_length = 80)]
     title: Option<String>,
-}
-
-impl KnownFields for RoomRequest {
-    const NAMES: &'static [&'static str] =
-        &["characters", "conversation", "place", "world", "title"];
 }
 
 /// Finds the characters that a person may share a room with.

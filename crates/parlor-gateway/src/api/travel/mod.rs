@@ -5,7 +5,7 @@ pub(crate) mod json;
 use super::{cursor, limit};
 use crate::access::Viewer;
 use crate::api::travel::json::{Journey, PlaceNow, PlaceState, RunBegun, States};
-use crate::extract::{JsonBody, KnownFields, Path, Query};
+use crate::extract::{JsonBody, Path, Query};
 use crate::json::{List, Move};
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::problem::{Problem, unknown_character};
@@ -40,17 +40,11 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(reset))
 }
 
-/// Which world.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct TravelWorldQuery {
     /// Slug of the world; the server's first one with places where left out.
     world: Option<String>,
-}
-
-impl KnownFields for TravelWorldQuery {
-    const NAMES: &'static [&'static str] = &["world"];
 }
 
 /// Who is where
@@ -89,9 +83,7 @@ async fn places(
     Ok(Json(List::whole(items.collect())))
 }
 
-/// Which part of whose journey.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct JourneyQuery {
     /// Slug of the world; the server's first one with places where left out.
@@ -105,10 +97,6 @@ pub(crate) struct JourneyQuery {
     /// How many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for JourneyQuery {
-    const NAMES: &'static [&'static str] = &["world", "runs", "cursor", "after", "limit"];
 }
 
 /// Parses the `runs` parameter.
@@ -176,22 +164,12 @@ pub(crate) struct MoveRequest {
     to: String,
 }
 
-impl KnownFields for MoveRequest {
-    const NAMES: &'static [&'static str] = &["characters", "to"];
-}
-
-/// How many moves.
 #[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 struct MovesQuery {
     /// At most so many.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
-}
-
-impl KnownFields for MovesQuery {
-    const NAMES: &'static [&'static str] = &["limit"];
 }
 
 /// What happened of late

@@ -8,7 +8,7 @@ pub(crate) use sign_ins::watch_router;
 use crate::api::accounts::json::Account;
 use crate::api::chat::characters;
 use crate::auth::{Person, signed_out};
-use crate::extract::{JsonBody, KnownFields};
+use crate::extract::JsonBody;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -48,10 +48,6 @@ struct AccountChange {
     /// What characters call you: 1 to 100 characters in one line, none of them hidden. Empty: no name. It stays
     /// where it is left out.
     name: Option<String>,
-}
-
-impl KnownFields for AccountChange {
-    const NAMES: &'static [&'static str] = &["name"];
 }
 
 /// Change what you are called

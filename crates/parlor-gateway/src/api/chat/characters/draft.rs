@@ -1,6 +1,5 @@
 //! Validates a person's draft of their own character and turns it into a card.
 
-use crate::extract::KnownFields;
 use crate::problem::Problem;
 use crate::state::AppState;
 use parlor_model::World;
@@ -65,19 +64,6 @@ pub(super) struct Wanted {
     card: Option<Map<String, Value>>,
     /// Slug of the world; the first in which people talk with characters where it is left out.
     pub(super) world: Option<String>,
-}
-
-impl KnownFields for Wanted {
-    const NAMES: &'static [&'static str] = &[
-        "name",
-        "system_prompt",
-        "greeting",
-        "likes",
-        "visibility",
-        "style",
-        "card",
-        "world",
-    ];
 }
 
 impl Wanted {

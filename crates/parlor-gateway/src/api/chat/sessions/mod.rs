@@ -5,7 +5,7 @@ mod admin;
 use super::json::{LastWords, LineList, SessionList, SessionShape, with_help};
 use crate::api::{cursor, limit};
 use crate::auth::Person;
-use crate::extract::{Id, JsonBody, KnownFields, Query};
+use crate::extract::{Id, JsonBody, Query};
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -30,7 +30,6 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 }
 
 #[derive(Debug, Default, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 struct ListQuery {
     /// Only those with this character (id).
@@ -39,10 +38,6 @@ struct ListQuery {
     cursor: Option<String>,
     /// 1 to 200; 50 where it is left out.
     limit: Option<u32>,
-}
-
-impl KnownFields for ListQuery {
-    const NAMES: &'static [&'static str] = &["character_id", "cursor", "limit"];
 }
 
 /// Your talks with characters
@@ -113,7 +108,6 @@ async fn listed(app: &AppState, owner: Uuid, query: &ListQuery) -> Result<Sessio
 }
 
 #[derive(Debug, Default, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 struct LinesQuery {
     /// Only lines after this order.
@@ -122,10 +116,6 @@ struct LinesQuery {
     before: Option<u32>,
     /// 1 to 200; 50 where it is left out.
     limit: Option<u32>,
-}
-
-impl KnownFields for LinesQuery {
-    const NAMES: &'static [&'static str] = &["after", "before", "limit"];
 }
 
 /// What was said in a talk of yours
@@ -172,10 +162,6 @@ struct Renaming {
     /// What it is called from now on, at most 80 characters.
     #[schema(min_length = 1, max_length = 80)]
     title: String,
-}
-
-impl KnownFields for Renaming {
-    const NAMES: &'static [&'static str] = &["title"];
 }
 
 /// Call a talk of yours something else

@@ -6,7 +6,7 @@ use super::seat::Seat;
 use super::stream;
 use crate::api::chat::json::{LineShape, SessionShape, with_help};
 use crate::auth::Person;
-use crate::extract::{JsonBody, KnownFields, Path, parse_id};
+use crate::extract::{JsonBody, Path, parse_id};
 use crate::openapi::errors::{IdErrors, SessionErrors};
 use crate::problem::Problem;
 use crate::ws::client_frame::checked;
@@ -65,10 +65,6 @@ pub(crate) struct LineChange {
     content: Option<String>,
     /// This one of its versions, from 0.
     version: Option<usize>,
-}
-
-impl KnownFields for LineChange {
-    const NAMES: &'static [&'static str] = &["content", "version"];
 }
 
 impl LineChange {
@@ -145,10 +141,6 @@ async fn delete_line(
 struct AnswerWish {
     /// True: server-sent events, as with `Accept: text/event-stream`.
     stream: Option<bool>,
-}
-
-impl KnownFields for AnswerWish {
-    const NAMES: &'static [&'static str] = &["stream"];
 }
 
 /// Have a line answered anew

@@ -9,7 +9,7 @@ mod stream;
 use super::json::SessionShape;
 use crate::access::Viewer;
 use crate::auth::Person;
-use crate::extract::{Id, JsonBody, KnownFields, Query};
+use crate::extract::{Id, JsonBody, Query};
 use crate::openapi::errors::{IdErrors, SessionErrors};
 use crate::problem::Problem;
 use crate::proxy::{HttpProxy, forward};
@@ -92,10 +92,6 @@ struct NewSession {
     world: Option<String>,
 }
 
-impl KnownFields for NewSession {
-    const NAMES: &'static [&'static str] = &["character", "world"];
-}
-
 /// Begin a talk
 #[utoipa::path(post, path = "/me/sessions", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     request_body(content = NewSession),
@@ -132,10 +128,6 @@ struct SaidLine {
     id: Option<Uuid>,
     /// True: server-sent events, as with `Accept: text/event-stream`.
     stream: Option<bool>,
-}
-
-impl KnownFields for SaidLine {
-    const NAMES: &'static [&'static str] = &["content", "id", "stream"];
 }
 
 /// Say a line, and get the answer
@@ -194,10 +186,6 @@ async fn stop_answer(
 struct AfterLine {
     /// Id of the last line that you have: those after it come first. `Last-Event-ID` does as well.
     after: Option<Uuid>,
-}
-
-impl KnownFields for AfterLine {
-    const NAMES: &'static [&'static str] = &["after"];
 }
 
 /// What happens in a talk of yours, live

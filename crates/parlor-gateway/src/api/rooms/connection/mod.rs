@@ -5,7 +5,7 @@ mod frames;
 use self::frames::{RoomClientFrame, RoomFrame, failure, read};
 use crate::api::rooms::json::RoomMemberShape;
 use crate::auth::Person;
-use crate::extract::{KnownFields, Path, Query};
+use crate::extract::{Path, Query};
 use crate::problem::Problem;
 use crate::state::AppState;
 use crate::ws::frame::{ServerFrame, state_in_words};
@@ -42,11 +42,9 @@ struct RoomQuery {
     after: Option<String>,
     stream: Option<String>,
     invite: Option<String>,
-}
-
-impl KnownFields for RoomQuery {
-    /// `frames` is accepted because chat clients send it, but a room has only one set of frames.
-    const NAMES: &'static [&'static str] = &["token", "after", "stream", "invite", "frames"];
+    /// Accepted because chat clients send it, but a room has only one set of frames.
+    #[serde(rename = "frames")]
+    _frames: Option<String>,
 }
 
 async fn enter(
