@@ -1,7 +1,7 @@
 //! Extractors that reject with a [`Problem`], and that refuse unknown fields.
 
 use crate::limits::RequestLimits;
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use axum::extract::rejection::{PathRejection, QueryRejection};
 use axum::extract::{FromRef, FromRequest, FromRequestParts, Request};
 use axum::http::request::Parts;
@@ -154,11 +154,8 @@ impl<T: FromStr + Send, S: Send + Sync> FromRequestParts<S> for Id<T> {
 /// Reads an id.
 pub(crate) fn parse_id<T: FromStr>(text: &str) -> Result<T, Problem> {
     text.parse().map_err(|_| {
-        let text: String = text.chars().take(80).collect();
-        Problem::malformed(
-            "invalid_id",
-            format!("'{text}' is not an id: expected a UUID"),
-        )
+        let detail = format!("'{}' is not an id: expected a UUID", excerpt(text));
+        Problem::malformed("invalid_id", detail)
     })
 }
 
@@ -166,7 +163,7 @@ fn check_name(name: &str, known: &[&'static str]) -> Result<(), Problem> {
     if known.contains(&name) {
         return Ok(());
     }
-    let shown: String = name.chars().take(80).collect();
+    let shown = excerpt(name);
     let nearest = known
         .iter()
         .map(|known| (strsim::damerau_levenshtein(&shown, known), *known))

@@ -98,6 +98,18 @@ impl Problem {
         Self::new(StatusCode::NOT_FOUND, code, detail)
     }
 
+    /// The caller may not do this.
+    #[must_use]
+    pub fn forbidden(code: &'static str, detail: impl Into<String>) -> Self {
+        Self::new(StatusCode::FORBIDDEN, code, detail)
+    }
+
+    /// The request clashes with the current state of things.
+    #[must_use]
+    pub fn conflict(code: &'static str, detail: impl Into<String>) -> Self {
+        Self::new(StatusCode::CONFLICT, code, detail)
+    }
+
     /// A service behind the gateway is unavailable; the caller should retry soon.
     #[must_use]
     pub fn unavailable(detail: impl Into<String>) -> Self {
@@ -126,14 +138,12 @@ impl Problem {
         )
     }
 
-    /// Adds a fact.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl Into<Value>) -> Self {
         self.details.facts.insert(name.to_owned(), value.into());
         self
     }
 
-    /// Adds a header.
     #[must_use]
     pub fn with_header(mut self, name: HeaderName, value: HeaderValue) -> Self {
         self.headers.push((name, value));
@@ -146,19 +156,16 @@ impl Problem {
         &self.details.detail
     }
 
-    /// A fact that was added.
     #[must_use]
     pub fn fact(&self, name: &str) -> Option<&Value> {
         self.details.facts.get(name)
     }
 
-    /// The stable name.
     #[must_use]
     pub fn code(&self) -> &'static str {
         self.details.code
     }
 
-    /// The HTTP status.
     #[must_use]
     pub fn status(&self) -> StatusCode {
         StatusCode::from_u16(self.details.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
@@ -206,12 +213,8 @@ impl From<ChatError> for Problem {
             ChatError::UnknownLine(_) => Self::not_found("unknown_line", detail),
             ChatError::Impossible(_) => Self::refused("impossible", detail),
             ChatError::NoAccount => Self::new(StatusCode::UNAUTHORIZED, "invalid_token", detail),
-            ChatError::GuestLinesSpent => {
-                Self::new(StatusCode::FORBIDDEN, "guest_lines_spent", detail)
-            }
-            ChatError::AccountRequired => {
-                Self::new(StatusCode::FORBIDDEN, "account_required", detail)
-            }
+            ChatError::GuestLinesSpent => Self::forbidden("guest_lines_spent", detail),
+            ChatError::AccountRequired => Self::forbidden("account_required", detail),
             ChatError::Full(_) => later("full", 5),
             ChatError::TooFast(wait) => later("too_fast", wait.as_secs()),
             ChatError::Port(error) => error.into(),
@@ -247,9 +250,7 @@ impl From<DirectorError> for Problem {
             DirectorError::UnknownPlace { places, .. } => {
                 Self::refused("unknown_place", detail).with("places", places)
             }
-            DirectorError::NotTogether(_) => {
-                Self::new(StatusCode::CONFLICT, "not_together", detail)
-            }
+            DirectorError::NotTogether(_) => Self::conflict("not_together", detail),
             DirectorError::Refused(_) => Self::refused("refused", detail),
             DirectorError::UnknownConversation(_) => {
                 Self::not_found("unknown_conversation", detail)
@@ -260,9 +261,15 @@ impl From<DirectorError> for Problem {
 }
 
 pub(crate) fn unknown_character(world: &parlor_model::World, slug: &str) -> Problem {
-    let slug: String = slug.chars().take(80).collect();
-    Problem::not_found(
-        "unknown_character",
-        format!("there is no character '{slug}' in '{}'", world.name),
-    )
+    let detail = format!(
+        "there is no character '{}' in '{}'",
+        excerpt(slug),
+        world.name
+    );
+    Problem::not_found("unknown_character", detail)
+}
+
+/// As much of a caller's text as an error may repeat.
+pub(crate) fn excerpt(text: &str) -> String {
+    text.chars().take(80).collect()
 }

@@ -157,18 +157,14 @@ fn refused(error: CardImportError) -> Problem {
         CardImportError::Objection(_) => "choose another slug with as=SLUG",
         CardImportError::NotTheirs(_) => "take it out first",
         CardImportError::TooLarge(why) | CardImportError::Full(why) => {
-            return Problem::new(StatusCode::CONFLICT, "catalogue_full", why.clone());
+            return Problem::conflict("catalogue_full", why.clone());
         }
         CardImportError::NoAccount | CardImportError::Busy => {
             return Problem::unavailable(error.to_string());
         }
         CardImportError::Store(error) => return error.clone().into(),
     };
-    Problem::new(
-        StatusCode::CONFLICT,
-        "name_taken",
-        format!("{error}: {remedy}"),
-    )
+    Problem::conflict("name_taken", format!("{error}: {remedy}"))
 }
 
 /// Let a character go
@@ -199,8 +195,7 @@ async fn remove(
     let store = &app.options.store;
     let Some(kept) = kept(&viewer, &app, &world, &slug).await? else {
         return Err(match viewer.find(&world, &slug) {
-            Some(character) if character.origin == Origin::World => Problem::new(
-                StatusCode::CONFLICT,
+            Some(character) if character.origin == Origin::World => Problem::conflict(
                 "not_in_catalogue",
                 format!("'{slug}' is in the world's file: take them out there"),
             ),
@@ -240,8 +235,7 @@ async fn kept(
     listed.retain(|one| is_meant(one) && (viewer.is_admin() || !one.is_apart));
     listed.sort_by_key(|one| one.is_apart);
     if listed.len() > 1 && listed[0].is_apart {
-        return Err(Problem::new(
-            StatusCode::CONFLICT,
+        return Err(Problem::conflict(
             "several_characters",
             format!(
                 "several people have a '{text}' of their own: name one by the id ('parlor card list' tells)"
@@ -256,8 +250,7 @@ fn casts_change(app: &AppState) -> Result<(), Problem> {
     if app.options.director.casts_change() {
         return Ok(());
     }
-    Err(Problem::new(
-        StatusCode::CONFLICT,
+    Err(Problem::conflict(
         "cast_recorded",
         "this server records a run, which has the cast of the world's file: start it without --record",
     ))

@@ -5,7 +5,7 @@ use crate::extract::{Id, JsonBody, Path};
 use crate::json::{Conversation, Started};
 use crate::middleware::observe::json;
 use crate::openapi::errors::{IdErrors, OperatorErrors, WorldErrors};
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -165,7 +165,7 @@ fn member<'a>(
                 .public_cast()
                 .map(|c| c.address().to_string())
                 .collect();
-            let name: String = name.chars().take(80).collect();
+            let name = excerpt(name);
             Problem::refused(
                 "unknown_character",
                 format!(

@@ -23,7 +23,7 @@ pub(crate) mod travel;
 pub(crate) mod v1;
 pub(crate) mod worlds;
 
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use parlor_ports::page::Cursor;
 
 /// The default page size.
@@ -47,7 +47,7 @@ fn limit(wanted: Option<u32>) -> Result<u32, Problem> {
 /// Reads a cursor.
 fn cursor(text: &str) -> Result<Cursor, Problem> {
     text.parse::<Cursor>().map_err(|reason| {
-        let text: String = text.chars().take(80).collect();
+        let text = excerpt(text);
         Problem::malformed("invalid_cursor", format!("'{text}' is {reason}"))
     })
 }

@@ -6,8 +6,8 @@ use crate::openapi::errors::FormErrors;
 use crate::problem::Problem;
 use axum::Json;
 use axum::extract::{FromRequestParts, State};
+use axum::http::header;
 use axum::http::request::Parts;
-use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_model::account::{NAME_RULE, is_person_name};
 use serde::{Deserialize, Serialize};
@@ -43,7 +43,7 @@ impl FromRequestParts<AuthService> for Backend {
             return Ok(Self);
         }
         let detail = format!("this key signs nobody in: {REMEDY} that does");
-        Err(Problem::new(StatusCode::FORBIDDEN, "not_a_backend", detail))
+        Err(Problem::forbidden("not_a_backend", detail))
     }
 }
 

@@ -9,7 +9,6 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use axum::http::StatusCode;
 use chrono::{DateTime, Utc};
 use parlor_model::{Slug, World};
 use parlor_ports::directory::BotRecord;
@@ -118,7 +117,7 @@ pub(crate) fn of_bots(
     app: &AppState,
     name: Option<&str>,
 ) -> Result<Arc<World>, Problem> {
-    let no_bots = |detail: String| Problem::new(StatusCode::NOT_FOUND, "no_bots", detail);
+    let no_bots = |detail: String| Problem::not_found("no_bots", detail);
     let Some(name) = name else {
         let mut worlds = app.entered(viewer).into_iter();
         return worlds

@@ -2,7 +2,7 @@
 
 use crate::access::Viewer;
 use crate::auth::Person;
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use crate::ws::endpoint::find;
 use parlor_model::session::character_id;
@@ -12,7 +12,7 @@ use parlor_ports::memories::Acquaintance;
 /// Finds a character that the person may meet, by id or slug.
 pub(super) fn present(app: &AppState, person: &Person, id: &str) -> Result<Acquaintance, Problem> {
     let found = find(&Viewer::from(person.clone()), &app.options.worlds, None, id);
-    let unknown = || ChatError::UnknownCharacter(id.chars().take(80).collect());
+    let unknown = || ChatError::UnknownCharacter(excerpt(id));
     let (world, character) = found.ok_or_else(unknown)?;
     Ok(Acquaintance {
         owner: person.account.0,

@@ -9,7 +9,7 @@ use crate::auth::{NamedPerson, Person, invalid_token};
 use crate::extract::{JsonBody, Path, Query, read_body};
 use crate::limits::RequestLimits;
 use crate::openapi::also_at;
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use crate::ws::endpoint::find;
 use axum::Json;
@@ -260,8 +260,8 @@ fn seen(person: &Person, app: &AppState, id: &str) -> Result<Seen, Problem> {
 }
 
 fn unknown(id: &str) -> Problem {
-    let id: String = id.chars().take(80).collect();
-    Problem::not_found("unknown_character", format!("there is no character '{id}'"))
+    let detail = format!("there is no character '{}'", excerpt(id));
+    Problem::not_found("unknown_character", detail)
 }
 
 /// Make a character
@@ -334,12 +334,12 @@ fn taken(visibility: Visibility) -> Problem {
             "you have a character of this name: give this one another"
         }
     };
-    Problem::new(StatusCode::CONFLICT, "name_taken", why)
+    Problem::conflict("name_taken", why)
 }
 
 fn full(why: &str) -> Problem {
     let why = format!("{why}: delete a character, or shorten one");
-    Problem::new(StatusCode::CONFLICT, "catalogue_full", why)
+    Problem::conflict("catalogue_full", why)
 }
 
 /// Explains why a character can't be created, or can't be given this visibility.
@@ -442,8 +442,7 @@ fn mine(person: &Person, app: &AppState, id: &str) -> Result<Seen, Problem> {
     if seen.2.own {
         return Ok(seen);
     }
-    Err(Problem::new(
-        StatusCode::FORBIDDEN,
+    Err(Problem::forbidden(
         "not_yours",
         "only who made a character may change it",
     ))

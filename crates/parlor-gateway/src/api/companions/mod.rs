@@ -327,8 +327,7 @@ async fn recover(
         )),
         AttemptOutcome::Made(made) => Ok(Json(Recovered::of(made))),
         AttemptOutcome::Unknown => Err(unknown_creature(id)),
-        AttemptOutcome::Stale => Err(Problem::new(
-            StatusCode::CONFLICT,
+        AttemptOutcome::Stale => Err(Problem::conflict(
             "changed_meanwhile",
             "another attempt was made at the same moment: look how it went",
         )),

@@ -131,7 +131,7 @@ async fn choose_first(
     let (store, now) = (&app.options.store, app.options.clock.now());
     let has_companions = || {
         let detail = "your companions are at home: only who has nobody there chooses again";
-        Problem::new(StatusCode::CONFLICT, "has_companions", detail)
+        Problem::conflict("has_companions", detail)
     };
     let household = store.household(room.name(), person.account).await?;
     if household.is_some_and(|household| household.companions.len() >= TALKERS_MIN) {

@@ -7,7 +7,6 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use axum::http::StatusCode;
 use chrono::{DateTime, Utc};
 use parlor_model::injected_fault::{FaultKind, FaultTable};
 use parlor_model::world::Pace;
@@ -154,12 +153,11 @@ fn switches(app: &AppState) -> Result<&FaultSwitches, Problem> {
     app.options
         .bus
         .faults()
-        .ok_or_else(|| Problem::new(StatusCode::CONFLICT, "faults_off", detail))
+        .ok_or_else(|| Problem::conflict("faults_off", detail))
 }
 
 fn kind_named(name: &str) -> Result<FaultKind, Problem> {
-    FaultKind::named(name)
-        .map_err(|detail| Problem::new(StatusCode::NOT_FOUND, "unknown_fault", detail))
+    FaultKind::named(name).map_err(|detail| Problem::not_found("unknown_fault", detail))
 }
 
 fn faults(app: &AppState) -> Json<Faults> {

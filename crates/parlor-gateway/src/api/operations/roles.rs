@@ -78,8 +78,7 @@ async fn stop(
 ) -> Result<(StatusCode, Json<Role>), Problem> {
     let role = supervised(&app, id).await?;
     if role.report.role == "gateway" {
-        return Err(Problem::new(
-            StatusCode::CONFLICT,
+        return Err(Problem::conflict(
             "gateway_stays",
             "a gateway can't be stopped from here: nobody could ask for its start",
         ));
@@ -116,8 +115,7 @@ async fn supervised(app: &AppState, id: Uuid) -> Result<RoleRecord, Problem> {
     if role.is_supervised(app.options.clock.now()) {
         return Ok(role);
     }
-    Err(Problem::new(
-        StatusCode::CONFLICT,
+    Err(Problem::conflict(
         "not_supervised",
         "nobody looks after this role: only those that 'parlor up --split' started can be stopped \
          and started from here",

@@ -5,7 +5,7 @@ use super::seating::Seating;
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, Path, parse_id};
 use crate::openapi::errors::{IdErrors, RoomErrors};
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
@@ -133,7 +133,7 @@ async fn bring_character(
         account,
         viewer: person.into(),
     };
-    let unknown = ChatError::UnknownCharacter(character.chars().take(80).collect());
+    let unknown = ChatError::UnknownCharacter(excerpt(&character));
     let mut found = seating
         .characters(&*app.world(world.as_str())?, &[character])
         .await?;
@@ -193,7 +193,7 @@ async fn remove_member(
     State(app): State<AppState>,
     Path((id, seat)): Path<(String, String)>,
 ) -> Result<StatusCode, Problem> {
-    let unknown = |_| RoomError::UnknownMember(seat.chars().take(80).collect());
+    let unknown = |_| RoomError::UnknownMember(excerpt(&seat));
     let (id, command) = (
         parse_id(&id)?,
         RoomCommand::Remove(seat.parse().map_err(unknown)?),

@@ -1,9 +1,8 @@
 //! Chooses the characters for a new room: the ones a person picks, or those talking where the person joins in.
 
 use crate::access::Viewer;
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
-use axum::http::StatusCode;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::Rooms;
 use parlor_model::room::RoomCharacter;
@@ -107,7 +106,7 @@ impl Seating<'_> {
             }
             most = most.max(characters.len());
         }
-        Err(ChatError::UnknownCharacter(wanted[most].chars().take(80).collect()).into())
+        Err(ChatError::UnknownCharacter(excerpt(&wanted[most])).into())
     }
 
     /// Resolves the wanted characters, stopping at the first that isn't found.
@@ -288,7 +287,7 @@ fn find_place<'a>(worlds: &'a [Arc<World>], slug: &str) -> Result<(&'a World, &'
     places
         .find(|(_, place)| place.slug.as_str() == slug)
         .ok_or_else(|| {
-            let slug: String = slug.chars().take(80).collect();
+            let slug = excerpt(slug);
             Problem::not_found(
                 "unknown_place",
                 format!("no world with rooms has a place '{slug}'"),
@@ -304,7 +303,7 @@ fn joined(
     if characters.is_empty() {
         let detail =
             "nobody is there now: join in somewhere else, or make a room with 'characters'";
-        return Err(Problem::new(StatusCode::CONFLICT, "nobody_there", detail));
+        return Err(Problem::conflict("nobody_there", detail));
     }
     Ok(NewRoom {
         world: world.name.clone(),

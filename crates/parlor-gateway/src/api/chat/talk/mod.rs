@@ -11,7 +11,7 @@ use crate::access::Viewer;
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, Query};
 use crate::openapi::errors::{IdErrors, SessionErrors};
-use crate::problem::Problem;
+use crate::problem::{Problem, excerpt};
 use crate::proxy::{HttpProxy, forward};
 use crate::state::AppState;
 use crate::ws::client_frame::{FrameMistake, checked};
@@ -109,7 +109,7 @@ async fn begin_session(
     let found = chat
         .partner(&viewer, wanted.world.as_deref(), &wanted.character)
         .await;
-    let unknown = || ChatError::UnknownCharacter(wanted.character.chars().take(80).collect());
+    let unknown = || ChatError::UnknownCharacter(excerpt(&wanted.character));
     let (world, character) = found.ok_or_else(unknown)?;
     chat.chat.count_line(person.account.0).await?;
     let seat = Seat::in_new_session(&chat, &person, &world.name, &character.slug).await?;
