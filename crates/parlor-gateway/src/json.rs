@@ -34,13 +34,22 @@ impl<T> List<T> {
         }
     }
 
-    /// Converts a page of items.
     #[must_use]
     pub fn of<U: Into<T>>(page: Page<U>) -> Self {
+        Self::mapped(page, Into::into)
+    }
+
+    pub(crate) fn mapped<U>(page: Page<U>, convert: impl FnMut(U) -> T) -> Self {
         Self {
-            items: page.items.into_iter().map(Into::into).collect(),
+            items: page.items.into_iter().map(convert).collect(),
             next_cursor: page.next.map(|cursor| cursor.to_string()),
         }
+    }
+}
+
+impl<T> FromIterator<T> for List<T> {
+    fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Self {
+        Self::whole(items.into_iter().collect())
     }
 }
 
@@ -367,7 +376,6 @@ pub struct Started {
 }
 
 impl Started {
-    /// Converts the director's result.
     #[must_use]
     pub fn of(started: parlor_ports::director::StartResult) -> Self {
         Self {
@@ -687,15 +695,9 @@ impl Character {
         // People read a companion's persona when they choose one.
         let is_kind =
             world.mechanics.contains_key("group") && character.origin == model::Origin::World;
-        let about = [
-            Some(&character.about),
-            (may_read || is_kind).then_some(&character.persona),
-        ];
-        let about = about
-            .into_iter()
-            .flatten()
-            .map(|text| text.trim())
-            .find(|text| !text.is_empty());
+        let persona = (may_read || is_kind).then_some(character.persona.trim());
+        let mut texts = [character.about.trim()].into_iter().chain(persona);
+        let about = texts.find(|text| !text.is_empty());
         Self {
             about: about.map(str::to_owned),
             id: world
@@ -715,7 +717,6 @@ impl Character {
     }
 }
 
-/// Converts display names to strings.
 pub(crate) fn strings(names: Vec<Name>) -> Vec<String> {
     names.into_iter().map(Into::into).collect()
 }

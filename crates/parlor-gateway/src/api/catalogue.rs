@@ -10,7 +10,7 @@ use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::{Request, State};
-use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_import::card::read_card;
 use parlor_model::card::{Media, limits};
@@ -203,10 +203,8 @@ async fn remove(
         });
     };
     viewer.may_remove(&world, &kept)?;
-    if !store
-        .remove_character(&world.name, &kept.slug, None)
-        .await?
-    {
+    let removed = store.remove_character(&world.name, &kept.slug, None);
+    if !removed.await? {
         return Err(unknown_character(&world, &slug));
     }
     if let Some(owner) = kept.owner {
@@ -306,15 +304,9 @@ pub(super) async fn shown(
     let face = face.map(|face| (face.media_type, face.bytes.clone()));
     let shown = face.or_else(|| bytes.and_then(|bytes| Some((Media::of(&bytes)?.as_str(), bytes))));
     let Some((media, bytes)) = shown else {
-        return Err(Problem::not_found(
-            "no_picture",
-            format!("there is no picture of '{}'", character.address()),
-        ));
+        let detail = format!("there is no picture of '{}'", character.address());
+        return Err(Problem::not_found("no_picture", detail));
     };
-    let mut answer = etag::answer(headers, media, bytes);
-    answer.headers_mut().insert(
-        header::CONTENT_SECURITY_POLICY,
-        HeaderValue::from_static(POLICY),
-    );
-    Ok(answer)
+    let policy = [(header::CONTENT_SECURITY_POLICY, POLICY)];
+    Ok((policy, etag::answer(headers, media, bytes)).into_response())
 }

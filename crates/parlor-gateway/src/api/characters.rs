@@ -135,7 +135,7 @@ async fn character_moods(
             mood: mood::mood(name, &lines)?,
         })
     });
-    Ok(Json(List::whole(moods.collect())))
+    Ok(Json(moods.collect()))
 }
 
 impl From<mood::Bond> for Bond {

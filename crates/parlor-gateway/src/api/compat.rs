@@ -11,7 +11,7 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::{Request, State};
-use axum::http::{HeaderValue, Method, StatusCode, header};
+use axum::http::{Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use parlor_model::World;
 use parlor_ports::director::{Director, StartRequest};
@@ -118,7 +118,6 @@ impl Aliases {
         Self { app, ..self }
     }
 
-    /// Their paths.
     pub(crate) fn paths(&self) -> impl Iterator<Item = &String> {
         self.by_path.keys()
     }
@@ -157,12 +156,9 @@ pub(crate) async fn alias_or_nothing(
             Some(app) => app.viewer(&mut parts).await,
             None => Viewer::from(None),
         };
-        match triggers.start(trigger, &viewer).await {
-            Ok(response) => response,
-            Err(problem) => problem.into_response(),
-        }
+        triggers.start(trigger, &viewer).await.into_response()
     } else {
-        let allow = [(header::ALLOW, HeaderValue::from_static("GET"))];
+        let allow = [(header::ALLOW, "GET")];
         (StatusCode::METHOD_NOT_ALLOWED, allow).into_response()
     };
     response.extensions_mut().insert(RouteLabel("alias"));

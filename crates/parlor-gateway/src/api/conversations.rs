@@ -9,8 +9,8 @@ use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
-use axum::response::Response;
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::{IntoResponse, Response};
 use parlor_model::{ConversationId, Slug, World};
 use parlor_ports::director::StartRequest;
 use serde::{Deserialize, Serialize};
@@ -82,31 +82,18 @@ async fn start(
         Some(key) => derived_key(&app, &world, key, &body).await?,
         None => (app.options.ids)(),
     };
-    let StartConversation {
-        from,
-        to,
-        topic,
-        message,
-    } = body;
-    let started = app
-        .start(
-            &world,
-            StartRequest {
-                from,
-                to,
-                topic,
-                message,
-                scripted: false,
-                key,
-            },
-        )
-        .await?;
+    let request = StartRequest {
+        from: body.from,
+        to: body.to,
+        topic: body.topic,
+        message: body.message,
+        scripted: false,
+        key,
+    };
+    let started = app.start(&world, request).await?;
     let location = format!("/api/conversations/{}", started.conversation_id);
-    let mut response = json(StatusCode::ACCEPTED, started);
-    if let Ok(location) = HeaderValue::from_str(&location) {
-        response.headers_mut().insert(header::LOCATION, location);
-    }
-    Ok(response)
+    let location = [(header::LOCATION, location)];
+    Ok((location, json(StatusCode::ACCEPTED, started)).into_response())
 }
 
 fn check(
@@ -116,16 +103,12 @@ fn check(
     body: &StartConversation,
 ) -> Result<(), Problem> {
     let limits = app.options.limits;
-    let from = body
-        .from
-        .as_deref()
-        .map(|name| member(viewer, world, "from", name))
-        .transpose()?;
-    let to = body
-        .to
-        .as_deref()
-        .map(|name| member(viewer, world, "to", name))
-        .transpose()?;
+    let named = |field: &str, name: Option<&str>| {
+        let found = name.map(|name| member(viewer, world, field, name));
+        found.transpose()
+    };
+    let from = named("from", body.from.as_deref())?;
+    let to = named("to", body.to.as_deref())?;
     if from.is_some() && from == to {
         return Err(Problem::refused(
             "same_character",
@@ -186,23 +169,16 @@ fn check_text(
     limit: usize,
     too_long: &'static str,
 ) -> Result<(), Problem> {
-    if text.len() > limit {
-        return Err(Problem::refused(
-            too_long,
-            format!(
-                "'{field}' has {} bytes: at most {limit} are allowed",
-                text.len()
-            ),
-        )
-        .with("field", field)
-        .with("limit", limit));
+    let bytes = text.len();
+    if bytes > limit {
+        let detail = format!("'{field}' has {bytes} bytes: at most {limit} are allowed");
+        let problem = Problem::refused(too_long, detail).with("field", field);
+        return Err(problem.with("limit", limit));
     }
     if text.trim().is_empty() || text.contains('\0') {
-        return Err(Problem::refused(
-            "invalid_text",
-            format!("'{field}' must hold words and no NUL: leave it out to let the dice choose"),
-        )
-        .with("field", field));
+        let detail =
+            format!("'{field}' must hold words and no NUL: leave it out to let the dice choose");
+        return Err(Problem::refused("invalid_text", detail).with("field", field));
     }
     Ok(())
 }
@@ -232,11 +208,8 @@ async fn derived_key(
 ) -> Result<Uuid, Problem> {
     let name = format!("{}/{key}", world.name);
     let digest = digest(body);
-    let options = &app.options;
-    let first = options
-        .store
-        .remember_key(&name, &digest, options.clock.now())
-        .await?;
+    let (store, now) = (&app.options.store, app.options.clock.now());
+    let first = store.remember_key(&name, &digest, now).await?;
     if first != digest {
         return Err(Problem::refused(
             "idempotency_key_reused",

@@ -10,7 +10,7 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::body::Body;
 use axum::extract::State;
-use axum::http::{HeaderMap, header};
+use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use futures::StreamExt;
 use futures::future::OptionFuture;
@@ -24,6 +24,13 @@ use uuid::Uuid;
 
 /// Sent by a browser when it reconnects.
 const LAST_EVENT_ID: &str = "last-event-id";
+pub(super) const EVENT_STREAM: &str = "text/event-stream";
+pub(super) const EVENT_STREAM_HEADERS: [(&str, &str); 3] = [
+    ("content-type", EVENT_STREAM),
+    ("cache-control", "no-store"),
+    // Asks proxies like nginx not to buffer events.
+    ("x-accel-buffering", "no"),
+];
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(events))
@@ -78,11 +85,8 @@ async fn events(
         .get(LAST_EVENT_ID)
         .map(|value| value.to_str().unwrap_or("?"));
     let after = last.or(query.after.as_deref()).map(cursor).transpose()?;
-    let world = query
-        .world
-        .as_deref()
-        .map(|name| app.enter(&viewer, name))
-        .transpose()?;
+    let world = query.world.as_deref();
+    let world = world.map(|name| app.enter(&viewer, name)).transpose()?;
     let conversation = query.conversation.map(ConversationId);
     if let Some(id) = conversation {
         app.conversation(&viewer, id).await?;
@@ -103,11 +107,5 @@ async fn events(
         }
     };
     let stream = reader.stream().map(Ok::<_, Infallible>).take_until(over);
-    let headers = [
-        (header::CONTENT_TYPE.as_str(), "text/event-stream"),
-        (header::CACHE_CONTROL.as_str(), "no-store"),
-        // Asks proxies like nginx not to buffer events.
-        ("x-accel-buffering", "no"),
-    ];
-    Ok((headers, Body::from_stream(stream)).into_response())
+    Ok((EVENT_STREAM_HEADERS, Body::from_stream(stream)).into_response())
 }

@@ -1,6 +1,6 @@
 //! Lists of conversations: of a world, and of all worlds.
 
-use super::{cursor, limit};
+use super::{cursor, invalid_query, limit};
 use crate::access::Viewer;
 use crate::extract::{Path, Query};
 use crate::json::{Conversation, ConversationKind, ConversationStatus, List};
@@ -133,11 +133,9 @@ fn display_name(
     name: &str,
 ) -> Result<String, Problem> {
     if name.is_empty() || name.len() > NAME_BYTES_MAX || name.contains(char::is_control) {
-        return Err(Problem::malformed(
-            "invalid_query",
-            format!("participant must be a name of 1 to {NAME_BYTES_MAX} bytes in one line"),
-        )
-        .with("field", "participant"));
+        let detail =
+            format!("participant must be a name of 1 to {NAME_BYTES_MAX} bytes in one line");
+        return Err(invalid_query("participant", detail));
     }
     let mut worlds = worlds
         .iter()

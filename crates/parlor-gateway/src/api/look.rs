@@ -98,12 +98,8 @@ async fn at_conversations(
     };
     let active = store.conversations(&active, None, 1).await?.items.pop();
     if let Some(active) = active.filter(|_| !is_paused) {
-        let said = store
-            .world_messages(&world.name, None, 1)
-            .await?
-            .items
-            .pop();
-        let stirred_at = said.map_or(active.created_at, |line| {
+        let mut said = store.world_messages(&world.name, None, 1).await?;
+        let stirred_at = said.items.pop().map_or(active.created_at, |line| {
             line.created_at.max(active.created_at)
         });
         if now - stirred_at < STUCK_AFTER {

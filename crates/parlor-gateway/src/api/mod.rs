@@ -26,9 +26,8 @@ pub(crate) mod worlds;
 use crate::problem::{Problem, excerpt};
 use parlor_ports::page::Cursor;
 
-/// The default page size.
+/// The default and the maximum page size.
 const LIMIT_DEFAULT: u32 = 50;
-/// The maximum page size.
 const LIMIT_MAX: u32 = 200;
 
 /// Validates the requested page size.
@@ -37,17 +36,21 @@ fn limit(wanted: Option<u32>) -> Result<u32, Problem> {
     if (1..=LIMIT_MAX).contains(&limit) {
         return Ok(limit);
     }
-    Err(Problem::malformed(
-        "invalid_query",
-        format!("limit is {limit}: ask for 1 to {LIMIT_MAX}"),
-    )
-    .with("field", "limit"))
+    let detail = format!("limit is {limit}: ask for 1 to {LIMIT_MAX}");
+    Err(invalid_query("limit", detail))
 }
 
-/// Reads a cursor.
 fn cursor(text: &str) -> Result<Cursor, Problem> {
     text.parse::<Cursor>().map_err(|reason| {
-        let text = excerpt(text);
-        Problem::malformed("invalid_cursor", format!("'{text}' is {reason}"))
+        Problem::malformed("invalid_cursor", format!("'{}' is {reason}", excerpt(text)))
     })
+}
+
+fn invalid_query(field: &str, detail: impl Into<String>) -> Problem {
+    Problem::malformed("invalid_query", detail).with("field", field)
+}
+
+/// An optional text of a request, trimmed; a blank one counts as left out.
+fn trimmed(text: Option<&str>) -> Option<&str> {
+    text.map(str::trim).filter(|text| !text.is_empty())
 }

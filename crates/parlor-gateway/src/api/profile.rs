@@ -122,29 +122,18 @@ async fn character_profile(
     let me = me.ok_or_else(|| unknown_character(&world, &slug))?;
     let (mut lines, mut moves) = (Vec::new(), Vec::new());
     if app.listened(&viewer, None)?.contains(&world.name) {
-        lines = app
-            .options
-            .store
-            .witnessed(&world.name, &me.name, LINES_READ)
-            .await?;
+        let store = &app.options.store;
+        lines = store.witnessed(&world.name, &me.name, LINES_READ).await?;
         lines.retain(|line| world.may_remember(me, line));
         moves = latest_moves(&app, &world, me).await?;
     }
-    let present = app
-        .living()
-        .await?
-        .iter()
-        .any(|role| role.acts_for(&world.name, &me.slug));
+    let mut living = app.living().await?.into_iter();
+    let present = living.any(|role| role.acts_for(&world.name, &me.slug));
     let character = Character::seen_by(&viewer, &world, me, present);
-    let home = me
-        .place
-        .as_ref()
-        .and_then(|slug| world.place(slug))
-        .filter(|_| viewer.may_enter(&world));
-    let place = moves
-        .last()
-        .map(|made| made.to.clone())
-        .or_else(|| home.map(|home| home.named()));
+    let home = me.place.as_ref().and_then(|slug| world.place(slug));
+    let home = home.filter(|_| viewer.may_enter(&world));
+    let destination = moves.last().map(|made| made.to.clone());
+    let place = destination.or_else(|| home.map(|home| home.named()));
     Ok(Json(CharacterProfile {
         id: character.id,
         character,
@@ -169,21 +158,14 @@ async fn latest_moves(
     if !world.travels() {
         return Ok(Vec::new());
     }
-    let made = store
-        .where_is(&world.name, &me.slug)
-        .await?
-        .map_or(0, |found| found.moves);
+    let found = store.where_is(&world.name, &me.slug).await?;
+    let made = found.map_or(0, |found| found.moves);
     let after = Cursor {
         major: 0,
         minor: i64::try_from(made.saturating_sub(MOVES_READ.into())).unwrap_or(i64::MAX),
     };
-    let journey = store.journey(
-        &world.name,
-        &me.slug,
-        RunFilter::Latest,
-        Some(after),
-        MOVES_READ,
-    );
+    let runs = RunFilter::Latest;
+    let journey = store.journey(&world.name, &me.slug, runs, Some(after), MOVES_READ);
     Ok(journey.await?.items)
 }
 
@@ -215,26 +197,20 @@ fn likes(viewer: &Viewer, world: &World, me: &model::Character, lines: &[Message
 fn places(moves: &[Move]) -> Vec<VisitedPlace> {
     let mut places: Vec<VisitedPlace> = Vec::new();
     for made in moves.iter().rev() {
-        match places
-            .iter_mut()
-            .find(|known| known.slug == made.to.slug.as_str())
-        {
-            Some(known) => known.visits += 1,
-            None => {
-                let left = moves
-                    .iter()
-                    .rfind(|later| later.from.as_ref() == Some(&made.to));
-                places.push(VisitedPlace {
-                    slug: made.to.slug.to_string(),
-                    name: made.to.name.to_string(),
-                    visits: 1,
-                    last_at: made.sent_at,
-                    scene: left
-                        .map(|left| left.incident.text.clone())
-                        .filter(|text| !text.is_empty()),
-                });
-            }
+        let slug = made.to.slug.as_str();
+        if let Some(known) = places.iter_mut().find(|known| known.slug == slug) {
+            known.visits += 1;
+            continue;
         }
+        let leaves = |later: &&Move| later.from.as_ref() == Some(&made.to);
+        let scene = moves.iter().rfind(leaves).map(|left| &left.incident.text);
+        places.push(VisitedPlace {
+            slug: slug.to_owned(),
+            name: made.to.name.to_string(),
+            visits: 1,
+            last_at: made.sent_at,
+            scene: scene.filter(|text| !text.is_empty()).cloned(),
+        });
     }
     places
 }

@@ -1,6 +1,6 @@
 //! Full-text search of what was said.
 
-use super::{cursor, limit};
+use super::{cursor, invalid_query, limit};
 use crate::access::Viewer;
 use crate::extract::Query;
 use crate::json::{Conversation, List, Message};
@@ -115,34 +115,23 @@ async fn search(
     };
     let page = app.options.store.search(&question, after, limit).await?;
     let hit = |found| hit(found, &question.words);
-    Ok(Json(List {
-        items: page.items.into_iter().map(hit).collect(),
-        next_cursor: page.next.map(|cursor| cursor.to_string()),
-    }))
+    Ok(Json(List::mapped(page, hit)))
 }
 
 pub(super) fn words_of(question: &str) -> Result<Vec<String>, Problem> {
-    let malformed = |detail: String| Problem::malformed("invalid_query", detail).with("field", "q");
-    if question.len() > QUESTION_BYTES_MAX {
-        return Err(malformed(format!(
-            "q has {} bytes: at most {QUESTION_BYTES_MAX} are allowed",
-            question.len()
-        ))
-        .with("limit", QUESTION_BYTES_MAX));
-    }
+    let at_most = |limit: usize, count: usize, unit: &str| {
+        if count <= limit {
+            return Ok(());
+        }
+        let detail = format!("q has {count} {unit}: at most {limit} are allowed");
+        Err(invalid_query("q", detail).with("limit", limit))
+    };
+    at_most(QUESTION_BYTES_MAX, question.len(), "bytes")?;
     let words = words::query(question);
     if words.is_empty() {
-        return Err(malformed(
-            "q holds no word: name one to look for".to_owned(),
-        ));
+        return Err(invalid_query("q", "q holds no word: name one to look for"));
     }
-    if words.len() > QUESTION_WORDS_MAX {
-        return Err(malformed(format!(
-            "q has {} different words: at most {QUESTION_WORDS_MAX} are allowed",
-            words.len()
-        ))
-        .with("limit", QUESTION_WORDS_MAX));
-    }
+    at_most(QUESTION_WORDS_MAX, words.len(), "different words")?;
     Ok(words)
 }
 

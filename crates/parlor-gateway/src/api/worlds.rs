@@ -128,11 +128,9 @@ async fn characters(
     let world = app.world(&name)?;
     let living = app.living().await?;
     let present = |c: &model::Character| living.iter().any(|r| r.acts_for(&world.name, &c.slug));
-    let items = viewer
-        .cast(&world)
-        .map(|c| Character::seen_by(&viewer, &world, c, present(c)))
-        .collect();
-    Ok(Json(List::whole(items)))
+    let cast = viewer.cast(&world);
+    let items = cast.map(|c| Character::seen_by(&viewer, &world, c, present(c)));
+    Ok(Json(items.collect()))
 }
 
 /// Pause a world

@@ -1,6 +1,7 @@
 //! Lets an app's backend sign in its own users with an API key.
 
 use super::json::Account;
+use crate::api::trimmed;
 use crate::auth::{ACCESS_LIFE, AuthService, FormOrJson, bearer, invalid_key};
 use crate::openapi::errors::FormErrors;
 use crate::problem::Problem;
@@ -35,10 +36,8 @@ impl FromRequestParts<AuthService> for Backend {
                 "send a backend's key as 'Authorization: Bearer pk-..': {REMEDY}"
             ))
         };
-        let key = service
-            .auth
-            .key(bearer(&parts.headers).ok_or_else(missing)?)
-            .await?;
+        let secret = bearer(&parts.headers).ok_or_else(missing)?;
+        let key = service.auth.key(secret).await?;
         if key.signs_in {
             return Ok(Self);
         }
@@ -93,11 +92,7 @@ async fn create_tokens(
         let detail = format!("'user' is the id of your user, of 1 to {USER_BYTES_MAX} bytes");
         return Err(Problem::refused("invalid_user", detail));
     }
-    let name = wanted
-        .name
-        .as_deref()
-        .map(str::trim)
-        .filter(|name| !name.is_empty());
+    let name = trimmed(wanted.name.as_deref());
     if name.is_some_and(|name| !is_person_name(name)) {
         return Err(Problem::refused("invalid_name", NAME_RULE));
     }

@@ -20,12 +20,8 @@ pub(crate) fn router() -> OpenApiRouter<AuthService> {
 
 /// The gateway's version of the route: only a gateway knows whether any world allows guests.
 pub(crate) fn in_gateway(options: &GatewayOptions) -> Router {
-    if !options
-        .worlds
-        .all()
-        .iter()
-        .any(|world| world.visiting.guests)
-    {
+    let worlds = options.worlds.all();
+    if !worlds.iter().any(|world| world.visiting.guests) {
         return Router::new().route(PATH, post(async || no_guests()));
     }
     match &options.sign_in {

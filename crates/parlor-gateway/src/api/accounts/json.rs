@@ -49,8 +49,6 @@ pub(crate) struct Guest {
 }
 
 impl Account {
-    /// Converts the stored record to the form shown to its owner.
-    #[must_use]
     pub(crate) fn of(account: account::Account) -> Self {
         Self {
             id: account.id.0,
@@ -76,10 +74,7 @@ impl Account {
         };
         let mut shown = Self::of(account);
         if let Some(said) = said {
-            shown.name = shown
-                .chosen_name
-                .clone()
-                .unwrap_or_else(|| "Guest".to_owned());
+            shown.name = shown.chosen_name.as_deref().unwrap_or("Guest").to_owned();
             shown.guest = Some(Guest {
                 lines_left: GUEST_LINES_MAX.saturating_sub(said),
             });
@@ -106,8 +101,6 @@ pub(crate) struct Grant {
 }
 
 impl Grant {
-    /// Converts the stored record to the form shown to its owner.
-    #[must_use]
     pub(crate) fn of(grant: accounts::Grant) -> Self {
         Self {
             id: grant.id,
@@ -146,8 +139,6 @@ pub(crate) struct Coins {
 }
 
 impl Coins {
-    /// Converts the stored record to the form shown to its owner.
-    #[must_use]
     pub(crate) fn of(payment: Payment) -> Self {
         Self {
             key: payment.key,

@@ -206,8 +206,7 @@ fn tokens(pair: &TokenPair) -> Response {
 
 /// Marks a response as not to be cached.
 fn secret(answer: impl IntoResponse) -> Response {
-    let kept = [(header::CACHE_CONTROL, HeaderValue::from_static("no-store"))];
-    (kept, answer).into_response()
+    ([(header::CACHE_CONTROL, "no-store")], answer).into_response()
 }
 
 /// A token that is to be looked at.
@@ -390,12 +389,8 @@ pub(super) async fn signed_in_now(
         csrf: Some(token.csrf()),
         sign_up: service.sign_up,
     }));
-    set_cookie(
-        &mut response,
-        &token.reveal(),
-        GRANT_LIFE.num_seconds(),
-        headers,
-    );
+    let seconds = GRANT_LIFE.num_seconds();
+    set_cookie(&mut response, &token.reveal(), seconds, headers);
     Ok(response)
 }
 
@@ -504,9 +499,6 @@ fn set_cookie(response: &mut Response, value: &str, seconds: i64, headers: &Head
 async fn keys(State(service): State<AuthService>) -> Result<Response, Problem> {
     service.publish().await?;
     let keys = service.auth.store.public_keys().await?;
-    let fresh = [(
-        header::CACHE_CONTROL,
-        HeaderValue::from_static("public, max-age=60"),
-    )];
+    let fresh = [(header::CACHE_CONTROL, "public, max-age=60")];
     Ok((fresh, Json(key_set(&keys))).into_response())
 }

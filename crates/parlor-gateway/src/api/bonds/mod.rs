@@ -2,6 +2,7 @@
 
 mod graphml;
 
+use super::invalid_query;
 use crate::access::Viewer;
 use crate::extract::{Path, Query};
 use crate::openapi::errors::WorldErrors;
@@ -254,13 +255,8 @@ async fn world_bonds(
     };
     let world = app.world(&world)?;
     let time = |field: &'static str, text: Option<String>| {
-        let wrong = |how| {
-            Problem::malformed("invalid_query", format!("{field}: {how}")).with("field", field)
-        };
-        text.as_deref()
-            .map(BondsRequest::time)
-            .transpose()
-            .map_err(wrong)
+        let time = text.as_deref().map(BondsRequest::time).transpose();
+        time.map_err(|how| invalid_query(field, format!("{field}: {how}")))
     };
     let request = BondsRequest {
         every: query.every,

@@ -55,22 +55,18 @@ async fn directory(
     Query(query): Query<DirectoryQuery>,
 ) -> Result<Json<BotList>, Problem> {
     let world = of_bots(&viewer, &app, query.world.as_deref())?;
-    let limit = limit(query.limit)?;
+    let (limit, slug) = (limit(query.limit)?, &world.name);
     let after = query.cursor.as_deref().map(after).transpose()?;
     let now = app.options.clock.now();
     let store = &app.options.store;
     let mut bots = match query.name.as_deref() {
         Some(name) if !name.is_empty() => {
-            named(store.as_ref(), &world.name, now, name, after, limit + 1).await?
+            named(store.as_ref(), slug, now, name, after, limit + 1).await?
         }
-        _ => {
-            store
-                .bots(&world.name, now, after.as_ref(), limit + 1)
-                .await?
-        }
+        _ => store.bots(slug, now, after.as_ref(), limit + 1).await?,
     };
-    let count = store.bots_count(&world.name, now).await?;
-    let busy = store.busy(&world.name).await?;
+    let count = store.bots_count(slug, now).await?;
+    let busy = store.busy(slug).await?;
     let shown = usize::try_from(limit).unwrap_or(usize::MAX);
     let more = bots.len() > shown;
     bots.truncate(shown);
@@ -117,22 +113,17 @@ pub(crate) fn of_bots(
     app: &AppState,
     name: Option<&str>,
 ) -> Result<Arc<World>, Problem> {
-    let no_bots = |detail: String| Problem::not_found("no_bots", detail);
+    let no_bots = |detail: &str| Problem::not_found("no_bots", detail);
     let Some(name) = name else {
-        let mut worlds = app.entered(viewer).into_iter();
-        return worlds
-            .find(|world| world.has_bots())
-            .ok_or_else(|| no_bots("bots come to no world of this server".to_owned()));
+        let first = app.entered(viewer).into_iter().find(|w| w.has_bots());
+        return first.ok_or_else(|| no_bots("bots come to no world of this server"));
     };
     let world = app.enter(viewer, name)?;
-    if world.has_bots() {
-        Ok(world)
-    } else {
-        Err(no_bots(format!(
-            "no bots come to '{}': its file has no [mechanics.bots]",
-            world.name
-        )))
+    if !world.has_bots() {
+        let detail = format!("no bots come to '{name}': its file has no [mechanics.bots]");
+        return Err(no_bots(&detail));
     }
+    Ok(world)
 }
 
 fn after(name: &str) -> Result<Slug, Problem> {

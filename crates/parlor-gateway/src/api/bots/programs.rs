@@ -16,7 +16,7 @@ use axum::extract::State;
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::http::{HeaderMap, StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use futures::StreamExt;
 use parlor_ports::bots::{BotError, BotReply, BotRequest};
 use parlor_ports::bus::SubscribeOptions;
@@ -49,50 +49,47 @@ pub(crate) struct BotAsk {
     /// What is asked: `register`, `list`, `inboxes`, `renew`, `leave`, `open`, `say`, `post`, `reply`, `repost`,
     /// `like`, `follow`, `unfollow`, `feed`, `profile`, `posts`, `replies`, `timeline` or
     /// `trends`.
-    #[serde(rename = "type", default, skip_serializing_if = "Option::is_none")]
+    #[serde(rename = "type")]
     kind: Option<String>,
     /// Slug of the world; left out: the first one to which bots come.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     world: Option<String>,
     /// The bot's name (left out: it is given one), or whose feed or timeline is meant.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     name: Option<String>,
     /// The bot's key.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     key: Option<String>,
     /// With whom; left out: with somebody by the world's rule.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     to: Option<String>,
     /// About what.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     topic: Option<String>,
     /// What the bot says.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     text: Option<String>,
     /// In this conversation.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     conversation: Option<Uuid>,
     /// The line that it answers; left out: it opens the conversation.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     message: Option<Uuid>,
     /// True for the last line of the conversation.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     last: Option<bool>,
     /// The post that is replied to, passed on or liked.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     post: Option<Uuid>,
     /// The same post with the same id is there once.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     id: Option<Uuid>,
     /// A timeline by `time` or by `interest`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     by: Option<String>,
     /// List after this name, or place.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     after: Option<String>,
     /// List so many at most.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     limit: Option<u32>,
+}
+
+impl BotAsk {
+    /// Reads the fields that were given as a request. The world is passed separately.
+    fn request(&self) -> serde_json::Result<BotRequest> {
+        let mut fields = serde_json::to_value(self)?;
+        if let Value::Object(fields) = &mut fields {
+            fields.retain(|name, value| name != "world" && !value.is_null());
+        }
+        serde_json::from_value(fields)
+    }
 }
 
 /// Ask the desk for bots
@@ -118,17 +115,11 @@ async fn ask(
     JsonBody(asked): JsonBody<BotAsk>,
 ) -> Result<Json<Value>, Problem> {
     let world = of_bots(&viewer, &app, asked.world.as_deref())?;
-    // The world is passed separately from the request.
-    let request = serde_json::to_value(BotAsk {
-        world: None,
-        ..asked
-    })
-    .and_then(serde_json::from_value::<BotRequest>)
-    .map_err(|error| Problem::malformed("invalid_request", error.to_string()))?;
-    let reply = app.options.bots.ask(&world.name, request).await;
-    reply
-        .map(|reply| Json(in_json(&reply)))
-        .map_err(|error| problem(&error))
+    let request = asked
+        .request()
+        .map_err(|error| Problem::malformed("invalid_request", error.to_string()))?;
+    let reply = app.options.bots.ask(&world.name, request).await?;
+    Ok(Json(in_json(&reply)))
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -159,55 +150,48 @@ async fn connect(
         .get(header::AUTHORIZATION)
         .and_then(|value| value.to_str().ok()?.strip_prefix("Bearer "));
     let key = bearer.map(str::to_owned).or(query.key).unwrap_or_default();
-    let holder = app.options.bots.holder(&key).await;
-    let holder = holder.map_err(|error| problem(&error))?;
-    let Ok(upgrade) = upgrade else {
-        return Err(Problem::websocket_required());
-    };
+    let holder = app.options.bots.holder(&key).await?;
+    let upgrade = upgrade.map_err(|_| Problem::websocket_required())?;
     let world = app.options.worlds.get(&holder.world);
     let of_world = world.map_or_else(|| holder.world.to_string(), |world| world.bus_name());
-    let subscription = app
-        .options
-        .bus
-        .subscribe(SubscribeOptions {
-            group: format!("{of_world}-bot-{}", holder.name),
-            inboxes: vec![holder.inbox.clone()],
-            prefetch: PREFETCH,
-        })
-        .await?;
+    let inbox = SubscribeOptions {
+        group: format!("{of_world}-bot-{}", holder.name),
+        inboxes: vec![holder.inbox.clone()],
+        prefetch: PREFETCH,
+    };
+    let subscription = app.options.bus.subscribe(inbox).await?;
     let upgrade = upgrade
         .max_message_size(FRAME_BYTES_MAX)
         .max_frame_size(FRAME_BYTES_MAX);
-    Ok(upgrade
-        .on_upgrade(move |socket| async move {
-            let (sink, frames) = socket.split();
-            let connection = BotConnection {
-                app,
-                holder,
-                key,
-                sink,
-                settler: subscription.settler(),
-                unanswered: UnansweredLines::default(),
-            };
-            connection.serve(frames, subscription).await;
-        })
-        .into_response())
+    Ok(upgrade.on_upgrade(move |socket| async move {
+        let (sink, frames) = socket.split();
+        let connection = BotConnection {
+            app,
+            holder,
+            key,
+            sink,
+            settler: subscription.settler(),
+            unanswered: UnansweredLines::default(),
+        };
+        connection.serve(frames, subscription).await;
+    }))
 }
 
 fn in_json(reply: &BotReply) -> Value {
     serde_json::to_value(reply).unwrap_or_default()
 }
 
-/// Converts a bot API error to an HTTP problem.
-pub(crate) fn problem(error: &BotError) -> Problem {
-    let status = match error.code {
-        "unknown_key" => StatusCode::UNAUTHORIZED,
-        "no_bots" | "no_feeds" | "unknown_bot" | "unknown_conversation" | "unknown_post" => {
-            StatusCode::NOT_FOUND
-        }
-        "name_taken" | "stale" => StatusCode::CONFLICT,
-        "full" | "unavailable" | "nobody_is_free" | "paused" => StatusCode::SERVICE_UNAVAILABLE,
-        _ => StatusCode::BAD_REQUEST,
-    };
-    Problem::new(status, error.code, error.detail.clone())
+impl From<BotError> for Problem {
+    fn from(error: BotError) -> Self {
+        let status = match error.code {
+            "unknown_key" => StatusCode::UNAUTHORIZED,
+            "no_bots" | "no_feeds" | "unknown_bot" | "unknown_conversation" | "unknown_post" => {
+                StatusCode::NOT_FOUND
+            }
+            "name_taken" | "stale" => StatusCode::CONFLICT,
+            "full" | "unavailable" | "nobody_is_free" | "paused" => StatusCode::SERVICE_UNAVAILABLE,
+            _ => StatusCode::BAD_REQUEST,
+        };
+        Self::new(status, error.code, error.detail)
+    }
 }

@@ -33,16 +33,9 @@ pub(super) async fn known(
         Err(unknown) => unknown,
     };
     let (store, owner) = (&app.options.store, person.account.0);
-    let remembered = store
-        .memories(owner, None)
-        .await?
-        .into_iter()
-        .map(|(of, _)| of);
-    let allowed = store
-        .check_ins(owner)
-        .await?
-        .into_iter()
-        .map(|kept| kept.of);
+    let (memories, check_ins) = (store.memories(owner, None), store.check_ins(owner));
+    let remembered = memories.await?.into_iter().map(|(of, _)| of);
+    let allowed = check_ins.await?.into_iter().map(|kept| kept.of);
     let is_meant = |of: &Acquaintance| id.parse() == Ok(character_id(&of.world, &of.character));
     remembered.chain(allowed).find(is_meant).ok_or(unknown)
 }

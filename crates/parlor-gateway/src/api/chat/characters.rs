@@ -2,7 +2,7 @@
 
 mod draft;
 
-use self::draft::{Wanted, check_fit, nameless, read};
+use self::draft::{CharacterDraft, check_fit, nameless, read};
 use crate::access::Viewer;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
@@ -208,7 +208,7 @@ async fn gallery_character(
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    seen(&person, &app, &id).map(|(_, _, seen)| Json(seen))
+    seen(&person, &app, &id).map(|found| Json(found.shape))
 }
 
 /// One character
@@ -226,7 +226,7 @@ async fn gallery_details(
     Path(id): Path<String>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let person = person.map(|NamedPerson(person)| person);
-    seen_by_anybody(person, &app, &id).map(|(_, _, seen)| Json(seen))
+    seen_by_anybody(person, &app, &id).map(|found| Json(found.shape))
 }
 
 /// Like [`seen`], but an anonymous caller finds what a guest would, so that a link can show where it leads.
@@ -234,7 +234,7 @@ fn seen_by_anybody(
     person: Result<Person, Problem>,
     app: &AppState,
     id: &str,
-) -> Result<Seen, Problem> {
+) -> Result<FoundCharacter, Problem> {
     let refusal = match person {
         Ok(person) => return seen(&person, app, id),
         Err(refusal) => refusal,
@@ -244,19 +244,32 @@ fn seen_by_anybody(
         world.visiting.guests && refusal.code() == "sign_in_required"
     };
     let (world, character) = found.filter(is_shown).ok_or(refusal)?;
-    let seen = GalleryCharacter::of(&world, &character, None, false);
-    Ok((world, character, seen))
+    let shape = GalleryCharacter::of(&world, &character, None, false);
+    Ok(FoundCharacter {
+        world,
+        character,
+        shape,
+    })
 }
 
-type Seen = (Arc<World>, Arc<Character>, GalleryCharacter);
+struct FoundCharacter {
+    world: Arc<World>,
+    character: Arc<Character>,
+    /// What the caller may see of them.
+    shape: GalleryCharacter,
+}
 
 /// The character with this id or slug, if the caller may see them.
-fn seen(person: &Person, app: &AppState, id: &str) -> Result<Seen, Problem> {
+fn seen(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
     let viewer = Viewer::from(person.clone());
     let found = find(&viewer, &app.options.worlds, None, id);
     let (world, character) = found.ok_or_else(|| unknown(id))?;
-    let seen = GalleryCharacter::seen_by(person, &world, &character);
-    Ok((world, character, seen))
+    let shape = GalleryCharacter::seen_by(person, &world, &character);
+    Ok(FoundCharacter {
+        world,
+        character,
+        shape,
+    })
 }
 
 fn unknown(id: &str) -> Problem {
@@ -267,7 +280,7 @@ fn unknown(id: &str) -> Problem {
 /// Make a character
 ///
 /// The character joins the cast of all servers on the store within a second or two.
-#[utoipa::path(post, path = "/api/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), request_body(content = Wanted),
+#[utoipa::path(post, path = "/api/characters", tag = "chat", security(("bearer" = []), ("cookie" = [])), request_body(content = CharacterDraft),
     responses(
         (status = 201, body = GalleryCharacter),
         (status = 403, description = "`account_required`"),
@@ -278,18 +291,18 @@ fn unknown(id: &str) -> Problem {
 async fn create_character(
     NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
-    JsonBody(wanted): JsonBody<Wanted>,
+    JsonBody(draft): JsonBody<CharacterDraft>,
 ) -> Result<Response, Problem> {
     person.require_account()?;
-    wanted.check()?;
-    if wanted.name.is_none() || wanted.system_prompt.is_none() {
+    draft.check()?;
+    if draft.name.is_none() || draft.system_prompt.is_none() {
         return Err(nameless());
     }
-    let world = world_of(&app, wanted.world.as_deref())?;
+    let world = world_of(&app, draft.world.as_deref())?;
     let own = json!({ "likes": [], "owner": person.account.0, "visibility": Visibility::Private });
     let data = json!({ "first_mes": "", "extensions": { "parlor": own } });
     let mut card = json!({ "spec": "chara_card_v3", "spec_version": "3.0", "data": data });
-    wanted.write(&mut card);
+    draft.write(&mut card);
     let card = read(&card)?;
     check_fit(&app, &world, &card).await?;
     let options = ImportOptions {
@@ -313,14 +326,10 @@ async fn create_character(
 fn world_of(app: &AppState, name: Option<&str>) -> Result<Arc<World>, Problem> {
     let worlds = app.options.worlds.all();
     let mut open = worlds.iter().filter(|world| world.has_chat());
-    open.find(|world| name.is_none_or(|name| world.name.as_str() == name))
-        .cloned()
-        .ok_or_else(|| {
-            Problem::not_found(
-                "unknown_world",
-                "there is no such world to make characters in",
-            )
-        })
+    let found = open.find(|world| name.is_none_or(|name| world.name.as_str() == name));
+    let detail = "there is no such world to make characters in";
+    let unknown = || Problem::not_found("unknown_world", detail);
+    found.cloned().ok_or_else(unknown)
 }
 
 /// The error for a name that clashes with another character's.
@@ -385,12 +394,12 @@ async fn put(
 async fn change(
     person: &Person,
     app: &AppState,
-    (world, character, _): Seen,
-    wanted: &Wanted,
+    found: FoundCharacter,
+    draft: &CharacterDraft,
     picture: Option<Picture>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    let store = &app.options.store;
-    let (of, who) = (&world.name, &character.slug);
+    let (store, world) = (&app.options.store, found.world);
+    let (of, who) = (&world.name, &found.character.slug);
     for _ in 0..CHANGE_TRIES_MAX {
         let kept = store.kept_card(of, who).await?;
         let kept = kept.ok_or_else(|| unknown(who.as_str()))?;
@@ -399,9 +408,9 @@ async fn change(
         if before.owner != Some(person.account.0) {
             return Err(unknown(who.as_str()));
         }
-        wanted.write(&mut card);
+        draft.write(&mut card);
         let card = read(&card)?;
-        if wanted.changes_persona() {
+        if draft.changes_persona() {
             check_fit(app, &world, &card).await?;
         }
         let visibility = card.own().visibility;
@@ -437,9 +446,9 @@ async fn change(
 }
 
 /// Finds a character to change, and checks that the caller owns it.
-fn mine(person: &Person, app: &AppState, id: &str) -> Result<Seen, Problem> {
+fn mine(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
     let seen = seen(person, app, id)?;
-    if seen.2.own {
+    if seen.shape.own {
         return Ok(seen);
     }
     Err(Problem::forbidden(
@@ -451,7 +460,7 @@ fn mine(person: &Person, app: &AppState, id: &str) -> Result<Seen, Problem> {
 /// Change a character of yours
 #[utoipa::path(patch, path = "/api/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
-    request_body(content = Wanted),
+    request_body(content = CharacterDraft),
     responses(
         (status = 200, body = GalleryCharacter),
         (status = 403, description = "`not_yours`"),
@@ -463,18 +472,18 @@ async fn change_character(
     NamedPerson(person): NamedPerson,
     State(app): State<AppState>,
     Path(id): Path<String>,
-    JsonBody(mut wanted): JsonBody<Wanted>,
+    JsonBody(mut draft): JsonBody<CharacterDraft>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
-    wanted.check()?;
+    draft.check()?;
     let seen = mine(&person, &app, &id)?;
-    let name = wanted.name.take();
-    if name.is_some_and(|name| name.trim() != seen.1.name) {
+    let name = draft.name.take();
+    if name.is_some_and(|name| name.trim() != seen.character.name) {
         return Err(Problem::refused(
             "invalid_character",
             "a name stays: make another character",
         ));
     }
-    change(&person, &app, seen, &wanted, None).await
+    change(&person, &app, seen, &draft, None).await
 }
 
 /// Picture of a character
@@ -492,8 +501,8 @@ async fn gallery_picture(
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let (world, character, _) = seen_by_anybody(person, &app, &id)?;
-    catalogue::shown(&app, &world, &character, &headers).await
+    let found = seen_by_anybody(person, &app, &id)?;
+    catalogue::shown(&app, &found.world, &found.character, &headers).await
 }
 
 /// Give a character of yours a picture
@@ -524,7 +533,14 @@ async fn change_picture(
     };
     let picture = Picture::new(&read_body(request, most).await?)
         .map_err(|why| Problem::refused("invalid_picture", format!("the picture {why}")))?;
-    change(&person, &app, seen, &Wanted::default(), Some(picture)).await
+    change(
+        &person,
+        &app,
+        seen,
+        &CharacterDraft::default(),
+        Some(picture),
+    )
+    .await
 }
 
 /// Delete a character of yours
@@ -542,18 +558,16 @@ async fn delete_character(
     State(app): State<AppState>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    let (world, character, _) = mine(&person, &app, &id)?;
-    let store = &app.options.store;
-    let owner = Some(person.account.0);
-    store
-        .remove_character(&world.name, &character.slug, owner)
-        .await?;
-    app.options.director.look_for_newcomers(&world.name).await;
+    let found = mine(&person, &app, &id)?;
+    let (world, slug) = (&found.world.name, &found.character.slug);
+    let (store, owner) = (&app.options.store, Some(person.account.0));
+    store.remove_character(world, slug, owner).await?;
+    app.options.director.look_for_newcomers(world).await;
     Ok(StatusCode::NO_CONTENT)
 }
 
 /// Refreshes the casts, dropping characters that are no longer in the store.
-pub(crate) async fn look(app: &AppState) {
+pub(crate) async fn refresh_casts(app: &AppState) {
     for world in app.options.worlds.all().iter() {
         if world.has_chat() {
             app.options.director.look_for_newcomers(&world.name).await;

@@ -99,19 +99,15 @@ impl CheckInWish {
         };
         let reason = self.reason.trim().to_owned();
         if !(1..=REASON_CHARS_MAX).contains(&reason.chars().count()) || reason.contains('\0') {
-            return Err(wrong(
-                "reason",
-                &format!("has 1 to {REASON_CHARS_MAX} characters"),
-            ));
+            let rule = format!("has 1 to {REASON_CHARS_MAX} characters");
+            return Err(wrong("reason", &rule));
         }
         let time = self.time.trim().parse::<NaiveTime>();
         let time = time.map_err(|_| wrong("time", "is a time of day: write 18:30"))?;
         let zone = self.zone.unwrap_or_else(|| "UTC".to_owned());
         if !is_zone(&zone) {
-            return Err(wrong(
-                "zone",
-                "is the IANA name of a time zone: write Europe/Lisbon",
-            ));
+            let rule = "is the IANA name of a time zone: write Europe/Lisbon";
+            return Err(wrong("zone", rule));
         }
         if !(1..=PER_WEEK_MAX).contains(&self.per_week) {
             return Err(wrong("per_week", &format!("is 1 to {PER_WEEK_MAX}")));
@@ -148,11 +144,8 @@ async fn allow_check_ins(
     let mut allowed = wish.checked()?;
     let (of, store) = (present(&app, &person, &id)?, &app.options.store);
     // Check-ins already sent this week count against the new limit too.
-    let before = store
-        .check_ins(of.owner)
-        .await?
-        .into_iter()
-        .find(|kept| kept.of == of);
+    let all = store.check_ins(of.owner).await?;
+    let before = all.into_iter().find(|kept| kept.of == of);
     allowed.sent = before.map(|kept| kept.allowed.sent).unwrap_or_default();
     let due_at = allowed.next_after(app.options.clock.now());
     let kept = KeptCheckIn {

@@ -72,7 +72,7 @@ impl LastWords {
 }
 
 /// A part of a person's sessions.
-#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
+#[derive(Debug, Default, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct SessionList {
     /// The latest begun first.

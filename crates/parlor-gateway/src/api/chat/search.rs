@@ -2,7 +2,7 @@
 //! instead the talks are scanned, newest first, up to a limit.
 
 use super::json::SessionShape;
-use crate::api::limit;
+use crate::api::{invalid_query, limit};
 use crate::auth::Person;
 use crate::extract::Query;
 use crate::json::TalkKind;
@@ -94,7 +94,7 @@ async fn search_own_talks(
         .collect();
     if words.is_empty() || query.q.chars().count() > QUERY_CHARS_MAX {
         let detail = format!("q has 1 to {QUERY_CHARS_MAX} characters: say what to look for");
-        return Err(Problem::malformed("invalid_query", detail).with("field", "q"));
+        return Err(invalid_query("q", detail));
     }
     let (store, owner) = (&app.options.store, person.account.0);
     let mut search = TalkSearch {
@@ -104,21 +104,12 @@ async fn search_own_talks(
         lines_left: LINES_MAX,
         found: Vec::new(),
     };
-    let sessions = store
-        .sessions(&SessionFilter { owner, with: None }, None, TALKS_MAX)
-        .await?;
+    let all = SessionFilter { owner, with: None };
+    let sessions = store.sessions(&all, None, TALKS_MAX).await?;
     let rooms = store.rooms_of(owner, TALKS_MAX).await?;
-    let chats = sessions
-        .items
-        .iter()
-        .map(|chat| (chat.updated_at, OwnTalk::Chat(chat)));
-    let mut talks: Vec<_> = chats
-        .chain(
-            rooms
-                .iter()
-                .map(|room| (room.updated_at, OwnTalk::Room(room))),
-        )
-        .collect();
+    let chats = sessions.items.iter();
+    let mut talks: Vec<_> = chats.map(|c| (c.updated_at, OwnTalk::Chat(c))).collect();
+    talks.extend(rooms.iter().map(|r| (r.updated_at, OwnTalk::Room(r))));
     talks.sort_by_key(|(at, _)| Reverse(*at));
     for (at, talk) in talks {
         if search.is_over(at) {
@@ -155,11 +146,8 @@ struct TalkSearch<'a> {
 impl TalkSearch<'_> {
     /// True if the search needs no lines from before this time.
     fn is_over(&self, at: DateTime<Utc>) -> bool {
-        self.lines_left == 0
-            || self
-                .found
-                .get(self.limit)
-                .is_some_and(|oldest| oldest.at > at)
+        let oldest = self.found.get(self.limit);
+        self.lines_left == 0 || oldest.is_some_and(|oldest| oldest.at > at)
     }
 
     fn fits(&mut self, text: &str) -> bool {
@@ -179,12 +167,8 @@ impl TalkSearch<'_> {
         let (mut through, mut at) = (chat.lines, chat.updated_at);
         while through > 0 && !self.is_over(at) {
             let after = through.saturating_sub(LINES_AT_ONCE);
-            let lines = self
-                .app
-                .options
-                .store
-                .session_lines(chat.id, after, through - after)
-                .await?;
+            let store = &self.app.options.store;
+            let lines = store.session_lines(chat.id, after, through - after).await?;
             for line in lines.into_iter().rev() {
                 at = line.at;
                 if self.fits(&line.text) {
@@ -211,10 +195,8 @@ impl TalkSearch<'_> {
         let Some(seat) = room.seat_of(account) else {
             return Ok(());
         };
-        let (mut filter, mut at) = (
-            RoomLineFilter::latest_of(room.id, seat, LINES_AT_ONCE),
-            room.updated_at,
-        );
+        let mut filter = RoomLineFilter::latest_of(room.id, seat, LINES_AT_ONCE);
+        let mut at = room.updated_at;
         while filter.before > 1 && !self.is_over(at) {
             let lines = self.app.options.store.room_lines(filter).await?;
             filter.before = lines.first().map_or(0, |line| line.order);

@@ -6,7 +6,7 @@ pub(crate) mod team;
 
 use super::{cursor, limit};
 use crate::api::companions::json::{
-    Generated, Moods, Notification, Recovered, Runaway, Talk, Unread,
+    Creature, Generated, Moods, Notification, Recovered, Runaway, Talk, Unread,
 };
 use crate::api::conversations::idempotency_key;
 use crate::auth::{Admin, Person};
@@ -59,13 +59,6 @@ pub(crate) struct WorldQuery {
     world: Option<String>,
 }
 
-impl WorldQuery {
-    /// The slug.
-    pub(super) fn world(&self) -> Option<&str> {
-        self.world.as_deref()
-    }
-}
-
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct PartQuery {
@@ -87,22 +80,16 @@ pub(super) struct CompanionWorld {
 
 impl CompanionWorld {
     pub(super) fn of(app: &AppState, name: Option<&str>) -> Result<Self, Problem> {
-        let none = || {
-            Problem::not_found(
-                "no_companions",
-                "people have no companions there: start a server with a world that has [mechanics.group]",
-            )
-        };
-        let named = name.map(|name| app.world(name)).transpose()?;
-        let worlds = match named {
-            Some(world) => vec![world],
+        let worlds = match name {
+            Some(name) => vec![app.world(name)?],
             None => app.options.worlds.all().iter().cloned().collect(),
         };
-        let room = worlds.into_iter().find_map(|world| {
+        let found = worlds.into_iter().find_map(|world| {
             let rules = CompanionRules::of(&world).ok()??;
             Some(Self { world, rules })
         });
-        room.ok_or_else(none)
+        let detail = "people have no companions there: start a server with a world that has [mechanics.group]";
+        found.ok_or_else(|| Problem::not_found("no_companions", detail))
     }
 
     pub(super) fn name(&self) -> &Slug {
@@ -116,10 +103,8 @@ fn unknown_conversation(id: Uuid) -> Problem {
 }
 
 fn unknown_creature(id: Uuid) -> Problem {
-    Problem::not_found(
-        "unknown_creature",
-        format!("you have no such companion {id}"),
-    )
+    let detail = format!("you have no such companion {id}");
+    Problem::not_found("unknown_creature", detail)
 }
 
 /// Records that the owner visited their companions. The write happens in the background, so a run that is updating
@@ -155,10 +140,7 @@ async fn chatroom_conversations(
     let page = store
         .talks(room.name(), person.account, after, limit)
         .await?;
-    Ok(Json(List {
-        items: page.items.into_iter().map(Talk::of).collect(),
-        next_cursor: page.next.map(|next| next.to_string()),
-    }))
+    Ok(Json(List::mapped(page, Talk::of)))
 }
 
 /// One conversation of your companions
@@ -254,11 +236,8 @@ async fn unread(
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<Unread>, Problem> {
     let room = CompanionWorld::of(&app, query.world.as_deref())?;
-    let unread = app
-        .options
-        .store
-        .unread(room.name(), person.account)
-        .await?;
+    let store = &app.options.store;
+    let unread = store.unread(room.name(), person.account).await?;
     Ok(Json(Unread { unread }))
 }
 
@@ -281,7 +260,7 @@ async fn runaways(
     let gone = store.runaways(room.name(), person.account).await?;
     let rule = room.rules.runaway.unwrap_or_default();
     let shown = gone.into_iter().map(|record| Runaway::of(record, &rule));
-    Ok(Json(List::whole(shown.collect())))
+    Ok(Json(shown.collect()))
 }
 
 /// Try to win a runaway back
@@ -416,7 +395,7 @@ pub(super) async fn moods_of(
         WorldQuery,
     ),
     responses(
-        (status = 200, body = crate::api::companions::json::Creature),
+        (status = 200, body = Creature),
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_creature`"),
         (status = 422, description = "`no_meditation` (the world does not know it)"),
@@ -427,13 +406,11 @@ async fn meditate(
     State(app): State<AppState>,
     Path(id): Path<Uuid>,
     Query(query): Query<WorldQuery>,
-) -> Result<Json<crate::api::companions::json::Creature>, Problem> {
+) -> Result<Json<Creature>, Problem> {
     let room = CompanionWorld::of(&app, query.world.as_deref())?;
     let Some(rule) = &room.rules.meditation else {
-        return Err(Problem::refused(
-            "no_meditation",
-            format!("nobody meditates in world '{}'", room.name()),
-        ));
+        let detail = format!("nobody meditates in world '{}'", room.name());
+        return Err(Problem::refused("no_meditation", detail));
     };
     let now = app.options.clock.now();
     let until = now + TimeDelta::hours(i64::from(rule.hours));
@@ -442,10 +419,7 @@ async fn meditate(
         .meditate(room.name(), person.account, id, Some(until), now)
         .await?;
     let changed = changed.ok_or_else(|| unknown_creature(id))?;
-    Ok(Json(crate::api::companions::json::Creature::of(
-        changed,
-        Vec::new(),
-    )))
+    Ok(Json(Creature::of(changed, Vec::new())))
 }
 
 /// What there is to tell you
@@ -463,10 +437,7 @@ async fn notifications(
     let after = query.cursor.as_deref().map(cursor).transpose()?;
     let store = &app.options.store;
     let page = store.notices(person.account, after, limit).await?;
-    Ok(Json(List {
-        items: page.items.into_iter().map(Notification::of).collect(),
-        next_cursor: page.next.map(|next| next.to_string()),
-    }))
+    Ok(Json(List::mapped(page, Notification::of)))
 }
 
 /// A run to begin.
@@ -506,7 +477,7 @@ async fn generate(
         let detail = "a share is 0 to 100, and there is at least one person in a run";
         return Err(Problem::refused("invalid_share", detail));
     }
-    let world = &room.world;
+    let (world, schedule) = (&room.world, room.world.schedule.as_ref());
     let any = (app.options.ids)().as_u64_pair().0;
     let run = NewCompanionRun {
         world: world.name.clone(),
@@ -515,10 +486,7 @@ async fn generate(
         due_at: None,
         percent,
         accounts_max: wish.users,
-        batch: world
-            .schedule
-            .as_ref()
-            .map_or(DEFAULT_BATCH, |schedule| schedule.batch),
+        batch: schedule.map_or(DEFAULT_BATCH, |schedule| schedule.batch),
         only: None,
         unless_running: true,
     };

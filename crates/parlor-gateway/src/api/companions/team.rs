@@ -2,6 +2,7 @@
 
 use crate::api::companions::json::Moods;
 use crate::api::companions::{CompanionWorld, WorldQuery, moods_of};
+use crate::api::trimmed;
 use crate::auth::Person;
 use crate::extract::{JsonBody, Query};
 use crate::json::List;
@@ -69,9 +70,9 @@ async fn candidates(
     State(app): State<AppState>,
     Query(query): Query<WorldQuery>,
 ) -> Result<Json<List<Candidate>>, Problem> {
-    let room = CompanionWorld::of(&app, query.world())?;
+    let room = CompanionWorld::of(&app, query.world.as_deref())?;
     let all = newcomers::candidates(&room.world).map(Candidate::of);
-    Ok(Json(List::whole(all.collect())))
+    Ok(Json(all.collect()))
 }
 
 /// A first companion.
@@ -106,13 +107,9 @@ async fn choose_first(
     Query(query): Query<WorldQuery>,
     JsonBody(wish): JsonBody<FirstCompanion>,
 ) -> Result<(StatusCode, Json<Moods>), Problem> {
-    let room = CompanionWorld::of(&app, query.world())?;
+    let room = CompanionWorld::of(&app, query.world.as_deref())?;
     person.require_account()?;
-    let name = wish
-        .name
-        .as_deref()
-        .map(str::trim)
-        .filter(|name| !name.is_empty());
+    let name = trimmed(wish.name.as_deref());
     if name.is_some_and(|name| !is_person_name(name) || name.chars().count() > NAME_CHARS_MAX) {
         let detail =
             format!("a name is one line of at most {NAME_CHARS_MAX} characters that can be seen");
@@ -218,7 +215,7 @@ async fn choose_team(
     Query(query): Query<WorldQuery>,
     JsonBody(team): JsonBody<Team>,
 ) -> Result<Json<Moods>, Problem> {
-    let room = CompanionWorld::of(&app, query.world())?;
+    let room = CompanionWorld::of(&app, query.world.as_deref())?;
     if room.rules.synergy.is_none() {
         let detail = format!("there are no teams in world '{}'", room.name());
         return Err(Problem::refused("no_team", detail));

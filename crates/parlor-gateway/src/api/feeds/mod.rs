@@ -3,7 +3,7 @@
 pub(crate) mod json;
 
 use super::bots::directory::of_bots;
-use super::bots::programs::problem;
+
 use super::limit;
 use crate::access::Viewer;
 use crate::api::feeds::json::{Post, Profile, Trend};
@@ -92,16 +92,10 @@ async fn profile(
     Path(name): Path<String>,
     Query(query): Query<ProfileQuery>,
 ) -> Result<Json<Profile>, Problem> {
-    match ask(
-        &viewer,
-        &app,
-        query.world.as_deref(),
-        BotRequest::Profile { name },
-    )
-    .await?
-    {
+    let request = BotRequest::Profile { name };
+    match ask(&viewer, &app, query.world.as_deref(), request).await? {
         BotReply::Profile(profile) => Ok(Json(profile.into())),
-        _ => Err(strange()),
+        _ => Err(unexpected_reply()),
     }
 }
 
@@ -215,10 +209,8 @@ async fn trending(
         limit: Some(limit(query.limit)?),
     };
     match ask(&viewer, &app, query.world.as_deref(), request).await? {
-        BotReply::Trends { items } => Ok(Json(List::whole(
-            items.into_iter().map(Into::into).collect(),
-        ))),
-        _ => Err(strange()),
+        BotReply::Trends { items } => Ok(Json(items.into_iter().map(Into::into).collect())),
+        _ => Err(unexpected_reply()),
     }
 }
 
@@ -233,7 +225,7 @@ async fn posts(
             items: items.into_iter().map(Into::into).collect(),
             next_cursor: next,
         })),
-        _ => Err(strange()),
+        _ => Err(unexpected_reply()),
     }
 }
 
@@ -244,12 +236,11 @@ async fn ask(
     request: BotRequest,
 ) -> Result<BotReply, Problem> {
     let world = of_bots(viewer, app, world)?;
-    let reply = app.options.bots.ask(&world.name, request).await;
-    reply.map_err(|error| problem(&error))
+    Ok(app.options.bots.ask(&world.name, request).await?)
 }
 
 /// The error for a bot API reply that doesn't match the request.
-fn strange() -> Problem {
+fn unexpected_reply() -> Problem {
     tracing::error!("the desk for bots gives replies to other questions");
     Problem::internal()
 }

@@ -133,13 +133,12 @@ impl Knowledge {
             && (has_companions || !store.private_talks(world, 1).await?.is_empty())
         {
             tracing::warn!(admin = %searcher, world.name = %world, "an administrator searched what people said");
-            store
-                .note_private_search(&PrivateSearch {
-                    at: request.now,
-                    searcher,
-                    world: world.clone(),
-                })
-                .await?;
+            let record = PrivateSearch {
+                at: request.now,
+                searcher,
+                world: world.clone(),
+            };
+            store.note_private_search(&record).await?;
             search.among_people(request.file).await?;
             if has_companions {
                 search.among_companions().await?;

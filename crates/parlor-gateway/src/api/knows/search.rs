@@ -95,17 +95,11 @@ impl<'a> LineSearch<'a> {
     pub(super) async fn among_companions(&mut self) -> PortResult<()> {
         let mut after = None;
         while self.may_read_on() {
-            let page = self
-                .store
-                .world_messages(self.world, after, READ_AT_ONCE)
-                .await?;
+            let page = self.store.world_messages(self.world, after, READ_AT_ONCE);
+            let mut page = page.await?;
             self.private_lines += READ_AT_ONCE;
-            let found: Vec<_> = page
-                .items
-                .into_iter()
-                .filter(|message| self.has_words(&message.text))
-                .collect();
-            self.unfollowed.extend(found);
+            page.items.retain(|message| self.has_words(&message.text));
+            self.unfollowed.extend(page.items);
             self.follow().await?;
             after = page.next;
             if after.is_none() {
@@ -118,11 +112,8 @@ impl<'a> LineSearch<'a> {
     /// Adds the queued lines, the lines they pass on, and the gossip that passes them on.
     async fn follow(&mut self) -> PortResult<()> {
         while let Some(message) = self.unfollowed.pop() {
-            if self
-                .found
-                .contains_key(&(message.conversation_id, message.id))
-                || !self.has_room()
-            {
+            let key = (message.conversation_id, message.id);
+            if self.found.contains_key(&key) || !self.has_room() {
                 continue;
             }
             self.read_conversation(message.conversation_id).await?;
@@ -133,34 +124,29 @@ impl<'a> LineSearch<'a> {
             // A side thread continues its parent's exchange count from the line that it passes on.
             let exchange = talk.conversation.carried + message.order;
             let mut linked = Vec::new();
-            for thread in talk
-                .side_threads
-                .iter()
-                .filter(|thread| is_line && thread.carried == exchange)
-            {
-                linked.extend(self.line(thread.id, 1).await?);
+            for thread in &talk.side_threads {
+                if is_line && thread.carried == exchange {
+                    linked.extend(self.line(thread.id, 1).await?);
+                }
             }
             let cause = if is_line && message.order == 1 {
                 self.cause_of(&talk.conversation).await?
             } else {
                 None
             };
+            let audience = talk.audiences.get(&message.id).cloned();
             let line = WitnessedLine {
                 id: message.id,
                 conversation: message.conversation_id,
                 talk: TalkKind::World,
                 order: message.order,
                 from: message.from,
-                audience: talk
-                    .audiences
-                    .get(&message.id)
-                    .cloned()
-                    .unwrap_or(message.to),
+                audience: audience.unwrap_or(message.to),
                 text: message.text,
                 at: message.created_at,
                 passes_on: cause.as_ref().map(|cause| cause.id),
             };
-            self.found.insert((line.conversation, line.id), line);
+            self.found.insert(key, line);
             self.unfollowed.extend(linked.into_iter().chain(cause));
         }
         Ok(())
@@ -183,18 +169,10 @@ impl<'a> LineSearch<'a> {
     async fn line(&self, conversation: ConversationId, order: u32) -> PortResult<Option<Message>> {
         // Asides may come before the line.
         const ASIDES_MAX: u32 = 16;
-        let page = self
-            .store
-            .messages(
-                conversation,
-                MessageCursor::Order(order.saturating_sub(1)),
-                ASIDES_MAX,
-            )
-            .await?;
-        Ok(page
-            .items
-            .into_iter()
-            .find(|message| message.kind == MessageKind::Line && message.order == order))
+        let after = MessageCursor::Order(order.saturating_sub(1));
+        let page = self.store.messages(conversation, after, ASIDES_MAX).await?;
+        let is_it = |message: &Message| message.kind == MessageKind::Line && message.order == order;
+        Ok(page.items.into_iter().find(is_it))
     }
 
     async fn read_conversation(&mut self, id: ConversationId) -> PortResult<()> {
@@ -208,37 +186,28 @@ impl<'a> LineSearch<'a> {
             parent: Some(id),
             ..ConversationFilter::default()
         };
-        let (mut side_threads, mut after) = (Vec::new(), None);
+        let (store, mut side_threads, mut after) = (self.store, Vec::new(), None);
         loop {
-            let page = self
-                .store
-                .conversations(&filter, after, READ_AT_ONCE)
-                .await?;
+            let page = store.conversations(&filter, after, READ_AT_ONCE).await?;
             side_threads.extend(page.items);
             after = page.next;
             if after.is_none() {
                 break;
             }
         }
-        let audiences = self.store.audiences(id).await?;
-        self.talks.insert(
-            id,
-            KnownConversation {
-                conversation,
-                audiences,
-                side_threads,
-            },
-        );
+        let known = KnownConversation {
+            conversation,
+            audiences: store.audiences(id).await?,
+            side_threads,
+        };
+        self.talks.insert(id, known);
         Ok(())
     }
 
     /// Searches people's sessions and rooms. `file` supplies the characters' names.
     pub(super) async fn among_people(&mut self, file: Option<&World>) -> PortResult<()> {
-        for id in self
-            .store
-            .private_talks(self.world, PRIVATE_LINES_MAX)
-            .await?
-        {
+        let talks = self.store.private_talks(self.world, PRIVATE_LINES_MAX);
+        for id in talks.await? {
             if !self.may_read_on() {
                 break;
             }
@@ -251,12 +220,9 @@ impl<'a> LineSearch<'a> {
     }
 
     async fn in_session(&mut self, session: &Session, file: Option<&World>) -> PortResult<()> {
-        let (mut found, mut after) = (Vec::new(), 0);
+        let (store, mut found, mut after) = (self.store, Vec::new(), 0);
         while after < session.lines {
-            let lines = self
-                .store
-                .session_lines(session.id, after, READ_AT_ONCE)
-                .await?;
+            let lines = store.session_lines(session.id, after, READ_AT_ONCE).await?;
             after = lines.last().map_or(session.lines, |line| line.order);
             found.extend(lines.into_iter().filter(|line| self.has_words(&line.text)));
         }
@@ -296,13 +262,11 @@ impl<'a> LineSearch<'a> {
         let Some(room) = self.store.room(id).await? else {
             return Ok(());
         };
-        let lines = self
-            .store
-            .room_lines(RoomLineFilter {
-                latest: true,
-                ..RoomLineFilter::first(id, PRIVATE_LINES_MAX)
-            })
-            .await?;
+        let latest = RoomLineFilter {
+            latest: true,
+            ..RoomLineFilter::first(id, PRIVATE_LINES_MAX)
+        };
+        let lines = self.store.room_lines(latest).await?;
         self.private_lines = self.private_lines.saturating_add(room.state.lines);
         let mut carry: HashSet<_> = lines
             .iter()
@@ -312,21 +276,15 @@ impl<'a> LineSearch<'a> {
         // Gossip comes after its cause, so a backward pass finds the causes and a forward pass all their effects.
         let link = |line: &RoomLine| Some((line.id, line.passes_on?));
         let links: Vec<_> = lines.iter().filter_map(link).collect();
-        for (from, to) in links
-            .iter()
-            .rev()
-            .copied()
-            .chain(links.iter().map(|(gossip, cause)| (*cause, *gossip)))
-        {
+        let backward = links.iter().rev().copied();
+        let forward = links.iter().map(|(gossip, cause)| (*cause, *gossip));
+        for (from, to) in backward.chain(forward) {
             if carry.contains(&from) {
                 carry.insert(to);
             }
         }
-        for named in lines
-            .into_iter()
-            .filter(|line| carry.contains(&line.id))
-            .map(|line| room.named(line))
-        {
+        for line in lines.into_iter().filter(|line| carry.contains(&line.id)) {
+            let named = room.named(line);
             let line = WitnessedLine {
                 id: named.line.id,
                 conversation: id,

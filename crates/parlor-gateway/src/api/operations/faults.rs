@@ -150,10 +150,8 @@ async fn end_faults(_: Operator, State(app): State<AppState>) -> Result<Json<Fau
 
 fn switches(app: &AppState) -> Result<&FaultSwitches, Problem> {
     let detail = "this server was not started for faults: start one with parlor up --faults";
-    app.options
-        .bus
-        .faults()
-        .ok_or_else(|| Problem::conflict("faults_off", detail))
+    let switches = app.options.bus.faults();
+    switches.ok_or_else(|| Problem::conflict("faults_off", detail))
 }
 
 fn kind_named(name: &str) -> Result<FaultKind, Problem> {
@@ -177,18 +175,15 @@ fn state(kind: FaultKind, periods: &[FaultPeriod], now: DateTime<Utc>) -> FaultS
         .iter()
         .filter(|period| period.fault.kind == kind)
         .min_by_key(|period| period.from);
-    let on = next.is_some_and(|period| period.from <= now);
+    let current = next.filter(|period| period.from <= now);
+    let coming = next.filter(|period| period.from > now);
     let seconds_until = |time: DateTime<Utc>| ((time - now).num_milliseconds() + 999) / 1000;
     FaultState {
         kind: kind.name().to_owned(),
         about: kind.about().to_owned(),
-        on,
-        seconds_left: next
-            .filter(|_| on)
-            .map(|period| seconds_until(period.until)),
-        seconds_ahead: next
-            .filter(|_| !on)
-            .map(|period| seconds_until(period.from)),
+        on: current.is_some(),
+        seconds_left: current.map(|period| seconds_until(period.until)),
+        seconds_ahead: coming.map(|period| seconds_until(period.from)),
         by: next
             .and_then(|period| period.fault.by)
             .map(|by| Pace::new(by).to_string()),

@@ -11,7 +11,7 @@ use parlor_ports::bus::Bus;
 use parlor_ports::store::Store;
 use prometheus_client::registry::Registry;
 use serde::Serialize;
-use std::future::Future;
+
 use std::sync::Arc;
 use std::time::Duration;
 use utoipa::ToSchema;
@@ -71,14 +71,12 @@ async fn ready(State(vitals): State<Vitals>) -> Response {
     } else {
         (StatusCode::SERVICE_UNAVAILABLE, "unready")
     };
-    json(
-        status,
-        Readiness {
-            status: word,
-            role: vitals.role,
-            dependencies,
-        },
-    )
+    let readiness = Readiness {
+        status: word,
+        role: vitals.role,
+        dependencies,
+    };
+    json(status, readiness)
 }
 
 async fn ping(answer: impl Future<Output = PortResult<()>>) -> Result<(), String> {

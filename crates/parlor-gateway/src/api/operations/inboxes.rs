@@ -144,11 +144,11 @@ fn part(
 async fn traffic(app: &AppState) -> Result<HashMap<String, InboxTraffic>, Problem> {
     let mut sums: HashMap<String, InboxTraffic> = HashMap::new();
     for report in app.living().await? {
-        for told in report.inboxes {
-            let sum = sums.entry(told.inbox).or_default();
-            sum.unacked += told.unacked;
-            sum.published += told.published;
-            sum.delivered += told.delivered;
+        for traffic in report.inboxes {
+            let sum = sums.entry(traffic.inbox).or_default();
+            sum.unacked += traffic.unacked;
+            sum.published += traffic.published;
+            sum.delivered += traffic.delivered;
         }
     }
     Ok(sums)
@@ -161,10 +161,10 @@ fn shape(place: &InboxAddress, status: &InboxStatus, traffic: Option<&InboxTraff
         character: place.character.as_ref().map(|who| who.slug.to_string()),
         kind: place.kind,
         ready: status.ready,
-        unacked: traffic.map_or(0, |told| told.unacked),
+        unacked: traffic.map_or(0, |sum| sum.unacked),
         consumers: status.consumers,
-        published_per_second: traffic.map_or(0.0, |told| told.published),
-        delivered_per_second: traffic.map_or(0.0, |told| told.delivered),
+        published_per_second: traffic.map_or(0.0, |sum| sum.published),
+        delivered_per_second: traffic.map_or(0.0, |sum| sum.delivered),
     }
 }
 

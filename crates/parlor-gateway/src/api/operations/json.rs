@@ -62,7 +62,6 @@ pub(crate) struct Role {
 
 impl Role {
     /// A role as of `now`. Its pid and host are included only if the caller may operate the server.
-    #[must_use]
     pub(crate) fn of(record: RoleRecord, now: DateTime<Utc>, operates: bool) -> Self {
         let (status, supervised) = (record.status(now), record.is_supervised(now));
         let report = record.report;
@@ -162,7 +161,6 @@ const COMMON: [&str; 4] = [TYPE_OPENING, TYPE_SAID, TYPE_OVERHEARD, TYPE_ARRIVAL
 impl DeadLetter {
     /// Converts a world's dead letter for display. What people say to characters, and to which ones, is private, so
     /// both are removed.
-    #[must_use]
     pub(crate) fn of(mut letter: bus::DeadLetter, world: &World) -> Self {
         let headers = &letter.headers;
         let is_common = headers
@@ -227,7 +225,6 @@ pub(crate) struct BusEnvelope {
 
 impl BusEnvelope {
     /// Converts an envelope that carries `message`.
-    #[must_use]
     pub(crate) fn of(of: &Envelope, message: &parlor_model::Message) -> Self {
         Self {
             specversion: envelope::SPEC_VERSION,
@@ -300,7 +297,6 @@ pub(crate) struct Hop {
 
 impl Hop {
     /// A message's timings, or `None` if its legs weren't measured.
-    #[must_use]
     pub(crate) fn of(inspected: &InspectionResult) -> Option<Self> {
         let LatencyBreakdown {
             waited,

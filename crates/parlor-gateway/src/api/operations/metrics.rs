@@ -9,13 +9,13 @@ use prometheus_client::registry::Registry;
 /// Builds the response for a scraper that sent these headers.
 pub(crate) fn answer(figures: &Registry, headers: &HeaderMap) -> Response {
     let format = MetricsFormat::asked_for(headers);
-    let mut told = String::new();
+    let mut body = String::new();
     let written = match format {
-        MetricsFormat::Text => prometheus_text::encode(&mut told, figures),
-        MetricsFormat::OpenMetrics => text::encode(&mut told, figures),
+        MetricsFormat::Text => prometheus_text::encode(&mut body, figures),
+        MetricsFormat::OpenMetrics => text::encode(&mut body, figures),
     };
     match written {
-        Ok(()) => ([(header::CONTENT_TYPE, format.content_type())], told).into_response(),
+        Ok(()) => ([(header::CONTENT_TYPE, format.content_type())], body).into_response(),
         Err(error) => {
             tracing::error!(%error, "the figures can't be written");
             Problem::internal().into_response()

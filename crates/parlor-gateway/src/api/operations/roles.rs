@@ -55,7 +55,7 @@ async fn roles(
     let operates = viewer.operate().is_ok();
     let items = records.into_iter();
     let items = items.map(|record| Role::of(record, now, operates));
-    Ok(Json(List::whole(items.collect())))
+    Ok(Json(items.collect()))
 }
 
 /// Stop a role

@@ -60,21 +60,16 @@ async fn measured(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
     let mut rates = [0.0; 3];
     for report in app.living().await? {
         let stored = report.stored.iter();
-        for told in stored.filter(|told| worlds.contains(&told.world)) {
-            for (sum, rate) in rates.iter_mut().zip(told.per_second) {
+        for stored in stored.filter(|stored| worlds.contains(&stored.world)) {
+            for (sum, rate) in rates.iter_mut().zip(stored.per_second) {
                 *sum += rate;
             }
         }
     }
-    let [
-        messages_per_second,
-        messages_per_second_over_10s,
-        messages_per_second_over_60s,
-    ] = rates;
     Ok(Stats {
-        messages_per_second,
-        messages_per_second_over_10s,
-        messages_per_second_over_60s,
+        messages_per_second: rates[0],
+        messages_per_second_over_10s: rates[1],
+        messages_per_second_over_60s: rates[2],
         conversations_active: tally.active,
         conversations_closed: tally.conversations.saturating_sub(tally.active),
         conversations_at_least: tally.conversations >= COUNTED_MAX,

@@ -1,6 +1,7 @@
 //! Language model usage.
 
 use crate::access::Viewer;
+use crate::api::invalid_query;
 use crate::auth::{Admin, Person};
 use crate::extract::Query;
 use crate::openapi::errors::{AdminErrors, WorldErrors};
@@ -17,7 +18,6 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 use uuid::Uuid;
 
-/// The default number of days shown.
 const DAYS_DEFAULT: u32 = 7;
 
 pub(crate) fn router() -> OpenApiRouter<AppState> {
@@ -74,11 +74,8 @@ async fn model_usage(
 fn days(wanted: Option<u32>) -> Result<u32, Problem> {
     let days = wanted.unwrap_or(DAYS_DEFAULT);
     if !(1..=DAYS_MAX).contains(&days) {
-        return Err(Problem::malformed(
-            "invalid_query",
-            format!("days is {days}: ask for 1 to {DAYS_MAX}"),
-        )
-        .with("field", "days"));
+        let detail = format!("days is {days}: ask for 1 to {DAYS_MAX}");
+        return Err(invalid_query("days", detail));
     }
     Ok(days)
 }

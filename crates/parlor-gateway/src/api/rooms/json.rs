@@ -178,14 +178,8 @@ pub(crate) struct RoomLineShape {
 }
 
 impl From<NamedRoomLine> for RoomLineShape {
-    fn from(
-        NamedRoomLine {
-            line,
-            from,
-            to,
-            audience,
-        }: NamedRoomLine,
-    ) -> Self {
+    fn from(named: NamedRoomLine) -> Self {
+        let line = named.line;
         let (changes, has_versions) = (&line.changes, !line.changes.versions.is_empty());
         Self {
             revision: (!changes.is_none()).then_some(changes.revision),
@@ -197,12 +191,12 @@ impl From<NamedRoomLine> for RoomLineShape {
             id: line.id.0,
             order: line.order,
             role: line.role,
-            from,
+            from: named.from,
             seat: line.seat,
             content: line.text,
-            to,
+            to: named.to,
             whisper: line.whisper,
-            heard_by: audience,
+            heard_by: named.audience,
             fallback: line.fallback,
             timestamp: line.at,
         }

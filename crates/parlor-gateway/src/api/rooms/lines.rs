@@ -30,10 +30,8 @@ async fn command(
     command: RoomLineCommand,
 ) -> Result<RoomLineResult, Problem> {
     let visitor = app.visitor(person).await?;
-    Ok(app
-        .rooms()?
-        .command_line(&visitor, room, line, command)
-        .await?)
+    let rooms = app.rooms()?;
+    Ok(rooms.command_line(&visitor, room, line, command).await?)
 }
 
 /// Edit a line of a room, or choose one of its versions
@@ -121,13 +119,11 @@ async fn branch_room(
     State(app): State<AppState>,
     path: LinePath,
 ) -> Result<(StatusCode, Json<RoomShape>), Problem> {
-    match command(&app, &person, path, RoomLineCommand::Branch).await? {
-        RoomLineResult::Branched(room) => Ok((
-            StatusCode::CREATED,
-            Json(RoomShape::of(&room, person.account.0)),
-        )),
-        _ => Err(Problem::internal()),
-    }
+    let branch = match command(&app, &person, path, RoomLineCommand::Branch).await? {
+        RoomLineResult::Branched(room) => RoomShape::of(&room, person.account.0),
+        _ => return Err(Problem::internal()),
+    };
+    Ok((StatusCode::CREATED, Json(branch)))
 }
 
 /// Stop the characters of a room

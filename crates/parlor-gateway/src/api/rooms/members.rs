@@ -51,10 +51,8 @@ async fn accept_room_invitation(
     State(app): State<AppState>,
     JsonBody(invitation): JsonBody<RoomInvitation>,
 ) -> Result<Json<RoomShape>, Problem> {
-    let room = app
-        .rooms()?
-        .accept(&app.visitor(&person).await?, &invitation.invite)
-        .await?;
+    let (rooms, visitor) = (app.rooms()?, app.visitor(&person).await?);
+    let room = rooms.accept(&visitor, &invitation.invite).await?;
     Ok(Json(RoomShape::of(&room, person.account.0)))
 }
 
@@ -75,9 +73,8 @@ async fn renew_room_invitation(
     Id(id): Id<ConversationId>,
 ) -> Result<Json<RoomShape>, Problem> {
     let (room, code) = app.rooms()?.invite(person.account.0, id).await?;
-    Ok(Json(
-        RoomShape::of(&room, person.account.0).with_invitation(code),
-    ))
+    let shape = RoomShape::of(&room, person.account.0);
+    Ok(Json(shape.with_invitation(code)))
 }
 
 /// Revoke the invitation
@@ -134,14 +131,11 @@ async fn bring_character(
         viewer: person.into(),
     };
     let unknown = ChatError::UnknownCharacter(excerpt(&character));
-    let mut found = seating
-        .characters(&*app.world(world.as_str())?, &[character])
-        .await?;
+    let world = app.world(world.as_str())?;
+    let mut found = seating.characters(&world, &[character]).await?;
     let (character, name) = found.pop().ok_or(unknown)?;
-    let room = app
-        .rooms()?
-        .command(account.0, id, RoomCommand::Bring(character, name))
-        .await?;
+    let bring = RoomCommand::Bring(character, name);
+    let room = app.rooms()?.command(account.0, id, bring).await?;
     Ok(Json(RoomShape::of(&room, account.0)))
 }
 
@@ -169,10 +163,8 @@ async fn set_member_present(
     JsonBody(wanted): JsonBody<RoomPresence>,
 ) -> Result<Json<RoomShape>, Problem> {
     let command = RoomCommand::SetPresent(Some(seat), wanted.present);
-    let room = app
-        .rooms()?
-        .command(person.account.0, parse_id(&id)?, command)
-        .await?;
+    let (rooms, id) = (app.rooms()?, parse_id(&id)?);
+    let room = rooms.command(person.account.0, id, command).await?;
     Ok(Json(RoomShape::of(&room, person.account.0)))
 }
 
@@ -194,10 +186,8 @@ async fn remove_member(
     Path((id, seat)): Path<(String, String)>,
 ) -> Result<StatusCode, Problem> {
     let unknown = |_| RoomError::UnknownMember(excerpt(&seat));
-    let (id, command) = (
-        parse_id(&id)?,
-        RoomCommand::Remove(seat.parse().map_err(unknown)?),
-    );
+    let id = parse_id(&id)?;
+    let command = RoomCommand::Remove(seat.parse().map_err(unknown)?);
     app.rooms()?.command(person.account.0, id, command).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -67,14 +67,10 @@ async fn make_room(
         account: person.account,
         viewer: person.into(),
     };
-    let (room, code) = app
-        .rooms()?
-        .create(&visitor, seating.room(request).await?)
-        .await?;
-    Ok((
-        StatusCode::CREATED,
-        Json(RoomShape::of(&room, visitor.account).with_invitation(code)),
-    ))
+    let rooms = app.rooms()?;
+    let (room, code) = rooms.create(&visitor, seating.room(request).await?).await?;
+    let shape = RoomShape::of(&room, visitor.account).with_invitation(code);
+    Ok((StatusCode::CREATED, Json(shape)))
 }
 
 /// Your rooms
@@ -84,21 +80,17 @@ async fn list_rooms(
     person: Person,
     State(app): State<AppState>,
 ) -> Result<Json<RoomList>, Problem> {
-    let account = person.account.0;
-    let rooms = app
-        .options
-        .store
-        .rooms_of(account, ROOMS_LISTED_MAX)
-        .await?;
+    let (store, account) = (&app.options.store, person.account.0);
+    let rooms = store.rooms_of(account, ROOMS_LISTED_MAX).await?;
     let mut items = Vec::new();
-    for (room, seat) in rooms
-        .iter()
-        .filter_map(|room| Some((room, room.seat_of(account)?)))
-    {
+    for room in &rooms {
+        let Some(seat) = room.seat_of(account) else {
+            continue;
+        };
         let mut shape = RoomShape::of(room, account);
         if items.len() < WITH_LAST_WORDS {
             let latest = RoomLineFilter::latest_of(room.id, seat, LastWords::AMONG);
-            let lines = app.options.store.room_lines(latest).await?;
+            let lines = store.room_lines(latest).await?;
             let last = lines.iter().rfind(|line| !line.changes.deleted);
             shape.last =
                 last.map(|line| LastWords::of(line.role, &room.name_of(line.seat), &line.text));
@@ -121,10 +113,8 @@ async fn read_room(
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
 ) -> Result<Json<RoomShape>, Problem> {
-    Ok(Json(RoomShape::of(
-        &app.room(&person, id).await?,
-        person.account.0,
-    )))
+    let room = app.room(&person, id).await?;
+    Ok(Json(RoomShape::of(&room, person.account.0)))
 }
 
 /// Delete a room that you made
@@ -185,16 +175,9 @@ async fn room_lines(
     Query(query): Query<RoomLinesQuery>,
 ) -> Result<Json<RoomLineList>, Problem> {
     let room = app.room(&person, id).await?;
-    let heard_by = room.seat_of(person.account.0);
-    lines(
-        &app,
-        &room,
-        RoomLineFilter {
-            heard_by,
-            ..query.filter(id)?
-        },
-    )
-    .await
+    let mut filter = query.filter(id)?;
+    filter.heard_by = room.seat_of(person.account.0);
+    lines(&app, &room, filter).await
 }
 
 /// What became of your lines where you joined in
@@ -212,27 +195,16 @@ async fn room_gossip(
     Query(query): Query<RoomLinesQuery>,
 ) -> Result<Json<RoomLineList>, Problem> {
     let room = app.room(&person, id).await?;
-    let gossip_about = Some(person.account.0);
-    let mut list = lines(
-        &app,
-        &room,
-        RoomLineFilter {
-            gossip_about,
-            ..query.filter(id)?
-        },
-    )
-    .await?;
+    let mut filter = query.filter(id)?;
+    filter.gossip_about = Some(person.account.0);
+    let mut list = lines(&app, &room, filter).await?;
     for gossip in &mut list.items {
         let mut cause = gossip.passes_on.map(MessageId);
         for _ in 0..GOSSIP_LINES_MAX {
             let Some(line) = cause else { break };
             gossip.origin = Some(line.0);
-            cause = app
-                .options
-                .store
-                .room_line(id, line)
-                .await?
-                .and_then(|line| line.passes_on);
+            let line = app.options.store.room_line(id, line).await?;
+            cause = line.and_then(|line| line.passes_on);
         }
     }
     Ok(list)

@@ -1,6 +1,7 @@
 //! Chooses the characters for a new room: the ones a person picks, or those talking where the person joins in.
 
 use crate::access::Viewer;
+use crate::api::trimmed;
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use parlor_engine::companions::CompanionRules;
@@ -53,7 +54,7 @@ pub(super) struct Seating<'a> {
 
 impl Seating<'_> {
     pub(super) async fn room(&self, request: RoomRequest) -> Result<NewRoom, Problem> {
-        let title = title(request.title)?;
+        let title = title(request.title.as_deref())?;
         let worlds = self.worlds(request.world.as_deref())?;
         let mut room = match (request.characters, request.conversation, request.place) {
             (Some(wanted), None, None) if !wanted.is_empty() => {
@@ -138,23 +139,14 @@ impl Seating<'_> {
             found.map(|me| of_cast(me)).collect::<Vec<_>>()
         };
         let found = find(world);
-        let Some(chat) = self
-            .app
-            .options
-            .chat
-            .as_ref()
-            .filter(|_| found.len() < wanted.len())
-        else {
+        let options = &self.app.options;
+        let Some(chat) = options.chat.as_ref().filter(|_| found.len() < wanted.len()) else {
             return Ok(found);
         };
         // Another process may have just created them.
         chat.look_for_newcomers().await;
-        Ok(self
-            .app
-            .options
-            .worlds
-            .get(&world.name)
-            .map_or(found, |world| find(&world)))
+        let refreshed = options.worlds.get(&world.name);
+        Ok(refreshed.map_or(found, |world| find(&world)))
     }
 
     /// The person's companions; `None` in a world without companions.
@@ -162,24 +154,15 @@ impl Seating<'_> {
         if matches!(CompanionRules::of(world), Ok(None)) {
             return Ok(None);
         }
-        let household = self
-            .app
-            .options
-            .store
-            .household(&world.name, self.account)
-            .await?;
-        Ok(Some(
-            household
-                .map(|household| household.companions)
-                .unwrap_or_default(),
-        ))
+        let store = &self.app.options.store;
+        let household = store.household(&world.name, self.account).await?;
+        let companions = household.map(|household| household.companions);
+        Ok(Some(companions.unwrap_or_default()))
     }
 
     async fn at_conversation(&self, id: ConversationId) -> Result<NewRoom, Problem> {
-        let (store, conversation) = (
-            &self.app.options.store,
-            self.app.conversation(&self.viewer, id).await?,
-        );
+        let store = &self.app.options.store;
+        let conversation = self.app.conversation(&self.viewer, id).await?;
         let world = self.app.world(conversation.world.as_str())?;
         let rooms = rooms_of(&world)?;
         let (mut characters, companions) = self.participants(&world, &conversation).await?;
@@ -187,26 +170,18 @@ impl Seating<'_> {
         let after = MessageCursor::Order(conversation.lines().saturating_sub(JOINED_LINES));
         let messages = store.messages(id, after, 2 * JOINED_LINES).await?.items;
         let line = |message: Message| {
-            let speaker = characters
-                .iter()
-                .position(|(_, name)| *name == message.from)?;
-            (message.kind == MessageKind::Line).then_some((
-                speaker,
-                message.text,
-                message.created_at,
-            ))
+            let mut names = characters.iter().map(|(_, name)| name);
+            let speaker = names.position(|name| *name == message.from)?;
+            let is_line = message.kind == MessageKind::Line;
+            is_line.then_some((speaker, message.text, message.created_at))
         };
-        let lines = messages.into_iter().filter_map(line).collect();
-        joined(
-            &world,
-            characters,
-            JoinedTalk {
-                place: None,
-                topic: conversation.topic,
-                lines,
-                companions,
-            },
-        )
+        let talk = JoinedTalk {
+            place: None,
+            topic: conversation.topic,
+            lines: messages.into_iter().filter_map(line).collect(),
+            companions,
+        };
+        joined(&world, characters, talk)
     }
 
     /// A conversation's participants who are still around, and the person's other companions.
@@ -216,23 +191,13 @@ impl Seating<'_> {
         conversation: &Conversation,
     ) -> Result<(Vec<NamedCharacter>, Vec<NamedCharacter>), Problem> {
         let Some(companions) = self.companions(world).await? else {
-            let cast = conversation
-                .participants
-                .iter()
-                .filter_map(|name| world.named(name));
-            return Ok((
-                cast.filter(|me| self.viewer.may_see(me))
-                    .map(|me| of_cast(me))
-                    .collect(),
-                Vec::new(),
-            ));
+            let names = conversation.participants.iter();
+            let cast = names.filter_map(|name| world.named(name));
+            let visible = cast.filter(|me| self.viewer.may_see(me));
+            return Ok((visible.map(|me| of_cast(me)).collect(), Vec::new()));
         };
-        let talk = self
-            .app
-            .options
-            .store
-            .talk(self.account, conversation.id)
-            .await?;
+        let store = &self.app.options.store;
+        let talk = store.talk(self.account, conversation.id).await?;
         let took_part = |one: &&Companion| {
             talk.iter()
                 .flat_map(|talk| &talk.participants)
@@ -248,12 +213,8 @@ impl Seating<'_> {
     async fn at_place(&self, worlds: &[Arc<World>], slug: &str) -> Result<NewRoom, Problem> {
         let (world, place) = find_place(worlds, slug)?;
         self.app.enter(&self.viewer, world.name.as_str())?;
-        let crowds = self
-            .app
-            .options
-            .store
-            .crowds(&world.name, CROWD_MAX)
-            .await?;
+        let store = &self.app.options.store;
+        let crowds = store.crowds(&world.name, CROWD_MAX).await?;
         let people = crowds
             .iter()
             .filter(|crowd| crowd.place == place.slug)
@@ -269,14 +230,11 @@ impl Seating<'_> {
             .take(rooms_of(world)?.characters_max)
             .map(|me| of_cast(me))
             .collect();
-        joined(
-            world,
-            characters,
-            JoinedTalk {
-                place: Some(place.name.to_string()),
-                ..JoinedTalk::default()
-            },
-        )
+        let talk = JoinedTalk {
+            place: Some(place.name.to_string()),
+            ..JoinedTalk::default()
+        };
+        joined(world, characters, talk)
     }
 }
 
@@ -284,15 +242,11 @@ fn find_place<'a>(worlds: &'a [Arc<World>], slug: &str) -> Result<(&'a World, &'
     let mut places = worlds
         .iter()
         .flat_map(|world| world.places.iter().map(move |place| (&**world, &**place)));
-    places
-        .find(|(_, place)| place.slug.as_str() == slug)
-        .ok_or_else(|| {
-            let slug = excerpt(slug);
-            Problem::not_found(
-                "unknown_place",
-                format!("no world with rooms has a place '{slug}'"),
-            )
-        })
+    let found = places.find(|(_, place)| place.slug.as_str() == slug);
+    found.ok_or_else(|| {
+        let detail = format!("no world with rooms has a place '{}'", excerpt(slug));
+        Problem::not_found("unknown_place", detail)
+    })
 }
 
 fn joined(
@@ -313,18 +267,15 @@ fn joined(
     })
 }
 
-fn title(title: Option<String>) -> Result<Option<String>, Problem> {
-    let title = title
-        .map(|title| title.trim().to_owned())
-        .filter(|title| !title.is_empty());
-    if title.as_ref().is_some_and(|title| {
-        title.chars().count() > TITLE_CHARS_MAX || title.contains(char::is_control)
-    }) {
+fn title(title: Option<&str>) -> Result<Option<String>, Problem> {
+    let title = trimmed(title);
+    let is_wrong = |t: &str| t.chars().count() > TITLE_CHARS_MAX || t.contains(char::is_control);
+    if title.is_some_and(is_wrong) {
         let detail =
             format!("'title' is one line of at most {TITLE_CHARS_MAX} characters: shorten it");
         return Err(Problem::refused("invalid_title", detail).with("field", "title"));
     }
-    Ok(title)
+    Ok(title.map(str::to_owned))
 }
 
 fn rooms_of(world: &World) -> Result<Rooms, RoomError> {
@@ -335,21 +286,11 @@ fn rooms_of(world: &World) -> Result<Rooms, RoomError> {
 }
 
 fn of_cast(me: &Character) -> NamedCharacter {
-    (
-        RoomCharacter {
-            slug: me.slug.clone(),
-            companion: None,
-        },
-        me.name.clone(),
-    )
+    let (slug, companion) = (me.slug.clone(), None);
+    (RoomCharacter { slug, companion }, me.name.clone())
 }
 
 fn of_companion(one: &Companion) -> NamedCharacter {
-    (
-        RoomCharacter {
-            slug: one.character.clone(),
-            companion: Some(one.id),
-        },
-        one.name.as_str().into(),
-    )
+    let (slug, companion) = (one.character.clone(), Some(one.id));
+    (RoomCharacter { slug, companion }, one.name.as_str().into())
 }

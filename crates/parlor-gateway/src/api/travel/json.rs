@@ -3,7 +3,7 @@
 use crate::json::Move;
 use parlor_model as model;
 use serde::Serialize;
-use std::sync::Arc;
+
 use utoipa::ToSchema;
 use uuid::Uuid;
 
@@ -26,16 +26,6 @@ pub(crate) struct Journey {
     /// Gives the next part as `cursor`; null at the end.
     #[schema(required = true)]
     pub(crate) next_cursor: Option<String>,
-}
-
-/// A snapshot of a place's state.
-pub(crate) struct PlaceNow {
-    pub(crate) up: bool,
-    pub(crate) waiting: Option<u64>,
-    pub(crate) queue: String,
-    pub(crate) count: u64,
-    pub(crate) characters: Vec<String>,
-    pub(crate) travelling: Vec<String>,
 }
 
 /// A place, with who is there.
@@ -66,23 +56,6 @@ pub(crate) struct PlaceState {
     pub(crate) travelling: Vec<String>,
 }
 
-impl PlaceState {
-    pub(crate) fn of(place: &model::Place, now: PlaceNow) -> Self {
-        Self {
-            place: place.name.clone(),
-            slug: place.slug.to_string(),
-            about: place.about.clone(),
-            capacity: place.capacity,
-            queue: now.queue,
-            up: now.up,
-            waiting: now.waiting,
-            count: now.count,
-            characters: now.characters,
-            travelling: now.travelling,
-        }
-    }
-}
-
 /// Who is where in a world.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub(crate) struct States {
@@ -90,18 +63,6 @@ pub(crate) struct States {
     pub(crate) world: String,
     /// Its places, in the order of the world file.
     pub(crate) places: Vec<PlaceState>,
-}
-
-impl States {
-    pub(crate) fn of(world: &model::World, now: Vec<(Arc<model::Place>, PlaceNow)>) -> Self {
-        let places = now.into_iter();
-        Self {
-            world: world.name.to_string(),
-            places: places
-                .map(|(place, now)| PlaceState::of(&place, now))
-                .collect(),
-        }
-    }
 }
 
 /// A run has begun.

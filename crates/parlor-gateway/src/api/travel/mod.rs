@@ -2,9 +2,9 @@
 
 pub(crate) mod json;
 
-use super::{cursor, limit};
+use super::{cursor, invalid_query, limit};
 use crate::access::Viewer;
-use crate::api::travel::json::{Journey, PlaceNow, PlaceState, RunBegun, States};
+use crate::api::travel::json::{Journey, PlaceState, RunBegun, States};
 use crate::extract::{JsonBody, Path, Query};
 use crate::json::{List, Move};
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
@@ -13,7 +13,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
-use parlor_model::world::Place;
+
 use parlor_model::{Character, MoveState, Slug, World};
 use parlor_ports::director::MoveWish;
 use parlor_ports::presence::RoleReport;
@@ -61,7 +61,7 @@ async fn states(
     Query(query): Query<TravelWorldQuery>,
 ) -> Result<Json<States>, Problem> {
     let world = travelling(&viewer, &app, query.world.as_deref())?;
-    Ok(Json(States::of(&world, now(&app, &world).await?)))
+    states_of(&app, &world).await.map(Json)
 }
 
 /// The places of a world
@@ -76,11 +76,7 @@ async fn places(
     Path(name): Path<String>,
 ) -> Result<Json<List<PlaceState>>, Problem> {
     let world = app.enter(&viewer, &name)?;
-    let now = now(&app, &world).await?;
-    let items = now
-        .into_iter()
-        .map(|(place, now)| PlaceState::of(&place, now));
-    Ok(Json(List::whole(items.collect())))
+    Ok(Json(List::whole(states_of(&app, &world).await?.places)))
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -99,15 +95,11 @@ pub(crate) struct JourneyQuery {
     limit: Option<u32>,
 }
 
-/// Parses the `runs` parameter.
 fn runs(text: Option<&str>) -> Result<RunFilter, Problem> {
     match text {
         None | Some("latest") => Ok(RunFilter::Latest),
         Some("all") => Ok(RunFilter::All),
-        Some(_) => {
-            let detail = "'runs' must be latest or all".to_owned();
-            Err(Problem::malformed("invalid_query", detail).with("field", "runs"))
-        }
+        Some(_) => Err(invalid_query("runs", "'runs' must be latest or all")),
     }
 }
 
@@ -200,9 +192,7 @@ async fn latest_moves(
     };
     let moves = app.options.store.lately(&request).await?.into_iter().rev();
     let scenes = moves.filter(|made| !made.incident.text.is_empty());
-    Ok(Json(List::whole(
-        scenes.take(limit as usize).map(Into::into).collect(),
-    )))
+    Ok(Json(scenes.take(limit as usize).map(Into::into).collect()))
 }
 
 /// Send somebody by hand
@@ -279,7 +269,7 @@ async fn reset(
     viewer.operate()?;
     let key = (app.options.ids)();
     app.options.director.send_home(&world.name, key).await?;
-    Ok(Json(States::of(&world, now(&app, &world).await?)))
+    states_of(&app, &world).await.map(Json)
 }
 
 /// The named world; otherwise, among those the caller may enter, the first with places or else the first.
@@ -290,16 +280,11 @@ fn travelling(viewer: &Viewer, app: &AppState, name: Option<&str>) -> Result<Arc
     let worlds = app.entered(viewer);
     let with_places = worlds.iter().find(|world| !world.places.is_empty());
     let found = with_places.or_else(|| worlds.first()).cloned();
-    found.ok_or_else(|| {
-        Problem::not_found(
-            "unknown_world",
-            "no world of this server is open".to_owned(),
-        )
-    })
+    found.ok_or_else(|| Problem::not_found("unknown_world", "no world of this server is open"))
 }
 
 /// Every place of a world, with who is there.
-async fn now(app: &AppState, world: &World) -> Result<Vec<(Arc<Place>, PlaceNow)>, Problem> {
+async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
     let store = &app.options.store;
     let crowds = store.crowds(&world.name, NAMED_MAX).await?;
     let crowds: HashMap<&Slug, &Occupancy> =
@@ -312,7 +297,7 @@ async fn now(app: &AppState, world: &World) -> Result<Vec<(Arc<Place>, PlaceNow)
     // If the bus is unavailable, queue depths are unknown but locations can still be reported.
     let statuses = app.options.bus.inboxes(&inboxes).await.unwrap_or_default();
     let living = app.living().await?;
-    let mut all = Vec::with_capacity(world.places.len());
+    let mut places = Vec::with_capacity(world.places.len());
     for (n, place) in world.places.iter().enumerate() {
         let crowd = crowds.get(&place.slug);
         let here = crowd.map_or(&[][..], |crowd| &crowd.people);
@@ -322,25 +307,22 @@ async fn now(app: &AppState, world: &World) -> Result<Vec<(Arc<Place>, PlaceNow)
                 .filter(|found| state.is_none_or(|s| s == found.state));
             found.map(|found| named(world, found)).collect()
         };
-        let status = statuses.get(n);
-        let now = PlaceNow {
-            up: is_served(&living, world, place),
-            waiting: status.map(|status| status.ready),
+        let serves = |role: &RoleReport| role.serves(&world.name, &place.slug);
+        places.push(PlaceState {
+            place: place.name.clone(),
+            slug: place.slug.to_string(),
+            about: place.about.clone(),
+            capacity: place.capacity,
             queue: inboxes.get(n).cloned().unwrap_or_default(),
+            up: living.iter().any(serves),
+            waiting: statuses.get(n).map(|status| status.ready),
             count: crowd.map_or(0, |crowd| crowd.here + crowd.coming),
             characters: names(None),
             travelling: names(Some(MoveState::Sent)),
-        };
-        all.push((place.clone(), now));
+        });
     }
-    Ok(all)
-}
-
-/// True if a live process handles arrivals at the place.
-fn is_served(living: &[RoleReport], world: &World, place: &Place) -> bool {
-    living
-        .iter()
-        .any(|report| report.serves(&world.name, &place.slug))
+    let world = world.name.to_string();
+    Ok(States { world, places })
 }
 
 fn named(world: &World, found: &Whereabouts) -> String {

@@ -13,7 +13,7 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use axum::http::{HeaderValue, StatusCode, header};
+use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use export::PersonExport;
 use parlor_model::account::{self, NAME_RULE, is_person_name};
@@ -35,9 +35,8 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
     responses((status = 200, body = Account)))]
 async fn me(person: Person, State(app): State<AppState>) -> Result<Json<Account>, Problem> {
     let account = own(&app, &person).await?;
-    Ok(Json(
-        Account::with_guest(&*app.options.store, account).await?,
-    ))
+    let account = Account::with_guest(&*app.options.store, account).await?;
+    Ok(Json(account))
 }
 
 /// What is to be another way.
@@ -72,10 +71,7 @@ async fn change(
         };
         app.options.store.set_name(person.account, name).await?;
     }
-    let account = own(&app, &person).await?;
-    Ok(Json(
-        Account::with_guest(&*app.options.store, account).await?,
-    ))
+    me(person, State(app)).await
 }
 
 /// All that is kept of you
@@ -86,16 +82,11 @@ async fn whole(person: Person, State(app): State<AppState>) -> Result<Response, 
     app.auth.is_still(&person).await?;
     let account = own(&app, &person).await?;
     let body = export::body(app.options.store.clone(), account).await?;
+    let file = "attachment; filename=\"parlor-export.json\"";
     let headers = [
-        (
-            header::CONTENT_TYPE,
-            HeaderValue::from_static("application/json"),
-        ),
-        (header::CACHE_CONTROL, HeaderValue::from_static("no-store")),
-        (
-            header::CONTENT_DISPOSITION,
-            HeaderValue::from_static("attachment; filename=\"parlor-export.json\""),
-        ),
+        (header::CONTENT_TYPE, "application/json"),
+        (header::CACHE_CONTROL, "no-store"),
+        (header::CONTENT_DISPOSITION, file),
     ];
     Ok((headers, body).into_response())
 }
@@ -115,7 +106,7 @@ async fn delete(person: Person, State(app): State<AppState>) -> Result<StatusCod
     }
     if app.options.store.delete_account(person.account).await? {
         app.auth.ended.look().await;
-        characters::look(&app).await;
+        characters::refresh_casts(&app).await;
         Ok(StatusCode::NO_CONTENT)
     } else {
         Err(signed_out())

@@ -7,7 +7,7 @@ use axum::extract::ws::{Message, WebSocket};
 use futures::stream::{SplitSink, SplitStream};
 use futures::{SinkExt, StreamExt};
 use parlor_model::{Envelope, EventBody};
-use parlor_ports::bots::{BotApi, BotError, BotReply, BotRequest, KeyHolder};
+use parlor_ports::bots::{BotError, BotReply, BotRequest, KeyHolder};
 use parlor_ports::bus::{Delivery, Settler, Subscription, Verdict};
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -83,7 +83,7 @@ impl BotConnection {
     }
 
     async fn renew(&mut self) -> Result<(), Disconnect> {
-        let renewed = self.bot_api().holder(&self.key).await;
+        let renewed = self.app.options.bots.holder(&self.key).await;
         match renewed {
             Err(error) if !error.retryable => {
                 self.send(&error_frame(&error)).await?;
@@ -142,7 +142,7 @@ impl BotConnection {
         let reply = match asked {
             Ok(request) => {
                 let request = request.with_key(&self.key);
-                self.bot_api().ask(&self.holder.world, request).await
+                self.app.options.bots.ask(&self.holder.world, request).await
             }
             Err(error) => Err(BotError::refused("invalid_request", error.to_string())),
         };
@@ -164,10 +164,6 @@ impl BotConnection {
             Ok(BotReply::Left) => Err(Disconnect),
             _ => Ok(()),
         }
-    }
-
-    fn bot_api(&self) -> Arc<dyn BotApi> {
-        self.app.options.bots.clone()
     }
 
     async fn send(&mut self, frame: &Value) -> Result<(), Disconnect> {

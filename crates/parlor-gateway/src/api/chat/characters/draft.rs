@@ -11,17 +11,10 @@ use serde_json::{Map, Value, json};
 use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// Longest name, in characters.
 const NAME_CHARS_MAX: usize = 60;
-
-/// Longest system prompt and greeting, in characters.
 const PROMPT_CHARS_MAX: usize = 20_000;
-
 const GREETING_CHARS_MAX: usize = 20_000;
-
-/// Maximum number of likes, and the maximum length of each.
 const LIKES_MAX: usize = 20;
-
 const LIKE_CHARS_MAX: usize = 80;
 
 /// The fields copied from an uploaded card. None of them can set the character's owner or its model.
@@ -41,7 +34,9 @@ const CARD_FIELDS: [&str; 7] = [
 #[schema(example = json!({"name": "Marla Quince",
     "system_prompt": "A retired lighthouse keeper who answers every question with weather.",
     "greeting": "Wind from the west. Sit down.", "visibility": "private"}))]
-pub(super) struct Wanted {
+// Generated clients know it by this name.
+#[schema(as = Wanted)]
+pub(super) struct CharacterDraft {
     /// Display name, at most 60 characters. It stays.
     #[schema(max_length = 60)]
     pub(super) name: Option<String>,
@@ -66,7 +61,7 @@ pub(super) struct Wanted {
     pub(super) world: Option<String>,
 }
 
-impl Wanted {
+impl CharacterDraft {
     /// True if this changes the persona that a model reads before every talk.
     pub(super) fn changes_persona(&self) -> bool {
         self.system_prompt.is_some() || self.card.is_some()
@@ -77,30 +72,23 @@ impl Wanted {
             text.as_ref().is_none_or(|text| text.chars().count() <= max)
         };
         let likes = self.likes.as_deref().unwrap_or_default();
-        let wrong = if !fits(&self.name, NAME_CHARS_MAX) {
-            Some("name")
-        } else if !fits(&self.system_prompt, PROMPT_CHARS_MAX) {
-            Some("system_prompt")
-        } else if !fits(&self.greeting, GREETING_CHARS_MAX) {
-            Some("greeting")
-        } else if likes.len() > LIKES_MAX
-            || likes
-                .iter()
-                .any(|like| like.chars().count() > LIKE_CHARS_MAX)
-        {
-            Some("likes")
-        } else {
-            None
-        };
-        match wrong {
-            Some(field) => Err(Problem::refused(
-                "too_long",
-                format!("'{field}' is longer than it may be"),
-            )
-            .with("field", field)),
-            None if is_blank(&self.name) || is_blank(&self.system_prompt) => Err(nameless()),
-            None => Ok(()),
+        let like_fits = |like: &String| like.chars().count() <= LIKE_CHARS_MAX;
+        let likes_fit = likes.len() <= LIKES_MAX && likes.iter().all(like_fits);
+        for (field, is_short_enough) in [
+            ("name", fits(&self.name, NAME_CHARS_MAX)),
+            ("system_prompt", fits(&self.system_prompt, PROMPT_CHARS_MAX)),
+            ("greeting", fits(&self.greeting, GREETING_CHARS_MAX)),
+            ("likes", likes_fit),
+        ] {
+            if !is_short_enough {
+                let detail = format!("'{field}' is longer than it may be");
+                return Err(Problem::refused("too_long", detail).with("field", field));
+            }
         }
+        if is_blank(&self.name) || is_blank(&self.system_prompt) {
+            return Err(nameless());
+        }
+        Ok(())
     }
 
     /// Writes the requested fields into a card's JSON, leaving omitted fields unchanged.
@@ -158,11 +146,8 @@ pub(super) async fn check_fit(
     card: &Arc<Card>,
 ) -> Result<(), Problem> {
     let character = Arc::new(world.newcomer(card.slug(), card.slug(), card));
-    let overflow = app
-        .options
-        .completion
-        .persona_overflow(&world.name, character)
-        .await;
+    let completion = &app.options.completion;
+    let overflow = completion.persona_overflow(&world.name, character).await;
     overflow.map_or(Ok(()), |PersonaOverflow { tokens, tokens_max }| {
         let detail = format!(
             "the persona has about {tokens} tokens, and the model here has room for {tokens_max} beside a talk: \

@@ -6,6 +6,7 @@ use super::json::{LastWords, LineList, SessionList, SessionShape, with_help};
 use crate::api::{cursor, limit};
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, Query};
+use crate::json::List;
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
@@ -50,16 +51,11 @@ async fn my_sessions(
 ) -> Result<Json<SessionList>, Problem> {
     let mut list = listed(&app, person.account.0, &query).await?;
     let latest = |one: &SessionShape| {
-        (
-            ConversationId(one.id),
-            one.lines.saturating_sub(LastWords::AMONG),
-        )
+        let after = one.lines.saturating_sub(LastWords::AMONG);
+        (ConversationId(one.id), after)
     };
-    let lines = app
-        .options
-        .store
-        .lines_since(&list.items.iter().map(latest).collect::<Vec<_>>())
-        .await?;
+    let latest: Vec<_> = list.items.iter().map(latest).collect();
+    let lines = app.options.store.lines_since(&latest).await?;
     for session in &mut list.items {
         let last = lines
             .iter()
@@ -79,32 +75,18 @@ async fn listed(app: &AppState, owner: Uuid, query: &ListQuery) -> Result<Sessio
             Some((world.name.clone(), character.slug.clone()))
         })
     });
-    let filter = match with {
+    if matches!(with, Some(None)) {
         // No character here has this id.
-        Some(None) => {
-            return Ok(SessionList {
-                items: Vec::new(),
-                next_cursor: None,
-            });
-        }
-        with => SessionFilter {
-            owner,
-            with: with.flatten(),
-        },
-    };
+        return Ok(SessionList::default());
+    }
+    let with = with.flatten();
+    let filter = SessionFilter { owner, with };
     let after = query.cursor.as_deref().map(cursor).transpose()?;
-    let page = app
-        .options
-        .store
-        .sessions(&filter, after, limit(query.limit)?)
-        .await?;
-    let items = page.items.into_iter();
-    Ok(SessionList {
-        items: items
-            .map(|session| SessionShape::of(session, &app.options.worlds))
-            .collect(),
-        next_cursor: page.next.map(|cursor| cursor.to_string()),
-    })
+    let store = &app.options.store;
+    let page = store.sessions(&filter, after, limit(query.limit)?).await?;
+    let shape = |session| SessionShape::of(session, &app.options.worlds);
+    let List { items, next_cursor } = List::mapped(page, shape);
+    Ok(SessionList { items, next_cursor })
 }
 
 #[derive(Debug, Default, Deserialize, IntoParams)]
@@ -214,11 +196,10 @@ async fn delete_session(
         Some(chat) => chat.delete(account, id).await?,
         None => app.options.store.delete_session(id, account).await?,
     };
-    if deleted {
-        Ok(StatusCode::NO_CONTENT)
-    } else {
-        Err(unknown(id))
+    if !deleted {
+        return Err(unknown(id));
     }
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Loads one of the person's sessions. Somebody else's session is reported as unknown.

@@ -1,6 +1,6 @@
 //! An answer as the body of a response.
 
-use super::awaited::Awaited;
+use super::awaited::AwaitedAnswer;
 use super::seat::Seat;
 use super::stream;
 use crate::api::chat::json::{LineShape, with_help};
@@ -35,7 +35,11 @@ pub(super) struct AnsweredLine {
 }
 
 /// Waits for the answer, or streams it as it is written.
-pub(super) async fn respond(mut seat: Seat, mut awaited: Awaited, is_streamed: bool) -> Response {
+pub(super) async fn respond(
+    mut seat: Seat,
+    mut awaited: AwaitedAnswer,
+    is_streamed: bool,
+) -> Response {
     if is_streamed {
         return stream::respond(seat, Some(awaited));
     }
@@ -48,13 +52,9 @@ pub(super) async fn respond(mut seat: Seat, mut awaited: Awaited, is_streamed: b
     };
     // On timeout, the answer is reported as still pending.
     let _ = tokio::time::timeout(WAIT_MAX, waiting).await;
-    let (status, state) = if awaited.is_over {
-        (StatusCode::OK, awaited.state)
-    } else {
-        (
-            StatusCode::ACCEPTED,
-            awaited.state.or(Some(AnswerState::Writing)),
-        )
+    let (status, state) = match awaited.state {
+        state if awaited.is_over => (StatusCode::OK, state),
+        state => (StatusCode::ACCEPTED, state.or(Some(AnswerState::Writing))),
     };
     let mut line = with_help(&seat.chat.worlds, &seat.joined.session, vec![awaited.line]);
     let exchange = AnsweredLine {

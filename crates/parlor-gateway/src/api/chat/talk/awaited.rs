@@ -10,7 +10,7 @@ use parlor_ports::chat::{SessionNotice, SessionUpdate};
 const AROUND: u32 = 16;
 
 /// What a request waits for.
-pub(super) struct Awaited {
+pub(super) struct AwaitedAnswer {
     /// The line that is answered, or rewritten.
     pub(super) line: SessionLine,
     /// The ids of the answers to earlier lines.
@@ -22,7 +22,7 @@ pub(super) struct Awaited {
     pub(super) is_over: bool,
 }
 
-impl Awaited {
+impl AwaitedAnswer {
     /// Waits for the next revision of one of the character's lines.
     pub(super) fn change_of(line: SessionLine) -> Self {
         Self {

@@ -1,7 +1,7 @@
 //! Operations on a single line of a talk.
 
 use super::answer::{self, AnsweredLine};
-use super::awaited::Awaited;
+use super::awaited::AwaitedAnswer;
 use super::seat::Seat;
 use super::stream;
 use crate::api::chat::json::{LineShape, SessionShape, with_help};
@@ -51,10 +51,8 @@ pub(super) async fn command(
     command: SessionCommand,
 ) -> Result<CommandResult, Problem> {
     let visitor = chat.visitor(person).await?;
-    Ok(chat
-        .chat
-        .command(&visitor, session, (chat.ids)(), command)
-        .await?)
+    let done = chat.chat.command(&visitor, session, (chat.ids)(), command);
+    Ok(done.await?)
 }
 
 /// How a line is to change: give one of the two.
@@ -125,13 +123,8 @@ async fn delete_line(
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
 ) -> Result<StatusCode, Problem> {
-    command(
-        &chat,
-        &person,
-        session,
-        SessionCommand::Edit(line, LineEdit::Delete),
-    )
-    .await?;
+    let delete = SessionCommand::Edit(line, LineEdit::Delete);
+    command(&chat, &person, session, delete).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -167,14 +160,8 @@ async fn regenerate_line(
     JsonBody(wish): JsonBody<AnswerWish>,
 ) -> Result<Response, Problem> {
     let is_streamed = stream::is_wanted(wish.stream, &headers);
-    ask(
-        &chat,
-        &person,
-        session,
-        SessionCommand::Regenerate(line),
-        is_streamed,
-    )
-    .await
+    let command = SessionCommand::Regenerate(line);
+    ask(&chat, &person, session, command, is_streamed).await
 }
 
 /// Have the character go on with a line of theirs
@@ -199,14 +186,8 @@ async fn continue_line(
     JsonBody(wish): JsonBody<AnswerWish>,
 ) -> Result<Response, Problem> {
     let is_streamed = stream::is_wanted(wish.stream, &headers);
-    ask(
-        &chat,
-        &person,
-        session,
-        SessionCommand::Continue(line),
-        is_streamed,
-    )
-    .await
+    let command = SessionCommand::Continue(line);
+    ask(&chat, &person, session, command, is_streamed).await
 }
 
 /// Asks the character to write, and waits for the result.
@@ -218,13 +199,11 @@ async fn ask(
     is_streamed: bool,
 ) -> Result<Response, Problem> {
     let seat = Seat::take(chat, person, session, None, is_streamed).await?;
-    let awaited = match chat
-        .chat
-        .command(&seat.visitor, session, (chat.ids)(), command)
-        .await?
-    {
-        CommandResult::Answering(line) => Awaited::answer_to(line, &seat).await?,
-        CommandResult::Rewriting(line) => Awaited::change_of(line),
+    let id = (chat.ids)();
+    let done = chat.chat.command(&seat.visitor, session, id, command);
+    let awaited = match done.await? {
+        CommandResult::Answering(line) => AwaitedAnswer::answer_to(line, &seat).await?,
+        CommandResult::Rewriting(line) => AwaitedAnswer::change_of(line),
         _ => return Err(Problem::internal()),
     };
     Ok(answer::respond(seat, awaited, is_streamed).await)
@@ -247,11 +226,9 @@ async fn branch_session(
     State(chat): State<ChatEndpoint>,
     LinePath(session, line): LinePath,
 ) -> Result<(StatusCode, Json<SessionShape>), Problem> {
-    match command(&chat, &person, session, SessionCommand::Branch(line)).await? {
-        CommandResult::Branched(branch) => Ok((
-            StatusCode::CREATED,
-            Json(SessionShape::of(branch, &chat.worlds)),
-        )),
-        _ => Err(Problem::internal()),
-    }
+    let branch = match command(&chat, &person, session, SessionCommand::Branch(line)).await? {
+        CommandResult::Branched(branch) => SessionShape::of(branch, &chat.worlds),
+        _ => return Err(Problem::internal()),
+    };
+    Ok((StatusCode::CREATED, Json(branch)))
 }

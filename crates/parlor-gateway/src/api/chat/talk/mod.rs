@@ -17,7 +17,7 @@ use crate::state::AppState;
 use crate::ws::client_frame::{FrameMistake, checked};
 use crate::ws::endpoint::{ChatEndpoint, first_words};
 use answer::AnsweredLine;
-use awaited::Awaited;
+use awaited::AwaitedAnswer;
 use axum::extract::State;
 use axum::handler::Handler;
 use axum::http::{HeaderMap, StatusCode};
@@ -162,7 +162,7 @@ async fn say(
         .chat
         .say(seat.joined.seat, &seat.visitor, id, content)
         .await?;
-    let awaited = Awaited::answer_to(line, &seat).await?;
+    let awaited = AwaitedAnswer::answer_to(line, &seat).await?;
     Ok(answer::respond(seat, awaited, is_streamed).await)
 }
 

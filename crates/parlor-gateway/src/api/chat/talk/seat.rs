@@ -24,14 +24,8 @@ impl Seat {
         character: &Slug,
     ) -> Result<Self, Problem> {
         let wish = SessionChoice::New(ConversationId((chat.ids)()));
-        Self::join(
-            chat,
-            person,
-            (world.clone(), character.clone()),
-            wish,
-            false,
-        )
-        .await
+        let partner = (world.clone(), character.clone());
+        Self::join(chat, person, partner, wish, false).await
     }
 
     /// Takes a seat in one of the person's own sessions. They already have the lines up to `after`.
@@ -57,11 +51,8 @@ impl Seat {
         pieces: bool,
     ) -> Result<Self, Problem> {
         let visitor = chat.visitor(person).await?;
-        let is_known = chat
-            .worlds
-            .get(&world)
-            .is_some_and(|world| world.character(&character).is_some());
-        if !is_known {
+        let known = chat.worlds.get(&world);
+        if known.is_none_or(|world| world.character(&character).is_none()) {
             chat.chat.look_for_newcomers().await;
         }
         let request = JoinRequest {

@@ -1,7 +1,8 @@
 //! The frames of a session as server-sent events.
 
-use super::awaited::Awaited;
+use super::awaited::AwaitedAnswer;
 use super::seat::Seat;
+use crate::api::events::{EVENT_STREAM, EVENT_STREAM_HEADERS};
 use crate::ws::narrator::Narrator;
 use axum::body::Body;
 use axum::http::{HeaderMap, header};
@@ -13,7 +14,6 @@ use std::convert::Infallible;
 use std::time::{Duration, Instant};
 use tokio::time::timeout;
 
-const EVENT_STREAM: &str = "text/event-stream";
 /// After this much silence, a comment is sent to keep the stream alive.
 const KEEP_ALIVE: Duration = Duration::from_secs(10);
 const COMMENT: &str = ":\n\n";
@@ -30,52 +30,39 @@ struct SessionStream {
     seat: Seat,
     narrator: Narrator,
     /// The stream ends once this answer is complete.
-    awaited: Option<Awaited>,
+    awaited: Option<AwaitedAnswer>,
     heard_at: Instant,
 }
 
 /// Streams the lines that the seat missed, then its live updates.
-pub(super) fn respond(mut seat: Seat, awaited: Option<Awaited>) -> Response {
+pub(super) fn respond(mut seat: Seat, awaited: Option<AwaitedAnswer>) -> Response {
     let session = &seat.joined.session;
-    let crisis = seat
-        .chat
-        .worlds
-        .get(&session.world)
-        .and_then(|world| world.crisis.clone());
+    let world = seat.chat.worlds.get(&session.world);
+    let crisis = world.and_then(|world| world.crisis.clone());
     let mut narrator = Narrator::new(session.id, crisis, true);
     let mut known = std::mem::take(&mut seat.joined.missed);
     if let Some(awaited) = &awaited
         && awaited.line.role == SpeakerRole::User
         && awaited.line.order <= session.lines
     {
-        known.extend(
-            [awaited.line.clone()]
-                .into_iter()
-                .chain(awaited.answer.clone()),
-        );
+        known.push(awaited.line.clone());
+        known.extend(awaited.answer.clone());
     }
     let known = known
         .into_iter()
         .map(|line| events(&mut narrator, &SessionUpdate::Line(line)));
     let first = format!("{COMMENT}{}", known.collect::<String>());
-    let heard_at = Instant::now();
-    let rest = stream::unfold(
-        SessionStream {
-            seat,
-            narrator,
-            awaited,
-            heard_at,
-        },
-        |mut rest| async { rest.next().await.map(|text| (text, rest)) },
-    );
+    let live = SessionStream {
+        seat,
+        narrator,
+        awaited,
+        heard_at: Instant::now(),
+    };
+    let rest = stream::unfold(live, |mut rest| async {
+        rest.next().await.map(|text| (text, rest))
+    });
     let body = stream::iter([first]).chain(rest).map(Ok::<_, Infallible>);
-    let headers = [
-        (header::CONTENT_TYPE.as_str(), EVENT_STREAM),
-        (header::CACHE_CONTROL.as_str(), "no-store"),
-        // Asks proxies like nginx not to buffer events.
-        ("x-accel-buffering", "no"),
-    ];
-    (headers, Body::from_stream(body)).into_response()
+    (EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response()
 }
 
 impl SessionStream {

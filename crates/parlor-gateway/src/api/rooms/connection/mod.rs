@@ -35,7 +35,6 @@ pub(crate) fn router(app: AppState) -> Router {
     Router::new().route(ROUTE, get(enter)).with_state(app)
 }
 
-/// The query parameters.
 #[derive(Debug, Deserialize)]
 struct RoomQuery {
     token: Option<String>,
@@ -58,13 +57,8 @@ async fn enter(
     let Ok(upgrade) = upgrade else {
         return Problem::websocket_required().into_response();
     };
-    let person = handshake::person(
-        &app.auth,
-        ROUTE,
-        (&method, &headers),
-        query.token.as_deref(),
-    )
-    .await;
+    let token = query.token.as_deref();
+    let person = handshake::person(&app.auth, ROUTE, (&method, &headers), token).await;
     let limits = app.options.limits;
     handshake::bounded(upgrade, limits.text_bytes_max).on_upgrade(move |socket| async move {
         match (person, id.parse(), app.options.rooms.clone()) {
@@ -72,12 +66,8 @@ async fn enter(
                 welcome(app, rooms, socket, person, (id, query)).await
             }
             (person, ..) => {
-                close(
-                    socket,
-                    person.err().unwrap_or(CloseReason::NO_ROOM),
-                    limits.chat.send_time_max,
-                )
-                .await
+                let reason = person.err().unwrap_or(CloseReason::NO_ROOM);
+                close(socket, reason, limits.chat.send_time_max).await
             }
         }
     })
@@ -97,9 +87,8 @@ async fn welcome(
         if let Some(invitation) = &query.invite {
             rooms.accept(&visitor, invitation).await?;
         }
-        let connection = rooms
-            .connect(&visitor, id, query.after.as_deref().map(last_line))
-            .await;
+        let after = query.after.as_deref().map(last_line);
+        let connection = rooms.connect(&visitor, id, after).await;
         connection.map(|connection| (visitor, connection))
     };
     let (visitor, connection) = match Box::pin(connecting).await {
@@ -117,14 +106,8 @@ async fn welcome(
         app,
         rooms,
     };
-    let ended = wire
-        .talk(
-            connection,
-            &person,
-            query.after.is_some(),
-            signed_in.ended(),
-        )
-        .await;
+    let (resumed, signed_out) = (query.after.is_some(), signed_in.ended());
+    let ended = wire.talk(connection, &person, resumed, signed_out).await;
     wire.rooms.disconnect(wire.slot).await;
     wire.socket.end(ended).await;
 }
@@ -188,7 +171,7 @@ impl RoomWire {
         };
         self.send(&greeting).await?;
         for line in missed {
-            self.tell_line(line, RoomFrame::line).await?;
+            self.send_line(line, RoomFrame::line).await?;
         }
         drop(room);
         let shutdown = self.app.options.shutdown.clone();
@@ -197,13 +180,13 @@ impl RoomWire {
             tokio::select! {
                 () = shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
                 () = &mut signed_out => return Err(Some(CloseReason::SIGNED_OUT)),
-                update = updates.recv() => self.tell(update.ok_or(CloseReason::SLOW)?).await?,
+                update = updates.recv() => self.send_update(update.ok_or(CloseReason::SLOW)?).await?,
                 incoming = self.socket.next() => match incoming? {
                     Incoming::Text(text) => {
                         // Flush pending updates first, so that a client that sends a lot isn't mistaken for a slow
                         // reader.
                         while let Ok(update) = updates.try_recv() {
-                            self.tell(update).await?;
+                            self.send_update(update).await?;
                         }
                         Box::pin(self.take(&text)).await?;
                     }
@@ -220,25 +203,20 @@ impl RoomWire {
             Err(mistake) => return self.socket.refuse(ServerFrame::from(mistake).text()).await,
         };
         self.socket.understood();
+        let (rooms, session_id) = (&self.rooms, slot.room);
         let done = match frame {
-            RoomClientFrame::Line(line) => self.rooms.say(slot, line).await,
-            RoomClientFrame::Command(command) => self
-                .rooms
-                .command(slot.account, slot.room, command)
-                .await
-                .map(|_| None),
+            RoomClientFrame::Line(line) => rooms.say(slot, line).await,
+            RoomClientFrame::Command(command) => {
+                let done = rooms.command(slot.account, slot.room, command).await;
+                done.map(|_| None)
+            }
             RoomClientFrame::LineCommand(line, command) => {
-                match self
-                    .rooms
-                    .command_line(&self.visitor, slot.room, line, command)
-                    .await
-                {
+                let done = rooms.command_line(&self.visitor, slot.room, line, command);
+                match done.await {
                     Ok(RoomLineResult::Branched(branch)) => {
-                        let (session_id, branch) = (slot.room, branch.id);
-                        return self
-                            .socket
-                            .send(ServerFrame::Branched { session_id, branch }.text())
-                            .await;
+                        let branch = branch.id;
+                        let frame = ServerFrame::Branched { session_id, branch };
+                        return self.socket.send(frame.text()).await;
                     }
                     done => done.map(|_| None),
                 }
@@ -259,88 +237,64 @@ impl RoomWire {
         }
     }
 
-    async fn tell(&mut self, update: RoomUpdate) -> Result<(), Ending> {
+    async fn send_update(&mut self, update: RoomUpdate) -> Result<(), Ending> {
         let session_id = self.slot.room;
-        match update {
+        let text = match update {
             RoomUpdate::Line(line) => {
-                self.tell_line(Arc::unwrap_or_clone(line), RoomFrame::line)
-                    .await
+                let line = Arc::unwrap_or_clone(line);
+                return self.send_line(line, RoomFrame::line).await;
             }
             RoomUpdate::Changed(line) => {
-                self.tell_line(Arc::unwrap_or_clone(line), |line| {
-                    RoomFrame::Changed(line.into())
-                })
-                .await
+                let changed = |line: NamedRoomLine| RoomFrame::Changed(line.into());
+                return self.send_line(Arc::unwrap_or_clone(line), changed).await;
             }
-            RoomUpdate::Rewriting(line) => {
-                let continues = false;
-                self.socket
-                    .send(
-                        ServerFrame::Rewriting {
-                            session_id,
-                            line,
-                            continues,
-                        }
-                        .text(),
-                    )
-                    .await
+            RoomUpdate::Gone => return Err(Some(CloseReason::ROOM_GONE)),
+            RoomUpdate::Piece { .. } | RoomUpdate::RewritePiece(..) if !self.has_pieces => {
+                return Ok(());
             }
+            RoomUpdate::Rewriting(line) => ServerFrame::Rewriting {
+                session_id,
+                line,
+                continues: false,
+            }
+            .text(),
             RoomUpdate::Presence(room) => {
-                self.send(&RoomFrame::Presence {
-                    members: RoomMemberShape::all(&room),
-                })
-                .await
+                let members = RoomMemberShape::all(&room);
+                RoomFrame::Presence { members }.text(session_id)
             }
             RoomUpdate::Typing(seat, from) => {
-                self.send(&RoomFrame::Typing { from: &from, seat }).await
+                RoomFrame::Typing { from: &from, seat }.text(session_id)
             }
-            RoomUpdate::Piece { .. } | RoomUpdate::RewritePiece(..) if !self.has_pieces => Ok(()),
-            RoomUpdate::RewritePiece(line, text) => {
-                let content = &text;
-                self.socket
-                    .send(
-                        ServerFrame::RewriteDelta {
-                            session_id,
-                            line,
-                            content,
-                        }
-                        .text(),
-                    )
-                    .await
+            RoomUpdate::RewritePiece(line, text) => ServerFrame::RewriteDelta {
+                session_id,
+                line,
+                content: &text,
             }
+            .text(),
             RoomUpdate::Piece {
                 speaker: (seat, from),
                 answers,
                 text,
-            } => {
-                self.send(&RoomFrame::Delta {
-                    from: &from,
-                    seat,
-                    answers,
-                    content: &text,
-                })
-                .await
+            } => RoomFrame::Delta {
+                from: &from,
+                seat,
+                answers,
+                content: &text,
             }
-            RoomUpdate::Status(state, over) => {
-                let message = state_in_words(state);
-                self.socket
-                    .send(
-                        ServerFrame::Status {
-                            session_id,
-                            state,
-                            message,
-                            over,
-                        }
-                        .text(),
-                    )
-                    .await
+            .text(session_id),
+            RoomUpdate::Status(state, over) => ServerFrame::Status {
+                session_id,
+                state,
+                message: state_in_words(state),
+                over,
             }
-            RoomUpdate::Gone => Err(Some(CloseReason::ROOM_GONE)),
-        }
+            .text(),
+        };
+        self.socket.send(text).await
     }
 
     /// Sends a line, followed by crisis help if this person's own line speaks of a crisis.
-    async fn tell_line(
+    async fn send_line(
         &mut self,
         named: NamedRoomLine,
         frame: fn(NamedRoomLine) -> RoomFrame<'static>,
@@ -355,10 +309,8 @@ impl RoomWire {
             .flatten();
         let language =
             world.and_then(|world| world.crisis.as_ref()?.recognise(&line.text).cloned());
-        let (answers, language) = (
-            line.id,
-            language.filter(|_| self.help_shown.is_due(line.order)),
-        );
+        let language = language.filter(|_| self.help_shown.is_due(line.order));
+        let answers = line.id;
         self.send(&frame(named)).await?;
         let Some(language) = language else {
             return Ok(());

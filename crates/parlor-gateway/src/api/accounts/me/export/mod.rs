@@ -137,10 +137,8 @@ impl ExportWriter {
             self.item(&CheckInShape::from(kept));
         }
         self.begin("usage");
-        for usage in store
-            .person_usage(Some(owner.0), NaiveDate::default())
-            .await?
-        {
+        let ever = NaiveDate::default();
+        for usage in store.person_usage(Some(owner.0), ever).await? {
             self.item(&PersonDayUsage::of(usage, &username));
         }
         self.begin("rooms");
@@ -183,12 +181,10 @@ impl ExportWriter {
     /// Writes the person's rooms, including those in which they no longer have a seat.
     async fn rooms(&mut self, account: Uuid) -> Result<(), ExportError> {
         for room in self.store.rooms_of(account, u32::MAX).await? {
-            let shape = RoomShape::of(&room, account);
-            let shape = if room.seat_of(account).is_some() {
-                shape
-            } else {
-                shape.without_news()
-            };
+            let mut shape = RoomShape::of(&room, account);
+            if room.seat_of(account).is_none() {
+                shape = shape.without_news();
+            }
             self.open_last_list(&ExportedRoom {
                 room: shape,
                 lines: Vec::new(),
@@ -248,12 +244,9 @@ impl ExportWriter {
     }
 
     async fn lines(&mut self, session: &Session) -> Result<(), ExportError> {
-        let mut after = 0;
+        let (store, mut after) = (self.store.clone(), 0);
         loop {
-            let lines = self
-                .store
-                .session_lines(session.id, after, READ_AT_ONCE)
-                .await?;
+            let lines = store.session_lines(session.id, after, READ_AT_ONCE).await?;
             let Some(last) = lines.last() else {
                 return Ok(());
             };
