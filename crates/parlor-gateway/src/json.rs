@@ -13,13 +13,13 @@ use std::collections::BTreeMap;
 use utoipa::ToSchema;
 use uuid::Uuid;
 
-/// A part of a list.
+/// One page of a list.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct List<T> {
     /// The items.
     pub items: Vec<T>,
-    /// Gives the next part as `cursor`; null at the end.
+    /// Pass it as `cursor` to get the next page; null on the last page.
     #[schema(required = true)]
     pub next_cursor: Option<String>,
 }
@@ -53,8 +53,8 @@ impl<T> FromIterator<T> for List<T> {
     }
 }
 
-/// What sort of conversation it is: two talk, gossip behind somebody's back, several talk, what
-/// happens at a place, public posts, a person talks with a character.
+/// The kind of a conversation: two characters (`duet`), gossip behind somebody's back (`side`), several characters
+/// (`group`), events at a place (`scene`), public posts (`feed`), or a person and a character (`session`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ConversationKind {
@@ -66,7 +66,7 @@ pub enum ConversationKind {
     Session,
 }
 
-/// Whether more may be said.
+/// Whether a conversation is still going on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "UPPERCASE")]
 pub enum ConversationStatus {
@@ -74,7 +74,7 @@ pub enum ConversationStatus {
     Closed,
 }
 
-/// Said to the others, a comment from outside, or what happened at a place.
+/// Said to the others (`line`), a comment from outside (`aside`), or an event at a place (`scene`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum MessageKind {
@@ -105,7 +105,7 @@ pub struct Conversation {
     pub id: Uuid,
     /// The world's slug.
     pub world: String,
-    /// What sort it is.
+    /// Its kind.
     pub kind: ConversationKind,
     /// The conversation that a side thread branched off from.
     #[schema(required = true)]
@@ -117,7 +117,7 @@ pub struct Conversation {
     /// What it is about.
     #[schema(required = true)]
     pub topic: Option<String>,
-    /// Exchanges so far; a side thread goes on from its parent's count.
+    /// Exchanges so far; a side thread continues its parent's count.
     pub exchanges: u32,
     /// When it was opened.
     pub created_at: DateTime<Utc>,
@@ -164,7 +164,7 @@ pub struct Message {
     pub sentiment: f64,
     /// For hearsay: who told it, then who told them, back to who said it first.
     pub heard_from: Vec<String>,
-    /// Another dialect than the one asked for has spoken.
+    /// True if a fallback dialect wrote it instead of the requested one.
     pub fallback: bool,
     /// When it was said.
     pub created_at: DateTime<Utc>,
@@ -185,7 +185,7 @@ pub struct Message {
 pub struct World {
     /// Its slug.
     pub name: String,
-    /// Its name for people.
+    /// Its display name.
     pub title: String,
     /// One sentence about it.
     pub about: String,
@@ -196,7 +196,7 @@ pub struct World {
     pub paused: bool,
     /// The pause between lines: `0`, `500ms`, `1s`, ..
     pub pace: String,
-    /// Slugs of the cast, as far as the caller may find them.
+    /// Slugs of the characters that the caller may see.
     pub characters: Vec<String>,
     /// Names of the mechanics that are switched on.
     pub mechanics: Vec<String>,
@@ -206,15 +206,15 @@ pub struct World {
     pub stage: Stage,
     /// The first lines of a talk need no account: see `POST /guests`.
     pub guests: bool,
-    /// How one talks with a character of it; null where one can't.
+    /// How people talk with its characters; null if they can't.
     #[schema(required = true)]
     pub talk: Option<TalkKind>,
     /// Its names on the bus.
     pub routing: Routing,
     /// `GET` paths that start a conversation.
     pub aliases: Vec<String>,
-    /// The language models that characters speak through (`gemini:gemini-3.5-flash-lite`); null where
-    /// everybody speaks scripted lines.
+    /// The language models that characters speak through (`gemini:gemini-3.5-flash-lite`); null if everybody speaks
+    /// scripted lines.
     #[schema(required = true)]
     pub model: Option<String>,
     /// The caller may pause it, set its pace and close its conversations.
@@ -273,7 +273,7 @@ impl TalkKind {
 /// A world's names on the bus.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Routing {
-    /// Whose inboxes: `character`, `conversation`, `place` or `shared`.
+    /// What has an inbox: `character`, `conversation`, `place` or `shared`.
     #[schema(value_type = String)]
     pub inbox: InboxKind,
     /// The exchange.
@@ -282,7 +282,7 @@ pub struct Routing {
     pub queue: String,
     /// Template of the routing key.
     pub key: String,
-    /// The inbox of what characters answer to people who talk with them; null where nobody can.
+    /// The inbox for characters' answers to people; null in a world without chats.
     #[schema(required = true)]
     pub answers: Option<String>,
 }
@@ -317,14 +317,14 @@ pub struct Character {
     /// Who they are, for visitors.
     #[schema(required = true)]
     pub about: Option<String>,
-    /// By which `/me/sessions` finds them; null in a world without chats.
+    /// The id to use with `/me/sessions`; null in a world without chats.
     #[schema(required = true)]
     pub id: Option<Uuid>,
     /// Big Five traits, each 0 to 1.
     pub traits: BTreeMap<String, f64>,
     /// What they like to talk about.
     pub likes: Vec<String>,
-    /// Sayings of theirs.
+    /// Their catchphrases.
     pub catchphrases: Vec<String>,
     /// The text generator that speaks for them.
     pub dialect: String,
@@ -332,7 +332,7 @@ pub struct Character {
     pub origin: Origin,
     /// There is a picture of them, at `/api/worlds/{world}/characters/{slug}/picture`.
     pub picture: bool,
-    /// A living role acts for them.
+    /// True if a running role acts for them.
     pub present: bool,
 }
 
@@ -530,7 +530,7 @@ impl From<model::Message> for SyncLine {
     }
 }
 
-/// A move: some go from one place to another in one message. Also the data of `characters.moved`.
+/// A move: one message that takes characters from one place to another. Also the data of `characters.moved`.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Move {
@@ -540,7 +540,7 @@ pub(crate) struct Move {
     pub(crate) world: String,
     /// The run that it belongs to.
     pub(crate) run: Uuid,
-    /// Which of the groups of the run.
+    /// Its group within the run.
     pub(crate) group: Uuid,
     /// From where (display name); null at the start of a group.
     #[schema(required = true)]
@@ -567,7 +567,7 @@ pub(crate) struct Move {
     pub(crate) scene: String,
     /// Who took part in it (display names).
     pub(crate) took_part: Vec<String>,
-    /// What came of it.
+    /// The outcome.
     pub(crate) consequence: String,
     /// Who decided: `start`, `script`, `model` or `hand`.
     pub(crate) by: String,
@@ -618,7 +618,7 @@ impl From<model::Move> for Move {
     "outboxDepth": 12, "messagesLost": 0, "liveViewers": 2
 }))]
 pub(crate) struct Stats {
-    /// Messages stored in the last second, as the roles tell.
+    /// Messages stored in the last second, as reported by the roles.
     pub(crate) messages_per_second: f64,
     /// The mean of the last ten seconds.
     #[serde(rename = "messagesPerSecondOver10s")]
@@ -626,15 +626,15 @@ pub(crate) struct Stats {
     /// The mean of the last minute.
     #[serde(rename = "messagesPerSecondOver60s")]
     pub(crate) messages_per_second_over_60s: f64,
-    /// Conversations that go on.
+    /// Active conversations.
     pub(crate) conversations_active: u32,
-    /// Conversations that are over.
+    /// Closed conversations.
     pub(crate) conversations_closed: u32,
-    /// There are more than these: counting stops at 100,000.
+    /// True if there are more than these: counting stops at 100,000.
     pub(crate) conversations_at_least: bool,
-    /// Envelopes that are still to be sent, or on their way where the bus keeps nothing.
+    /// Envelopes that are still to be sent, or in transit on a bus that stores nothing.
     pub(crate) outbox_depth: u64,
-    /// Messages that are gone with the process that had them in hand.
+    /// Messages that were lost with the process that was handling them.
     pub(crate) messages_lost: u64,
     /// Live-event readers of this gateway.
     pub(crate) live_viewers: usize,

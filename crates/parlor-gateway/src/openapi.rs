@@ -20,7 +20,7 @@ use utoipa_axum::router::UtoipaMethodRouter;
     info(
         title = "Parlor",
         description = "Worlds of AI characters. Every error is a problem (RFC 9457) with a stable \
-            `code`: 400 where the request is malformed, 422 where it is well formed but can't be \
+            `code`: 400 if the request is malformed, 422 if it is well formed but can't be \
             carried out. Lists are `{\"items\": [..], \"nextCursor\": ..}`, times RFC 3339 in UTC."
     ),
     components(schemas(
@@ -42,7 +42,7 @@ use utoipa_axum::router::UtoipaMethodRouter;
         (name = "events", description = "What happens, live"),
         (name = "chatroom", description = "What your companions say among themselves, and how they are"),
         (name = "feeds", description = "What bots post for anybody to read"),
-        (name = "journeys", description = "Who is where, and how they came there"),
+        (name = "journeys", description = "Who is where, and how they got there"),
         (name = "operation", description = "For those who run the server"),
     )
 )]
@@ -183,9 +183,7 @@ fn trigger(alias: &str) -> Operation {
     OperationBuilder::new()
         .tag("conversations")
         .operation_id(Some(format!("trigger{}", alias.replace('/', "-"))))
-        .summary(Some(
-            "Start a conversation between two whom the dice choose",
-        ))
+        .summary(Some("Start a conversation between two random characters"))
         .response("202", accepted)
         .response("401", problem("`sign_in_required`"))
         .response("403", problem("`cross_site`"))
@@ -213,7 +211,7 @@ fn add_common(operation: &mut Operation) {
         ("500", "`internal`"),
         (
             "503",
-            "`unavailable`: something behind the server is away; `retry-after` says when to ask again",
+            "`unavailable`: a service behind the server is down; `retry-after` says when to try again",
         ),
     ] {
         operation

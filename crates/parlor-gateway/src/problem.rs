@@ -46,7 +46,7 @@ struct Details {
     /// Stable name of the problem, for programs.
     #[schema(value_type = String)]
     code: &'static str,
-    /// What is wrong here and how to mend it, for people.
+    /// What is wrong and how to fix it, for people.
     detail: String,
     /// More facts by name (`limit`, `cast`, `didYouMean`).
     #[serde(flatten)]
@@ -189,10 +189,12 @@ impl IntoResponse for Problem {
 impl From<PortError> for Problem {
     fn from(error: PortError) -> Self {
         if error.is_retryable() {
-            tracing::warn!(error = %error, "a port is away");
-            Self::unavailable("a service that this needs is away: try again in a moment")
+            tracing::warn!(error = %error, "a port is unavailable");
+            Self::unavailable(
+                "a service that this request needs is unavailable: try again in a moment",
+            )
         } else {
-            tracing::error!(error = %error, "a port failed for good");
+            tracing::error!(error = %error, "a port failed permanently");
             Self::internal()
         }
     }

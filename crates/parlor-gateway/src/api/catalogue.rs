@@ -39,43 +39,43 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ImportQuery {
-    /// Slug of the world; the first of the server where it is left out.
+    /// Slug of the world. Defaults to the server's first world.
     world: Option<String>,
-    /// By which slug the character is to be found; made from the name where it is left out.
+    /// The character's slug. Derived from the name if omitted.
     #[serde(rename = "as")]
     slug: Option<String>,
-    /// The card may take the place of the character with this slug, or else with its name.
+    /// Allows the card to replace the character with this slug, or else with its name.
     replace: Option<bool>,
 }
 
-/// A character has come in.
+/// An imported character.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(example = json!({"world": "friends", "slug": "marla-quince", "name": "Marla Quince",
     "replaced": false, "warnings": []}))]
 pub(crate) struct Imported {
     /// Slug of the world.
     world: String,
-    /// By which the character is found there.
+    /// The character's slug in that world.
     slug: String,
     /// Display name.
     name: String,
-    /// It took the place of an earlier one.
+    /// True if it replaced an earlier character.
     replaced: bool,
-    /// What of the card is not used, and why.
+    /// Which parts of the card are not used, and why.
     warnings: Vec<String>,
 }
 
-/// Bring in a character
+/// Import a character card
 ///
-/// The body is a character card as it is: JSON of version 1, 2 or 3, a PNG picture that carries one, or
-/// a CHARX archive, 32 MiB at most. The character joins the cast of all servers on the store within a
-/// second or two. Nobody who is there is replaced without `replace=true`.
+/// The body is a character card as it is: JSON of version 1, 2 or 3, a PNG picture that carries one, or a CHARX
+/// archive, 32 MiB at most. The character joins the cast of all servers on the store within a second or two. An
+/// existing character is only replaced with `replace=true`.
 #[utoipa::path(post, path = "/api/characters/import", tag = "worlds",
     params(ImportQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
-        description = "The card, whatever its content type says."),
+        description = "The card; its content type is ignored."),
     responses(
-        (status = 200, body = Imported, description = "It took the place of an earlier one."),
+        (status = 200, body = Imported, description = "It replaced an earlier character."),
         (status = 201, body = Imported, description = "It is new."),
         (status = 400, description = "`invalid_card`"),
         (status = 404, description = "`unknown_world`"),
@@ -92,7 +92,7 @@ async fn import(
     let world = match &query.world {
         Some(name) => app.world(name)?,
         None => worlds.first().cloned().ok_or_else(|| {
-            Problem::not_found("unknown_world", "this server has no world to come to")
+            Problem::not_found("unknown_world", "this server has no world to import into")
         })?,
     };
     let most = RequestLimits {
@@ -167,11 +167,11 @@ fn refused(error: CardImportError) -> Problem {
     Problem::conflict("name_taken", format!("{error}: {remedy}"))
 }
 
-/// Let a character go
+/// Remove a character from a world
 ///
-/// Takes somebody out of the world's catalogue, and so out of the cast; conversations in which they
-/// take part are closed. Who is in the world's file stays. A character that somebody made is taken out by an
-/// administrator alone, and the server's log says whose it was.
+/// Removes a character from the world's catalogue, and so from the cast, and closes their conversations. Characters of
+/// the world's file can't be removed. Only an administrator may remove a character that a user made, and the server
+/// logs whose it was.
 #[utoipa::path(delete, path = "/api/worlds/{world}/characters/{slug}", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
@@ -236,7 +236,7 @@ async fn kept(
         return Err(Problem::conflict(
             "several_characters",
             format!(
-                "several people have a '{text}' of their own: name one by the id ('parlor card list' tells)"
+                "several people have a '{text}' of their own: name one by the id ('parlor card list' shows it)"
             ),
         ));
     }
@@ -263,7 +263,7 @@ fn casts_change(app: &AppState) -> Result<(), Problem> {
     responses(
         (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
             description = "The picture of their card, or their face beside the world's file."),
-        (status = 304, description = "It is the one whose `ETag` the caller has."),
+        (status = 304, description = "Not modified: the caller's `ETag` matches."),
         (status = 404, description = "`unknown_character`, `no_picture`"),
         WorldErrors,
     ))]

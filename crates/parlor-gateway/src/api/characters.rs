@@ -28,7 +28,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(character_moods))
 }
 
-/// A character, with what can be told from the latest lines that they said, heard or overheard.
+/// A character, with what follows from the latest lines that they said, heard or overheard.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub(crate) struct CharacterDetail {
     #[serde(flatten)]
@@ -36,13 +36,13 @@ pub(crate) struct CharacterDetail {
     /// How they feel: -1 (furious) to 1 (delighted); null when nothing is known.
     #[schema(required = true, minimum = -1.0, maximum = 1.0)]
     mood: Option<f64>,
-    /// How they stand to others; who was spoken with last comes first.
+    /// Their bonds with others, most recent first.
     bonds: Vec<Bond>,
-    /// What they said, heard or overheard of late, newest first, at most 20.
+    /// What they said, heard or overheard recently, newest first, at most 20.
     recent: Vec<Message>,
 }
 
-/// How two characters stand.
+/// The bond between two characters.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Bond {
@@ -51,7 +51,7 @@ pub(crate) struct Bond {
     /// -1 (a grudge) to 1 (a friend).
     #[schema(minimum = -1.0, maximum = 1.0)]
     affinity: f64,
-    /// Lines between them that were looked at.
+    /// The number of lines between them that this is based on.
     lines: u32,
     /// When the latest of them was said.
     last_at: DateTime<Utc>,
@@ -59,9 +59,9 @@ pub(crate) struct Bond {
 
 /// A character
 ///
-/// Mood and bonds follow what was said to the character, and by it, in the latest 200 lines that it said, heard
-/// or overheard (of the latest 2,000 of the world): insults hurt, kindness warms, an apology mends. Half of a
-/// mood is left after ten minutes, half of a bond after 14 days.
+/// Mood and bonds follow what was said to the character, and by it, in the latest 200 lines that it said, heard or
+/// overheard (of the latest 2,000 of the world): insults hurt, kindness warms, an apology repairs. Half of a mood is
+/// left after ten minutes, half of a bond after 14 days.
 #[utoipa::path(get, path = "/api/worlds/{world}/characters/{slug}", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
@@ -110,7 +110,8 @@ pub(crate) struct CharacterMood {
 
 /// How characters feel
 ///
-/// Those who take part in the latest 200 lines of the world, by these lines: what was said to them, and by them.
+/// Covers the characters in the world's latest 200 lines. Each mood is computed from what was said to them and by them
+/// in those lines.
 #[utoipa::path(get, path = "/api/worlds/{world}/moods", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = List<CharacterMood>), WorldErrors))]

@@ -32,7 +32,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct SyncQuery {
-    /// Slug of the world; the server's first one where left out.
+    /// Slug of the world. Defaults to the server's first world.
     world: Option<String>,
 }
 

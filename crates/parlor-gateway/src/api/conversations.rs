@@ -32,7 +32,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(close))
 }
 
-/// A wish for a conversation; what is left out is drawn by the world's dice.
+/// A request for a conversation; omitted fields are drawn by the world's dice.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schema(example = json!({"from": "ross", "to": "rachel", "topic": "the dinosaur exhibit"}))]
@@ -213,7 +213,7 @@ async fn derived_key(
     if first != digest {
         return Err(Problem::refused(
             "idempotency_key_reused",
-            "this idempotency key was used for another request: take a new one",
+            "this idempotency key was used for another request: use a new one",
         ));
     }
     Ok(Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes()))
@@ -247,8 +247,7 @@ async fn conversation(
 
 /// Close a conversation
 ///
-/// A line that is on its way is delivered; nothing more is said. Closing a closed one changes
-/// nothing. For who may operate the server.
+/// A line that is on its way is delivered; nothing more is said. Closing a closed one changes nothing. For operators.
 #[utoipa::path(post, path = "/api/conversations/{id}/close", tag = "conversations",
     params(("id" = Uuid, Path, description = "Id of the conversation.")),
     responses(

@@ -43,8 +43,8 @@ pub(crate) struct EventsQuery {
     world: Option<String>,
     /// Only of this conversation.
     conversation: Option<Uuid>,
-    /// Only what came after the event with this id; `Last-Event-ID` goes before it. `0-0` is the
-    /// beginning of everything.
+    /// Only what came after the event with this id; `Last-Event-ID` takes precedence. `0-0` is the beginning of
+    /// everything.
     after: Option<String>,
 }
 
@@ -66,7 +66,7 @@ pub(crate) struct EventsQuery {
 #[utoipa::path(get, path = "/api/events", tag = "events",
     params(
         EventsQuery,
-        ("Last-Event-ID" = Option<String>, Header, description = "Go on after this event."),
+        ("Last-Event-ID" = Option<String>, Header, description = "Resume after this event."),
     ),
     responses(
         (status = 200, body = String, content_type = "text/event-stream", description = "The stream.",

@@ -35,14 +35,13 @@ pub(crate) struct ConversationQuery {
     kind: Option<ConversationKind>,
     /// Side threads of this conversation.
     parent: Option<Uuid>,
-    /// In which somebody of this slug or display name takes part. Then a part may hold fewer items
-    /// than asked for, or none, and yet have a `nextCursor`: 10,000 conversations are looked at for
-    /// each.
+    /// Only those with a participant of this slug or display name. A page may then hold fewer items than requested, or
+    /// none, and still have a `nextCursor`: each request scans 10,000 conversations.
     participant: Option<String>,
-    /// The `nextCursor` of the part before.
+    /// The `nextCursor` of the previous page.
     #[serde(alias = "after")]
     cursor: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -50,7 +49,7 @@ pub(crate) struct ConversationQuery {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct AllConversationsQuery {
-    /// Of this world.
+    /// Only this world (its slug).
     world: Option<String>,
     /// Active or closed ones.
     status: Option<ConversationStatus>,
@@ -58,14 +57,13 @@ pub(crate) struct AllConversationsQuery {
     kind: Option<ConversationKind>,
     /// Side threads of this conversation.
     parent: Option<Uuid>,
-    /// In which somebody of this slug or display name takes part. Then a part may hold fewer items
-    /// than asked for, or none, and yet have a `nextCursor`: 10,000 conversations are looked at for
-    /// each.
+    /// Only those with a participant of this slug or display name. A page may then hold fewer items than requested, or
+    /// none, and still have a `nextCursor`: each request scans 10,000 conversations.
     participant: Option<String>,
-    /// The `nextCursor` of the part before.
+    /// The `nextCursor` of the previous page.
     #[serde(alias = "after")]
     cursor: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -75,7 +73,7 @@ pub(crate) struct AllConversationsQuery {
 /// Of those that the caller may enter; newest first.
 #[utoipa::path(get, path = "/api/conversations", tag = "conversations",
     params(AllConversationsQuery),
-    responses((status = 200, body = List<Conversation>, description = "A part of the list."), WorldErrors))]
+    responses((status = 200, body = List<Conversation>, description = "One page of the list."), WorldErrors))]
 async fn all_conversations(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -152,7 +150,7 @@ fn display_name(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         ConversationQuery,
     ),
-    responses((status = 200, body = List<Conversation>, description = "A part of the list."), WorldErrors))]
+    responses((status = 200, body = List<Conversation>, description = "One page of the list."), WorldErrors))]
 async fn conversations(
     viewer: Viewer,
     State(app): State<AppState>,

@@ -30,25 +30,25 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(look))
 }
 
-/// What there is to see. Both are null where something is going on, or nothing can.
+/// What there is to see. Both are null if something is already going on, or nothing can begin.
 #[derive(Debug, Default, Serialize, ToSchema)]
 struct Sight {
     /// The conversation that has begun.
     #[schema(required = true)]
     began: Option<Uuid>,
-    /// The last good one, where none begins.
+    /// The last good conversation, if none begins.
     #[schema(required = true)]
     replay: Option<Uuid>,
 }
 
 /// Look at a quiet world
 ///
-/// One conversation begins, however many look. No language model is asked for it, unless the world's `when_watched`
-/// is `model`. Where characters travel and nobody has set out yet, a run begins instead.
+/// One conversation begins, however many people look. No language model is asked for it, unless the world's
+/// `when_watched` is `model`. If characters travel and nobody has set out yet, a run begins instead.
 #[utoipa::path(post, path = "/api/worlds/{world}/look", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
-        (status = 200, body = Sight, description = "What came of it."),
+        (status = 200, body = Sight, description = "The outcome."),
         (status = 404, description = "`unknown_world`"),
     ))]
 async fn look(

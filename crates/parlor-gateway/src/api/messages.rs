@@ -25,10 +25,10 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct WorldMessagesQuery {
-    /// The `nextCursor` of the part before.
+    /// The `nextCursor` of the previous page.
     #[serde(alias = "after")]
     cursor: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -41,7 +41,7 @@ pub(crate) struct WorldMessagesQuery {
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
         WorldMessagesQuery,
     ),
-    responses((status = 200, body = List<Message>, description = "A part of the list."), WorldErrors))]
+    responses((status = 200, body = List<Message>, description = "One page of the list."), WorldErrors))]
 async fn world_messages(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -65,7 +65,7 @@ pub(crate) struct ConversationMessagesQuery {
     /// Only what came after: a `nextCursor`, the `order` of a line, or the id of a message.
     #[serde(alias = "cursor")]
     after: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -79,7 +79,7 @@ pub(crate) struct ConversationMessagesQuery {
         ConversationMessagesQuery,
     ),
     responses(
-        (status = 200, body = List<Message>, description = "A part of the list."),
+        (status = 200, body = List<Message>, description = "One page of the list."),
         (status = 400, description = "`invalid_cursor`"),
         (status = 404, description = "`unknown_conversation`"),
         IdErrors,

@@ -37,15 +37,15 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[serde(rename_all = "camelCase")]
 struct CharacterProfile {
     character: Character,
-    /// By which `/me/sessions` finds them; null in a world without chats.
+    /// The id to use with `/me/sessions`; null in a world without chats.
     #[schema(required = true)]
     id: Option<Uuid>,
     /// -1 (furious) to 1 (delighted); null when nothing is known.
     #[schema(required = true, minimum = -1.0, maximum = 1.0)]
     mood: Option<f64>,
-    /// How they stand to others, warmest first.
+    /// Their bonds with others, warmest first.
     likes: Vec<Liking>,
-    /// Where they are, or are going; null where nobody travels.
+    /// Where they are, or are going; null if nobody travels.
     #[schema(required = true)]
     place: Option<ProfilePlace>,
     /// Where they have been, latest first.
@@ -54,16 +54,16 @@ struct CharacterProfile {
     best_lines: Vec<BestLine>,
 }
 
-/// How a character stands to another.
+/// A character's bond with another.
 #[derive(Debug, Serialize, ToSchema)]
 struct Liking {
-    /// Null for who has left.
+    /// Null for a character who has left.
     #[schema(required = true)]
     slug: Option<String>,
     name: String,
     /// -1 (a grudge) to 1 (a friend).
     warmth: f64,
-    /// Lines between them that were looked at.
+    /// The number of lines between them that this is based on.
     lines: u32,
 }
 
@@ -74,7 +74,7 @@ struct ProfilePlace {
     name: String,
 }
 
-/// A place to which a character went of late.
+/// A place that a character visited recently.
 #[derive(Debug, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct VisitedPlace {
@@ -99,8 +99,8 @@ struct BestLine {
 
 /// A character's page
 ///
-/// For everybody, about every character whom they find in the cast. Mood, likes, places and lines are told from what
-/// was said of late where the caller may listen; never from chats, rooms or somebody's companions.
+/// Open to everybody, for every character that they can see in the cast. Mood, likes, places and lines come from what
+/// was said recently where the caller may listen; never from chats, rooms or somebody's companions.
 #[utoipa::path(get, path = "/api/worlds/{world}/characters/{slug}/profile", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),

@@ -41,19 +41,19 @@ pub(crate) enum Sort {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct SearchQuery {
-    /// Words that all stand in the line, whole, in any order; case and accents don't count, and
-    /// there are no operators. At most 500 bytes and 16 different words.
+    /// Whole words that must all occur in the line, in any order. Case and accents are ignored, and there are no
+    /// operators. At most 500 bytes and 16 different words.
     #[param(example = "sandwich")]
     q: String,
     /// Only in this world (slug); else in all that the caller may enter.
     world: Option<String>,
-    /// In which order; `newest` where it is left out.
+    /// The order. Defaults to `newest`.
     #[param(inline)]
     sort: Option<Sort>,
-    /// The `nextCursor` of the part before, asked for with the same `q`, `world` and `sort`.
+    /// The `nextCursor` of the previous page, asked for with the same `q`, `world` and `sort`.
     #[serde(alias = "after")]
     cursor: Option<String>,
-    /// How many at most.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -84,18 +84,18 @@ pub(crate) struct Snippet {
 pub(crate) struct Mark {
     /// Where it begins.
     start: usize,
-    /// Before what it ends.
+    /// Where it ends (exclusive).
     end: usize,
 }
 
 /// Search in what was said
 ///
-/// By whole words. A line can be found about a second after it was said, later while very much is
-/// said. A part may hold fewer lines than `limit`, or none, and still have a `nextCursor`: a search
-/// for words that are in very many lines looks at a bounded number of them at a time.
+/// By whole words. A line can be found about a second after it was said, later under heavy load. A page may hold fewer
+/// lines than `limit`, or none, and still have a `nextCursor`: a search for words that are in very many lines looks at
+/// a bounded number of them at a time.
 #[utoipa::path(get, path = "/api/search", tag = "messages",
     params(SearchQuery),
-    responses((status = 200, body = List<Hit>, description = "A part of what was found."), WorldErrors))]
+    responses((status = 200, body = List<Hit>, description = "One page of results."), WorldErrors))]
 async fn search(
     viewer: Viewer,
     State(app): State<AppState>,

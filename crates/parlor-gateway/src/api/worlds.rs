@@ -56,7 +56,7 @@ async fn world(
     Ok(Json(app.standing(&viewer, &world).await?))
 }
 
-/// What to change of a world; what is left out stays.
+/// Changes to a world; omitted fields keep their values.
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schema(example = json!({"pace": "500ms", "paused": false}))]
@@ -69,8 +69,7 @@ pub(crate) struct WorldChange {
 
 /// Set the pace of a world, pause or resume it
 ///
-/// The pace holds for the lines to come, in all processes, also after a restart. For who may operate the
-/// server.
+/// The pace applies to all later lines, in all processes, also after a restart. For operators.
 #[utoipa::path(patch, path = "/api/worlds/{world}", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     request_body = WorldChange,
@@ -117,7 +116,7 @@ fn pace(text: &str) -> Result<Pace, Problem> {
 #[utoipa::path(get, path = "/api/worlds/{world}/characters", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
-        (status = 200, body = List<Character>, description = "Whom the caller may find, in the order of the world file."),
+        (status = 200, body = List<Character>, description = "The characters that the caller may see, in the order of the world file."),
         (status = 404, description = "`unknown_world`"),
     ))]
 async fn characters(
@@ -135,8 +134,8 @@ async fn characters(
 
 /// Pause a world
 ///
-/// Nothing is said until it is resumed; what is on its way waits. Pausing a paused world changes
-/// nothing. For who may operate the server.
+/// Nothing is said until it is resumed; what is on its way waits. Pausing a paused world changes nothing. For
+/// operators.
 #[utoipa::path(post, path = "/api/worlds/{world}/pause", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = World), WorldErrors, OperatorErrors))]
@@ -150,7 +149,7 @@ async fn pause(
 
 /// Resume a world
 ///
-/// Resuming a world that is not paused changes nothing. For who may operate the server.
+/// Resuming a world that is not paused changes nothing. For operators.
 #[utoipa::path(post, path = "/api/worlds/{world}/resume", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses((status = 200, body = World), WorldErrors, OperatorErrors))]

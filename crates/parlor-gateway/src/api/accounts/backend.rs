@@ -41,7 +41,7 @@ impl FromRequestParts<AuthService> for Backend {
         if key.signs_in {
             return Ok(Self);
         }
-        let detail = format!("this key signs nobody in: {REMEDY} that does");
+        let detail = format!("this key can't sign people in: {REMEDY} that can");
         Err(Problem::forbidden("not_a_backend", detail))
     }
 }
@@ -50,31 +50,31 @@ impl FromRequestParts<AuthService> for Backend {
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"user": "player-4711", "name": "Marla"}))]
 struct BackendUser {
-    /// Their id at the backend, 1 to 255 bytes. The same one always gives the same account.
+    /// Their id in the backend, 1 to 255 bytes. The same id always gives the same account.
     user: String,
-    /// What characters call them; it stays where it is left out.
+    /// What characters call them. Unchanged if omitted.
     name: Option<String>,
 }
 
-/// What a backend hands on to its user.
+/// The tokens that a backend passes on to its user.
 #[derive(Debug, Serialize, ToSchema)]
 struct UserTokens {
     /// To be sent as `Authorization: Bearer ..`.
     access_token: String,
     /// `bearer`
     token_type: &'static str,
-    /// Seconds until the access token is worth nothing.
+    /// Seconds until the access token expires.
     expires_in: i64,
-    /// For `POST /refresh`, once: it gives the next one.
+    /// Can be used once, with `POST /refresh`, which returns the next one.
     refresh_token: String,
-    /// Whose they are.
+    /// The account that the tokens belong to.
     account: Account,
 }
 
 /// Sign in a user of your own backend
 ///
-/// Takes a key that `parlor key create --people` has made. The account is made where there is none, also where
-/// nobody may sign up.
+/// Needs a key from `parlor key create --people`. Creates the account if it doesn't exist, even if signing up is
+/// closed.
 #[utoipa::path(post, path = "/api/tokens", tag = "people", security(("bearer" = [])), request_body(content = BackendUser),
     responses(
         (status = 200, body = UserTokens, description = "They are signed in."),

@@ -30,10 +30,10 @@ pub(crate) fn in_gateway(options: &GatewayOptions) -> Router {
     }
 }
 
-/// Come in as a guest
+/// Sign in as a guest
 ///
 /// Sets a cookie as `POST /session` does. A guest may say ten lines in worlds that have `guests`; signing up or in with
-/// the cookie keeps their talks. Whoever is signed in stays who they are.
+/// the cookie keeps their talks. A caller who is already signed in stays signed in as before.
 #[utoipa::path(post, path = "/guests", tag = "people",
     responses(
         (status = 200, body = SignedIn, description = "They are signed in."),

@@ -17,13 +17,14 @@ use uuid::Uuid;
     "name": "Marla Quince", "chosenName": "Marla Quince", "role": "user", "coins": 0, "createdAt": "2026-01-02T03:04:05Z",
     "lastLoginAt": null}))]
 pub(crate) struct Account {
-    /// Stays the same for good.
+    /// Never changes.
     pub(crate) id: Uuid,
-    /// By what they sign in.
+    /// The name that they sign in with.
     pub(crate) username: String,
-    /// What they are called; the username where they chose no name.
+    /// What they are called; the username if they chose no name.
     pub(crate) name: String,
-    /// The name that they chose, by which characters call them; null where they chose none, and none is told.
+    /// The name that they chose for characters to use; null if they chose none, in which case characters are given no
+    /// name.
     #[schema(required = true)]
     pub(crate) chosen_name: Option<String>,
     /// `user` or `admin`.
@@ -34,7 +35,7 @@ pub(crate) struct Account {
     pub(crate) created_at: DateTime<Utc>,
     /// When they last signed in.
     pub(crate) last_login_at: Option<DateTime<Utc>>,
-    /// Only of a guest.
+    /// Only present for a guest.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub(crate) guest: Option<Guest>,
@@ -83,7 +84,7 @@ impl Account {
     }
 }
 
-/// A signing in that lasts.
+/// An active sign-in.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Grant {
@@ -91,12 +92,12 @@ pub(crate) struct Grant {
     pub(crate) id: Uuid,
     /// `program` (a refresh token) or `browser` (a cookie).
     pub(crate) kind: &'static str,
-    /// With what they signed in, as far as it said so.
+    /// The browser or program that they signed in with, if it identified itself.
     #[schema(required = true, example = "Firefox on Linux")]
     pub(crate) device: Option<String>,
     /// When they signed in.
     pub(crate) created_at: DateTime<Utc>,
-    /// Until when it lasts.
+    /// When it expires.
     pub(crate) expires_at: DateTime<Utc>,
 }
 
@@ -115,14 +116,14 @@ impl Grant {
     }
 }
 
-/// A signing in that lasts, among the others of its person.
+/// One of a person's sign-ins.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct SignIn {
-    /// The signing in.
+    /// The sign-in.
     #[serde(flatten)]
     pub(crate) grant: Grant,
-    /// True for the one by which they ask.
+    /// True for the sign-in that made this request.
     pub(crate) current: bool,
 }
 
@@ -132,7 +133,7 @@ pub(crate) struct SignIn {
 pub(crate) struct Coins {
     /// What for.
     pub(crate) key: String,
-    /// How many; below 0: taken.
+    /// The amount; negative if coins were taken.
     pub(crate) coins: i64,
     /// When.
     pub(crate) made_at: DateTime<Utc>,

@@ -52,27 +52,26 @@ pub(crate) fn router() -> OpenApiRouter<AuthService> {
         .merge(super::backend::router())
 }
 
-/// A wish for an account.
+/// A request for a new account.
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(default)]
 #[schema(example = json!({"username": "marla", "name": "Marla Quince", "password": "two wet umbrellas"}))]
 pub(crate) struct Register {
-    /// 3 to 64 letters, digits and `. _ - @ +`; no two people have the same, in whatever case.
+    /// 3 to 64 letters, digits and `. _ - @ +`; unique, ignoring case.
     username: String,
-    /// What characters call them: 1 to 100 characters in one line, none of them hidden. Where it is left out they
-    /// are called by no name, and `name` of their account is the username.
+    /// What characters call them: 1 to 100 characters in one line, none of them hidden. If omitted, characters use no
+    /// name, and the account's `name` is the username.
     name: String,
-    /// 8 to 256 characters, and none that everybody tries first; such a one passes where the server can only be reached
-    /// from its own machine.
+    /// 8 to 256 characters. Common passwords are refused, unless the server can only be reached from its own machine.
     password: String,
-    /// The code of an invitation, where the server asks for one.
+    /// An invitation code, if the server requires one.
     invitation: String,
 }
 
 /// Sign up
 ///
-/// With the cookie of a guest, that guest becomes the account: their talks and the cookie stay.
-/// Where very many have signed up from one address, each further one has to wait (`retry-after`).
+/// With the cookie of a guest, that guest becomes the account: their talks and the cookie stay. After many sign-ups
+/// from one address, further ones have to wait (`retry-after`).
 #[utoipa::path(post, path = "/register", tag = "people",
     request_body(content = Register),
     responses(
@@ -117,11 +116,11 @@ async fn register(
 #[serde(default)]
 #[schema(example = json!({"username": "marla", "password": "two wet umbrellas"}))]
 pub(crate) struct Login {
-    /// By what they sign in.
+    /// The name that they sign in with.
     username: String,
-    /// What only they know.
+    /// Their password.
     password: String,
-    /// `password` (also where it is left out) or `refresh_token`.
+    /// `password` (the default) or `refresh_token`.
     grant_type: Option<String>,
     /// With `grant_type=refresh_token`: the refresh token.
     refresh_token: Option<String>,
@@ -146,16 +145,16 @@ pub(crate) struct Tokens {
     access_token: String,
     /// `bearer`
     token_type: &'static str,
-    /// Seconds until the access token is worth nothing.
+    /// Seconds until the access token expires.
     expires_in: i64,
-    /// For `POST /refresh`, once: it gives the next one.
+    /// Can be used once, with `POST /refresh`, which returns the next one.
     refresh_token: String,
 }
 
 /// Sign in
 ///
-/// Answers the same, after as long, for a wrong password and for an unknown username. Whoever fails too
-/// often has to wait (`retry-after`).
+/// A wrong password and an unknown username get the same answer, and take the same time. After too many failures the
+/// caller has to wait (`retry-after`).
 #[utoipa::path(post, path = "/login", tag = "people",
     request_body(content((Login = "application/x-www-form-urlencoded"), (Login = "application/json"))),
     responses(
@@ -209,35 +208,35 @@ fn secret(answer: impl IntoResponse) -> Response {
     ([(header::CACHE_CONTROL, "no-store")], answer).into_response()
 }
 
-/// A token that is to be looked at.
+/// A token to validate.
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(default)]
 #[schema(example = json!({}))]
 pub(crate) struct Validate {
-    /// The access token; that of `Authorization` where it is left out.
+    /// The access token. Defaults to the one in `Authorization`.
     token: Option<String>,
 }
 
-/// What a good access token says.
+/// The claims of a valid access token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub(crate) struct Valid {
-    /// Always true: a token that is not good is a 401.
+    /// Always true: an invalid token gets a 401.
     valid: bool,
     /// Id of the account.
     sub: Uuid,
-    /// By what they sign in.
+    /// The name that they sign in with.
     username: String,
     /// `user` or `admin`
     role: &'static str,
-    /// From then on it is worth nothing.
+    /// When it expires.
     expires_at: DateTime<Utc>,
 }
 
-/// Look at an access token
+/// Validate an access token
 #[utoipa::path(post, path = "/validate", tag = "people",
     request_body(content = Validate, description = "May be empty."),
     responses(
-        (status = 200, body = Valid, description = "It is good."),
+        (status = 200, body = Valid, description = "It is valid."),
         (status = 401, description = "`invalid_token`"),
         FormErrors,
     ))]
@@ -265,18 +264,17 @@ async fn validate(
 #[serde(default)]
 #[schema(example = json!({"refresh_token": "0d3c.."}))]
 pub(crate) struct Refresh {
-    /// As `POST /login` or the last refresh gave it.
+    /// As returned by `POST /login` or the last refresh.
     refresh_token: String,
 }
 
 /// Renew the tokens
 ///
-/// The refresh token is worth nothing afterwards. Whoever shows one that was used already has a stolen
-/// one, or was robbed: then the signing in ends for both.
+/// A refresh token can be used once. A second use means that it was stolen, so the sign-in ends for both holders.
 #[utoipa::path(post, path = "/refresh", tag = "people",
     request_body(content = Refresh),
     responses(
-        (status = 200, body = Tokens, description = "The next ones."),
+        (status = 200, body = Tokens, description = "The new tokens."),
         (status = 401, description = "`invalid_refresh_token`"),
         FormErrors,
     ))]
@@ -289,8 +287,8 @@ async fn refresh(
 
 /// Sign out
 ///
-/// Ends the signing in of the refresh token, of the access token in `Authorization`, or of the cookie, with every
-/// token and connection that comes from it. What is not in force any more is no error.
+/// Ends the sign-in of the refresh token, of the access token in `Authorization`, or of the cookie, with every token
+/// and connection that comes from it. It is not an error if the sign-in has already ended.
 #[utoipa::path(post, path = "/logout", tag = "people",
     request_body(content = Refresh, description = "May be empty."),
     responses(
@@ -325,9 +323,9 @@ async fn logout(
 #[serde(default)]
 #[schema(example = json!({"username": "marla", "password": "two wet umbrellas"}))]
 pub(crate) struct PageSignIn {
-    /// By what they sign in.
+    /// The name that they sign in with.
     username: String,
-    /// What only they know.
+    /// Their password.
     password: String,
 }
 
@@ -336,7 +334,7 @@ pub(crate) struct PageSignIn {
 pub(crate) struct SignedIn {
     /// Who; null for nobody.
     account: Option<Account>,
-    /// To be sent as `x-parlor-csrf` with whatever changes something; null for nobody.
+    /// To be sent as `x-parlor-csrf` with every request that changes something; null for nobody.
     csrf: Option<String>,
     /// Who may sign up.
     #[serde(rename = "signUp")]
@@ -418,18 +416,18 @@ async fn session(
 #[serde(default)]
 #[schema(example = json!({"password": "two wet umbrellas"}))]
 pub(crate) struct OwnPassword {
-    /// What only they know.
+    /// Their password.
     password: String,
 }
 
 /// Check your password
 ///
-/// For programs that want to be sure who sits there before they do what can't be undone. Whoever guesses has to
-/// wait, as with `POST /login`.
+/// Lets a program confirm who is using it before it does something irreversible. After too many wrong guesses the
+/// caller has to wait, as with `POST /login`.
 #[utoipa::path(post, path = "/me/password/check", tag = "people", security(("bearer" = []), ("cookie" = [])),
     request_body(content = OwnPassword),
     responses(
-        (status = 204, description = "It is theirs."),
+        (status = 204, description = "The password is correct."),
         (status = 403, description = "`wrong_password`"),
         (status = 429, description = "`too_many_tries`"),
         FormErrors,
@@ -444,14 +442,14 @@ async fn check_password(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// The password that is in force, and the next one.
+/// The current password and the new one.
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(default)]
 #[schema(example = json!({"password": "two wet umbrellas", "new": "three dry umbrellas"}))]
 pub(crate) struct NewPassword {
-    /// The one that is in force.
+    /// The current password.
     password: String,
-    /// The next one: 8 to 256 characters, and none that everybody tries first.
+    /// The new password: 8 to 256 characters, and not a common one.
     new: String,
 }
 
@@ -461,7 +459,7 @@ pub(crate) struct NewPassword {
 #[utoipa::path(put, path = "/me/password", tag = "people", security(("bearer" = []), ("cookie" = [])),
     request_body(content = NewPassword),
     responses(
-        (status = 204, description = "The new one is in force."),
+        (status = 204, description = "The password was changed."),
         (status = 403, description = "`wrong_password`"),
         (status = 422, description = "`weak_password`"),
         (status = 429, description = "`too_many_tries`"),
@@ -493,9 +491,9 @@ fn set_cookie(response: &mut Response, value: &str, seconds: i64, headers: &Head
 
 /// Keys that access tokens are checked with
 ///
-/// A JSON Web Key Set (RFC 7517): the public halves.
+/// A JSON Web Key Set (RFC 7517) with the public keys.
 #[utoipa::path(get, path = "/.well-known/jwks.json", tag = "people",
-    responses((status = 200, body = serde_json::Value, description = "All that are in use.")))]
+    responses((status = 200, body = serde_json::Value, description = "All keys in use.")))]
 async fn keys(State(service): State<AuthService>) -> Result<Response, Problem> {
     service.publish().await?;
     let keys = service.auth.store.public_keys().await?;

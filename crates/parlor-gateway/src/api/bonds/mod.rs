@@ -30,7 +30,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
     OpenApiRouter::new().routes(routes!(world_bonds))
 }
 
-/// The length of a period, by UTC; a week begins on Monday.
+/// The length of a period, in UTC; a week begins on Monday.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum BondsEvery {
@@ -80,7 +80,7 @@ pub struct WorldBonds {
     /// The length of the periods; null without them.
     #[schema(required = true)]
     pub every: Option<BondsEvery>,
-    /// False where only the latest lines were read.
+    /// False if only the latest lines were read.
     pub complete: bool,
     /// Everybody who spoke or was spoken to, by name.
     pub characters: Vec<BondNode>,
@@ -109,11 +109,11 @@ pub struct BondEdgeShape {
     pub lines: u32,
     /// Their mean sentiment, -1 to 1.
     pub warmth: f64,
-    /// How the two stood after the last, -1 (a grudge) to 1.
+    /// Their affinity after the last line, -1 (a grudge) to 1.
     pub affinity: f64,
     /// When the first was said.
     pub first_at: DateTime<Utc>,
-    /// When the last was.
+    /// When the last was said.
     pub last_at: DateTime<Utc>,
     /// The same for each period with lines, oldest first.
     pub periods: Vec<BondPeriodShape>,
@@ -128,7 +128,7 @@ pub struct BondPeriodShape {
     pub lines: u32,
     /// Their mean sentiment.
     pub warmth: f64,
-    /// How the two stood after the last.
+    /// Their affinity after the last line.
     pub affinity: f64,
 }
 
@@ -209,7 +209,7 @@ impl WorldBonds {
     }
 }
 
-/// In which form.
+/// The output format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 enum BondsForm {
@@ -220,7 +220,7 @@ enum BondsForm {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct BondsQuery {
-    /// With figures for each such period.
+    /// Also break the figures down by this period.
     #[param(inline)]
     every: Option<BondsEvery>,
     /// Only lines from this day or time on.
@@ -228,7 +228,7 @@ struct BondsQuery {
     since: Option<String>,
     /// Only lines before this day or time.
     until: Option<String>,
-    /// `json` where it is left out.
+    /// Defaults to `json`.
     #[param(inline)]
     format: Option<BondsForm>,
 }

@@ -26,26 +26,26 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct DirectoryQuery {
-    /// Of this world. Left out: of the first one to which bots come.
+    /// Slug of the world. Defaults to the first world with bots.
     world: Option<String>,
-    /// Only those whose names begin so.
+    /// Only bots whose names begin with this.
     name: Option<String>,
-    /// The `nextCursor` of the part before: a name.
+    /// The `nextCursor` of the previous page: a name.
     #[serde(alias = "after")]
     cursor: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
 
-/// Bots that are there
+/// List the bots that are present
 ///
-/// By name. A bot is in the directory for as long as whoever holds it is heard of; one that is gone without
-/// a word disappears when its lease ends, some seconds later.
+/// Sorted by name. A bot stays in the directory as long as its holder renews its lease; one that vanishes without
+/// leaving is removed when the lease expires, a few seconds later.
 #[utoipa::path(get, path = "/api/directory", tag = "bots",
     params(DirectoryQuery),
     responses(
-        (status = 200, body = BotList, description = "A part of the directory."),
+        (status = 200, body = BotList, description = "One page of the directory."),
         (status = 404, description = "`no_bots`"),
         WorldErrors,
     ))]
@@ -116,7 +116,7 @@ pub(crate) fn of_bots(
     let no_bots = |detail: &str| Problem::not_found("no_bots", detail);
     let Some(name) = name else {
         let first = app.entered(viewer).into_iter().find(|w| w.has_bots());
-        return first.ok_or_else(|| no_bots("bots come to no world of this server"));
+        return first.ok_or_else(|| no_bots("no world of this server has bots"));
     };
     let world = app.enter(viewer, name)?;
     if !world.has_bots() {

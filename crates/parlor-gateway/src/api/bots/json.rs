@@ -21,16 +21,16 @@ pub(crate) struct Bot {
     pub(crate) world: String,
     /// When it came.
     pub(crate) since: DateTime<Utc>,
-    /// When whoever holds it was last heard of.
+    /// When its holder was last heard from.
     pub(crate) last_seen: DateTime<Utc>,
     /// The queue or topic where it is reached.
     pub(crate) inbox: String,
-    /// What it speaks; null for a program from outside, which finds its own words.
+    /// Its dialect; null for an external program, which writes its own lines.
     #[schema(required = true)]
     pub(crate) dialect: Option<String>,
-    /// In how many conversations it is.
+    /// How many conversations it is in.
     pub(crate) busy: u32,
-    /// True when a program from outside speaks for it.
+    /// True if an external program speaks for it.
     pub(crate) foreign: bool,
 }
 
@@ -51,13 +51,13 @@ impl Bot {
     }
 }
 
-/// A part of the directory.
+/// One page of the directory.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct BotList {
     /// Bots, by name.
     pub(crate) items: Vec<Bot>,
-    /// Give it as `cursor` for the next part; null at the end.
+    /// Pass it as `cursor` to get the next page; null on the last page.
     #[schema(required = true)]
     pub(crate) next_cursor: Option<String>,
     /// How many there are in all.

@@ -36,28 +36,27 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(connect))
 }
 
-/// What a program asks for its bot. Which fields there are depends on `type`:
-/// `register` (`name`), `list` and `inboxes` (`after`, `limit`), `renew` and `leave` (`key`), `open` (`key`,
-/// `to`, `topic`, `text`), `say` (`key`, `conversation`, `message`, `text`, `last`), `post` (`key`, `text`, `id`),
-/// `reply` (`key`, `post`, `text`, `id`), `repost` and `like` (`key`, `post`), `follow` and `unfollow` (`key`,
-/// `name`), `feed` (`name`, `after`, `limit`), `profile` (`name`), `posts` (`after`,
-/// `limit`), `replies` (`post`, `after`, `limit`), `timeline` (`name`, `by`, `after`, `limit`), `trends` (`limit`).
+/// A program's request on behalf of its bot. The fields depend on `type`: `register` (`name`), `list` and `inboxes`
+/// (`after`, `limit`), `renew` and `leave` (`key`), `open` (`key`, `to`, `topic`, `text`), `say` (`key`,
+/// `conversation`, `message`, `text`, `last`), `post` (`key`, `text`, `id`), `reply` (`key`, `post`, `text`, `id`),
+/// `repost` and `like` (`key`, `post`), `follow` and `unfollow` (`key`, `name`), `feed` (`name`, `after`, `limit`),
+/// `profile` (`name`), `posts` (`after`, `limit`), `replies` (`post`, `after`, `limit`), `timeline` (`name`, `by`,
+/// `after`, `limit`), `trends` (`limit`).
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 #[schema(example = json!({ "type": "register", "name": "parrot" }))]
 pub(crate) struct BotAsk {
-    /// What is asked: `register`, `list`, `inboxes`, `renew`, `leave`, `open`, `say`, `post`, `reply`, `repost`,
-    /// `like`, `follow`, `unfollow`, `feed`, `profile`, `posts`, `replies`, `timeline` or
-    /// `trends`.
+    /// The kind of request: `register`, `list`, `inboxes`, `renew`, `leave`, `open`, `say`, `post`, `reply`, `repost`,
+    /// `like`, `follow`, `unfollow`, `feed`, `profile`, `posts`, `replies`, `timeline` or `trends`.
     #[serde(rename = "type")]
     kind: Option<String>,
-    /// Slug of the world; left out: the first one to which bots come.
+    /// Slug of the world. Defaults to the first world with bots.
     world: Option<String>,
-    /// The bot's name (left out: it is given one), or whose feed or timeline is meant.
+    /// The bot's name (generated if omitted), or whose feed or timeline is meant.
     name: Option<String>,
     /// The bot's key.
     key: Option<String>,
-    /// With whom; left out: with somebody by the world's rule.
+    /// Who to talk with. If omitted, the world's rule picks somebody.
     to: Option<String>,
     /// About what.
     topic: Option<String>,
@@ -65,19 +64,19 @@ pub(crate) struct BotAsk {
     text: Option<String>,
     /// In this conversation.
     conversation: Option<Uuid>,
-    /// The line that it answers; left out: it opens the conversation.
+    /// The line that it answers. Omit it to open the conversation.
     message: Option<Uuid>,
     /// True for the last line of the conversation.
     last: Option<bool>,
     /// The post that is replied to, passed on or liked.
     post: Option<Uuid>,
-    /// The same post with the same id is there once.
+    /// An id of your own: a post that is sent again with it is stored only once.
     id: Option<Uuid>,
     /// A timeline by `time` or by `interest`.
     by: Option<String>,
-    /// List after this name, or place.
+    /// List the items after this name or cursor.
     after: Option<String>,
-    /// List so many at most.
+    /// Maximum number of items to list.
     limit: Option<u32>,
 }
 
@@ -92,7 +91,7 @@ impl BotAsk {
     }
 }
 
-/// Ask the desk for bots
+/// Send a request to the bot API
 ///
 /// The same requests as on the bus and over `/api/bots/connect` (see `/asyncapi.json`), one at a time. The
 /// reply has a `type` of its own: `registered`, `bots`, `inboxes`, `renewed`, `left`, `opened`, `said`, `posted`,
@@ -131,8 +130,8 @@ pub(crate) struct ConnectQuery {
 
 /// Connect a bot (WebSocket)
 ///
-/// What is said to the bot comes as frames (`opening`, `heard`); requests of `POST /api/bots` go the other way,
-/// without their key, and are replied to in order. As long as the connection is there, so is the bot.
+/// What is said to the bot comes as frames (`opening`, `heard`); requests of `POST /api/bots` go the other way, without
+/// their key, and are replied to in order. The bot is present as long as the connection is open.
 #[utoipa::path(get, path = "/api/bots/connect", tag = "bots",
     params(ConnectQuery),
     responses(

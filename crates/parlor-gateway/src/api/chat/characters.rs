@@ -59,9 +59,9 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 /// A character to talk with.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub(crate) struct GalleryCharacter {
-    /// By which `/ws/{character_id}` finds them.
+    /// The id to use with `/ws/{character_id}`.
     id: Uuid,
-    /// Does as well.
+    /// Can be used in place of the id.
     slug: String,
     /// Display name.
     name: String,
@@ -69,9 +69,9 @@ pub(crate) struct GalleryCharacter {
     world: String,
     /// What they like to talk about.
     likes: Vec<String>,
-    /// Sayings of theirs.
+    /// Their catchphrases.
     catchphrases: Vec<String>,
-    /// What they say first, to the caller; null where they wait.
+    /// What they say first, to the caller; null if they wait to be spoken to.
     #[schema(required = true)]
     greeting: Option<String>,
     /// Who may see and talk with them: `public`, `unlisted` or `private`.
@@ -82,7 +82,7 @@ pub(crate) struct GalleryCharacter {
     style: Style,
     /// True for a character of the caller's own.
     own: bool,
-    /// Where their picture is; null where there is none.
+    /// The URL of their picture; null if there is none.
     #[schema(required = true)]
     picture: Option<String>,
     /// Who they are, for a language model, as the owner wrote it; only for the owner.
@@ -90,13 +90,13 @@ pub(crate) struct GalleryCharacter {
     system_prompt: Option<String>,
 }
 
-/// A part of the characters.
+/// One page of characters.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct GalleryList {
     /// In the order of the cast.
     items: Vec<GalleryCharacter>,
-    /// `after` of the next part; null at the end.
+    /// Pass it as `cursor` to get the next page; null on the last page.
     #[schema(required = true)]
     next_cursor: Option<String>,
 }
@@ -144,9 +144,9 @@ struct GalleryQuery {
     world: Option<String>,
     /// Only the caller's own.
     own: Option<bool>,
-    /// As a `nextCursor` gave it.
+    /// The `nextCursor` of the previous page.
     cursor: Option<String>,
-    /// 1 to 200; 50 where it is left out.
+    /// Page size, 1 to 200. Defaults to 50.
     limit: Option<u32>,
 }
 
@@ -213,7 +213,7 @@ async fn gallery_character(
 
 /// One character
 ///
-/// The same as `GET /characters/id/{id}`; in a world that has guests, also for who has not signed in.
+/// The same as `GET /characters/id/{id}`; in a world that has guests, it also works without signing in.
 #[utoipa::path(get, path = "/api/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
@@ -453,7 +453,7 @@ fn mine(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Pro
     }
     Err(Problem::forbidden(
         "not_yours",
-        "only who made a character may change it",
+        "only the person who made a character may change it",
     ))
 }
 
@@ -480,7 +480,7 @@ async fn change_character(
     if name.is_some_and(|name| name.trim() != seen.character.name) {
         return Err(Problem::refused(
             "invalid_character",
-            "a name stays: make another character",
+            "a name can't be changed: make another character",
         ));
     }
     change(&person, &app, seen, &draft, None).await
@@ -492,7 +492,7 @@ async fn change_character(
     responses(
         (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp"), (Vec<u8> = "image/svg+xml")),
             description = "Their picture."),
-        (status = 304, description = "It is the one whose `ETag` the caller has."),
+        (status = 304, description = "Not modified: the caller's `ETag` matches."),
         (status = 404, description = "`unknown_character`, `no_picture`"),
     ))]
 async fn gallery_picture(
@@ -507,8 +507,8 @@ async fn gallery_picture(
 
 /// Give a character of yours a picture
 ///
-/// The body is a PNG, JPEG or WebP file of 4 MiB at most, whatever its content type says. A PNG loses
-/// all that is no picture.
+/// The body is a PNG, JPEG or WebP file of 4 MiB at most, whatever its content type says. A PNG is stripped of
+/// everything but the image.
 #[utoipa::path(put, path = "/api/characters/id/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
@@ -545,7 +545,7 @@ async fn change_picture(
 
 /// Delete a character of yours
 ///
-/// What was said with them stays with those who said it.
+/// People keep their talks with the character.
 #[utoipa::path(delete, path = "/api/characters/id/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(

@@ -35,7 +35,7 @@ pub(crate) struct CheckInShape {
     reason: String,
     /// The time of day, as `18:30`.
     time: String,
-    /// Whose time that is.
+    /// The time zone.
     zone: String,
     /// How many in any seven days, at most.
     per_week: u32,
@@ -57,7 +57,7 @@ impl From<KeptCheckIn> for CheckInShape {
     }
 }
 
-/// All of a person.
+/// All check-ins of a person.
 #[derive(Debug, Serialize, ToSchema)]
 struct CheckInList {
     /// One for each character.
@@ -77,15 +77,15 @@ async fn my_check_ins(
     }))
 }
 
-/// What somebody allows.
+/// The check-ins that a person allows.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"reason": "Ask how my run went.", "time": "18:30", "zone": "Europe/Lisbon", "per_week": 3}))]
 struct CheckInWish {
-    /// What it is to be about: 1 to 300 characters.
+    /// What it should be about: 1 to 300 characters.
     reason: String,
     /// The time of day, as `18:30`.
     time: String,
-    /// Whose time that is, by its IANA name; `UTC` where it is left out.
+    /// The IANA name of the time zone. Defaults to `UTC`.
     zone: Option<String>,
     /// How many in any seven days, at most.
     #[schema(minimum = 1, maximum = 7)]
@@ -124,7 +124,7 @@ impl CheckInWish {
 
 /// Let a character write to you first
 ///
-/// The line comes in your latest talk with them.
+/// The line arrives in your latest talk with them.
 #[utoipa::path(put, path = "/me/check-ins/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     request_body(content = CheckInWish),
@@ -159,11 +159,11 @@ async fn allow_check_ins(
     Ok(Json(kept.into()))
 }
 
-/// Have a character no longer write first
+/// Stop a character from writing first
 #[utoipa::path(delete, path = "/me/check-ins/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
-        (status = 204, description = "They wait for you from now on."),
+        (status = 204, description = "The character no longer writes first."),
         (status = 404, description = "`unknown_character`"),
     ))]
 async fn end_check_ins(

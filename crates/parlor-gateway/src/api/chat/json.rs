@@ -12,7 +12,7 @@ use uuid::Uuid;
 /// A talk with a character.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub(crate) struct SessionShape {
-    /// Its id; `?session=` takes it up again.
+    /// Its id; pass it as `?session=` to resume it.
     pub(super) id: Uuid,
     /// Slug of the world.
     world: String,
@@ -20,7 +20,7 @@ pub(crate) struct SessionShape {
     pub(super) character_id: Uuid,
     /// Slug of the character.
     character_slug: String,
-    /// Name of the character; null when they are gone, or not for the person any more.
+    /// Name of the character; null if they were deleted, or the person may no longer see them.
     #[schema(required = true)]
     character: Option<String>,
     /// What it is about; null before anything was said.
@@ -37,7 +37,7 @@ pub(crate) struct SessionShape {
     /// When it was closed; null while it is active.
     #[schema(required = true)]
     ended_at: Option<DateTime<Utc>>,
-    /// The character's first words, which stand before line 1; only where the talk is begun.
+    /// The character's first words, which come before line 1; only in the response that begins the talk.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) greeting: Option<String>,
     /// What was said last; only in lists.
@@ -71,13 +71,13 @@ impl LastWords {
     }
 }
 
-/// A part of a person's sessions.
+/// One page of a person's sessions.
 #[derive(Debug, Default, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct SessionList {
-    /// The latest begun first.
+    /// Newest first.
     pub(super) items: Vec<SessionShape>,
-    /// Gives the next part; null at the end.
+    /// Pass it as `cursor` to get the next page; null on the last page.
     #[schema(required = true)]
     pub(super) next_cursor: Option<String>,
 }
@@ -85,7 +85,7 @@ pub(crate) struct SessionList {
 /// One line of a session.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 pub(crate) struct LineShape {
-    /// Its id; `?after=` goes on after it.
+    /// Its id; pass it as `?after=` to continue after it.
     id: Uuid,
     /// 1..n over the session.
     order: u32,
@@ -94,20 +94,20 @@ pub(crate) struct LineShape {
     role: SpeakerRole,
     /// The words.
     content: String,
-    /// Another dialect than the character's own has spoken.
+    /// True if a fallback dialect wrote it instead of the character's own.
     fallback: bool,
     /// When it was said.
     timestamp: DateTime<Utc>,
-    /// Where help is to be had, beside a line that speaks of killing or harming oneself.
+    /// Where to get help; shown with a line that speaks of suicide or self-harm.
     #[serde(skip_serializing_if = "Option::is_none")]
     help: Option<String>,
-    /// How often it was changed; left out for a line as it was said.
+    /// How often it was changed; omitted if it never was.
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
-    /// True where only its place is left.
+    /// True if it was deleted, and only its position remains.
     #[serde(skip_serializing_if = "Option::is_none")]
     deleted: Option<bool>,
-    /// Its versions, oldest first, where it was answered anew.
+    /// Its versions, oldest first, if it was regenerated.
     #[serde(skip_serializing_if = "Option::is_none")]
     versions: Option<Vec<String>>,
     /// Which of them `content` is, from 0.
@@ -121,7 +121,7 @@ pub(crate) struct LineShape {
 pub(crate) struct LineList {
     /// Oldest first.
     pub(super) items: Vec<LineShape>,
-    /// `after` of the next part; null at the end.
+    /// Pass it as `after` to get the next page; null on the last page.
     #[schema(required = true)]
     pub(super) next_after: Option<u32>,
 }

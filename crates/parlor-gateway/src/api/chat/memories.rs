@@ -35,14 +35,14 @@ pub(crate) struct MemoryShape {
     character_id: Uuid,
     /// Slug of the world.
     world: String,
-    /// False where characters of this world remember nobody beyond one talk.
+    /// False if this world's characters remember nothing beyond one talk.
     lasting: bool,
     /// What the person wrote, and a model's summary of what was said since.
     text: String,
-    /// Lines of the person's that the character keeps in mind word for word. Any other line since
-    /// `forgotten_until` may come to its mind where it fits.
+    /// The person's lines that the character remembers word for word. It may also recall any other line since
+    /// `forgotten_until` when that is relevant.
     told: Vec<String>,
-    /// What was said until then is not remembered; null where all is.
+    /// Nothing said before this time is remembered; null if nothing was forgotten.
     #[schema(required = true)]
     forgotten_until: Option<DateTime<Utc>>,
 }
@@ -92,7 +92,7 @@ async fn shown(app: &AppState, of: &Acquaintance) -> Result<Json<MemoryShape>, P
     Ok(Json(shape))
 }
 
-/// What is to be remembered.
+/// What the character should remember.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"text": "I keep bees, and live by the harbour."}))]
 struct MemoryChange {
@@ -103,8 +103,8 @@ struct MemoryChange {
 
 /// Correct what a character remembers of you
 ///
-/// The text takes the place of all that was remembered: nothing that was said before comes to mind any more. A talk
-/// that you go on with still has its own lines.
+/// The text replaces the whole memory: the character no longer recalls anything that was said before. A talk that you
+/// continue still has its own lines.
 #[utoipa::path(put, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     request_body(content = MemoryChange),
@@ -132,7 +132,7 @@ async fn correct_memory(
 
 /// Have a character forget you
 ///
-/// Your talks stay, for you to read; nothing of them comes to the character's mind in another.
+/// Your talks stay, for you to read; the character recalls nothing of them in other talks.
 #[utoipa::path(delete, path = "/me/memories/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = String, Path, description = "Id or slug of the character.")),
     responses(
@@ -163,6 +163,6 @@ async fn replace(app: &AppState, of: &Acquaintance, notes: &str) -> Result<(), P
         }
     }
     Err(Problem::unavailable(
-        "what is remembered is changing just now: try again in a moment",
+        "the memory is being changed right now: try again in a moment",
     ))
 }

@@ -37,10 +37,10 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct TalkSearchQuery {
-    /// Words, or parts of words, that are all in a line; in any script, case and accents aside.
+    /// Words, or parts of words, that must all occur in a line. Works in any script, and ignores case and accents.
     #[param(min_length = 1, max_length = 200, example = "lamp")]
     q: String,
-    /// How many lines at most.
+    /// Maximum number of lines.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -50,7 +50,7 @@ struct TalkSearchQuery {
 struct TalkSearchResult {
     /// Newest first.
     lines: Vec<FoundTalkLine>,
-    /// False where there may be more: ask with more words.
+    /// False if there may be more: narrow the search with more words.
     complete: bool,
 }
 
@@ -61,10 +61,10 @@ struct FoundTalkLine {
     kind: TalkKind,
     /// Id of the session or room.
     talk_id: Uuid,
-    /// With whom a chat is; null for a room.
+    /// The character of a chat; null for a room.
     #[schema(required = true)]
     character_id: Option<Uuid>,
-    /// Of the talk.
+    /// The talk's title.
     #[schema(required = true)]
     title: Option<String>,
     line_id: Uuid,

@@ -20,7 +20,7 @@ pub(crate) enum Mood {
     Happy,
     /// Neither.
     Neutral,
-    /// Unhappy: after some conflicts more it may run away.
+    /// Unhappy: after a few more conflicts it may run away.
     Unhappy,
 }
 
@@ -147,7 +147,7 @@ impl TalkLine {
     }
 }
 
-/// How many conversations are not read.
+/// The number of unread conversations.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 pub(crate) struct Unread {
     /// Up to a hundred.
@@ -202,7 +202,7 @@ pub(crate) struct Recovered {
     pub(crate) success: bool,
     /// What happened, in a sentence.
     pub(crate) message: String,
-    /// How hard it is now, where it did not.
+    /// The new difficulty, if it did not come back.
     pub(crate) difficulty: String,
     /// What it cost, in coins.
     pub(crate) price: u32,
@@ -235,7 +235,7 @@ pub(crate) struct Moods {
     pub(crate) neutral: u32,
     /// How many are unhappy.
     pub(crate) unhappy: u32,
-    /// Most of them who can be in the team; 0 where the world has none.
+    /// The maximum size of the team; 0 if the world has no teams.
     pub(crate) team_places: u8,
     /// Each of them.
     pub(crate) companions: Vec<Creature>,
@@ -287,7 +287,7 @@ impl Moods {
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct CreatureBond {
-    /// Both.
+    /// The ids of both.
     pub(crate) creature_ids: Vec<Uuid>,
     /// True for friends, false for rivals.
     pub(crate) friends: bool,
@@ -326,11 +326,11 @@ pub(crate) struct Creature {
     pub(crate) name: String,
     /// How it feels.
     pub(crate) mood: Mood,
-    /// Conflicts that it met while it was unhappy already.
+    /// Conflicts that it had while already unhappy.
     pub(crate) unhappy_count: u32,
     /// `available` or `meditating`.
     pub(crate) activity: String,
-    /// Until when it meditates.
+    /// When its meditation ends.
     #[schema(required = true)]
     pub(crate) busy_until: Option<DateTime<Utc>>,
     /// Its place in the team.
@@ -361,11 +361,11 @@ impl Creature {
 pub(crate) struct MoodAt {
     /// When.
     pub(crate) at: DateTime<Utc>,
-    /// How.
+    /// The mood.
     pub(crate) mood: Mood,
 }
 
-/// A sentence for somebody.
+/// A notification.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Notification {
@@ -410,6 +410,6 @@ pub(crate) struct Generated {
     pub(crate) world: String,
     /// People in it.
     pub(crate) accounts: u64,
-    /// Share of them that it reaches.
+    /// The percentage of them that it reaches.
     pub(crate) percent: f64,
 }

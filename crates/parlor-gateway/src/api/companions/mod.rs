@@ -55,19 +55,19 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct WorldQuery {
-    /// Slug of the world; the first with companions where it is left out.
+    /// Slug of the world. Defaults to the first world with companions.
     world: Option<String>,
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct PartQuery {
-    /// Slug of the world; the first with companions where it is left out.
+    /// Slug of the world. Defaults to the first world with companions.
     world: Option<String>,
-    /// The `nextCursor` of the part before.
+    /// The `nextCursor` of the previous page.
     #[param(pattern = "^[0-7]?[0-9a-f]{1,15}-[0-7]?[0-9a-f]{1,15}$")]
     cursor: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -103,7 +103,7 @@ fn unknown_conversation(id: Uuid) -> Problem {
 }
 
 fn unknown_creature(id: Uuid) -> Problem {
-    let detail = format!("you have no such companion {id}");
+    let detail = format!("you have no companion {id}");
     Problem::not_found("unknown_creature", detail)
 }
 
@@ -114,7 +114,7 @@ fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
     let world = world.clone();
     tokio::spawn(async move {
         if let Err(error) = store.owner_seen(&world, owner, now).await {
-            tracing::warn!(world.name = %world, %error, "a visit is not noted");
+            tracing::warn!(world.name = %world, %error, "a visit was not recorded");
         }
     });
 }
@@ -124,7 +124,7 @@ fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
 /// With all their lines, newest first.
 #[utoipa::path(get, path = "/api/chatroom/conversations", tag = "chatroom",
     params(PartQuery),
-    responses((status = 200, body = List<Talk>, description = "A part of the list."), SignInErrors, CompanionErrors))]
+    responses((status = 200, body = List<Talk>, description = "One page of the list."), SignInErrors, CompanionErrors))]
 async fn chatroom_conversations(
     person: Person,
     State(app): State<AppState>,
@@ -149,9 +149,9 @@ async fn chatroom_conversations(
         example = "f0a1b2c3-0000-4000-8000-000000000009")),
     responses(
         (status = 200, body = Talk, description = "With all its lines."),
-        (status = 304, description = "It is as the one whose `ETag` the caller has."),
+        (status = 304, description = "Not modified: the caller's `ETag` matches."),
         (status = 400, description = "`invalid_path`"),
-        (status = 404, description = "`unknown_conversation` (also one of somebody else's companions)"),
+        (status = 404, description = "`unknown_conversation` (also if it belongs to somebody else)"),
         SignInErrors,
     ))]
 async fn chatroom_conversation(
@@ -174,7 +174,7 @@ async fn chatroom_conversation(
         WorldQuery,
     ),
     responses(
-        (status = 200, body = Unread, description = "It is read; how many of that world are not."),
+        (status = 200, body = Unread, description = "The number still unread in that world."),
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_conversation`"),
         SignInErrors, CompanionErrors,
@@ -202,7 +202,7 @@ async fn mark_read(
 #[utoipa::path(post, path = "/api/chatroom/mark-read", tag = "chatroom",
     params(WorldQuery),
     responses(
-        (status = 200, body = Unread, description = "How many have come meanwhile."),
+        (status = 200, body = Unread, description = "The number that arrived meanwhile."),
         SignInErrors, CompanionErrors,
     ))]
 async fn mark_all_read(
@@ -229,7 +229,7 @@ async fn mark_all_read(
 /// Counted up to a hundred.
 #[utoipa::path(get, path = "/api/chatroom/unread", tag = "chatroom",
     params(WorldQuery),
-    responses((status = 200, body = Unread, description = "How many."), SignInErrors, CompanionErrors))]
+    responses((status = 200, body = Unread, description = "The number of unread conversations."), SignInErrors, CompanionErrors))]
 async fn unread(
     person: Person,
     State(app): State<AppState>,
@@ -277,7 +277,7 @@ async fn runaways(
         WorldQuery,
     ),
     responses(
-        (status = 200, body = Recovered, description = "The attempt was made: what came of it."),
+        (status = 200, body = Recovered, description = "The outcome of the attempt."),
         (status = 400, description = "`invalid_path`, `invalid_idempotency_key`"),
         (status = 404, description = "`unknown_creature` (you have no such runaway)"),
         (status = 409, description = "`changed_meanwhile` (another attempt was made at the same moment)"),
@@ -308,7 +308,7 @@ async fn recover(
         AttemptOutcome::Unknown => Err(unknown_creature(id)),
         AttemptOutcome::Stale => Err(Problem::conflict(
             "changed_meanwhile",
-            "another attempt was made at the same moment: look how it went",
+            "another attempt was made at the same moment: check its outcome",
         )),
         AttemptOutcome::TooPoor(coins) => {
             let detail = format!("it costs {} coins, and you have {coins}", attempt.price);
@@ -349,7 +349,7 @@ fn attempt(
 
 /// How your companions feel
 ///
-/// Now, and after each conversation of the last seven days; and who of them are friends.
+/// Now, and after each conversation of the last seven days; and which of them are friends.
 #[utoipa::path(get, path = "/api/chatroom/moods", tag = "chatroom",
     params(WorldQuery),
     responses((status = 200, body = Moods, description = "All of them."), SignInErrors, CompanionErrors))]
@@ -386,8 +386,8 @@ pub(super) async fn moods_of(
 
 /// Send a companion to meditate
 ///
-/// It takes no part in conversations for some hours, and its mood mends. One that is still meditating
-/// stays as it is.
+/// It takes no part in conversations for some hours, and its mood recovers. One that is still meditating stays as it
+/// is.
 #[utoipa::path(post, path = "/api/chatroom/meditate/{creatureId}", tag = "chatroom",
     params(
         ("creatureId" = Uuid, Path, description = "The companion's id.",
@@ -398,7 +398,7 @@ pub(super) async fn moods_of(
         (status = 200, body = Creature),
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_creature`"),
-        (status = 422, description = "`no_meditation` (the world does not know it)"),
+        (status = 422, description = "`no_meditation` (the world has no meditation)"),
         SignInErrors, CompanionErrors,
     ))]
 async fn meditate(
@@ -422,12 +422,12 @@ async fn meditate(
     Ok(Json(Creature::of(changed, Vec::new())))
 }
 
-/// What there is to tell you
+/// Your notifications
 ///
 /// Runaways, who is back, and what was found; newest first.
 #[utoipa::path(get, path = "/api/notifications", tag = "chatroom",
     params(PartQuery),
-    responses((status = 200, body = List<Notification>, description = "A part of the list."), SignInErrors))]
+    responses((status = 200, body = List<Notification>, description = "One page of the list."), SignInErrors))]
 async fn notifications(
     person: Person,
     State(app): State<AppState>,
@@ -445,20 +445,20 @@ async fn notifications(
 #[serde(default, deny_unknown_fields)]
 #[schema(example = json!({ "percent": 5.0 }))]
 pub(crate) struct Generate {
-    /// Slug of the world; the first with companions where it is left out.
+    /// Slug of the world. Defaults to the first world with companions.
     world: Option<String>,
-    /// At most so many people, in the order of their ids.
+    /// Maximum number of people, taken in the order of their ids.
     #[schema(minimum = 1)]
     users: Option<u64>,
-    /// Share of the people that it reaches: always the same ones.
+    /// The percentage of people that it reaches: always the same ones.
     #[schema(minimum = 0, maximum = 100)]
     percent: Option<f64>,
 }
 
 /// Let everybody's companions talk now
 ///
-/// Begins a run, which the jobs role works on. While one for as many people is not done, none begins: the answer is
-/// that one. For administrators.
+/// Begins a run, which the jobs role carries out. If a run for as many people is still in progress, no new one begins,
+/// and that one is returned. For administrators.
 #[utoipa::path(post, path = "/api/chatroom/generate", tag = "chatroom",
     request_body(content = Generate, description = "May be empty."),
     responses(

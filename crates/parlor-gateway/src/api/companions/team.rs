@@ -35,7 +35,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
         .routes(routes!(choose_team))
 }
 
-/// Somebody who would move in.
+/// A character who could become a companion.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Candidate {
     /// Slug of the character.
@@ -82,14 +82,14 @@ async fn candidates(
 pub(crate) struct FirstCompanion {
     /// Slug of the character that it is a copy of.
     character: String,
-    /// What it is called, in one line of at most 60 characters; left out: as the character.
+    /// What it is called, in one line of at most 60 characters. Defaults to the character's name.
     name: Option<String>,
 }
 
 /// Choose your first companion
 ///
-/// Others come along, some of whom have lived through a lot, and some coins. For whoever has nobody at home, or
-/// nobody who could talk with somebody.
+/// It comes with some coins and other companions, some of whom have lived through a lot. Only for people with fewer
+/// than two companions at home.
 #[utoipa::path(post, path = "/api/chatroom/companions", tag = "chatroom",
     params(WorldQuery),
     request_body(content = FirstCompanion),
@@ -120,14 +120,14 @@ async fn choose_first(
         let cast = newcomers::candidates(&room.world).map(|one| one.slug.as_str());
         let cast: Vec<&str> = cast.collect();
         let detail = format!(
-            "nobody like that would move in; there are: {}",
+            "there is no such companion to choose; there are: {}",
             cast.join(", ")
         );
         return Err(Problem::not_found("unknown_character", detail).with("cast", cast));
     };
     let (store, now) = (&app.options.store, app.options.clock.now());
     let has_companions = || {
-        let detail = "your companions are at home: only who has nobody there chooses again";
+        let detail = "you have companions at home: you can only choose again when they are gone";
         Problem::conflict("has_companions", detail)
     };
     let household = store.household(room.name(), person.account).await?;
@@ -182,7 +182,7 @@ async fn let_them_talk(app: &AppState, room: &CompanionWorld, owner: AccountId) 
         unless_running: false,
     };
     if let Err(error) = app.options.store.begin_run(&run).await {
-        tracing::warn!(world.name = %world.name, %error, "newcomers talk later");
+        tracing::warn!(world.name = %world.name, %error, "the first talk of new companions was not started; they will talk in the next run");
     }
 }
 
@@ -191,7 +191,7 @@ async fn let_them_talk(app: &AppState, room: &CompanionWorld, owner: AccountId) 
 #[serde(deny_unknown_fields)]
 #[schema(example = json!({ "members": ["f0a1b2c3-0000-4000-8000-000000000009"] }))]
 pub(crate) struct Team {
-    /// Ids of companions, for each place one: all who are to be in the team.
+    /// Ids of all the companions for the team, one per place.
     #[schema(max_items = 20)]
     members: Vec<Uuid>,
 }

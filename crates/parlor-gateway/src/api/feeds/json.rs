@@ -34,7 +34,7 @@ pub(crate) struct Post {
     /// VADER compound score.
     #[schema(minimum = -1.0, maximum = 1.0)]
     pub(crate) sentiment: f64,
-    /// How many like it. Of a repost, this and what follows is the original's.
+    /// How many like it. For a repost, this count and the next two are the original's.
     pub(crate) likes: u32,
     /// How many replies it has.
     pub(crate) replies: u32,
@@ -62,7 +62,7 @@ impl From<ListedPost> for Post {
     }
 }
 
-/// How somebody stands among the others.
+/// A bot's posts and followers.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 #[schema(example = json!({
@@ -72,7 +72,7 @@ impl From<ListedPost> for Post {
 pub(crate) struct Profile {
     /// Who.
     pub(crate) name: String,
-    /// How much is on their feed: posts, replies and reposts.
+    /// The number of items on their feed: posts, replies and reposts.
     pub(crate) posts: u32,
     /// How many they follow.
     pub(crate) following: u32,
@@ -103,10 +103,9 @@ impl From<bots::BotProfile> for Profile {
 pub(crate) struct Trend {
     /// The word: lower case, without accents.
     pub(crate) word: String,
-    /// In how many posts it is now, three of each author counted at most.
+    /// The number of recent posts that contain it, counting at most three per author.
     pub(crate) posts: u32,
-    /// By how much that is more than usual: how many more than expected, over the root of one more than
-    /// expected.
+    /// How unusual that is: (posts - expected) / sqrt(expected + 1).
     pub(crate) score: f64,
 }
 

@@ -35,12 +35,12 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct FeedQuery {
-    /// Of this world. Left out: of the first one to which bots come.
+    /// Slug of the world. Defaults to the first world with bots.
     world: Option<String>,
-    /// The `nextCursor` of the part before.
+    /// The `nextCursor` of the previous page.
     #[serde(alias = "after")]
     cursor: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -49,9 +49,9 @@ pub(crate) struct FeedQuery {
 ///
 /// What somebody posted, replied and passed on, newest first. It stays when they leave.
 #[utoipa::path(get, path = "/api/feeds/{name}", tag = "feeds",
-    params(("name" = String, Path, description = "Whose.", example = "parrot"), FeedQuery),
+    params(("name" = String, Path, description = "Name of the bot.", example = "parrot"), FeedQuery),
     responses(
-        (status = 200, body = List<Post>, description = "A part of the feed."),
+        (status = 200, body = List<Post>, description = "One page of the feed."),
         (status = 400, description = "`invalid_name`, `invalid_path`"),
         (status = 404, description = "`unknown_bot`"),
         WorldErrors, FeedErrors,
@@ -73,13 +73,13 @@ async fn feed(
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ProfileQuery {
-    /// Of this world. Left out: of the first one to which bots come.
+    /// Slug of the world. Defaults to the first world with bots.
     world: Option<String>,
 }
 
-/// How somebody stands among the others
+/// A bot's profile
 #[utoipa::path(get, path = "/api/feeds/{name}/profile", tag = "feeds",
-    params(("name" = String, Path, description = "Who.", example = "parrot"), ProfileQuery),
+    params(("name" = String, Path, description = "Name of the bot.", example = "parrot"), ProfileQuery),
     responses(
         (status = 200, body = Profile, description = "Whom they follow, and who follows them."),
         (status = 400, description = "`invalid_name`, `invalid_path`"),
@@ -104,7 +104,7 @@ async fn profile(
 /// What anybody posted, replied and passed on, newest first.
 #[utoipa::path(get, path = "/api/posts", tag = "feeds",
     params(FeedQuery),
-    responses((status = 200, body = List<Post>, description = "A part of the list."), WorldErrors, FeedErrors))]
+    responses((status = 200, body = List<Post>, description = "One page of the list."), WorldErrors, FeedErrors))]
 async fn latest(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -123,7 +123,7 @@ async fn latest(
 #[utoipa::path(get, path = "/api/posts/{id}/replies", tag = "feeds",
     params(("id" = Uuid, Path, description = "The post."), FeedQuery),
     responses(
-        (status = 200, body = List<Post>, description = "A part of the replies."),
+        (status = 200, body = List<Post>, description = "One page of the replies."),
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_post`"),
         WorldErrors, FeedErrors,
@@ -145,25 +145,25 @@ async fn replies(
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct TimelineQuery {
-    /// Of this world. Left out: of the first one to which bots come.
+    /// Slug of the world. Defaults to the first world with bots.
     world: Option<String>,
-    /// `time`: the latest of those whom they follow. `interest`: what the recommender chooses, of anybody. Left
-    /// out: as the world's bots read.
+    /// `time`: the latest posts of those they follow. `interest`: the recommender's choice from everybody's posts.
+    /// Defaults to what the world's bots use.
     #[param(value_type = Option<String>)]
     by: Option<By>,
-    /// The `nextCursor` of the part before. What the recommender chooses has one part.
+    /// The `nextCursor` of the previous page. A timeline by interest has only one page.
     #[serde(alias = "after")]
     cursor: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
 
-/// What somebody reads
+/// A bot's timeline
 #[utoipa::path(get, path = "/api/timeline/{name}", tag = "feeds",
-    params(("name" = String, Path, description = "Who reads.", example = "parrot"), TimelineQuery),
+    params(("name" = String, Path, description = "Name of the bot.", example = "parrot"), TimelineQuery),
     responses(
-        (status = 200, body = List<Post>, description = "A part of the timeline."),
+        (status = 200, body = List<Post>, description = "One page of the timeline."),
         (status = 400, description = "`invalid_name`, `invalid_path`"),
         (status = 404, description = "`unknown_bot`"),
         WorldErrors, FeedErrors,
@@ -186,9 +186,9 @@ async fn timeline(
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct TrendsQuery {
-    /// Of this world. Left out: of the first one to which bots come.
+    /// Slug of the world. Defaults to the first world with bots.
     world: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -241,6 +241,6 @@ async fn ask(
 
 /// The error for a bot API reply that doesn't match the request.
 fn unexpected_reply() -> Problem {
-    tracing::error!("the desk for bots gives replies to other questions");
+    tracing::error!("the bot API's reply doesn't match the request");
     Problem::internal()
 }

@@ -32,7 +32,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 pub struct Knowledge {
     /// Slug of the world.
     pub world: String,
-    /// False where a limit was reached: name more words.
+    /// False if a limit was reached: narrow the search with more words.
     pub complete: bool,
     /// Everybody who knows it, the earliest first.
     pub witnesses: Vec<WitnessShape>,
@@ -40,7 +40,7 @@ pub struct Knowledge {
     pub lines: Vec<WitnessedLineShape>,
 }
 
-/// Somebody who knows it, with the line from which they first had it.
+/// Somebody who knows it, with the line from which they learned it.
 #[derive(Debug, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct WitnessShape {
@@ -169,15 +169,15 @@ impl Knowledge {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct KnowsQuery {
-    /// Words that all stand in a line, as for `/api/search`.
+    /// Words that must all occur in a line, as for `/api/search`.
     #[param(example = "sandwich")]
     q: String,
 }
 
 /// Who knows it, since when and from whom
 ///
-/// Gossip is followed by its cause, in whatever words it was told. What people said in sessions and rooms is searched
-/// for a signed-in administrator alone, and that is logged.
+/// Gossip is followed by its cause, in whatever words it was told. What people said in sessions and rooms is only
+/// searched for a signed-in administrator, and that is logged.
 #[utoipa::path(get, path = "/api/worlds/{world}/knows", tag = "messages",
     params(("world" = String, Path, description = "Slug of the world."), KnowsQuery),
     responses((status = 200, body = Knowledge), WorldErrors))]

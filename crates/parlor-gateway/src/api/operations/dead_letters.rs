@@ -29,9 +29,9 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct DeadLettersQuery {
-    /// Of this world.
+    /// Only this world (its slug).
     world: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -75,7 +75,7 @@ pub(crate) struct DeadLetterChoice {
     world: String,
     /// Their ids, 1,000 at most.
     ids: Vec<String>,
-    /// All of the world's, in place of ids.
+    /// All of the world's, instead of ids.
     all: bool,
 }
 
@@ -118,7 +118,7 @@ async fn replay(
 
 /// Drop dead letters
 ///
-/// Throws them away for good.
+/// Deletes them permanently.
 #[utoipa::path(post, path = "/api/dead-letters/drop", tag = "operation",
     request_body = DeadLetterChoice,
     responses(

@@ -27,7 +27,7 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 pub(crate) struct Faults {
     /// It was started with `--faults`.
     enabled: bool,
-    /// One for each kind; none where they are not enabled.
+    /// One for each kind; empty if faults are not enabled.
     items: Vec<FaultState>,
 }
 
@@ -43,7 +43,7 @@ pub(crate) struct FaultState {
     on: bool,
     /// Seconds until it ends by itself, while it is on.
     seconds_left: Option<i64>,
-    /// Seconds until it begins, where a world file has it still to come.
+    /// Seconds until it begins, if a world file schedules it for later.
     seconds_ahead: Option<i64>,
     /// How long it holds a message.
     by: Option<String>,
@@ -51,12 +51,12 @@ pub(crate) struct FaultState {
     share: Option<f64>,
 }
 
-/// How a fault is to be; all of it may be left out.
+/// The settings of a fault; all are optional.
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schema(example = json!({"for": "20s"}))]
 pub(crate) struct FaultRequest {
-    /// How long it lasts: 30s unless told, 60m at most.
+    /// How long it lasts: 30s by default, 60m at most.
     #[serde(rename = "for")]
     lasts: Option<String>,
     /// How long `delay`, `reorder`, `lose` and `slow` hold a message.
@@ -67,7 +67,7 @@ pub(crate) struct FaultRequest {
 
 /// Faults
 ///
-/// Which can be switched on, and which are.
+/// The faults that can be switched on, and those that are on.
 #[utoipa::path(get, path = "/api/faults", tag = "operation",
     responses((status = 200, body = Faults, description = "As it is now.")))]
 async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
@@ -76,9 +76,9 @@ async fn list_faults(State(app): State<AppState>) -> Json<Faults> {
 
 /// Switch a fault on
 ///
-/// In the place of one of its kind. It hits all worlds of this server, and ends by itself.
+/// Replaces any fault of the same kind. It hits all worlds of this server, and ends by itself.
 #[utoipa::path(put, path = "/api/faults/{kind}", tag = "operation",
-    params(("kind" = String, Path, description = "As the list has it.", example = "delay")),
+    params(("kind" = String, Path, description = "The kind, as in `GET /api/faults`.", example = "delay")),
     request_body = FaultRequest,
     responses(
         (status = 200, body = Faults, description = "It is on."),
@@ -115,9 +115,9 @@ async fn begin_fault(
 
 /// End a fault
 ///
-/// Also where it is still to come.
+/// Also cancels it if it is scheduled.
 #[utoipa::path(delete, path = "/api/faults/{kind}", tag = "operation",
-    params(("kind" = String, Path, description = "As the list has it.", example = "delay")),
+    params(("kind" = String, Path, description = "The kind, as in `GET /api/faults`.", example = "delay")),
     responses(
         (status = 200, body = Faults, description = "It is off."),
         (status = 404, description = "`unknown_fault`"),
@@ -136,7 +136,7 @@ async fn end_fault(
 
 /// End all faults
 ///
-/// Those that are still to come, too.
+/// Also cancels those that are scheduled.
 #[utoipa::path(delete, path = "/api/faults", tag = "operation",
     responses(
         (status = 200, body = Faults, description = "All are off."),

@@ -52,9 +52,9 @@ async fn health(State(vitals): State<Vitals>) -> Json<Health> {
     })
 }
 
-/// Is everything there that it needs?
+/// Are its dependencies available?
 ///
-/// Asks the bus and the store, and says of each why it does not answer.
+/// Pings the bus and the store, and gives the reason for each that does not answer.
 #[utoipa::path(get, path = "/ready", tag = "operation", responses(
     (status = 200, body = Readiness, description = "Everything answers."),
     (status = 503, body = Readiness, description = "Something does not answer; `why` says what."),
@@ -117,7 +117,7 @@ pub(crate) struct Health {
     pub(crate) version: &'static str,
 }
 
-/// Whether everything that is needed is there.
+/// Whether all dependencies are available.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(example = json!({
     "status": "ready", "role": "gateway",

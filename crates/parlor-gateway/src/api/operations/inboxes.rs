@@ -67,14 +67,14 @@ async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxA
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct InboxesQuery {
-    /// Of this world.
+    /// Only this world (its slug).
     world: Option<String>,
-    /// Only those in whose names this is.
+    /// Only inboxes whose names contain this.
     name: Option<String>,
-    /// The `nextCursor` of the part before.
+    /// The `nextCursor` of the previous page.
     #[serde(alias = "after")]
     cursor: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -84,7 +84,7 @@ pub(crate) struct InboxesQuery {
 /// Those of the worlds that the caller may enter, in the order of the world files.
 #[utoipa::path(get, path = "/api/bus/inboxes", tag = "operation",
     params(InboxesQuery),
-    responses((status = 200, body = List<Inbox>, description = "A part of the list."), WorldErrors))]
+    responses((status = 200, body = List<Inbox>, description = "One page of the list."), WorldErrors))]
 async fn inboxes(
     viewer: Viewer,
     State(app): State<AppState>,

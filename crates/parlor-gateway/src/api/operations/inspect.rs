@@ -29,13 +29,13 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct InspectQuery {
-    /// Its conversation. Without it only the newest 10,000 messages are looked through.
+    /// Its conversation. Without it only the newest 10,000 messages are searched.
     conversation: Option<Uuid>,
 }
 
-/// A message and its way
+/// Inspect a message
 ///
-/// With the envelopes that were sent, exactly as on the bus, and how long each leg of the way took.
+/// With the envelopes that were sent, exactly as on the bus, and how long each stage took.
 #[utoipa::path(get, path = "/api/messages/{id}", tag = "messages",
     params(("id" = Uuid, Path, description = "Id of the message."), InspectQuery),
     responses(

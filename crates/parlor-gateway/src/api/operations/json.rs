@@ -12,7 +12,8 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use uuid::Uuid;
 
-/// How a role is: it told of itself a moment ago, is silent, is silent for good, was stopped.
+/// The state of a role: it reported a moment ago (`up`), is silent (`late`), has been silent for long (`gone`), or was
+/// stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum RoleStatus {
@@ -32,7 +33,7 @@ pub(crate) enum RoleStatus {
     "status": "up", "wanted": "running", "supervised": true
 }))]
 pub(crate) struct Role {
-    /// Its place: stays when its supervisor starts it again.
+    /// Stays the same when its supervisor restarts it.
     pub(crate) id: Uuid,
     /// `gateway`, `character`, `relay`, `jobs`, or `all` in one process.
     pub(crate) role: String,
@@ -41,22 +42,22 @@ pub(crate) struct Role {
     /// Slugs of the characters that it acts for; empty for one that acts for the whole cast, or for
     /// nobody.
     pub(crate) names: Vec<String>,
-    /// Its process, while there was one; null for who may not operate the server.
+    /// Its process id, if it has one; null unless the caller is an operator.
     #[schema(required = true)]
     pub(crate) pid: Option<u32>,
-    /// The machine's name; empty for who may not operate the server.
+    /// The machine's name; empty unless the caller is an operator.
     pub(crate) host: String,
     /// When its process began.
     pub(crate) started_at: DateTime<Utc>,
-    /// When it last told of itself; null: never yet.
+    /// When it last reported; null if it never has.
     #[schema(required = true)]
     pub(crate) last_seen: Option<DateTime<Utc>>,
-    /// How it is.
+    /// Its state.
     pub(crate) status: RoleStatus,
-    /// What is wanted of it: `running` or `stopped`.
+    /// Its desired state: `running` or `stopped`.
     #[schema(value_type = String)]
     pub(crate) wanted: &'static str,
-    /// A supervisor is there that can stop and start it.
+    /// True if a supervisor can stop and start it.
     pub(crate) supervised: bool,
 }
 
@@ -103,21 +104,21 @@ pub(crate) struct Inbox {
     pub(crate) name: String,
     /// Slug of its world.
     pub(crate) world: String,
-    /// Slug of the character whose inbox it is; null where several share it.
+    /// Slug of the character whose inbox it is; null if several share it.
     #[schema(required = true)]
     pub(crate) character: Option<String>,
-    /// Whose inboxes the world has: `character`, `conversation`, `place` or `shared`.
+    /// What has an inbox in this world: `character`, `conversation`, `place` or `shared`.
     #[schema(value_type = String)]
     pub(crate) kind: InboxKind,
-    /// Waiting to be handed out.
+    /// Waiting to be delivered.
     pub(crate) ready: u64,
-    /// Handed out and not settled yet, as the roles tell: up to a second old.
+    /// Delivered but not yet acknowledged, as reported by the roles: up to a second old.
     pub(crate) unacked: u64,
     /// Consumers attached.
     pub(crate) consumers: u64,
-    /// Sent to it in the last second, as the roles tell.
+    /// Sent to it in the last second, as reported by the roles.
     pub(crate) published_per_second: f64,
-    /// Taken from it in the last second, as the roles tell.
+    /// Taken from it in the last second, as reported by the roles.
     pub(crate) delivered_per_second: f64,
 }
 
@@ -140,7 +141,7 @@ pub(crate) struct Header {
 pub(crate) struct DeadLetter {
     /// Names it for `replay` and `drop`.
     pub(crate) id: String,
-    /// Slug of the world among whose dead letters it is.
+    /// Slug of its world.
     pub(crate) world: String,
     /// The inbox that it was in.
     pub(crate) inbox: String,
@@ -148,10 +149,10 @@ pub(crate) struct DeadLetter {
     pub(crate) reason: String,
     /// When.
     pub(crate) at: DateTime<Utc>,
-    /// CloudEvents attributes, or the headers of something foreign; of what somebody may have said to a
-    /// character only its type.
+    /// CloudEvents attributes, or the headers of a foreign message. Only the type is shown if it may be something that
+    /// a person said to a character.
     pub(crate) headers: Vec<Header>,
-    /// The body as text, shortened; empty where it may hold what somebody said to a character.
+    /// The body as text, shortened; empty if it may hold what somebody said to a character.
     pub(crate) body: String,
 }
 
@@ -186,7 +187,7 @@ impl DeadLetter {
     }
 }
 
-/// How many dead letters it was.
+/// The number of dead letters affected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(example = json!({"count": 2}))]
 pub(crate) struct DeadLettersTaken {
@@ -210,7 +211,7 @@ pub(crate) struct BusEnvelope {
     pub(crate) kind: &'static str,
     /// The conversation.
     pub(crate) subject: Uuid,
-    /// When it came to be.
+    /// When it was created.
     pub(crate) time: DateTime<Utc>,
     /// Slug of the character that it is for.
     pub(crate) recipient: String,
@@ -260,7 +261,7 @@ pub(crate) struct BusDelivery {
 /// How long each leg took, in microseconds: exact up to 2 ms, then to a thousandth.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 pub(crate) struct HopMicros {
-    /// From the event that it answers until a role had that in hand: commit, pace, outbox, bus.
+    /// From the event that it answers until a role received that event: commit, pace, outbox, bus.
     pub(crate) waited: u64,
     /// Until the scene was loaded.
     pub(crate) loaded: u64,
@@ -268,19 +269,18 @@ pub(crate) struct HopMicros {
     pub(crate) decided: u64,
     /// Until the words were found.
     pub(crate) spoke: u64,
-    /// Until a role had this message in hand in its turn: commit, pace, outbox, bus; null where
-    /// nobody answered.
+    /// Until a role received this message in turn: commit, pace, outbox, bus; null if nobody answered.
     #[schema(required = true)]
     pub(crate) committed: Option<u64>,
 }
 
-/// The way of a message from the event that it answers.
+/// A message's timeline, from the event that it answers.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Hop {
-    /// When the event came to be: the line before was said, or the conversation was opened.
+    /// When the event was created: the line before was said, or the conversation was opened.
     pub(crate) sent_at: DateTime<Utc>,
-    /// When a role had it in hand.
+    /// When a role received it.
     pub(crate) received_at: DateTime<Utc>,
     /// When the scene was loaded.
     pub(crate) loaded_at: DateTime<Utc>,
@@ -288,7 +288,7 @@ pub(crate) struct Hop {
     pub(crate) decided_at: DateTime<Utc>,
     /// When the words were found: the message's own time.
     pub(crate) spoken_at: DateTime<Utc>,
-    /// The message was committed by then: a role had it in hand. Null where nobody answered.
+    /// When a role received the message, which was committed by then. Null if nobody answered.
     #[schema(required = true)]
     pub(crate) committed_at: Option<DateTime<Utc>>,
     /// The same as durations.
@@ -338,7 +338,7 @@ impl Hop {
     }
 }
 
-/// A message with all that is known of its way.
+/// A message with everything known about its delivery.
 #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct InspectedMessage {
@@ -354,7 +354,7 @@ pub(crate) struct InspectedMessage {
     pub(crate) inbox: Option<String>,
     /// All that was sent, those who overheard it last.
     pub(crate) deliveries: Vec<BusDelivery>,
-    /// When what happened; null where nobody measured it.
+    /// Its timings; null if they were not measured.
     #[schema(required = true)]
     pub(crate) hop: Option<Hop>,
 }

@@ -17,7 +17,7 @@ pub(crate) fn answer(figures: &Registry, headers: &HeaderMap) -> Response {
     match written {
         Ok(()) => ([(header::CONTENT_TYPE, format.content_type())], body).into_response(),
         Err(error) => {
-            tracing::error!(%error, "the figures can't be written");
+            tracing::error!(%error, "the metrics can't be encoded");
             Problem::internal().into_response()
         }
     }

@@ -29,16 +29,15 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct RolesQuery {
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
 
 /// Role processes
 ///
-/// Each tells of itself every second. One that is silent for 4 s is `late`, for 12 s `gone`, and
-/// forgotten after five minutes. Those that began first come first. On which machine they are, and as which
-/// process, is for who may operate the server.
+/// Each reports every second. One that is silent for 4 s is `late`, for 12 s `gone`, and forgotten after five minutes.
+/// Those that began first come first. Only operators see their hosts and process ids.
 #[utoipa::path(get, path = "/api/roles", tag = "operation",
     params(RolesQuery),
     responses((status = 200, body = List<Role>)))]
@@ -60,8 +59,8 @@ async fn roles(
 
 /// Stop a role
 ///
-/// Its supervisor (`parlor up --split`) ends the process within a few seconds, after what it has in
-/// hand; messages to it wait in its inbox. Stopping a stopped one changes nothing.
+/// Its supervisor (`parlor up --split`) ends the process within a few seconds, once it has finished its current work;
+/// messages to it wait in its inbox. Stopping a stopped one changes nothing.
 #[utoipa::path(post, path = "/api/roles/{id}/stop", tag = "operation",
     operation_id = "stop_role",
     params(("id" = Uuid, Path, description = "Id of the role.")),
@@ -80,7 +79,7 @@ async fn stop(
     if role.report.role == "gateway" {
         return Err(Problem::conflict(
             "gateway_stays",
-            "a gateway can't be stopped from here: nobody could ask for its start",
+            "a gateway can't be stopped from here: nobody could start it again",
         ));
     }
     want(&app, role, DesiredState::Stopped).await
@@ -117,7 +116,7 @@ async fn supervised(app: &AppState, id: Uuid) -> Result<RoleRecord, Problem> {
     }
     Err(Problem::conflict(
         "not_supervised",
-        "nobody looks after this role: only those that 'parlor up --split' started can be stopped \
+        "this role has no supervisor: only those that 'parlor up --split' started can be stopped \
          and started from here",
     ))
 }

@@ -32,15 +32,15 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 pub(crate) struct UsageQuery {
     /// Only this world.
     world: Option<String>,
-    /// So many days, today among them.
+    /// Number of days, including today.
     #[param(minimum = 1, maximum = 366, default = 7)]
     days: Option<u32>,
 }
 
-/// What language models were asked for
+/// Language model usage
 ///
-/// Calls, tokens, latency, failures and fallbacks by day, world and model, and what is left of the
-/// worlds' budgets today. Days are days of UTC.
+/// Calls, tokens, latency, failures and fallbacks by day, world and model, and what is left of the worlds' budgets
+/// today. Days are in UTC.
 #[utoipa::path(get, path = "/api/usage", tag = "operation",
     params(UsageQuery),
     responses((status = 200, body = UsageReport, description = "The last days, newest first."), WorldErrors))]
@@ -83,12 +83,12 @@ fn days(wanted: Option<u32>) -> Result<u32, Problem> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct DaysQuery {
-    /// So many days, today among them.
+    /// Number of days, including today.
     #[param(minimum = 1, maximum = 366, default = 7)]
     days: Option<u32>,
 }
 
-/// What language models were asked for on your behalf
+/// Your language model usage
 #[utoipa::path(get, path = "/me/usage", tag = "people", security(("bearer" = []), ("cookie" = [])),
     params(DaysQuery),
     responses((status = 200, body = PersonUsageReport, description = "The last days, newest first.")))]
@@ -100,7 +100,7 @@ async fn my_usage(
     of_people(&app, Some(person.account.0), &query).await
 }
 
-/// What language models were asked for on behalf of each person
+/// Language model usage by person
 ///
 /// For administrators.
 #[utoipa::path(get, path = "/api/usage/people", tag = "operation", security(("bearer" = []), ("cookie" = [])),

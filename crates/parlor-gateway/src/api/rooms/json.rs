@@ -15,7 +15,7 @@ pub(crate) struct RoomShape {
     id: Uuid,
     /// Slug of the world.
     world: String,
-    /// For lists.
+    /// The title shown in lists.
     title: String,
     /// Name of the place at which its owner joined in.
     #[schema(required = true)]
@@ -34,15 +34,15 @@ pub(crate) struct RoomShape {
     created_at: DateTime<Utc>,
     /// When something was last said in it.
     updated_at: DateTime<Utc>,
-    /// The code of a new invitation. It is told this once.
+    /// The code of a new invitation. It is shown only this once.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     invite: Option<String>,
-    /// The path at which the page takes that invitation.
+    /// The path of the page that accepts that invitation.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     link: Option<String>,
-    /// What you heard last; only in the list, of its first 50.
+    /// What you heard last; only for the first 50 rooms of the list.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub(super) last: Option<LastWords>,
@@ -100,7 +100,7 @@ pub(crate) struct RoomMemberShape {
     /// Slug of the character; null for a person.
     #[schema(required = true)]
     character: Option<String>,
-    /// Id of the companion, where it is its owner's own copy of the character.
+    /// Id of the companion, if it is its owner's own copy of the character.
     #[schema(required = true)]
     companion: Option<Uuid>,
     /// They hear what is said at the table.
@@ -151,28 +151,28 @@ pub(crate) struct RoomLineShape {
     /// Everybody who said or heard it.
     #[schema(value_type = Vec<String>)]
     heard_by: Vec<Name>,
-    /// Another dialect than the character's own has spoken.
+    /// True if a fallback dialect wrote it instead of the character's own.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     fallback: bool,
     /// When it was said.
     timestamp: DateTime<Utc>,
-    /// How often it was changed; left out for a line as it was said.
+    /// How often it was changed; omitted if it never was.
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
-    /// True where only its place is left.
+    /// True if it was deleted, and only its position remains.
     #[serde(skip_serializing_if = "Option::is_none")]
     deleted: Option<bool>,
-    /// Its versions, oldest first, where it was answered anew.
+    /// Its versions, oldest first, if it was regenerated.
     #[serde(skip_serializing_if = "Option::is_none")]
     versions: Option<Vec<String>>,
     /// Which of them `content` is, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     chosen: Option<usize>,
-    /// Of gossip: the line that it passes on.
+    /// For gossip: the line that it passes on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) passes_on: Option<Uuid>,
-    /// Of gossip, in its list: the line of yours that it goes back to.
+    /// In the list of gossip: the line of yours that it goes back to.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) origin: Option<Uuid>,
 }
@@ -206,7 +206,7 @@ impl From<NamedRoomLine> for RoomLineShape {
 /// Somebody's rooms.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct RoomList {
-    /// Where something was said last comes first.
+    /// Most recently active first.
     pub(super) items: Vec<RoomShape>,
 }
 

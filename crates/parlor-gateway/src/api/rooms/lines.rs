@@ -36,7 +36,8 @@ async fn command(
 
 /// Edit a line of a room, or choose one of its versions
 ///
-/// Your own, or a character's that was said because of you or in a room that you made. Who heard it is told.
+/// Your own, or a character's that was said because of you or in a room that you made. Everybody who heard it is
+/// notified.
 #[utoipa::path(patch, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = LineChange),
@@ -62,7 +63,7 @@ async fn change_room_line(
 
 /// Delete a line of a room
 ///
-/// Its words go for good, with the gossip that passed them on. Its place stays.
+/// Its text is deleted permanently, with the gossip that passed it on. Its position remains.
 #[utoipa::path(delete, path = "/me/rooms/{id}/messages/{line}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
@@ -80,7 +81,7 @@ async fn delete_room_line(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Have a line of a room answered anew
+/// Regenerate an answer in a room
 ///
 /// As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
 #[utoipa::path(post, path = "/me/rooms/{id}/messages/{line}/regenerate", tag = "rooms", security(("bearer" = []), ("cookie" = [])),

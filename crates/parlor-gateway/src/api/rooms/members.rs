@@ -58,7 +58,7 @@ async fn accept_room_invitation(
 
 /// Make a new invitation
 ///
-/// The one before is worth nothing any more. Those who were removed may take the new one.
+/// The previous one stops working. Those who were removed may take the new one.
 #[utoipa::path(post, path = "/me/rooms/{id}/invite", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
@@ -83,7 +83,7 @@ async fn renew_room_invitation(
 #[utoipa::path(delete, path = "/me/rooms/{id}/invite", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
-        (status = 204, description = "It gives no seat any more."),
+        (status = 204, description = "It no longer gives a seat."),
         (status = 403, description = "`not_owner`"),
         IdErrors, RoomErrors,
     ))]
@@ -98,7 +98,7 @@ async fn revoke_room_invitation(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// One more for a room.
+/// A character to add to a room.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"character": "wren-delacroix"}))]
 struct RoomNewcomer {
@@ -170,7 +170,7 @@ async fn set_member_present(
 
 /// Remove a member, or give up your seat
 ///
-/// A person who is removed is shown out at once, and needs a newer invitation to come back.
+/// A person who is removed is disconnected at once, and needs a newer invitation to come back.
 #[utoipa::path(delete, path = "/me/rooms/{id}/members/{seat}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("seat" = u32, Path, description = "Seat of the member.")),
     responses(

@@ -119,7 +119,7 @@ async fn read_room(
 
 /// Delete a room that you made
 ///
-/// With all that anybody said in it, for good.
+/// Permanently deletes it, with everything that anybody said in it.
 #[utoipa::path(delete, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     responses(
@@ -144,7 +144,7 @@ struct RoomLinesQuery {
     after: Option<u32>,
     /// The latest with a smaller order than this.
     before: Option<u32>,
-    /// How many at most.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }

@@ -28,7 +28,7 @@ const CROWD_MAX: u32 = 200;
 
 type NamedCharacter = (RoomCharacter, Name);
 
-/// With whom a room is to be: `characters`, or a `conversation` or a `place` to join in at.
+/// Who the room is with: `characters`, or those in a `conversation` or at a `place`.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"characters": ["ines-okafor", "bruno-tallow"], "title": "Kitchen table"}))]
 pub(super) struct RoomRequest {
@@ -38,9 +38,9 @@ pub(super) struct RoomRequest {
     conversation: Option<Uuid>,
     /// Join those who are at the place of this slug.
     place: Option<String>,
-    /// Slug of the world, where several could be meant.
+    /// Slug of the world, if several could be meant.
     world: Option<String>,
-    /// For lists; left out: the names of the characters.
+    /// The title shown in lists. Defaults to the names of the characters.
     #[schema(max_length = 80)]
     title: Option<String>,
 }
@@ -63,7 +63,7 @@ impl Seating<'_> {
             (None, Some(id), None) => self.at_conversation(ConversationId(id)).await?,
             (None, None, Some(place)) => self.at_place(&worlds, &place).await?,
             _ => {
-                let detail = "say with whom, in one way: 'characters' with at least one, 'conversation' or 'place'";
+                let detail = "give exactly one of 'characters' (with at least one), 'conversation' and 'place'";
                 return Err(Problem::refused("invalid_room", detail).with("field", "characters"));
             }
         };

@@ -23,7 +23,7 @@ pub(crate) struct Journey {
     pub(crate) travelling: bool,
     /// Their moves, oldest first.
     pub(crate) items: Vec<Move>,
-    /// Gives the next part as `cursor`; null at the end.
+    /// Pass it as `cursor` to get the next page; null on the last page.
     #[schema(required = true)]
     pub(crate) next_cursor: Option<String>,
 }
@@ -43,7 +43,7 @@ pub(crate) struct PlaceState {
     pub(crate) capacity: Option<u32>,
     /// Its queue or topic.
     pub(crate) queue: String,
-    /// True while a living process receives who arrives.
+    /// True while a running process handles arrivals.
     pub(crate) up: bool,
     /// Messages that wait there; null while the bus can't be asked.
     #[schema(required = true)]

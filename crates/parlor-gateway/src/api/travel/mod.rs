@@ -43,15 +43,14 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct TravelWorldQuery {
-    /// Slug of the world; the server's first one with places where left out.
+    /// Slug of the world. Defaults to the first world with places.
     world: Option<String>,
 }
 
 /// Who is where
 ///
-/// Every character of the cast is in exactly one place. Who is on the way counts as being at the place
-/// where they go, and is named in `travelling` too. Of each place at most 1,000 are named; `count` is of
-/// all.
+/// Every character of the cast is in exactly one place. A character who is on the way counts as being at the
+/// destination, and is also named in `travelling`. At most 1,000 are named per place; `count` includes all.
 #[utoipa::path(get, path = "/states", tag = "journeys",
     params(TravelWorldQuery),
     responses((status = 200, body = States), WorldErrors))]
@@ -82,15 +81,15 @@ async fn places(
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct JourneyQuery {
-    /// Slug of the world; the server's first one with places where left out.
+    /// Slug of the world. Defaults to the first world with places.
     world: Option<String>,
     /// `latest` (the world's run) or `all` (those before it as well; `run` tells them apart).
     #[param(default = "latest")]
     runs: Option<String>,
-    /// The `nextCursor` of the part before.
+    /// The `nextCursor` of the previous page.
     #[serde(alias = "after")]
     cursor: Option<String>,
-    /// How many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
@@ -113,7 +112,7 @@ fn runs(text: Option<&str>) -> Result<RunFilter, Problem> {
         JourneyQuery,
     ),
     responses(
-        (status = 200, body = Journey, description = "A part of the journey."),
+        (status = 200, body = Journey, description = "One page of the journey."),
         (status = 404, description = "`unknown_character`"),
         WorldErrors,
     ))]
@@ -145,7 +144,7 @@ async fn journey(
     }))
 }
 
-/// Who is to go where.
+/// The characters to send, and their destination.
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schema(example = json!({"characters": ["ross"], "to": "library"}))]
@@ -159,17 +158,17 @@ pub(crate) struct MoveRequest {
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct MovesQuery {
-    /// At most so many.
+    /// Maximum number of items.
     #[param(minimum = 1, maximum = 200, default = 50)]
     limit: Option<u32>,
 }
 
-/// What happened of late
+/// Recent moves
 ///
-/// Moves of this run that have a scene, newest first: of the latest few of each of the first 200 characters.
+/// Moves of this run that have a scene, newest first, drawn from the latest few of each of the first 200 characters.
 #[utoipa::path(get, path = "/api/worlds/{world}/moves", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends"), MovesQuery),
-    responses((status = 200, body = List<Move>, description = "There is no next part."), WorldErrors))]
+    responses((status = 200, body = List<Move>, description = "There is no next page."), WorldErrors))]
 async fn latest_moves(
     viewer: Viewer,
     State(app): State<AppState>,
@@ -197,8 +196,8 @@ async fn latest_moves(
 
 /// Send somebody by hand
 ///
-/// They arrive, and stay: no group goes on with them. Such moves are counted apart
-/// (`parlor_moves_total{by="hand"}`), so that the share of moves without a hand can be told.
+/// They arrive, and stay: no group goes on with them. Such moves are counted apart (`parlor_moves_total{by="hand"}`),
+/// so that the share of automatic moves can be measured.
 #[utoipa::path(post, path = "/api/worlds/{world}/moves", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     request_body = MoveRequest,
@@ -230,8 +229,8 @@ async fn send(
 
 /// Begin a run
 ///
-/// Everybody is at home again, and groups set out. Called again it begins anew: what still is on its way
-/// of the run before no longer arrives. The aliases of the world's `[trigger]` do the same with `GET`.
+/// Everybody is at home again, and groups set out. Calling it again starts over: moves of the previous run that are
+/// still in transit never arrive. The aliases of the world's `[trigger]` do the same with `GET`.
 #[utoipa::path(post, path = "/api/worlds/{world}/runs", tag = "journeys",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends")),
     responses(
@@ -252,7 +251,7 @@ async fn begin(
 
 /// Send everybody home
 ///
-/// A new run in which nobody sets out. What was on its way no longer arrives. For who may operate the server.
+/// A new run in which nobody sets out. What was on its way no longer arrives. For operators.
 #[utoipa::path(delete, path = "/reset", tag = "journeys",
     params(TravelWorldQuery),
     responses(

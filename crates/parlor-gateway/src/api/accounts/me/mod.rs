@@ -39,19 +39,19 @@ async fn me(person: Person, State(app): State<AppState>) -> Result<Json<Account>
     Ok(Json(account))
 }
 
-/// What is to be another way.
+/// Changes to an account.
 #[derive(Debug, Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schema(example = json!({"name": "Marla"}))]
 struct AccountChange {
-    /// What characters call you: 1 to 100 characters in one line, none of them hidden. Empty: no name. It stays
-    /// where it is left out.
+    /// What characters call you: 1 to 100 characters in one line, none of them hidden. An empty string removes the
+    /// name. Unchanged if omitted.
     name: Option<String>,
 }
 
 /// Change what you are called
 ///
-/// Characters hear of it with the next connection.
+/// Characters use the new name from your next connection on.
 #[utoipa::path(patch, path = "/me", tag = "people", operation_id = "change_account",
     security(("bearer" = []), ("cookie" = [])), request_body(content = AccountChange),
     responses(
@@ -74,10 +74,10 @@ async fn change(
     me(person, State(app)).await
 }
 
-/// All that is kept of you
+/// Export everything that is stored about you
 #[utoipa::path(get, path = "/me/export", tag = "people", operation_id = "export",
     security(("bearer" = []), ("cookie" = [])),
-    responses((status = 200, body = PersonExport, description = "Nothing secret in it: no password, no token.")))]
+    responses((status = 200, body = PersonExport, description = "It holds no secrets: no password, no token.")))]
 async fn whole(person: Person, State(app): State<AppState>) -> Result<Response, Problem> {
     app.auth.is_still(&person).await?;
     let account = own(&app, &person).await?;
@@ -93,7 +93,7 @@ async fn whole(person: Person, State(app): State<AppState>) -> Result<Response, 
 
 /// Delete your account
 ///
-/// With all that belongs to it, for good. Every token and connection of yours ends.
+/// Permanently deletes it with all its data, and ends all your tokens and connections.
 #[utoipa::path(delete, path = "/me", tag = "people",
     security(("bearer" = []), ("cookie" = [])),
     responses((status = 204, description = "It is gone.")))]

@@ -75,15 +75,15 @@ async fn sign_ins(
 
 /// Sign out everywhere else
 #[utoipa::path(delete, path = "/me/sign-ins", tag = "people", security(("bearer" = []), ("cookie" = [])),
-    responses((status = 204, description = "Only the signing in by which you ask is left.")))]
+    responses((status = 204, description = "Only the sign-in of this request is left.")))]
 async fn end_others(person: Person, State(app): State<AppState>) -> Result<StatusCode, Problem> {
     end(&app, &person, GrantFilter::Others(person.sign_in)).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Sign out somewhere
+/// End one sign-in
 #[utoipa::path(delete, path = "/me/sign-ins/{id}", tag = "people", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the signing in.")),
+    params(("id" = Uuid, Path, description = "Id of the sign-in.")),
     responses(
         (status = 204, description = "It has ended, with every token and connection that came from it."),
         (status = 404, description = "`unknown_sign_in`"),
@@ -95,7 +95,7 @@ async fn end_one(
     Id(id): Id<Uuid>,
 ) -> Result<StatusCode, Problem> {
     if end(&app, &person, GrantFilter::One(id)).await? == 0 {
-        let detail = format!("you have no signing in {id}: GET /me/sign-ins lists them");
+        let detail = format!("you have no sign-in {id}: GET /me/sign-ins lists them");
         return Err(Problem::not_found("unknown_sign_in", detail));
     }
     Ok(StatusCode::NO_CONTENT)
@@ -119,7 +119,9 @@ async fn watch(
         return Err(Problem::websocket_required());
     };
     let place = places.try_acquire_owned().map_err(|_| {
-        Problem::unavailable("too many pages are told when they are signed out: ask GET /session")
+        Problem::unavailable(
+            "too many pages are watching for a sign-out: poll GET /session instead",
+        )
     })?;
     let upgrade = upgrade
         .read_buffer_size(FRAME_BYTES_MAX)

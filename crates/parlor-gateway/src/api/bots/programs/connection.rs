@@ -125,7 +125,7 @@ impl BotConnection {
         if !ends.is_empty()
             && let Err(error) = self.settler.settle(ends).await
         {
-            tracing::warn!(%error, "some lines come to a bot again");
+            tracing::warn!(%error, "some lines will be delivered to a bot again");
         }
     }
 

@@ -28,7 +28,7 @@ const CARD_FIELDS: [&str; 7] = [
     "character_book",
 ];
 
-/// Who a character is to be. What is left out of a change stays.
+/// The definition of a character. In a change, omitted fields keep their values.
 #[derive(Debug, Default, Clone, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schema(example = json!({"name": "Marla Quince",
@@ -37,7 +37,7 @@ const CARD_FIELDS: [&str; 7] = [
 // Generated clients know it by this name.
 #[schema(as = Wanted)]
 pub(super) struct CharacterDraft {
-    /// Display name, at most 60 characters. It stays.
+    /// Display name, at most 60 characters. It can't be changed later.
     #[schema(max_length = 60)]
     pub(super) name: Option<String>,
     /// Who they are and how they talk, for a language model; at most 20,000 characters.
@@ -46,18 +46,18 @@ pub(super) struct CharacterDraft {
     greeting: Option<String>,
     /// What they like to talk about; at most 20 of at most 80 characters.
     likes: Option<Vec<String>>,
-    /// Who may see and talk with them: `public`, `unlisted` or `private`. Private where it is left out.
+    /// Who may see and talk with them: `public`, `unlisted` or `private`. Defaults to `private`.
     #[schema(value_type = Option<String>, example = "private")]
     visibility: Option<Visibility>,
-    /// How a language model writes for them: `roleplay` (paragraphs and *actions* stay) or `line` (spoken words, in
-    /// one line). `roleplay` where it is left out.
+    /// How a language model writes for them: `roleplay` (paragraphs and *actions* stay) or `line` (spoken words, in one
+    /// line). Defaults to `roleplay`.
     #[schema(value_type = Option<String>, example = "roleplay")]
     style: Option<Style>,
     /// More fields of a character card, by their names there: `personality`, `scenario`, `mes_example`,
-    /// `system_prompt`, `post_history_instructions`, `alternate_greetings`, `character_book`. Others are passed over.
+    /// `system_prompt`, `post_history_instructions`, `alternate_greetings`, `character_book`. Others are ignored.
     #[schema(value_type = Option<HashMap<String, Value>>)]
     card: Option<Map<String, Value>>,
-    /// Slug of the world; the first in which people talk with characters where it is left out.
+    /// Slug of the world. Defaults to the first world with chats.
     pub(super) world: Option<String>,
 }
 
@@ -81,7 +81,7 @@ impl CharacterDraft {
             ("likes", likes_fit),
         ] {
             if !is_short_enough {
-                let detail = format!("'{field}' is longer than it may be");
+                let detail = format!("'{field}' is too long");
                 return Err(Problem::refused("too_long", detail).with("field", field));
             }
         }

@@ -25,7 +25,7 @@ pub(super) fn router() -> OpenApiRouter<AppState> {
 /// For administrators. The server's log says who looked.
 #[utoipa::path(get, path = "/api/accounts/{username}/sessions", tag = "operation",
     security(("bearer" = []), ("cookie" = [])),
-    params(("username" = String, Path, description = "By what they sign in.", example = "marla"), ListQuery),
+    params(("username" = String, Path, description = "The name that they sign in with.", example = "marla"), ListQuery),
     responses(
         (status = 200, body = SessionList),
         (status = 404, description = "`unknown_account`"),
@@ -42,7 +42,7 @@ async fn sessions_of(
         Err(_) => None,
     };
     let (account, _) = found.ok_or_else(|| {
-        Problem::not_found("unknown_account", "nobody has an account of this username")
+        Problem::not_found("unknown_account", "there is no account with this username")
     })?;
     let list = listed(&app, account.id.0, &query).await?;
     tracing::warn!(admin = %admin.account, account = %account.id,
@@ -50,7 +50,7 @@ async fn sessions_of(
     Ok(Json(list))
 }
 
-/// What was said in a talk of somebody's
+/// The lines of somebody's talk
 ///
 /// For administrators. The server's log says who looked.
 #[utoipa::path(get, path = "/api/sessions/{id}/messages", tag = "operation",

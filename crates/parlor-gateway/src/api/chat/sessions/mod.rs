@@ -35,9 +35,9 @@ pub(crate) fn router() -> OpenApiRouter<AppState> {
 struct ListQuery {
     /// Only those with this character (id).
     character_id: Option<Uuid>,
-    /// As a `nextCursor` gave it.
+    /// The `nextCursor` of the previous page.
     cursor: Option<String>,
-    /// 1 to 200; 50 where it is left out.
+    /// Page size, 1 to 200. Defaults to 50.
     limit: Option<u32>,
 }
 
@@ -96,7 +96,7 @@ struct LinesQuery {
     after: Option<u32>,
     /// Only lines before this order; without `after`, the latest of them.
     before: Option<u32>,
-    /// 1 to 200; 50 where it is left out.
+    /// Page size, 1 to 200. Defaults to 50.
     limit: Option<u32>,
 }
 
@@ -141,12 +141,12 @@ async fn said(app: &AppState, session: &Session, query: &LinesQuery) -> Result<L
 #[serde(deny_unknown_fields)]
 #[schema(example = json!({"title": "The one about the boots"}))]
 struct Renaming {
-    /// What it is called from now on, at most 80 characters.
+    /// The new title, at most 80 characters.
     #[schema(min_length = 1, max_length = 80)]
     title: String,
 }
 
-/// Call a talk of yours something else
+/// Rename a talk of yours
 #[utoipa::path(patch, path = "/me/sessions/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     request_body(content = Renaming),
@@ -182,7 +182,7 @@ async fn rename_session(
 #[utoipa::path(delete, path = "/me/sessions/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     responses(
-        (status = 204, description = "It is gone; who was in it is shown out."),
+        (status = 204, description = "It is deleted, and its connections are closed."),
         (status = 404, description = "`unknown_session`"),
         IdErrors,
     ))]

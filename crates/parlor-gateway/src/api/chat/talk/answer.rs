@@ -16,15 +16,15 @@ use utoipa::ToSchema;
 /// Shorter than the request deadline and than proxies' idle timeouts.
 const WAIT_MAX: Duration = Duration::from_secs(25);
 
-/// A line, and what the character made of it.
+/// A line and the character's answer.
 #[derive(Debug, Serialize, ToSchema)]
 pub(super) struct AnsweredLine {
-    /// The line that was answered; of one that was written anew or further, how it was before.
+    /// The line that was answered; for a regenerated or continued line, its previous state.
     line: LineShape,
-    /// The character's line; left out where there is none, or none yet.
+    /// The character's line; omitted if there is none, or none yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<LineShape>,
-    /// Left out where all went well; else `writing`, `slow`, `stopped`, `broken_off`, `refused`, `unavailable` or
+    /// Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `refused`, `unavailable` or
     /// `out_of_budget`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]

@@ -55,13 +55,13 @@ pub(super) async fn command(
     Ok(done.await?)
 }
 
-/// How a line is to change: give one of the two.
+/// A change to a line: give exactly one of the two fields.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"content": "Is the sky clear tomorrow?"}))]
 pub(crate) struct LineChange {
-    /// These words in place of its own.
+    /// The new text.
     content: Option<String>,
-    /// This one of its versions, from 0.
+    /// The version to choose, counted from 0.
     version: Option<usize>,
 }
 
@@ -109,7 +109,7 @@ async fn change_line(
 
 /// Delete a line
 ///
-/// Its words go for good, also from what the character remembers. Its place stays, so `order` has no gaps.
+/// Its text is deleted permanently, also from the character's memory. Its position remains, so `order` has no gaps.
 #[utoipa::path(delete, path = "/me/sessions/{id}/messages/{line}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     responses(
@@ -128,7 +128,7 @@ async fn delete_line(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// How the answer is to come.
+/// How to deliver the answer.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"stream": false}))]
 struct AnswerWish {
@@ -136,10 +136,10 @@ struct AnswerWish {
     stream: Option<bool>,
 }
 
-/// Have a line answered anew
+/// Regenerate an answer
 ///
-/// The character's line gets another version, and the earlier ones are kept. Of a line of yours it is the answer
-/// that is meant; where it has none, it gets one.
+/// The character's line gets another version, and the earlier ones are kept. If you name a line of your own, its answer
+/// is regenerated, or written if it has none.
 #[utoipa::path(post, path = "/me/sessions/{id}/messages/{line}/regenerate", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = AnswerWish, description = "May be empty."),
@@ -164,7 +164,7 @@ async fn regenerate_line(
     ask(&chat, &person, session, command, is_streamed).await
 }
 
-/// Have the character go on with a line of theirs
+/// Have the character continue a line
 #[utoipa::path(post, path = "/me/sessions/{id}/messages/{line}/continue", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the line.")),
     request_body(content = AnswerWish, description = "May be empty."),

@@ -82,13 +82,13 @@ impl From<FrameMistake> for Problem {
     }
 }
 
-/// With whom a talk is to be.
+/// The character to talk with.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"character": "ines-okafor"}))]
 struct NewSession {
     /// Id or slug of the character.
     character: String,
-    /// Slug of the world, where several have a character of this slug.
+    /// Slug of the world, if several have a character with this slug.
     world: Option<String>,
 }
 
@@ -124,7 +124,7 @@ async fn begin_session(
 struct SaidLine {
     /// The words.
     content: String,
-    /// An id of your own. With the same one the line is said once, however often it is sent.
+    /// An id of your own. A line that is sent again with the same id is stored only once.
     id: Option<Uuid>,
     /// True: server-sent events, as with `Accept: text/event-stream`.
     stream: Option<bool>,
@@ -132,8 +132,8 @@ struct SaidLine {
 
 /// Say a line, and get the answer
 ///
-/// Waits 25 seconds for the answer; after a 202 send the line again with its `id` to wait on. As server-sent
-/// events, the data of each is a frame of the WebSocket, and the stream ends with the answer.
+/// Waits 25 seconds for the answer; after a 202 send the line again with its `id` to keep waiting. With server-sent
+/// events, each event's data is a frame of the WebSocket, and the stream ends with the answer.
 #[utoipa::path(post, path = "/me/sessions/{id}/messages", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     request_body(content = SaidLine),
@@ -184,7 +184,7 @@ async fn stop_answer(
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 struct AfterLine {
-    /// Id of the last line that you have: those after it come first. `Last-Event-ID` does as well.
+    /// Id of the last line that you have: those after it come first. The `Last-Event-ID` header works too.
     after: Option<Uuid>,
 }
 

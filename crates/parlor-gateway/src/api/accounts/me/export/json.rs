@@ -22,42 +22,42 @@ use serde_json::Value;
 use utoipa::ToSchema;
 use uuid::Uuid;
 
-/// All that is kept of a person.
+/// Everything that is stored about a person.
 // Only used for the schema: the export is streamed and never held in memory as a whole.
 #[derive(Debug, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct PersonExport {
     /// Their account.
     account: Account,
-    /// What keeps them signed in.
+    /// Their active sign-ins.
     sign_ins: Vec<Grant>,
     /// Coins given and taken, the newest first.
     payments: Vec<Coins>,
     /// The worlds in which they have companions.
     households: Vec<ExportedHousehold>,
-    /// Their companions, in whatever world.
+    /// Their companions, in all worlds.
     companions: Vec<ExportedCompanion>,
-    /// How their companions stand to each other.
+    /// The friendships between their companions.
     friendships: Vec<ExportedFriendship>,
     /// Companions that ran away.
     runaways: Vec<ExportedRunaway>,
     /// Attempts to win them back, the newest first.
     recoveries: Vec<ExportedAttempt>,
-    /// Sentences for them, the newest first.
+    /// Their notifications, the newest first.
     notifications: Vec<Notification>,
     /// What their companions said among themselves, the newest first in each world.
     conversations: Vec<Talk>,
-    /// The characters that they made, in whatever world.
+    /// The characters that they made, in all worlds.
     characters: Vec<ExportedCharacter>,
     /// What characters remember of them beside the lines of their talks.
     memories: Vec<MemoryShape>,
     /// Which characters may write to them first.
     check_ins: Vec<CheckInShape>,
-    /// What language models were asked for on their behalf.
+    /// Language model usage on their behalf.
     usage: Vec<PersonDayUsage>,
     /// The rooms in which they have or had a seat.
     rooms: Vec<ExportedRoom>,
-    /// Their talks with characters, the latest begun first.
+    /// Their talks with characters, newest first.
     sessions: Vec<ExportedSession>,
 }
 
@@ -98,11 +98,11 @@ pub(crate) struct ExportedCompanion {
     name: String,
     /// How it feels.
     mood: Mood,
-    /// Conflicts that it met while it was unhappy already.
+    /// Conflicts that it had while already unhappy.
     unhappy_count: u32,
     /// `available` or `meditating`.
     activity: String,
-    /// Until when it meditates.
+    /// When its meditation ends.
     #[schema(required = true)]
     busy_until: Option<DateTime<Utc>>,
     /// Its place in the team.
@@ -130,13 +130,13 @@ impl ExportedCompanion {
     }
 }
 
-/// How two companions stand to each other.
+/// The friendship between two companions.
 #[derive(Debug, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct ExportedFriendship {
     /// Slug of the world.
     world: String,
-    /// Id of the one; it may have run away.
+    /// Id of one companion; it may have run away.
     companion: Uuid,
     /// Id of the other.
     other_companion: Uuid,
@@ -202,7 +202,7 @@ pub(crate) struct ExportedAttempt {
     success: bool,
     /// What happened, in a sentence.
     text: String,
-    /// How hard it is from then on: `easy`, `normal` or `hard`.
+    /// The difficulty after the attempt: `easy`, `normal` or `hard`.
     difficulty: String,
     /// What it cost, in coins.
     price: u32,
@@ -237,12 +237,12 @@ pub(crate) struct ExportedCharacter {
     slug: String,
     /// Display name.
     name: String,
-    /// Where their picture is as long as the character is there.
+    /// The URL of their picture, valid as long as the character exists.
     picture: Option<String>,
-    /// The picture itself, as a `data:` address.
+    /// The picture itself, as a `data:` URL.
     #[schema(required = true, example = "data:image/png;base64,iVBORw0KGgo=")]
     picture_data: Option<String>,
-    /// Their card, of version 3, as it is kept.
+    /// Their card (version 3), as stored.
     #[schema(value_type = Object)]
     card: Value,
 }
@@ -306,7 +306,7 @@ pub(crate) struct ExportedLine {
     role: SpeakerRole,
     /// The words.
     content: String,
-    /// Its versions, oldest first, where it was answered anew.
+    /// Its versions, oldest first, if it was regenerated.
     #[serde(skip_serializing_if = "Option::is_none")]
     versions: Option<Vec<String>>,
     /// When it was said.

@@ -56,7 +56,7 @@ pub(crate) async fn body(store: Arc<dyn Store>, account: OwnAccount) -> PortResu
         };
         let grants = grants.into_iter().map(Grant::of).collect();
         if let Err(ExportError::Away(error)) = writer.write(account, grants, homes).await {
-            tracing::warn!(%error, "an export was broken off");
+            tracing::warn!(%error, "an export was aborted");
             // The client may have disconnected too.
             let _ = pieces.send(Err(io::Error::other("broken off"))).await;
         }
