@@ -2,6 +2,7 @@
 
 use crate::access::Viewer;
 use crate::extract::{Id, JsonBody, Path};
+use crate::hex::hex;
 use crate::json::{Conversation, Started};
 use crate::middleware::observe::json;
 use crate::openapi::errors::{IdErrors, OperatorErrors, WorldErrors};
@@ -223,10 +224,7 @@ async fn derived_key(
 fn digest(body: &StartConversation) -> String {
     let said = [&body.from, &body.to, &body.topic, &body.message];
     let said = serde_json::to_vec(&said).expect("texts are always JSON");
-    Sha256::digest(&said)
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect()
+    hex(&Sha256::digest(&said))
 }
 
 /// A conversation
