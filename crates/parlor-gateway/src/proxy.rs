@@ -121,7 +121,9 @@ impl HttpProxy {
         asked.send().await.map_err(|error| {
             let error = error.without_url();
             tracing::warn!(role = self.role, %error, "a role does not answer");
-            Problem::unavailable("a service that this needs is away: try again in a moment")
+            Problem::unavailable(
+                "a service that this request needs is unavailable: try again in a moment",
+            )
         })
     }
 }
