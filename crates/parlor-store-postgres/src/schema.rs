@@ -55,8 +55,11 @@ pub(crate) fn tables() -> Vec<&'static str> {
         .collect()
 }
 
-/// One process migrates at a time.
-const LOCK_SQL: &str = "SELECT pg_advisory_xact_lock(hashtextextended('parlor migrations', 0))";
+/// One process migrates at a time. A session remembers that a schema was missing until it next locks a table, so
+/// without the second statement it would create the schema that the process before it has just created.
+const LOCK_SQL: &str = "
+SELECT pg_advisory_xact_lock(hashtextextended('parlor migrations', 0));
+SELECT FROM pg_catalog.pg_namespace LIMIT 0";
 
 /// After a restore into another server, the log may carry transaction ids that this server has not reached, and
 /// would hide everything until it does. This makes those changes the oldest instead. Nothing committed on this
