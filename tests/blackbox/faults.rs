@@ -84,6 +84,15 @@ async fn a_world_file_plans_faults_and_none_holds_up_the_end_of_the_server() {
         "[[faults]]\nkind = 'disk-full'\nfor = '10m'\n[[faults]]\nkind = 'slow'\nafter = '30m'";
     let (mut server, api) = up(dir.path(), planned, &["--faults"]).await;
     assert_eq!(api.post("/api/worlds/pals/conversations").await.status, 503);
+    until(
+        "the alert's figure shows it, though nobody speaks",
+        || async {
+            let figures = api.request(reqwest::Method::GET, "/metrics").send().await;
+            let figures = figures.unwrap().text().await.unwrap();
+            figures.contains("parlor_retries_total{kind=\"outbox\"}")
+        },
+    )
+    .await;
     assert!(
         fault(dir.path(), &api, "off disk-full")
             .await

@@ -177,6 +177,8 @@ impl Relay {
                     self.shared.publish(rows).await;
                 }
                 Err(error) => {
+                    // Where nobody is speaking, only this shows that the store is failing.
+                    metrics::counter!(metric::RETRIES, "kind" => "outbox").increment(1);
                     tracing::warn!(%error, "the outbox can't be read, trying again");
                     return;
                 }
