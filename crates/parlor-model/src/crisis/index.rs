@@ -2,8 +2,8 @@
 
 use super::language::CrisisLanguage;
 use super::letters::Letters;
-use super::phrase::{Key, key};
-use foldhash::{HashMap, HashSet};
+use super::phrase::Key;
+use foldhash::{HashMap, HashSet, HashSetExt};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -48,10 +48,14 @@ impl LanguageIndex {
         }
         let keys = (0..text.len()).flat_map(|at| {
             let rest = &text.letters[at..];
-            (1..=3.min(rest.len())).map(|letters| key(&rest[..letters]))
+            (1..=3.min(rest.len())).map(|letters| Key::of(&rest[..letters]))
         });
         // A masked letter may be any, so no key is ruled out.
-        let keys: Option<HashSet<Key>> = (!text.has_hidden()).then(|| keys.collect());
+        let keys: Option<HashSet<Key>> = (!text.has_hidden()).then(|| {
+            let mut set = HashSet::with_capacity(3 * text.len());
+            set.extend(keys);
+            set
+        });
         let mut found: Vec<_> = match &keys {
             None => self.by_key.values().flatten().copied().collect(),
             Some(keys) => {

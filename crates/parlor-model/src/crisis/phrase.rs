@@ -18,7 +18,6 @@ use std::cell::RefCell;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::rc::Rc;
 use std::sync::Arc;
 
 /// Maximum number of words that `..` matches; letters, in scripts written without spaces.
@@ -27,7 +26,8 @@ const LETTERS_BETWEEN_MAX: usize = 8;
 /// Maximum nesting depth of alternatives.
 const DEPTH_MAX: usize = 8;
 const KEY_LETTERS: usize = 3;
-const NO_LETTER: char = '\0';
+/// The bits that hold any character.
+const LETTER_BITS: u32 = 21;
 
 /// The named word lists of a file.
 pub(super) type NamedChoices = BTreeMap<String, Choice>;
@@ -70,14 +70,18 @@ pub(super) enum PhrasePiece {
 }
 
 /// Letters that a text must contain to match a phrase: three, or fewer if the word is shorter.
-pub(super) type Key = [char; KEY_LETTERS];
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Key(u64);
 
-pub(super) fn key(letters: &[Letter]) -> Key {
-    let mut key = [NO_LETTER; KEY_LETTERS];
-    for (place, letter) in key.iter_mut().zip(letters) {
-        *place = letter.base;
+impl Key {
+    pub(super) fn of(letters: &[Letter]) -> Self {
+        let add = |key: u64, letter: &Letter| key << LETTER_BITS | u64::from(letter.base);
+        Self(letters.iter().take(KEY_LETTERS).fold(0, add))
     }
-    key
+
+    fn letters(self) -> u32 {
+        (u64::BITS - self.0.leading_zeros()).div_ceil(LETTER_BITS)
+    }
 }
 
 /// A phrase to look for.
@@ -124,30 +128,24 @@ impl CrisisPhrase {
 
     /// Adds the range of every match in the text to `found`.
     pub(super) fn find(&self, search: &PhraseSearch<'_>, found: &mut Vec<Range<usize>>) {
+        let mut ends = Vec::new();
         for (at, letter) in search.text.letters.iter().enumerate() {
             if search.is_word_border(at) && self.first.binary_search(&letter.base).is_ok() {
-                found.extend(self.find_at(search, at));
+                search.behind_all(
+                    &self.pieces,
+                    PhrasePosition { at, is_first: true },
+                    &mut ends,
+                );
+                let longest = ends.drain(..).rfind(|end| search.is_word_border(end.at));
+                found.extend(longest.map(|end| at..end.at));
             }
         }
-    }
-
-    /// The longest match that starts at `at`.
-    fn find_at(&self, search: &PhraseSearch<'_>, at: usize) -> Option<Range<usize>> {
-        let ends = search.behind_all(&self.pieces, PhrasePosition { at, is_first: true });
-        let mut ends = ends.into_iter().map(|place| place.at);
-        let end = ends.rfind(|end| search.is_word_border(*end))?;
-        Some(at..end)
     }
 }
 
 /// The keys of the most selective piece; `None` if every piece is optional.
 fn keys(pieces: &[PhrasePiece]) -> Option<Vec<Key>> {
-    let shortest = |keys: &[Key]| {
-        let lengths = keys
-            .iter()
-            .map(|key| key.iter().filter(|c| **c != NO_LETTER).count());
-        lengths.min()
-    };
+    let shortest = |keys: &[Key]| keys.iter().map(|key| key.letters()).min();
     let each = pieces.iter().filter_map(keys_of);
     each.max_by_key(|keys| (shortest(keys), Reverse(keys.len())))
 }
@@ -164,11 +162,11 @@ fn may_be_misspelt(piece: &PhrasePiece) -> bool {
 
 fn keys_of(piece: &PhrasePiece) -> Option<Vec<Key>> {
     match piece {
-        PhrasePiece::Word(word) => Some(vec![key(word)]),
+        PhrasePiece::Word(word) => Some(vec![Key::of(word)]),
         // A single typo leaves either the start or the end intact.
         PhrasePiece::Misspelt(word) => {
             let end = word.len().saturating_sub(KEY_LETTERS);
-            Some(vec![key(word), key(&word[end..])])
+            Some(vec![Key::of(word), Key::of(&word[end..])])
         }
         PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => {
             let each = some.iter().map(|one| keys(&one.pieces));
@@ -332,7 +330,7 @@ impl PhrasePosition {
 }
 
 /// Caches where matches of a named word list end, keyed by the list's address and start position.
-type MatchCache = HashMap<(*const Alternative, PhrasePosition), Rc<[PhrasePosition]>>;
+type MatchCache = HashMap<(*const Alternative, PhrasePosition), Vec<PhrasePosition>>;
 
 /// Looks for the phrases of one language in a text.
 pub(super) struct PhraseSearch<'a> {
@@ -355,22 +353,27 @@ impl<'a> PhraseSearch<'a> {
         !self.has_blanks || self.text.gap(at) > Gap::None
     }
 
-    /// The sorted positions at which a match of `pieces` can end; empty if they do not match.
-    fn behind_all(&self, pieces: &[PhrasePiece], from: PhrasePosition) -> Vec<PhrasePosition> {
-        let mut places = vec![from];
-        let mut next = Vec::new();
+    /// Appends the sorted positions at which a match of `pieces` can end; none if they do not match. The end of
+    /// `ends` is also where the work is done, so that trying an alternative allocates nothing.
+    fn behind_all(
+        &self,
+        pieces: &[PhrasePiece],
+        from: PhrasePosition,
+        ends: &mut Vec<PhrasePosition>,
+    ) {
+        let start = ends.len();
+        ends.push(from);
         for piece in pieces {
-            for place in places.drain(..) {
-                self.behind(piece, place, &mut next);
+            let places = start..ends.len();
+            for place in places.clone() {
+                self.behind(piece, ends[place], ends);
             }
-            if next.is_empty() {
-                return next;
+            ends.drain(places);
+            if ends.len() == start {
+                return;
             }
-            next.sort_unstable();
-            next.dedup();
-            std::mem::swap(&mut places, &mut next);
+            sort_and_dedup_from(ends, start);
         }
-        places
     }
 
     fn behind(&self, piece: &PhrasePiece, from: PhrasePosition, next: &mut Vec<PhrasePosition>) {
@@ -381,7 +384,7 @@ impl<'a> PhraseSearch<'a> {
                 next.extend(self.behind_misspelt(word, from));
             }
             PhrasePiece::OneOf(some) => self.behind_one(some, from, next),
-            PhrasePiece::Named(some) => next.extend_from_slice(&self.behind_named(some, from)),
+            PhrasePiece::Named(some) => self.behind_named(some, from, next),
             PhrasePiece::AnyEnding if self.is_word_border(from.at) => next.push(from),
             PhrasePiece::AnyEnding => {
                 next.push(PhrasePosition::behind(self.text.word_end(from.at)))
@@ -403,23 +406,20 @@ impl<'a> PhraseSearch<'a> {
                 .first
                 .is_none_or(|letter| self.may_begin(letter, from.at))
             {
-                next.extend(self.behind_all(&one.pieces, from));
+                self.behind_all(&one.pieces, from, next);
             }
         }
     }
 
-    fn behind_named(&self, some: &Choice, from: PhrasePosition) -> Rc<[PhrasePosition]> {
+    fn behind_named(&self, some: &Choice, from: PhrasePosition, next: &mut Vec<PhrasePosition>) {
         let key = (some.as_ptr(), from);
         if let Some(known) = self.known.borrow().get(&key) {
-            return known.clone();
+            return next.extend_from_slice(known);
         }
-        let mut next = Vec::new();
-        self.behind_one(some, from, &mut next);
-        next.sort_unstable();
-        next.dedup();
-        let next: Rc<[PhrasePosition]> = next.into();
-        self.known.borrow_mut().insert(key, next.clone());
-        next
+        let start = next.len();
+        self.behind_one(some, from, next);
+        sort_and_dedup_from(next, start);
+        self.known.borrow_mut().insert(key, next[start..].to_vec());
     }
 
     /// A quick check of whether a word with this first letter could start at `at`.
@@ -511,6 +511,15 @@ impl<'a> PhraseSearch<'a> {
             };
             next.push(PhrasePosition::behind(end));
         }
+    }
+}
+
+fn sort_and_dedup_from(places: &mut Vec<PhrasePosition>, start: usize) {
+    if places.len() > start + 1 {
+        let mut tail = places.split_off(start);
+        tail.sort_unstable();
+        tail.dedup();
+        places.extend(tail);
     }
 }
 
