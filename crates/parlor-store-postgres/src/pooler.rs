@@ -222,7 +222,7 @@ fn set(settings: &[(String, String)], is_local: bool) -> Option<String> {
 }
 
 /// Parses startup options: `-c name=value` or `--name=value`. A backslash escapes the next character.
-fn settings_of(options: &str) -> Vec<(String, String)> {
+pub(crate) fn settings_of(options: &str) -> Vec<(String, String)> {
     let mut words = vec![String::new()];
     let mut letters = options.chars();
     while let Some(letter) = letters.next() {

@@ -219,10 +219,10 @@ fn plain_options(url: &str) -> PortResult<PgConnectOptions> {
 
 fn connect_options(url: &str, options: &PostgresOptions) -> PortResult<PgConnectOptions> {
     let connect = plain_options(url)?;
-    let given = connect.get_options().unwrap_or_default().to_owned();
+    let given = pooler::settings_of(connect.get_options().unwrap_or_default());
     let missing = SETTINGS
         .into_iter()
-        .filter(|(name, _)| !given.contains(name));
+        .filter(|(name, _)| !given.iter().any(|(set, _)| set == name));
     let connect = connect.options(missing);
     let Some(schema) = &options.schema else {
         return Ok(connect);
@@ -282,4 +282,29 @@ fn pool_options(
                 Ok(true)
             })
         })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn values_of_jit(url: &str) -> Vec<String> {
+        let connect = connect_options(url, &PostgresOptions::default()).unwrap();
+        let settings = pooler::settings_of(connect.get_options().unwrap());
+        let jit = settings.into_iter().filter(|(name, _)| name == "jit");
+        jit.map(|(_, value)| value).collect()
+    }
+
+    #[test]
+    fn a_url_overrides_only_the_setting_that_it_names() {
+        for (options, jit) in [
+            ("options[jit_above_cost]=500", "off"),
+            ("options[search_path]=jitney", "off"),
+            ("options[jit]=on", "on"),
+            ("options=-c%20jit%3Don", "on"),
+        ] {
+            let url = format!("postgres://ross:secret@localhost/parlor?{options}");
+            assert_eq!(values_of_jit(&url), [jit], "{options}");
+        }
+    }
 }
