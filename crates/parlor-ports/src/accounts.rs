@@ -143,9 +143,6 @@ pub struct PublicKey(pub [u8; 32]);
 #[async_trait]
 pub trait AccountStore: Send + Sync {
     /// Creates an account. Of concurrent calls with the same username, one succeeds.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the account may still have been created.
     async fn create_account(
         &self,
         account: &Account,
@@ -153,31 +150,19 @@ pub trait AccountStore: Send + Sync {
     ) -> PortResult<CreateResult>;
 
     /// The account with this username (ignoring case), and its password hash.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn account_named(
         &self,
         username: &Username,
     ) -> PortResult<Option<(Account, PasswordHash)>>;
 
     /// The account with this id.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn account(&self, id: AccountId) -> PortResult<Option<Account>>;
 
     /// Up to `limit` accounts after `after`, ordered by folded username.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn accounts(&self, after: Option<&Username>, limit: u32) -> PortResult<Vec<Account>>;
 
     /// Records a sign-in: its time, unless a later one is stored, and the digest of its network, of which the latest
     /// [`NETWORKS_MAX`] are remembered. An unknown account is not an error.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn signed_in(
         &self,
         id: AccountId,
@@ -187,28 +172,16 @@ pub trait AccountStore: Send + Sync {
 
     /// The networks from which this username has signed in, as passed to [`AccountStore::signed_in`]. Empty for an
     /// unknown username.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn networks(&self, username: &Username) -> PortResult<Vec<KeyDigest>>;
 
     /// Sets a person's display name. Returns false if there is no such account.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool>;
 
     /// Sets a person's role. Returns false if there is no such account.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool>;
 
     /// Sets a new password and ends all of the account's grants except `keep`. Returns false if there is no such
     /// account.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn set_password(
         &self,
         id: AccountId,
@@ -218,9 +191,6 @@ pub trait AccountStore: Send + Sync {
 
     /// Deletes an account and everything that belongs to it in any port, in one transaction: the lines of its
     /// sessions, its companions and what they said. Returns false if there was no such account.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the account may still have been deleted.
     async fn delete_account(&self, id: AccountId) -> PortResult<bool>;
 
     /// Adds (`coins` above 0) or deducts coins, once per `key` of the account. Never overdraws, even under
@@ -237,16 +207,10 @@ pub trait AccountStore: Send + Sync {
     ) -> PortResult<PaymentResult>;
 
     /// Up to `limit` payments of an account, the newest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>>;
 
     /// Stores a grant, and deletes the account's expired grants and the oldest ones over the limit. Returns false
     /// and changes nothing if there is no such account.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the grant may still have been stored.
     async fn grant(
         &self,
         grant: &Grant,
@@ -256,9 +220,6 @@ pub trait AccountStore: Send + Sync {
 
     /// Changes the secret of a refresh grant from `old` to `new`. Of concurrent calls with the same old secret, one
     /// gets `Rotated` and the next `Reused`.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the secret may still have been changed.
     async fn rotate(
         &self,
         id: Uuid,
@@ -268,9 +229,6 @@ pub trait AccountStore: Send + Sync {
     ) -> PortResult<RotateResult>;
 
     /// The grant with this id unless it has expired at `now`, with the digest of its secret and its current account.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn granted(
         &self,
         id: Uuid,
@@ -278,39 +236,21 @@ pub trait AccountStore: Send + Sync {
     ) -> PortResult<Option<(Grant, KeyDigest, Account)>>;
 
     /// Up to [`GRANTS_MAX`] of an account's grants, newest first, including expired ones.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn grants(&self, id: AccountId) -> PortResult<Vec<Grant>>;
 
     /// Ends a grant. An unknown grant is not an error.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn revoke_grant(&self, id: Uuid) -> PortResult<()>;
 
     /// Ends one of this account's grants, or all but one. Returns how many were ended.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn revoke_grants(&self, id: AccountId, which: GrantFilter) -> PortResult<u64>;
 
     /// The grants that have ended, in any way and in any process, since the call that returned `after`; with 0, all
     /// that ended in the last [`ENDED_FOR`]. Some may be repeated, but none is missed.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn ended_grants(&self, after: u64) -> PortResult<EndedGrants>;
 
     /// Publishes or republishes a key; keys not published for [`KEY_SILENCE_MAX`] are forgotten.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn publish_key(&self, key: PublicKey, now: DateTime<Utc>) -> PortResult<()>;
 
     /// The published keys, most recent first, at most [`PUBLIC_KEYS_MAX`].
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn public_keys(&self) -> PortResult<Vec<PublicKey>>;
 }

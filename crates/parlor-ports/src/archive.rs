@@ -74,15 +74,12 @@ pub struct ArchivedRow {
 pub trait Archive: Send + Sync {
     /// The months that are over by `before` and still have messages of ended conversations, with their message
     /// counts; oldest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn months_before(&self, before: DateTime<Utc>) -> PortResult<Vec<(Month, u64)>>;
 
     /// A month's messages from ended conversations, in a stable order, starting after `after`.
     ///
     /// # Errors
-    /// Retryable if the store is unavailable; terminal if `after` is not a cursor of this store.
+    /// Terminal if `after` is not a cursor of this store.
     async fn month_rows(
         &self,
         month: Month,
@@ -101,7 +98,7 @@ pub trait Archive: Send + Sync {
     /// not added to the log of changes.
     ///
     /// # Errors
-    /// Retryable if the store is unavailable; terminal if the rows come from another kind of store, or their
+    /// Terminal if the rows come from another kind of store, or their
     /// conversations do not exist.
     async fn put_rows(&self, month: Month, rows: &[String]) -> PortResult<u64>;
 }

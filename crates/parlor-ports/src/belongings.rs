@@ -36,15 +36,9 @@ pub struct KeptAttempt {
 #[async_trait]
 pub trait Belongings: Send + Sync {
     /// The worlds in which somebody has companions, by name, including those that no server runs now.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>>;
 
     /// Somebody's attempts to win runaways back, newest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn attempts(
         &self,
         owner: AccountId,
@@ -53,9 +47,6 @@ pub trait Belongings: Send + Sync {
     ) -> PortResult<Page<KeptAttempt>>;
 
     /// All of a person's payments, newest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn all_payments(
         &self,
         owner: AccountId,

@@ -486,9 +486,6 @@ pub struct KeyHolder {
 pub trait BotApi: Send + Sync {
     /// Carries out a request in a world. Its effects are on disk when it returns. Repeating an answer to the same
     /// line changes nothing and is reported as `stale`.
-    ///
-    /// # Errors
-    /// [`BotError`] says why the request failed.
     async fn ask(&self, world: &Slug, request: BotRequest) -> Result<BotReply, BotError>;
 
     /// The bot that this key speaks for; renews the lease.

@@ -198,27 +198,18 @@ pub trait Bus: Send + Sync {
     /// messages. `mark` is the name under which the claim is recorded. Of several simultaneous claims, one wins. A
     /// claim lasts until [`Bus::disown`]. For a store that ends with its process, it lasts as long as this bus is
     /// connected, if the bus can detect that ([`Ownership::Nobodys`] if it can't).
-    ///
-    /// # Errors
-    /// Retryable if the bus is unavailable.
     async fn claim(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
         let _ = (mark, store);
         Ok(Ownership::Ours)
     }
 
     /// Returns who owns `mark`, without claiming it.
-    ///
-    /// # Errors
-    /// Retryable if the bus is unavailable.
     async fn owner(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
         let _ = (mark, store);
         Ok(Ownership::Ours)
     }
 
     /// Removes a claim, whoever holds it, because its store is permanently gone.
-    ///
-    /// # Errors
-    /// Retryable if the bus is unavailable.
     async fn disown(&self, mark: &str) -> PortResult<()> {
         let _ = mark;
         Ok(())
@@ -268,42 +259,24 @@ pub trait Bus: Send + Sync {
     async fn subscribe(&self, options: SubscribeOptions) -> PortResult<Box<dyn Subscription>>;
 
     /// Depth and consumers of these inboxes, in order.
-    ///
-    /// # Errors
-    /// Retryable if the bus is unavailable.
     async fn inboxes(&self, names: &[String]) -> PortResult<Vec<InboxStatus>>;
 
     /// Checks reachability with a cheap round trip.
-    ///
-    /// # Errors
-    /// Says why it is unreachable.
     async fn ping(&self) -> PortResult<()>;
 
     /// A report on the server behind it.
-    ///
-    /// # Errors
-    /// Retryable if the server is unavailable.
     async fn server_report(&self) -> PortResult<ServerReport> {
         Ok(ServerReport::default())
     }
 
     /// Up to `limit` dead letters of a world, oldest first. They stay where they are.
-    ///
-    /// # Errors
-    /// Retryable if the bus is unavailable.
     async fn dead_letters(&self, world: &Slug, limit: usize) -> PortResult<Vec<DeadLetter>>;
 
     /// Sends the dead letters with these ids (all of the world's if empty) back to their inboxes and removes them.
     /// At least once: a crash in between may leave one in both places. Returns how many were replayed.
-    ///
-    /// # Errors
-    /// Retryable if the bus is unavailable.
     async fn replay_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64>;
 
     /// Deletes the dead letters with these ids (all of the world's if empty). Returns how many.
-    ///
-    /// # Errors
-    /// Retryable if the bus is unavailable.
     async fn drop_dead_letters(&self, world: &Slug, ids: &[String]) -> PortResult<u64>;
 
     /// Ends all subscriptions and the connection, once publishes in flight are confirmed.

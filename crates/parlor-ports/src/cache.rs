@@ -55,17 +55,11 @@ pub trait Cache: Send + Sync {
 
     /// Adds lines of sessions, in any order. A line replaces an existing one with the same order. Only the newest
     /// [`LINES_MAX`] of a session stay; all are kept for [`LINES_KEPT`] from now.
-    ///
-    /// # Errors
-    /// Retryable if the cache is unavailable; the lines may still have been added.
     async fn add_lines(&self, lines: &BTreeMap<ConversationId, Vec<SessionLine>>)
     -> PortResult<()>;
 
     /// The `count` lines that end with the line `through`, oldest first; fewer only at the start of the session.
     /// `None` if any is missing, in which case the caller should ask the store.
-    ///
-    /// # Errors
-    /// Retryable if the cache is unavailable.
     async fn lines(
         &self,
         session: ConversationId,
@@ -81,9 +75,6 @@ pub trait Cache: Send + Sync {
 
     /// Records that `holder` holds connections of these sessions, for `lease` from now unless renewed. A session may
     /// have several holders.
-    ///
-    /// # Errors
-    /// Retryable if the cache is unavailable.
     async fn hold(
         &self,
         holder: &SessionHolder,
@@ -98,27 +89,15 @@ pub trait Cache: Send + Sync {
     async fn release(&self, holder: &SessionHolder, session: ConversationId) -> PortResult<u32>;
 
     /// The holders of each of these sessions, in order; each list is sorted by instance.
-    ///
-    /// # Errors
-    /// Retryable if the cache is unavailable.
     async fn holders(&self, sessions: &[ConversationId]) -> PortResult<Vec<Vec<SessionHolder>>>;
 
     /// Adds `by` to the counter `key`. Its window starts with the first count and lasts `window`.
-    ///
-    /// # Errors
-    /// Retryable if the cache is unavailable; the count may still have been added.
     async fn count(&self, key: &str, by: u64, window: Duration) -> PortResult<CounterValue>;
 
     /// Checks reachability with a cheap round trip.
-    ///
-    /// # Errors
-    /// Says why it is unreachable.
     async fn ping(&self) -> PortResult<()>;
 
     /// A report on the server behind it.
-    ///
-    /// # Errors
-    /// Retryable if the server is unavailable.
     async fn server_report(&self) -> PortResult<ServerReport> {
         Ok(ServerReport::default())
     }

@@ -193,9 +193,6 @@ pub enum PutResult {
 pub trait Catalogue: Send + Sync {
     /// Stores a character, if it may replace any existing one with its slug. Of concurrent calls with the same name
     /// (ignoring case), the first wins, unless the characters are apart.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the character may still have been stored.
     async fn put_character(
         &self,
         entry: &CatalogueEntry,
@@ -206,9 +203,6 @@ pub trait Catalogue: Send + Sync {
 
     /// Removes a character and its position in the world; if `owner` is given, only a character of theirs. Returns
     /// false if there was none.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the character may still have been removed.
     async fn remove_character(
         &self,
         world: &Slug,
@@ -217,34 +211,19 @@ pub trait Catalogue: Send + Sync {
     ) -> PortResult<bool>;
 
     /// The characters that an account created in any world, ordered by world and slug.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn characters_of(&self, owner: Uuid) -> PortResult<Vec<OwnedCharacter>>;
 
     /// The versions of all catalogues that have ever had a character. One cheap query, which sees every change that
     /// has already returned in any process.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn catalogue_versions(&self) -> PortResult<Vec<(Slug, u64)>>;
 
     /// All characters in a world's catalogue, by slug; at most [`CATALOGUE_MAX`].
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>>;
 
     /// The card of a character.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn kept_card(&self, world: &Slug, slug: &Slug) -> PortResult<Option<KeptCard>>;
 
     /// The picture of a character, byte for byte.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>>;
 }
 

@@ -203,9 +203,6 @@ pub enum ChatError {
 #[async_trait]
 pub trait Chat: Send + Sync {
     /// Joins a session, which is active from then on.
-    ///
-    /// # Errors
-    /// [`ChatError`].
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError>;
 
     /// Says a line. When this returns, the line is on disk and will be answered, and everybody in the session is
@@ -223,9 +220,6 @@ pub trait Chat: Send + Sync {
 
     /// Carries out a command and notifies everybody in the session. Any task for the character is on disk when this
     /// returns. `id` must be new, and becomes the id of whatever the command creates.
-    ///
-    /// # Errors
-    /// [`ChatError`].
     async fn command(
         &self,
         visitor: &Visitor,
@@ -251,15 +245,9 @@ pub trait Chat: Send + Sync {
 
     /// Deletes one of the account's sessions with all its lines, and disconnects anybody in it. Returns false if the
     /// account has no such session.
-    ///
-    /// # Errors
-    /// A port failed.
     async fn delete(&self, account: Uuid, session: ConversationId) -> PortResult<bool>;
 
     /// Deletes everything that this account said and was told, and disconnects anybody in its sessions.
-    ///
-    /// # Errors
-    /// A port failed.
     async fn delete_all(&self, account: Uuid) -> PortResult<u32>;
 }
 

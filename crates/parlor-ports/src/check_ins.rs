@@ -40,15 +40,9 @@ pub trait CheckIns: Send + Sync {
     async fn end_check_in(&self, of: &Acquaintance) -> PortResult<()>;
 
     /// All of a person's check-ins.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn check_ins(&self, owner: Uuid) -> PortResult<Vec<KeptCheckIn>>;
 
     /// Up to `limit` of a world's check-ins that are due at `now`, oldest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn due_check_ins(
         &self,
         world: &Slug,

@@ -190,7 +190,7 @@ pub trait Companions: Send + Sync {
     /// Gives companions to somebody, creating the household if needed. Returns the whole household.
     ///
     /// # Errors
-    /// Retryable if the store is unavailable; terminal if the account does not exist or the total would exceed
+    /// Terminal if the account does not exist or the total would exceed
     /// [`parlor_model::companion::COMPANIONS_MAX`].
     async fn give_companions(
         &self,
@@ -214,9 +214,6 @@ pub trait Companions: Send + Sync {
     ) -> PortResult<Option<Household>>;
 
     /// Creates trial accounts that nobody can sign in to, each with companions. Ids that already exist are skipped.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn seed_households(
         &self,
         world: &Slug,
@@ -225,15 +222,9 @@ pub trait Companions: Send + Sync {
     ) -> PortResult<()>;
 
     /// Somebody's companions; `None` if they have never had any.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn household(&self, world: &Slug, owner: AccountId) -> PortResult<Option<Household>>;
 
     /// Households in the order of their owners' ids, starting after `after`.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn households_after(
         &self,
         world: &Slug,
@@ -242,9 +233,6 @@ pub trait Companions: Send + Sync {
     ) -> PortResult<Vec<Household>>;
 
     /// Records that the owner is here.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn owner_seen(
         &self,
         world: &Slug,
@@ -255,9 +243,6 @@ pub trait Companions: Send + Sync {
     /// Sends a companion to meditate until `until`, or ends its meditation (`None`), and returns the updated
     /// companion. One that is still meditating at `now` is not sent again and keeps its version, so that repeated
     /// requests cannot hold up a run. `None` if it is not theirs.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn meditate(
         &self,
         world: &Slug,
@@ -270,9 +255,6 @@ pub trait Companions: Send + Sync {
     /// Sets somebody's team to exactly these members, in slot order, and returns the whole household. The companions
     /// keep their versions, so that repeated requests cannot hold up a run. Does nothing and returns `None` if any
     /// member is not theirs.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn choose_team(
         &self,
         world: &Slug,
@@ -281,9 +263,6 @@ pub trait Companions: Send + Sync {
     ) -> PortResult<Option<Household>>;
 
     /// Somebody's conversations with all their details, newest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn talks(
         &self,
         world: &Slug,
@@ -293,15 +272,9 @@ pub trait Companions: Send + Sync {
     ) -> PortResult<Page<TalkRecord>>;
 
     /// One conversation; `None` when it is not theirs.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn talk(&self, owner: AccountId, id: ConversationId) -> PortResult<Option<TalkRecord>>;
 
     /// Marks a conversation as read, once; false when it is not theirs.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn mark_read(
         &self,
         owner: AccountId,
@@ -310,28 +283,16 @@ pub trait Companions: Send + Sync {
     ) -> PortResult<bool>;
 
     /// How many conversations somebody has not read, up to [`UNREAD_MAX`].
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn unread(&self, world: &Slug, owner: AccountId) -> PortResult<u32>;
 
     /// Somebody's runaways, the latest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn runaways(&self, world: &Slug, owner: AccountId) -> PortResult<Vec<RunawayRecord>>;
 
     /// Attempts to win a runaway back: deducts the coins, and either brings the companion back or raises the
     /// difficulty, in one transaction and once per key.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn attempt(&self, attempt: &Attempt) -> PortResult<AttemptOutcome>;
 
     /// The moods after somebody's conversations from `since` on, oldest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn mood_points(
         &self,
         world: &Slug,
@@ -340,9 +301,6 @@ pub trait Companions: Send + Sync {
     ) -> PortResult<Vec<MoodPoint>>;
 
     /// Somebody's notices, newest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn notices(
         &self,
         owner: AccountId,

@@ -113,9 +113,6 @@ pub trait CharacterCompletion: Send + Sync {
     /// The character's next line. Nothing is stored. With `pieces`, the line is streamed as it is generated, as in
     /// [`crate::dialect::Dialect::speak_in_pieces`]. Dropping the future cancels the request. The number of
     /// concurrent requests is bounded.
-    ///
-    /// # Errors
-    /// [`CompletionError`].
     async fn answer(
         &self,
         asked: CompletionRequest,
@@ -127,9 +124,6 @@ pub trait CharacterCompletion: Send + Sync {
     }
 
     /// Like `answer`, for a caller that wants more progress information.
-    ///
-    /// # Errors
-    /// [`CompletionError`].
     async fn answer_to(
         &self,
         asked: CompletionRequest,

@@ -92,9 +92,6 @@ pub enum DirectorError {
 pub trait Director: Send + Sync {
     /// Opens a conversation and cues its first speaker. Once it returns, the start is on disk and survives any
     /// crash. Repeating a `key` returns the same conversation and starts nothing.
-    ///
-    /// # Errors
-    /// [`DirectorError`] says what is wrong with the request, or which port failed.
     async fn start(
         &self,
         world: &Slug,

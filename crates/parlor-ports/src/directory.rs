@@ -70,40 +70,22 @@ pub trait Directory: Send + Sync {
     /// Registers bots under this host and renews its lease. Returns for each, in order, whether it is now
     /// registered: a name held by a living bot is refused, while one whose lease has ended is reassigned.
     /// Registering a host's own bot again succeeds.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the bots may still have been registered.
     async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>>;
 
     /// Renews a host's lease for all its bots. Returns false if the host holds no bots (any more).
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn renew_lease(&self, lease: Lease) -> PortResult<bool>;
 
     /// Removes these bots of this host, skipping those it does not hold. Returns how many were removed.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn let_go(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64>;
 
     /// Removes every bot whose host's lease has ended, and returns them with their worlds. Under concurrent calls,
     /// each bot is returned to only one caller.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn sweep_directory(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>>;
 
     /// The versions of all directories that have ever had a bot. One cheap query.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn directory_versions(&self) -> PortResult<Vec<(Slug, u64)>>;
 
     /// Up to `limit` living bots of a world, by name, starting after `after`.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn bots(
         &self,
         world: &Slug,
@@ -113,9 +95,6 @@ pub trait Directory: Send + Sync {
     ) -> PortResult<Vec<BotRecord>>;
 
     /// The living bot with this name.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn bot(
         &self,
         world: &Slug,
@@ -124,23 +103,14 @@ pub trait Directory: Send + Sync {
     ) -> PortResult<Option<BotRecord>>;
 
     /// How many living bots a world has.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64>;
 
     /// How many active conversations each character of a world is in, by display name; characters in none are
     /// omitted.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn busy(&self, world: &Slug) -> PortResult<HashMap<Name, u32>>;
 
     /// Up to `limit` active conversations of a world in which nothing has been said since `before`, oldest first.
     /// One that was opened after `before` is not silent.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn silent(
         &self,
         world: &Slug,
@@ -149,9 +119,6 @@ pub trait Directory: Send + Sync {
     ) -> PortResult<Vec<ConversationId>>;
 
     /// Records that this host, and no longer any other, is processing these messages.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn record_in_flight(
         &self,
         world: &Slug,
@@ -160,21 +127,12 @@ pub trait Directory: Send + Sync {
     ) -> PortResult<()>;
 
     /// Records that these messages are done and no host is processing them.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn clear_in_flight(&self, events: &[EventId]) -> PortResult<()>;
 
     /// Counts, by world, the messages that were being processed by hosts whose lease has ended. Each is counted once
     /// across all callers.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn count_lost(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, u64)>>;
 
     /// How many messages of these worlds were ever lost.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn lost(&self, worlds: &[Slug]) -> PortResult<u64>;
 }

@@ -67,21 +67,12 @@ pub type Words = (Slug, String);
 pub trait Feeds: Send + Sync {
     /// Appends a post to its author's feed, and adds it to the counts of the post it refers to. Identified by the
     /// message's id.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the post may still have been stored.
     async fn put_post(&self, post: NewPost) -> PortResult<PostResult>;
 
     /// One post of a world.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn find_post(&self, world: &Slug, id: MessageId) -> PortResult<Option<Post>>;
 
     /// Posts of a world, newest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn posts(
         &self,
         world: &Slug,
@@ -92,9 +83,6 @@ pub trait Feeds: Send + Sync {
 
     /// The text of up to `limit` posts and replies of a world, newest first, posted at or after `from` and before
     /// `until`. Reposts only repeat earlier text and are left out.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn posted_words(
         &self,
         world: &Slug,
@@ -104,9 +92,6 @@ pub trait Feeds: Send + Sync {
     ) -> PortResult<Vec<Words>>;
 
     /// Records that `who` likes a post. Returns false if they already did, or the world has no such post.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn like_post(
         &self,
         world: &Slug,
@@ -117,9 +102,6 @@ pub trait Feeds: Send + Sync {
 
     /// Makes `who` follow or unfollow `whom`. Returns false if that changes nothing, or if `who` already follows
     /// [`FOLLOWING_MAX`].
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn set_follows(
         &self,
         world: &Slug,
@@ -130,20 +112,11 @@ pub trait Feeds: Send + Sync {
     ) -> PortResult<bool>;
 
     /// Those of `whom` that `who` follows, in no particular order.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn follows(&self, world: &Slug, who: &Slug, whom: &[Slug]) -> PortResult<Vec<Slug>>;
 
     /// Somebody's follow and post counts; all 0 for an unknown name.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts>;
 
     /// Whom somebody follows, and who follows them: up to `limit` each.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties>;
 }

@@ -24,28 +24,16 @@ pub enum GuestSpending {
 #[async_trait]
 pub trait Guests: Send + Sync {
     /// True if the store was created by a version that did not support guests.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn predates_guests(&self) -> PortResult<bool>;
 
     /// Creates a guest's account. Returns false and does nothing if there are already `guests_max`.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the account may still have been created.
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool>;
 
     /// How many lines a guest has said; `None` if the account is not a guest.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>>;
 
     /// Spends one unit of the allowance, up to [`GUEST_LINES_MAX`] of each kind even under concurrent calls. Returns
     /// false if none is left, or if the account is not a guest.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the unit may still have been spent.
     async fn spend_as_guest(
         &self,
         guest: AccountId,
@@ -55,9 +43,6 @@ pub trait Guests: Send + Sync {
 
     /// Turns the guest with this account's id into a full account with its username, name and password. Also returns
     /// [`CreateResult::Taken`] if the account is not a guest.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the guest may still have been registered.
     async fn register_guest(
         &self,
         account: &Account,
@@ -67,14 +52,8 @@ pub trait Guests: Send + Sync {
     /// Transfers a guest's sessions, rooms, seats, memories and spending to an account, in one transaction. If the
     /// account already has a seat in the room or a memory of the character, it keeps its own. Does nothing if
     /// `guest` is not a guest.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the transfer may still have happened.
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()>;
 
     /// Up to `limit` guests who arrived, and last said something, before `before`.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>>;
 }

@@ -57,9 +57,6 @@ pub struct StoreCounts {
 pub trait Inspection: Send + Sync {
     /// Finds a message and its timings, in the conversation `within` or else among the newest messages
     /// ([`NEWEST_SEARCHED`]). `None` if it is not found.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn inspect(
         &self,
         id: MessageId,
@@ -67,14 +64,8 @@ pub trait Inspection: Send + Sync {
     ) -> PortResult<Option<InspectionResult>>;
 
     /// The total counts for these worlds.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn tally(&self, worlds: &[Slug]) -> PortResult<StoreCounts>;
 
     /// The worlds that have stored data, by name. Takes a moment if there are many sessions.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn worlds(&self) -> PortResult<Vec<Slug>>;
 }

@@ -16,15 +16,9 @@ pub fn digest(code: &str) -> KeyDigest {
 #[async_trait]
 pub trait Invitations: Send + Sync {
     /// Stores an invitation.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the invitation may still have been stored.
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()>;
 
     /// Uses up an invitation and returns its expiry time, which may have passed. Of concurrent callers, only one
     /// gets it.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the invitation may still have been used up.
     async fn take_invitation(&self, code: &KeyDigest) -> PortResult<Option<DateTime<Utc>>>;
 }

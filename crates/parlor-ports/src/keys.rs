@@ -150,35 +150,20 @@ impl KeyRecord {
 pub trait ApiKeys: Send + Sync {
     /// Stores a key. Returns false and does nothing if one with this prefix exists. The key is on disk when this
     /// returns true.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the key may still have been stored.
     async fn add_key(&self, record: &KeyRecord, digest: &KeyDigest) -> PortResult<bool>;
 
     /// The key with this prefix, valid or not, and its digest. Sees every change that has already returned in any
     /// process.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn key(&self, prefix: &str) -> PortResult<Option<(KeyRecord, KeyDigest)>>;
 
     /// Up to `limit` keys, newest first, then by prefix.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn keys(&self, limit: u32) -> PortResult<Vec<KeyRecord>>;
 
     /// Revokes a key permanently. Returns false if there is none with this prefix. Repeating the call keeps the
     /// first revocation time.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn revoke_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<bool>;
 
     /// Records when a key was last used, unless a later time is stored. An unknown prefix is not an error.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn use_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<()>;
 }
 

@@ -5,6 +5,10 @@
 //! Every method says what it promises about order, durability and repetition; `parlor-testkit` holds one
 //! conformance suite per trait, and every adapter runs it whole.
 //!
+//! # Errors
+//! Every call to a store, bus or cache fails with a retryable [`PortError`] while that is unavailable. A write that
+//! failed this way may still have happened. A method has its own section on errors only where there is more to say.
+//!
 //! # Adding an adapter
 //! 1. A module (bus) or crate (store) that implements the trait and says in `capabilities()` what
 //!    it cannot do.

@@ -64,9 +64,6 @@ impl PersonMemory {
 #[async_trait]
 pub trait Memories: Send + Sync {
     /// What all characters, or only the one in `with`, remember of a person.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn memories(
         &self,
         owner: Uuid,
@@ -74,9 +71,6 @@ pub trait Memories: Send + Sync {
     ) -> PortResult<Vec<(Acquaintance, PersonMemory)>>;
 
     /// What one character remembers of a person; empty if nothing is stored.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn memory(&self, of: &Acquaintance) -> PortResult<PersonMemory> {
         let with = Some((&of.world, &of.character));
         let found = self.memories(of.owner, with).await?.pop();
@@ -85,9 +79,6 @@ pub trait Memories: Send + Sync {
 
     /// Stores a memory as the revision after its own. Returns false and does nothing if the stored revision differs
     /// from its own, or the account is gone. With `erase`, the replaced text is erased from the files.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the memory may still have been stored.
     async fn keep_memory(
         &self,
         of: &Acquaintance,
@@ -97,9 +88,6 @@ pub trait Memories: Send + Sync {
 
     /// The latest `limit` lines said after `since` in all their sessions, oldest first. Deleted lines are left out;
     /// the others are truncated to [`PAST_CHARS_MAX`] characters and have no edit history.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn past_lines(
         &self,
         of: &Acquaintance,

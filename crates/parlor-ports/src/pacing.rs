@@ -12,14 +12,8 @@ use parlor_model::world::Pace;
 pub trait Pacing: Send + Sync {
     /// Sets a world's pace and logs it if that is a change. Durable when it returns; the same pace again changes
     /// nothing.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn set_pace(&self, world: &Slug, pace: Pace, now: DateTime<Utc>) -> PortResult<()>;
 
     /// The pace that was set; `None` if none was, and the world's own applies.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn pace(&self, world: &Slug) -> PortResult<Option<Pace>>;
 }

@@ -69,15 +69,9 @@ pub struct PersonUsage {
 #[async_trait]
 pub trait PersonUsageStore: Send + Sync {
     /// Adds to the stored figures; does nothing if the account is gone. Not idempotent.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the figures may still have been added.
     async fn add_person_usage(&self, usage: &PersonUsage) -> PortResult<()>;
 
     /// The figures from the day `from` on, of one person or of all, newest day first, then by account and model.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn person_usage(
         &self,
         account: Option<Uuid>,

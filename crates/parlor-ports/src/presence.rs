@@ -165,23 +165,14 @@ impl RoleRecord {
 pub trait Presence: Send + Sync {
     /// Stores a role's report, replacing its previous one. Forgets roles that have been silent and unsupervised for
     /// [`FORGOTTEN_AFTER`].
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()>;
 
     /// Records that a role's process ended. The role is forgotten, unless it was supervised, in which case it is
     /// kept as ended. An unknown id is not an error.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn leave(&self, id: Uuid) -> PortResult<()>;
 
     /// A supervisor checks in for its roles and gets the desired state of each, in order. A new role is stored with
     /// this report and desired to be running; a known role keeps its own report.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn look_after(
         &self,
         roles: &[(Uuid, RoleReport)],
@@ -189,21 +180,12 @@ pub trait Presence: Send + Sync {
     ) -> PortResult<Vec<DesiredState>>;
 
     /// Forgets the roles of a supervisor that is shutting down.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn give_up(&self, ids: &[Uuid]) -> PortResult<()>;
 
     /// Up to `limit` roles, earliest started first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>>;
 
     /// Stores a role's desired state for its supervisor. Returns false if there is no such role.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool>;
 }
 

@@ -104,23 +104,14 @@ pub trait Recall: Send + Sync {
     /// Indexes up to `limit` unindexed messages in commit order, and records its progress in the same transaction.
     /// Returns how many; 0 if there are none or another process is indexing. No message is ever indexed twice or
     /// skipped, whoever calls, however often, and whenever a caller dies.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn index_words(&self, limit: u32) -> PortResult<u32>;
 
     /// When the oldest message that is not indexed yet was said; `None` when all are.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn unindexed_since(&self) -> PortResult<Option<DateTime<Utc>>>;
 
     /// Lines that contain all the queried words. A page may hold fewer than `limit` and still have a next one,
     /// because a search for common words scans a bounded number of lines at a time. With no words or no worlds,
     /// nothing is found.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn search(
         &self,
         question: &SearchRequest,
@@ -130,16 +121,10 @@ pub trait Recall: Send + Sync {
 
     /// The lines that somebody is reminded of, best first, as in a scene ([`crate::store::StepStore::scenes`]) but
     /// without a conversation.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn remind(&self, reminder: &Reminder) -> PortResult<Vec<Message>>;
 
     /// What `name` (display name) recently said, heard or overheard: at most `limit` messages, newest first, among
     /// the world's latest [`LATELY`]. Does not use the index, so even the newest messages are included.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> PortResult<Vec<Message>>;
 }
 

@@ -73,49 +73,28 @@ pub trait RoomStore: Send + Sync {
     ) -> PortResult<bool>;
 
     /// One room with all its members.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>>;
 
     /// The rooms of which a person is or was a member, most recently active first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>>;
 
     /// The revisions of rooms, in any order; those that are gone are left out.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn room_revisions(
         &self,
         ids: &[ConversationId],
     ) -> PortResult<Vec<(ConversationId, u32)>>;
 
     /// Lines of a room, oldest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn room_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<RoomLine>>;
 
     /// A line by its id.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>>;
 
     /// Deletes a room with all its lines.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the room may still have been deleted.
     async fn delete_room(&self, id: ConversationId) -> PortResult<()>;
 
     /// Records that a process holds room connections until `until`. Returns all hosts whose time has not run out at
     /// `now`.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn renew_room_host(
         &self,
         host: Uuid,

@@ -202,16 +202,10 @@ impl From<PortError> for RoomError {
 #[async_trait]
 pub trait RoomApi: Send + Sync {
     /// Creates a room and returns it with its invitation code.
-    ///
-    /// # Errors
-    /// [`RoomError`].
     async fn create(&self, owner: &Visitor, new: NewRoom)
     -> Result<(Arc<Room>, String), RoomError>;
 
     /// Replaces the room's invitation with a new one, which removed members may accept too.
-    ///
-    /// # Errors
-    /// [`RoomError`].
     async fn invite(
         &self,
         owner: Uuid,
@@ -219,15 +213,9 @@ pub trait RoomApi: Send + Sync {
     ) -> Result<(Arc<Room>, String), RoomError>;
 
     /// Accepts an invitation by its code or link. A person who already has a seat keeps it.
-    ///
-    /// # Errors
-    /// [`RoomError`].
     async fn accept(&self, visitor: &Visitor, invitation: &str) -> Result<Arc<Room>, RoomError>;
 
     /// Carries out a command.
-    ///
-    /// # Errors
-    /// [`RoomError`].
     async fn command(
         &self,
         account: Uuid,
@@ -237,9 +225,6 @@ pub trait RoomApi: Send + Sync {
 
     /// Runs a command on a line: the person's own, or a character's that was said because of them or in a room that
     /// they created. Anybody may branch off at a line that they heard.
-    ///
-    /// # Errors
-    /// [`RoomError`].
     async fn command_line(
         &self,
         visitor: &Visitor,
@@ -249,15 +234,9 @@ pub trait RoomApi: Send + Sync {
     ) -> Result<RoomLineResult, RoomError>;
 
     /// Deletes a room and disconnects everybody in it.
-    ///
-    /// # Errors
-    /// [`RoomError`].
     async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), RoomError>;
 
     /// Connects a person to the room's table.
-    ///
-    /// # Errors
-    /// [`RoomError`].
     async fn connect(
         &self,
         visitor: &Visitor,

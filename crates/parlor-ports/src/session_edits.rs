@@ -49,21 +49,12 @@ pub struct LineReplacement {
 #[async_trait]
 pub trait SessionEdits: Send + Sync {
     /// The state of a session; `None` if it is gone.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn session_state(&self, id: ConversationId) -> PortResult<Option<SessionState>>;
 
     /// Records that the person stopped the answer being written.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the stop may still have been recorded.
     async fn stop_session(&self, id: ConversationId) -> PortResult<()>;
 
     /// Replaces a line in one transaction. Returns false and does nothing if the stored line is not at the previous
     /// revision, so only one of several concurrent edits wins.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the line may still have been replaced.
     async fn replace_line(&self, replacement: &LineReplacement) -> PortResult<bool>;
 }

@@ -77,9 +77,6 @@ pub struct SessionFilter {
 pub trait Sessions: Send + Sync {
     /// Begins a session, active until `lease_until` unless renewed. Repeating an id changes nothing. Returns false
     /// if its owner has no account (any more).
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the session may still have begun.
     async fn begin_session(
         &self,
         session: &Session,
@@ -87,9 +84,6 @@ pub trait Sessions: Send + Sync {
     ) -> PortResult<bool>;
 
     /// Resumes a session, which is then active until `lease_until`. `None` if the owner has no session with this id.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the session may still have been resumed.
     async fn resume_session(
         &self,
         id: ConversationId,
@@ -100,9 +94,6 @@ pub trait Sessions: Send + Sync {
 
     /// Renews leases and reactivates closed sessions. Returns each session's line count, in any order; sessions that
     /// are gone are left out.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn renew_sessions(
         &self,
         ids: &[ConversationId],
@@ -110,15 +101,9 @@ pub trait Sessions: Send + Sync {
     ) -> PortResult<Vec<(ConversationId, u32)>>;
 
     /// Closes a session. Returns false if it was already closed or does not exist.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the session may still have been closed.
     async fn close_session(&self, id: ConversationId, now: DateTime<Utc>) -> PortResult<bool>;
 
     /// Closes up to `limit` active sessions whose lease ended before `now`. Returns how many.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; some may still have been closed.
     async fn close_ended_sessions(&self, now: DateTime<Utc>, limit: u32) -> PortResult<u32>;
 
     /// Appends lines in one transaction: each gets the next order of its session, in the sequence given. Returns the
@@ -129,15 +114,9 @@ pub trait Sessions: Send + Sync {
     async fn append_lines(&self, lines: Vec<NewLine>) -> PortResult<Vec<AppendResult>>;
 
     /// One session, whoever owns it.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn session(&self, id: ConversationId) -> PortResult<Option<Session>>;
 
     /// Somebody's sessions, most recently begun first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn sessions(
         &self,
         filter: &SessionFilter,
@@ -146,9 +125,6 @@ pub trait Sessions: Send + Sync {
     ) -> PortResult<Page<Session>>;
 
     /// Lines of a session after the line with the order `after` (0: from the first), oldest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn session_lines(
         &self,
         id: ConversationId,
@@ -157,9 +133,6 @@ pub trait Sessions: Send + Sync {
     ) -> PortResult<Vec<SessionLine>>;
 
     /// A line of a session by its id.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn session_line(
         &self,
         id: ConversationId,
@@ -167,18 +140,12 @@ pub trait Sessions: Send + Sync {
     ) -> PortResult<Option<SessionLine>>;
 
     /// Lines of several sessions after an order in each: up to [`LINES_SINCE_MAX`] of each, oldest first. One query.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn lines_since(
         &self,
         seen: &[(ConversationId, u32)],
     ) -> PortResult<Vec<(ConversationId, SessionLine)>>;
 
     /// Renames a session. Returns false if the owner has no session with this id.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the session may still have been renamed.
     async fn rename_session(
         &self,
         id: ConversationId,
@@ -187,15 +154,9 @@ pub trait Sessions: Send + Sync {
     ) -> PortResult<bool>;
 
     /// Deletes a session with all its lines. Returns false if the owner has no session with this id.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the session may still have been deleted.
     async fn delete_session(&self, id: ConversationId, owner: Uuid) -> PortResult<bool>;
 
     /// Deletes all of a person's sessions with their lines. Returns their ids.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the sessions may still have been deleted.
     async fn delete_sessions_of(&self, owner: Uuid) -> PortResult<Vec<ConversationId>>;
 }
 

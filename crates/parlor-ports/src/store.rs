@@ -63,9 +63,6 @@ pub enum CommitOutcome {
 pub trait StepStore: Send + Sync {
     /// Loads scenes, one per request, in order; `None` for an unknown conversation. One query (or a fixed number of
     /// them) for the whole batch. Sees every commit that returned before.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn scenes(&self, requests: &[SceneRequest]) -> PortResult<Vec<Option<SceneRecord>>>;
 
     /// Writes the effects of many steps in **one transaction**, in order, each under its guard
@@ -110,9 +107,6 @@ pub trait OutboxStore: Send + Sync {
     /// Claims rows of `worlds`, oldest due first; concurrent callers never get the same row. Takes parked rows that
     /// are due at `now` and whose world is not paused and, if `abandoned` is given, claimed rows that match both of
     /// its times (their process is gone).
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn take_outbox(
         &self,
         worlds: &[Slug],
@@ -124,36 +118,21 @@ pub trait OutboxStore: Send + Sync {
     /// Removes claimed rows. Unknown ids are not an error. A parked row stays, because its delivery was put back
     /// before the sender cleared it. This process never takes a row again that it has cleared; once it is gone, rows
     /// that were committed together with uncleared ones may be taken once more.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn clear_outbox(&self, ids: &[EventId]) -> PortResult<()>;
 
     /// The number of rows, claimed and parked, for these worlds.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn outbox_depth(&self, worlds: &[Slug]) -> PortResult<u64>;
 
     /// Stores a dead letter for a bus that stores nothing itself, and clears its outbox row. Repeating an id
     /// replaces the letter.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()>;
 
     /// Up to `limit` dead letters of a world, oldest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn dead_letters(&self, world: &Slug, limit: u32) -> PortResult<Vec<DeadLetter>>;
 
     /// Removes the dead letters with these ids (all of the world's if empty). With `replay`, those that have an
     /// outbox row are parked there again, due at `now`, in the same transaction; those without one (foreign
     /// messages) stay and are not counted. Returns how many were removed.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn take_dead_letters(
         &self,
         world: &Slug,
@@ -200,16 +179,10 @@ pub enum MessageCursor {
 #[async_trait]
 pub trait Library: Send + Sync {
     /// One conversation.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>>;
 
     /// Conversations, newest first. With a participant filter, at most [`CONVERSATIONS_SEARCHED`] are scanned, so a
     /// page may hold fewer than `limit`, or none, and still have a next cursor.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn conversations(
         &self,
         filter: &ConversationFilter,
@@ -218,9 +191,6 @@ pub trait Library: Send + Sync {
     ) -> PortResult<Page<Conversation>>;
 
     /// Messages of one conversation in the order they were stored, asides among them.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn messages(
         &self,
         conversation: ConversationId,
@@ -229,9 +199,6 @@ pub trait Library: Send + Sync {
     ) -> PortResult<Page<Message>>;
 
     /// Messages of a world, newest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn world_messages(
         &self,
         world: &Slug,
@@ -285,15 +252,9 @@ impl Happening {
 pub trait Changes: Send + Sync {
     /// Up to `limit` changes after `after`, in commit order and without gaps: a change that appears later never has
     /// a smaller cursor than one already returned, even with several writers.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn changes(&self, after: Cursor, limit: u32) -> PortResult<Vec<Change>>;
 
     /// The cursor of the latest change, [`Cursor::START`] when there is none.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn latest_change(&self) -> PortResult<Cursor>;
 
     /// A number that changes soon after this process commits something. Other processes' commits are found by
@@ -320,15 +281,12 @@ pub trait Upkeep: Send + Sync {
     }
 
     /// The identity of this store, which must already be migrated.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn identity(&self) -> PortResult<StoreIdentity>;
 
     /// Names of the migrations that are not applied yet.
     ///
     /// # Errors
-    /// Retryable if the store is unavailable; terminal if the schema is newer than this program.
+    /// Terminal if the schema is newer than this program.
     async fn pending_migrations(&self) -> PortResult<Vec<String>>;
 
     /// Applies them. Safe to call from several processes at once.
@@ -338,24 +296,15 @@ pub trait Upkeep: Send + Sync {
     async fn migrate(&self) -> PortResult<()>;
 
     /// Checks reachability with a cheap round trip.
-    ///
-    /// # Errors
-    /// Says why it is unreachable.
     async fn ping(&self) -> PortResult<()>;
 
     /// A report on the server behind it.
-    ///
-    /// # Errors
-    /// Retryable if the server is unavailable.
     async fn server_report(&self) -> PortResult<ServerReport> {
         Ok(ServerReport::default())
     }
 
     /// Closes a conversation, logs the change and returns the updated conversation. `None` if it is unknown; a
     /// closed one is left unchanged.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn close_conversation(
         &self,
         id: ConversationId,
@@ -363,22 +312,13 @@ pub trait Upkeep: Send + Sync {
     ) -> PortResult<Option<Conversation>>;
 
     /// Pauses or resumes a world and logs it if that is a change.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn set_paused(&self, world: &Slug, paused: bool, now: DateTime<Utc>) -> PortResult<()>;
 
     /// Whether the world is paused; false for an unknown world.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn is_paused(&self, world: &Slug) -> PortResult<bool>;
 
     /// Records that `key` was used for a request with this digest. Returns the digest it was first used with, which
     /// equals `digest` for a new key or a repeated request. Keys older than a day are forgotten.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn remember_key(&self, key: &str, digest: &str, now: DateTime<Utc>)
     -> PortResult<String>;
 

@@ -122,43 +122,25 @@ pub fn gather(people: impl IntoIterator<Item = Whereabouts>, named: u32) -> Vec<
 pub trait Journeys: Send + Sync {
     /// Returns the current state of each requested place, in order. Sees every commit that has already returned.
     /// Crowds are those of the world's current run.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn places(&self, requests: &[PlaceRequest]) -> PortResult<Vec<PlaceRecord>>;
 
     /// Begins a run in one transaction: it becomes the world's current run, its cast is put in place, the starting
     /// moves are in transit, and their envelopes are in the outbox for the caller to send. Moves still in transit
     /// from an earlier run can no longer arrive. Returns false and does nothing if the world has already had a run
     /// with this id.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn begin_journeys(&self, run: NewTravelRun) -> PortResult<bool>;
 
     /// The world's current run; `None` before the first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>>;
 
     /// A consistent snapshot of who is where in the current run, ordered by place slug: nobody is in two places.
     /// Lists up to `named` people (at least one) per place and omits empty places.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>>;
 
     /// A character's location in the world's current run.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>>;
 
     /// A character's moves in the selected runs of a world, oldest first, after a cursor.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn journey(
         &self,
         world: &Slug,
@@ -170,16 +152,10 @@ pub trait Journeys: Send + Sync {
 
     /// The latest moves of the current run that left the place or involved one of these characters, oldest first,
     /// without duplicates. For the place, the search goes back only as far as the store can scan without an index.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn lately(&self, request: &PastRequest) -> PortResult<Vec<Move>>;
 
     /// Moves of the current run that are in transit to these places, whose groups are due to continue from there and
     /// have not already continued from elsewhere ([`Journeys::relieve`]). Oldest first, at most `limit`.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn waiting_groups(
         &self,
         world: &Slug,
@@ -190,9 +166,6 @@ pub trait Journeys: Send + Sync {
     /// Lets a group continue from elsewhere while its move `waits` is still in transit. `start`, with the id
     /// [`Move::onward_id`], is put in transit too, with its envelope (`sends`) in the outbox for the caller to send.
     /// Returns false and does nothing if the move has arrived, its group has already continued, or its run is over.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn relieve(&self, waits: EventId, start: Move, sends: OutboxRow) -> PortResult<bool>;
 }
 

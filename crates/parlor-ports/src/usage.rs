@@ -271,9 +271,6 @@ pub trait UsageStore: PersonUsageStore {
     /// Reserves `want` from a day's budget if everything spent and reserved, including `want`, stays within
     /// `limits`; otherwise does nothing. Atomic across processes, and on disk when it returns true. Not idempotent:
     /// after an error the amount may have been reserved, and then stays spent.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn reserve(
         &self,
         of: &BudgetDay,
@@ -284,28 +281,16 @@ pub trait UsageStore: PersonUsageStore {
     /// Adjusts the amount spent, ignoring limits: down for an unused reservation, up for usage beyond the
     /// reservation. Never goes below zero. Not idempotent: don't retry after an error (the amount then counts as
     /// spent).
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn correct(&self, of: &BudgetDay, by: UsageCorrection) -> PortResult<()>;
 
     /// The amount spent from a day's budget, including reservations.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn spent(&self, of: &BudgetDay) -> PortResult<UsageAmount>;
 
     /// Adds to the stored figures, in one transaction. Not idempotent: after an error they may have been added. The
     /// figures are informational; no decision depends on them.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn add_usage(&self, entries: &[UsageEntry]) -> PortResult<()>;
 
     /// The figures since the day `from`, for one world or for all. Newest day first, then by world and model.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn usage(&self, world: Option<&Slug>, from: NaiveDate) -> PortResult<Vec<UsageEntry>>;
 }
 

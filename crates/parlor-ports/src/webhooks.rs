@@ -68,28 +68,16 @@ pub struct WebhookDelivery {
 #[async_trait]
 pub trait Webhooks: Send + Sync {
     /// Stores a webhook, which is notified of events from then on.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the webhook may have been stored anyway.
     async fn add_webhook(&self, webhook: &Webhook) -> PortResult<()>;
 
     /// All webhooks, ordered by URL.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn webhooks(&self) -> PortResult<Vec<Webhook>>;
 
     /// Removes a webhook and its pending deliveries. Returns false if it doesn't exist.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; the webhook may have been removed anyway.
     async fn remove_webhook(&self, id: Uuid) -> PortResult<bool>;
 
     /// Claims up to `limit` of a webhook's deliveries that are due at `now`, new ones first. They become due again
     /// at `until`, and nobody else gets them before then.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable; some may have been claimed anyway.
     async fn take_deliveries(
         &self,
         webhook: Uuid,

@@ -21,29 +21,17 @@ pub struct PrivateSearch {
 #[async_trait]
 pub trait Witnesses: Send + Sync {
     /// Who said, heard or overheard each message of a conversation.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn audiences(
         &self,
         conversation: ConversationId,
     ) -> PortResult<HashMap<MessageId, Vec<Name>>>;
 
     /// The sessions and rooms of a world, most recently active first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn private_talks(&self, world: &Slug, limit: u32) -> PortResult<Vec<ConversationId>>;
 
     /// Records that somebody searched the private conversations.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn note_private_search(&self, search: &PrivateSearch) -> PortResult<()>;
 
     /// The recorded searches, newest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn private_searches(&self, limit: u32) -> PortResult<Vec<PrivateSearch>>;
 }

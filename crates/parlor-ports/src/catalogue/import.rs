@@ -117,9 +117,6 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
 
     /// Imports a card. It never replaces a character unless asked to, even under concurrent imports. If an operator
     /// imports a card whose owner has no account here, the character becomes public.
-    ///
-    /// # Errors
-    /// Why the card was not imported.
     pub async fn import(
         &mut self,
         card: &Card,

@@ -255,28 +255,16 @@ pub enum BulkOutcome {
 pub trait Generation: Send + Sync {
     /// Begins a run and splits the households into batches. If the world already has a run for `due_at`, returns
     /// that one; likewise an unfinished run, if `unless_running` is set.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn begin_run(&self, run: &NewCompanionRun) -> PortResult<GenerationRun>;
 
     /// The latest runs of a world, newest first.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn runs(&self, world: &Slug, limit: u32) -> PortResult<Vec<GenerationRun>>;
 
     /// The oldest run of a world that is not done.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn unfinished_run(&self, world: &Slug) -> PortResult<Option<GenerationRun>>;
 
     /// Claims up to `limit` batches for the caller until `until`: unfinished ones that are unclaimed or whose claim
     /// ended before `now`. Empty if none is available right now.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn claim_batches(
         &self,
         run: &GenerationRun,
@@ -297,27 +285,15 @@ pub trait Generation: Send + Sync {
     ) -> PortResult<BulkOutcome>;
 
     /// Marks a run as done if no batch is left, and returns its current state.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn finish_run(&self, run: Uuid, now: DateTime<Utc>) -> PortResult<Option<GenerationRun>>;
 
     /// The topics of a world's pool that have not expired.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn pooled_topics(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<Vec<Topic>>;
 
     /// When the pool was last refreshed, and what was wrong with the latest attempt.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn pool_state(&self, world: &Slug) -> PortResult<PoolState>;
 
     /// Adds topics to the pool until `expires_at`; a topic that is already there is extended.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn refresh_pool(
         &self,
         world: &Slug,
@@ -328,9 +304,6 @@ pub trait Generation: Send + Sync {
 
     /// Publishes the topics of a world's file, replacing the previous ones, for people who query the store with
     /// their own tools. Does nothing if the store can't (SQLite has no view of them).
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn publish_topics(
         &self,
         _world: &Slug,
@@ -341,15 +314,9 @@ pub trait Generation: Send + Sync {
     }
 
     /// Records that the pool could not be refreshed; the pool is unchanged.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn pool_failed(&self, world: &Slug, reason: &str, now: DateTime<Utc>) -> PortResult<()>;
 
     /// Takes or renews a lease; returns true if `holder` now has it until `until`.
-    ///
-    /// # Errors
-    /// Retryable if the store is unavailable.
     async fn take_lease(
         &self,
         name: &str,
