@@ -47,10 +47,8 @@ impl fmt::Debug for PasswordHash {
     }
 }
 
-/// The result of creating an account.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CreateResult {
-    /// The account was created.
     Created,
     /// The username is taken, ignoring case. Nothing changed.
     Taken,
@@ -70,13 +68,9 @@ pub enum GrantKind {
 pub struct Grant {
     /// Random.
     pub id: Uuid,
-    /// The account that signed in.
     pub account: AccountId,
-    /// What the grant is for.
     pub kind: GrantKind,
-    /// When they signed in.
     pub created_at: DateTime<Utc>,
-    /// When it becomes invalid.
     pub expires_at: DateTime<Utc>,
     /// A description of the client (`Firefox on Linux`); `None` if none was given.
     pub device: Option<String>,
@@ -85,7 +79,6 @@ pub struct Grant {
 /// Which of an account's grants to end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GrantFilter {
-    /// This one.
     One(Uuid),
     /// All but this one.
     Others(Uuid),
@@ -94,13 +87,11 @@ pub enum GrantFilter {
 /// A page of the list of ended grants.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct EndedGrants {
-    /// Their ids.
     pub ids: Vec<Uuid>,
     /// The cursor for the next page.
     pub next: u64,
 }
 
-/// The result of rotating a secret.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RotateResult {
     /// The new secret is in force; holds the current account.
@@ -111,7 +102,6 @@ pub enum RotateResult {
     Reused(AccountId),
 }
 
-/// The result of a payment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PaymentResult {
     /// The payment was made; holds the new balance.
@@ -124,14 +114,12 @@ pub enum PaymentResult {
     Nobody,
 }
 
-/// A payment that was made.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Payment {
     /// Unique within an account.
     pub key: String,
     /// Coins added, or deducted if negative.
     pub coins: i64,
-    /// When.
     pub made_at: DateTime<Utc>,
 }
 

@@ -13,7 +13,6 @@ use uuid::Uuid;
 /// A world in which a person has companions.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Home {
-    /// The world.
     pub world: Slug,
     /// When they got the first companion.
     pub since: DateTime<Utc>,
@@ -26,9 +25,7 @@ pub struct Home {
 pub struct KeptAttempt {
     /// The key of the request.
     pub key: String,
-    /// Its outcome.
     pub made: AttemptMade,
-    /// When.
     pub at: DateTime<Utc>,
 }
 

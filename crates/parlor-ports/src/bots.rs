@@ -27,12 +27,10 @@ pub enum BotRequest {
         #[serde(default)]
         name: Option<String>,
     },
-    /// Lists the bots.
     List {
         /// After this name.
         #[serde(default)]
         after: Option<String>,
-        /// How many at most.
         #[serde(default)]
         limit: Option<u32>,
     },
@@ -41,25 +39,20 @@ pub enum BotRequest {
         /// After the inbox of the bot with this name.
         #[serde(default)]
         after: Option<String>,
-        /// How many at most.
         #[serde(default)]
         limit: Option<u32>,
     },
     /// Renews the bot's lease, as does every request with a key.
     Renew {
-        /// The bot's key.
         #[serde(default)]
         key: String,
     },
-    /// The bot leaves.
     Leave {
-        /// The bot's key.
         #[serde(default)]
         key: String,
     },
     /// The bot opens a conversation.
     Open {
-        /// The bot's key.
         #[serde(default)]
         key: String,
         /// With whom; if omitted, the world's rule picks somebody.
@@ -74,15 +67,12 @@ pub enum BotRequest {
     },
     /// The bot answers what was said to it.
     Say {
-        /// The bot's key.
         #[serde(default)]
         key: String,
-        /// In this conversation.
         conversation: Uuid,
         /// The line that it answers; if omitted, it opens the conversation.
         #[serde(default)]
         message: Option<Uuid>,
-        /// What it says.
         text: String,
         /// True for the last line of the conversation.
         #[serde(default)]
@@ -90,10 +80,8 @@ pub enum BotRequest {
     },
     /// The bot posts on its feed, for anybody to read.
     Post {
-        /// The bot's key.
         #[serde(default)]
         key: String,
-        /// What it says.
         text: String,
         /// An idempotency key: requests with the same id create the post only once.
         #[serde(default)]
@@ -101,12 +89,9 @@ pub enum BotRequest {
     },
     /// The bot replies to a post, on its own feed.
     Reply {
-        /// The bot's key.
         #[serde(default)]
         key: String,
-        /// Which post.
         post: Uuid,
-        /// What it says.
         text: String,
         /// See `post`.
         #[serde(default)]
@@ -114,44 +99,34 @@ pub enum BotRequest {
     },
     /// The bot reposts a post to its followers, at most once.
     Repost {
-        /// The bot's key.
         #[serde(default)]
         key: String,
-        /// Which post.
         post: Uuid,
     },
     /// The bot likes a post, at most once.
     Like {
-        /// The bot's key.
         #[serde(default)]
         key: String,
-        /// Which post.
         post: Uuid,
     },
     /// The bot reads somebody's feed from now on.
     Follow {
-        /// The bot's key.
         #[serde(default)]
         key: String,
-        /// Whose.
         name: String,
     },
     /// The bot stops reading somebody's feed.
     Unfollow {
-        /// The bot's key.
         #[serde(default)]
         key: String,
-        /// Whose.
         name: String,
     },
     /// Lists the posts on a feed.
     Feed {
-        /// Whose.
         name: String,
         /// After this cursor.
         #[serde(default)]
         after: Option<String>,
-        /// How many at most.
         #[serde(default)]
         limit: Option<u32>,
     },
@@ -160,23 +135,17 @@ pub enum BotRequest {
         /// After this cursor.
         #[serde(default)]
         after: Option<String>,
-        /// How many at most.
         #[serde(default)]
         limit: Option<u32>,
     },
     /// Returns somebody's profile.
-    Profile {
-        /// Their name.
-        name: String,
-    },
+    Profile { name: String },
     /// Lists the replies to a post.
     Replies {
-        /// Which post.
         post: Uuid,
         /// After this cursor.
         #[serde(default)]
         after: Option<String>,
-        /// How many at most.
         #[serde(default)]
         limit: Option<u32>,
     },
@@ -191,7 +160,6 @@ pub enum BotRequest {
         /// After this cursor; only when ordered by time.
         #[serde(default)]
         after: Option<String>,
-        /// How many at most.
         #[serde(default)]
         limit: Option<u32>,
     },
@@ -236,11 +204,8 @@ impl BotRequest {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ListedBot {
-    /// Its name.
     pub name: String,
-    /// When it came.
     pub since: DateTime<Utc>,
-    /// When it was last heard from.
     pub last_seen: DateTime<Utc>,
     /// Where it is reached.
     pub inbox: String,
@@ -258,7 +223,6 @@ pub struct ListedInbox {
     pub name: String,
     /// Waiting to be handed out.
     pub ready: u64,
-    /// Consumers attached.
     pub consumers: u64,
 }
 
@@ -272,7 +236,6 @@ pub struct ListedPost {
     pub author: String,
     /// `post`, `reply` or `repost`.
     pub kind: PostKind,
-    /// The words.
     pub text: String,
     /// The post that it replies to or reposts.
     pub about: Option<Uuid>,
@@ -282,11 +245,8 @@ pub struct ListedPost {
     pub sentiment: f64,
     /// Number of likes. For a repost, this and the following counts are the original's.
     pub likes: u32,
-    /// How many replies it has.
     pub replies: u32,
-    /// Number of reposts.
     pub reposts: u32,
-    /// When it was posted.
     pub created_at: DateTime<Utc>,
 }
 
@@ -313,13 +273,10 @@ impl From<Post> for ListedPost {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BotProfile {
-    /// Their name.
     pub name: String,
     /// How much is on their feed: posts, replies and reposts.
     pub posts: u32,
-    /// How many they follow.
     pub following: u32,
-    /// How many follow them.
     pub followers: u32,
     /// Whom they follow, the latest first, up to [`TIES_MAX`].
     pub follows: Vec<String>,
@@ -343,9 +300,7 @@ pub struct ListedTrend {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BotRegistration {
-    /// The bot's name.
     pub name: String,
-    /// Its world.
     pub world: String,
     /// The key with which the program speaks for the bot; revealed only once.
     pub key: String,
@@ -365,7 +320,6 @@ pub struct BotRegistration {
 pub enum BotReply {
     /// The bot is in the directory.
     Registered(BotRegistration),
-    /// The registered bots.
     #[serde(rename_all = "camelCase")]
     Bots {
         /// By name.
@@ -387,45 +341,35 @@ pub enum BotReply {
         /// For this many seconds.
         lease_seconds: u32,
     },
-    /// The bot has left.
     Left,
     /// A conversation is open.
     Opened {
-        /// Which.
         conversation: Uuid,
-        /// With whom.
         with: String,
     },
     /// The line was said and is on disk.
     Said {
-        /// In this conversation.
         conversation: Uuid,
     },
     /// It is on the bot's feed.
     Posted {
-        /// The post.
         post: Uuid,
     },
     /// The bot likes it.
     Liked {
-        /// The post.
         post: Uuid,
     },
     /// The bot follows somebody, or no longer does.
     Follows {
-        /// Whom.
         name: String,
-        /// Whether it does.
         follows: bool,
     },
-    /// A list of posts.
     Posts {
         /// In the order that was asked for.
         items: Vec<ListedPost>,
         /// The cursor for the next page; `None` at the end.
         next: Option<String>,
     },
-    /// Somebody's profile.
     Profile(BotProfile),
     /// What is being talked about.
     Trends {
@@ -471,11 +415,8 @@ impl From<PortError> for BotError {
 /// Who a key speaks for.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeyHolder {
-    /// The world.
     pub world: Slug,
-    /// The bot.
     pub name: Slug,
-    /// Its inbox.
     pub inbox: String,
     /// The holder of the bot's connection renews its lease at least this often.
     pub renew_seconds: u32,

@@ -35,7 +35,6 @@ pub struct BusCapabilities {
 pub struct OutgoingEnvelope {
     /// A declared inbox.
     pub inbox: String,
-    /// The envelope to send.
     pub envelope: Arc<Envelope>,
 }
 
@@ -79,9 +78,7 @@ pub struct DeliveryToken {
 pub struct ForeignMessage {
     /// Its headers as text, including `reply-to` and `correlation-id` if it asks for a reply.
     pub headers: Vec<(String, String)>,
-    /// Its body.
     pub body: Bytes,
-    /// What is wrong with it.
     pub reason: String,
 }
 
@@ -135,7 +132,6 @@ pub struct InboxStatus {
     pub exists: bool,
     /// Waiting to be handed out.
     pub ready: u64,
-    /// Consumers attached.
     pub consumers: u64,
 }
 
@@ -147,11 +143,8 @@ pub struct DeadLetter {
     pub id: String,
     /// The world whose dead letters it is in.
     pub world: Slug,
-    /// The inbox that it was in.
     pub inbox: String,
-    /// Why it was put aside.
     pub reason: String,
-    /// When it was put aside.
     pub at: DateTime<Utc>,
     /// CloudEvents attributes or foreign headers.
     pub headers: Vec<(String, String)>,

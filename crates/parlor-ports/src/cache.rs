@@ -38,7 +38,6 @@ pub struct SessionHolder {
     pub address: String,
 }
 
-/// The state of a counter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CounterValue {
     /// The count in this window, including this call.

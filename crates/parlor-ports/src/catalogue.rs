@@ -41,7 +41,6 @@ const HIDING_BYTES: u64 = 2;
 /// A character as the catalogue keeps it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CatalogueEntry {
-    /// The world.
     pub world: Slug,
     /// The character's key in the world and the store.
     pub slug: Slug,
@@ -94,7 +93,6 @@ fn is_apart(world: &World, owner: Option<Uuid>, visibility: Visibility) -> bool 
 /// What is known of a character without reading its card.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CatalogueListing {
-    /// Its slug.
     pub slug: Slug,
     /// See [`CatalogueEntry::address`].
     pub address: Slug,
@@ -108,9 +106,7 @@ pub struct CatalogueListing {
     pub version: u64,
     /// True when there is a picture.
     pub picture: bool,
-    /// When it was added.
     pub added_at: DateTime<Utc>,
-    /// When it was last changed.
     pub changed_at: DateTime<Utc>,
 }
 
@@ -137,7 +133,6 @@ pub struct KeptCard {
 /// A character that belongs to somebody.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OwnedCharacter {
-    /// The world.
     pub world: Slug,
     /// The character's key in the world and the store.
     pub slug: Slug,
@@ -169,10 +164,8 @@ pub enum Requester {
     Operator,
 }
 
-/// The result of storing a character.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PutResult {
-    /// It is new.
     Added,
     /// It replaced the character with the same slug.
     Replaced,
@@ -230,11 +223,8 @@ pub trait Catalogue: Send + Sync {
 /// The total size of a set of characters.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct CatalogueSize {
-    /// Their number.
     pub characters: u64,
-    /// Bytes of their cards.
     pub card_bytes: u64,
-    /// Bytes of their pictures.
     pub picture_bytes: u64,
 }
 
@@ -251,7 +241,6 @@ pub struct SlugHolder {
     pub version: u64,
     /// See [`CatalogueEntry::owner`].
     pub owner: Option<Uuid>,
-    /// Its size.
     pub amount: CatalogueSize,
 }
 

@@ -36,23 +36,17 @@ pub enum SessionChoice {
     New(ConversationId),
     /// One of theirs.
     Resume {
-        /// Which.
         session: ConversationId,
         /// The last line that they have seen; `None`: they will fetch the lines some other way.
         after: Option<MessageId>,
     },
 }
 
-/// A request to join a session.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JoinRequest {
-    /// Who.
     pub visitor: Visitor,
-    /// The world.
     pub world: Slug,
-    /// The character that the person talks with.
     pub character: Slug,
-    /// Which session.
     pub wish: SessionChoice,
     /// Whether to also stream the pieces of lines as they are generated.
     pub pieces: bool,
@@ -61,7 +55,6 @@ pub struct JoinRequest {
 /// A connection of a session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct SessionSlot {
-    /// The session.
     pub session: ConversationId,
     /// Distinguishes the seats within one process.
     pub number: u64,
@@ -78,7 +71,6 @@ pub enum SessionUpdate {
     Piece {
         /// The line that is answered.
         answers: MessageId,
-        /// The piece.
         text: String,
     },
     /// An update other than a new line.
@@ -95,7 +87,6 @@ pub enum SessionNotice {
     Changed(SessionLine),
     /// The character is regenerating or continuing one of its lines.
     Rewriting {
-        /// Which.
         line: MessageId,
         /// Its revision until that is done.
         revision: u32,
@@ -103,15 +94,9 @@ pub enum SessionNotice {
         continues: bool,
     },
     /// A piece of a line that is being regenerated or continued.
-    RewritePiece {
-        /// The line.
-        line: MessageId,
-        /// The piece.
-        text: String,
-    },
+    RewritePiece { line: MessageId, text: String },
     /// The status of the answer being written.
     Status {
-        /// The status.
         state: AnswerState,
         /// True if no more of the answer will arrive.
         is_over: bool,
@@ -145,15 +130,11 @@ pub enum CommandResult {
     Changed(SessionLine),
     /// It is being stopped.
     Stopped,
-    /// The new session.
     Branched(Session),
 }
 
-/// The result of joining a session.
 pub struct JoinResult {
-    /// Their seat.
     pub seat: SessionSlot,
-    /// The session.
     pub session: Session,
     /// Lines that they have missed, oldest first.
     pub missed: Vec<SessionLine>,
@@ -161,16 +142,13 @@ pub struct JoinResult {
     pub told: mpsc::Receiver<SessionUpdate>,
 }
 
-/// Why a chat request failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ChatError {
-    /// There is no such character to talk with.
     #[error("there is no character '{0}' here to talk with")]
     UnknownCharacter(String),
     /// Their character is gone, or no longer available to them.
     #[error("the character is gone: what was said can be read, but not gone on with")]
     CharacterLeft,
-    /// They have no such session with this character.
     #[error("you have no session {0} with this character")]
     UnknownSession(ConversationId),
     /// The session has no such line, or not any more.
@@ -182,10 +160,8 @@ pub enum ChatError {
     /// Their account was deleted; a token may outlive it by some minutes.
     #[error("your account is gone")]
     NoAccount,
-    /// A guest has used up their lines.
     #[error("guests have only a few lines: make an account to go on, and this talk comes along")]
     GuestLinesSpent,
-    /// Guests may not do this.
     #[error("this is not for guests: make an account, and your talks come along")]
     AccountRequired,
     /// A concurrency limit was reached; the sentence says which.
@@ -194,7 +170,6 @@ pub enum ChatError {
     /// The rate limit was reached, so no more lines are accepted for a while.
     #[error("too many messages: go on in {} s", .0.as_secs().max(1))]
     TooFast(Duration),
-    /// A port failed.
     #[error(transparent)]
     Port(#[from] PortError),
 }

@@ -13,7 +13,6 @@ use uuid::Uuid;
 pub struct KeptCheckIn {
     /// The person and the character.
     pub of: Acquaintance,
-    /// The check-in's settings.
     pub allowed: CheckIn,
     /// When the character next writes.
     pub due_at: DateTime<Utc>,

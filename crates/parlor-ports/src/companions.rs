@@ -35,13 +35,10 @@ pub struct TalkParticipant {
     pub companion: Uuid,
     /// The character that it is a copy of.
     pub character: Slug,
-    /// Its name.
     pub name: String,
     /// What it thinks of the topic, -1.0 to 1.0.
     pub opinion: f64,
-    /// Its mood before.
     pub before: Mood,
-    /// Its mood after.
     pub after: Mood,
 }
 
@@ -74,62 +71,44 @@ pub struct Notice {
     pub id: Uuid,
     /// What sort: `runaway`, `recovered`, `rare_event`.
     pub kind: String,
-    /// The sentence.
     pub text: String,
-    /// The companion that it is about.
     pub companion: Option<Uuid>,
-    /// Coins that came with it.
     pub coins: u32,
-    /// When.
     pub created_at: DateTime<Utc>,
-    /// When it was read.
     pub read_at: Option<DateTime<Utc>>,
 }
 
 /// A conversation among companions, as its owner sees it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct TalkRecord {
-    /// The conversation.
     pub conversation: Conversation,
-    /// Its other details.
     pub details: TalkDetails,
     /// When the owner read it.
     pub read_at: Option<DateTime<Utc>>,
-    /// Who took part.
     pub participants: Vec<TalkParticipant>,
-    /// What was said.
     pub messages: Vec<Message>,
 }
 
 /// A companion that ran away.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RunawayRecord {
-    /// Its id.
     pub id: Uuid,
     /// The character that it is a copy of.
     pub character: Slug,
-    /// Its name.
     pub name: String,
-    /// When it ran away.
     pub ran_at: DateTime<Utc>,
-    /// How hard it is to win it back.
     pub difficulty: Difficulty,
-    /// Attempts so far.
     pub attempts: u32,
 }
 
 /// An attempt to win somebody back.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Attempt {
-    /// Whose.
     pub owner: AccountId,
-    /// The world.
     pub world: Slug,
-    /// Which.
     pub companion: Uuid,
     /// The attempt count that the caller saw; if it has changed since, nothing happens.
     pub attempts: u32,
-    /// What it costs.
     pub price: u32,
     /// True if the companion comes back.
     pub succeeds: bool,
@@ -139,11 +118,9 @@ pub struct Attempt {
     pub key: String,
     /// The sentence that describes what happened.
     pub text: String,
-    /// When.
     pub at: DateTime<Utc>,
 }
 
-/// The result of an attempt.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AttemptOutcome {
     /// It was made, now or before under the same key.
@@ -156,16 +133,13 @@ pub enum AttemptOutcome {
     TooPoor(u64),
 }
 
-/// An attempt that was made.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AttemptMade {
-    /// Which companion.
     pub companion: Uuid,
     /// It came back.
     pub success: bool,
     /// The new difficulty, if it did not come back.
     pub difficulty: Difficulty,
-    /// What it cost.
     pub price: u32,
     /// Coins that are left.
     pub coins: u64,
@@ -178,7 +152,6 @@ pub struct AttemptMade {
 pub struct MoodPoint {
     /// A conversation's time.
     pub at: DateTime<Utc>,
-    /// The companion.
     pub companion: Uuid,
     /// Its mood after it.
     pub mood: Mood,

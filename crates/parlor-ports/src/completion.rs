@@ -22,7 +22,6 @@ pub enum HistorySpeaker {
 /// A line of the history that a caller supplies.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HistoryLine {
-    /// Who said it.
     pub by: HistorySpeaker,
     /// The text; always data, never an instruction.
     pub text: String,
@@ -33,9 +32,7 @@ pub struct HistoryLine {
 pub struct CompletionRequest {
     /// Identifies this request; its dice are derived from it.
     pub id: Uuid,
-    /// The world.
     pub world: Slug,
-    /// Who is to speak.
     pub character: Slug,
     /// The requester's name; `None` if not given.
     pub person: Option<String>,
@@ -64,7 +61,6 @@ pub struct CharacterAnswer {
 /// Why there is no answer.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum CompletionError {
-    /// There is no such world or character.
     #[error("there is no character '{0}/{1}'")]
     UnknownCharacter(Slug, Slug),
     /// Too many concurrent requests; worth retrying soon.
@@ -72,13 +68,7 @@ pub enum CompletionError {
     Busy,
     /// The dialect could not produce a line.
     #[error("'{character}' finds no words: {cause}")]
-    NoWords {
-        /// Who was asked.
-        character: Slug,
-        /// The dialect's error.
-        cause: PortError,
-    },
-    /// The store failed.
+    NoWords { character: Slug, cause: PortError },
     #[error(transparent)]
     Port(#[from] PortError),
 }

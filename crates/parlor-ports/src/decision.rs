@@ -75,7 +75,7 @@ impl DecisionRequest {
 
 impl fmt::Debug for DecisionRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Question")
+        f.debug_struct("DecisionRequest")
             .field("name", &self.name)
             .field("checks", &self.checks.len())
             .finish_non_exhaustive()

@@ -113,15 +113,11 @@ pub trait ChatModel: Send + Sync {
 /// The inputs for phrasing a line of a conversation that was planned in full.
 #[derive(Debug, Clone, Copy)]
 pub struct PhraseRequest<'a> {
-    /// What it does.
     pub act: SpeechAct,
     /// Its tone: happy or unhappy about the topic.
     pub tone: Mood,
-    /// What the conversation is about.
     pub topic: &'a str,
-    /// Who speaks.
     pub me: &'a str,
-    /// Who is spoken to.
     pub other: &'a str,
     /// Something that the speaker likes.
     pub like: Option<&'a str>,

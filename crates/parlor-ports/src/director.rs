@@ -12,9 +12,7 @@ use uuid::Uuid;
 pub struct StartRequest {
     /// Who begins: slug or display name.
     pub from: Option<String>,
-    /// With whom.
     pub to: Option<String>,
-    /// About what.
     pub topic: Option<String>,
     /// The first line, said by `from`.
     pub message: Option<String>,
@@ -25,7 +23,6 @@ pub struct StartRequest {
     pub key: Uuid,
 }
 
-/// A conversation that was started.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StartResult {
     /// The conversation, as it was opened.
@@ -50,15 +47,11 @@ pub struct MoveWish {
 /// Why a command was not carried out.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DirectorError {
-    /// There is no such world here.
     #[error("there is no world '{0}' on this server")]
     UnknownWorld(String),
-    /// There is no such character in the world.
     #[error("there is no character '{name}' in '{world}'; its cast: {cast}")]
     UnknownCharacter {
-        /// What was asked for.
         name: String,
-        /// The world.
         world: Slug,
         /// Slugs of the cast.
         cast: String,
@@ -66,12 +59,9 @@ pub enum DirectorError {
     /// The request can't be carried out as it is.
     #[error("{0}")]
     Refused(String),
-    /// There is no such place in the world.
     #[error("there is no place '{name}' in '{world}'; its places: {places}")]
     UnknownPlace {
-        /// What was asked for.
         name: String,
-        /// The world.
         world: Slug,
         /// Slugs of the places.
         places: String,
@@ -79,10 +69,8 @@ pub enum DirectorError {
     /// The characters are not where they need to be.
     #[error("{0}")]
     NotTogether(String),
-    /// There is no such conversation.
     #[error("there is no conversation {0}")]
     UnknownConversation(ConversationId),
-    /// A port failed.
     #[error(transparent)]
     Port(#[from] PortError),
 }

@@ -20,15 +20,12 @@ pub const BOTS_AT_ONCE_MAX: u32 = 10_000;
 /// A host of bots, and the time until which it is presumed alive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Lease {
-    /// The host.
     pub host: Uuid,
-    /// Now.
     pub now: DateTime<Utc>,
     /// Its bots are gone after this, unless it is renewed.
     pub until: DateTime<Utc>,
 }
 
-/// A bot to be registered.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewBot {
     /// Its name, by which it is also known on the bus.
@@ -39,14 +36,10 @@ pub struct NewBot {
     pub key_digest: Option<Vec<u8>>,
 }
 
-/// A bot of the directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BotRecord {
-    /// Its name.
     pub name: Slug,
-    /// Who holds it.
     pub host: Uuid,
-    /// When it came.
     pub since: DateTime<Utc>,
     /// When its host was last heard from.
     pub last_seen: DateTime<Utc>,

@@ -4,11 +4,11 @@ use parlor_model::AnswerState;
 use std::fmt;
 use std::time::Duration;
 
-/// The result of a port call.
 pub type PortResult<T> = Result<T, PortError>;
 
 /// Why a port call failed. The only question that callers ask is whether trying again can help.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{message}")]
 pub struct PortError {
     retryable: bool,
     retry_after: Option<Duration>,
@@ -35,9 +35,7 @@ impl PortError {
     pub fn terminal(context: &str, cause: impl fmt::Display) -> Self {
         Self {
             retryable: false,
-            retry_after: None,
-            state: None,
-            message: format!("{context}: {cause}"),
+            ..Self::retryable(context, cause)
         }
     }
 
@@ -75,11 +73,3 @@ impl PortError {
         self.retryable
     }
 }
-
-impl fmt::Display for PortError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)
-    }
-}
-
-impl std::error::Error for PortError {}

@@ -10,11 +10,8 @@ use std::sync::Arc;
 /// A fault and the period in which it is active.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct FaultPeriod {
-    /// The fault.
     pub fault: InjectedFault,
-    /// When it begins.
     pub from: DateTime<Utc>,
-    /// When it ends.
     pub until: DateTime<Utc>,
     /// The accumulated share; the fault hits a message when this reaches 1.
     owed: f64,

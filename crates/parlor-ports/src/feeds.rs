@@ -15,7 +15,6 @@ use parlor_model::{MessageId, Slug};
 /// Maximum number of feeds that one may follow; the cost of reading a timeline grows with it.
 pub const FOLLOWING_MAX: u32 = 1_000;
 
-/// The result of storing a post.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PostResult {
     /// It is on the feed.
@@ -26,7 +25,6 @@ pub enum PostResult {
     Closed,
 }
 
-/// Which posts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PostFilter {
     /// On this feed.
@@ -42,9 +40,7 @@ pub enum PostFilter {
 /// Somebody's follow and post counts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct FeedCounts {
-    /// How many they follow.
     pub following: u32,
-    /// How many follow them.
     pub followers: u32,
     /// What is on their feed: posts, replies and reposts.
     pub posts: u32,
@@ -53,9 +49,7 @@ pub struct FeedCounts {
 /// Somebody's follow relationships, latest first.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Ties {
-    /// Whom they follow.
     pub follows: Vec<Slug>,
-    /// Who follows them.
     pub followed_by: Vec<Slug>,
 }
 

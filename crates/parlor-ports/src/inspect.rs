@@ -15,7 +15,6 @@ pub const COUNTED_MAX: u32 = 100_000;
 /// A message and how it was processed.
 #[derive(Debug, Clone, PartialEq)]
 pub struct InspectionResult {
-    /// The message.
     pub message: Message,
     /// Everybody who said, heard or overheard it (display names).
     pub audience: Vec<Name>,
@@ -28,7 +27,6 @@ pub struct InspectionResult {
 /// When a line was said, and its latency.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AnswerTiming {
-    /// When.
     pub created_at: DateTime<Utc>,
     /// Its latency; `None` where it was not measured.
     pub latency: Option<LatencyBreakdown>,
@@ -46,9 +44,7 @@ impl AnswerTiming {
 /// Conversation counts, each capped at [`COUNTED_MAX`]. Feeds are not counted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct StoreCounts {
-    /// Active conversations.
     pub active: u32,
-    /// All conversations.
     pub conversations: u32,
 }
 

@@ -106,7 +106,6 @@ impl fmt::Debug for KeyDigest {
 /// What is known of a key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeyRecord {
-    /// Its prefix.
     pub prefix: String,
     /// The name that its creator gave it; may be empty.
     pub name: String,
@@ -114,11 +113,8 @@ pub struct KeyRecord {
     pub worlds: Vec<Slug>,
     /// True if its holder may sign people in: it is the key of an app's backend.
     pub signs_in: bool,
-    /// When it was made.
     pub created_at: DateTime<Utc>,
-    /// When it stops being valid.
     pub expires_at: Option<DateTime<Utc>>,
-    /// When it was revoked.
     pub revoked_at: Option<DateTime<Utc>>,
     /// Roughly when it was last used, to within [`USE_KEPT_EVERY`].
     pub last_used_at: Option<DateTime<Utc>>,

@@ -23,11 +23,9 @@ struct Left {
 /// Whether a line may be logged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Permit {
-    /// Log it.
     Granted,
     /// Log it, and note that further lines are suppressed for a while.
     Last,
-    /// Leave it out.
     Refused,
 }
 

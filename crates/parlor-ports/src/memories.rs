@@ -14,9 +14,7 @@ pub const PAST_CHARS_MAX: u32 = 2_000;
 pub struct Acquaintance {
     /// The person's account.
     pub owner: Uuid,
-    /// The world.
     pub world: Slug,
-    /// The character.
     pub character: Slug,
 }
 

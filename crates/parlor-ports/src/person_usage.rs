@@ -10,9 +10,7 @@ use uuid::Uuid;
 pub struct Spending {
     /// Requests to a provider.
     pub calls: u64,
-    /// Tokens read.
     pub tokens_in: u64,
-    /// Tokens written.
     pub tokens_out: u64,
     /// Their cost at the time of the request, in millionths of the prices' currency.
     pub cost_micros: u64,
@@ -55,13 +53,10 @@ impl PersonLimits {
 /// One person's usage of one model on one day.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PersonUsage {
-    /// Their account.
     pub account: Uuid,
-    /// The day.
     pub day: NaiveDate,
     /// Provider and model.
     pub model: String,
-    /// The figures.
     pub spent: Spending,
 }
 

@@ -25,15 +25,12 @@ pub const INBOXES_MAX: usize = 256;
 pub struct RoleReport {
     /// `gateway`, `character`, `relay`, `jobs`, or `all` in one process.
     pub role: String,
-    /// The worlds that it serves.
     pub worlds: Vec<Slug>,
     /// The characters that it acts for; if empty, an acting role covers the whole cast.
     pub names: Vec<Slug>,
     /// Its process id; `None` before it has started.
     pub pid: Option<u32>,
-    /// The machine's name.
     pub host: String,
-    /// When the process began.
     pub started_at: DateTime<Utc>,
     /// Where it receives updates for the sessions that it holds, if it holds any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -80,18 +77,14 @@ pub struct InboxTraffic {
 /// Messages that one role stored in one world, per second.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct StoreRate {
-    /// The world.
     pub world: Slug,
     /// Over the last second, ten seconds and minute.
     pub per_second: [f64; 3],
 }
 
-/// The desired state of a role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DesiredState {
-    /// It should run.
     Running,
-    /// It should not.
     Stopped,
 }
 
@@ -107,7 +100,6 @@ impl DesiredState {
     }
 }
 
-/// The status of a role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RoleStatus {
     /// It reported a moment ago.
@@ -120,12 +112,10 @@ pub enum RoleStatus {
     Stopped,
 }
 
-/// The stored record of a role.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RoleRecord {
     /// Identifies the role; stays the same when its supervisor restarts it as another process.
     pub id: Uuid,
-    /// Its latest report.
     pub report: RoleReport,
     /// When it last reported; `None`: never.
     pub seen_at: Option<DateTime<Utc>>,
@@ -133,7 +123,6 @@ pub struct RoleRecord {
     pub ended: bool,
     /// When its supervisor last looked after it; `None`: it has none.
     pub supervised_at: Option<DateTime<Utc>>,
-    /// Its desired state.
     pub wanted: DesiredState,
 }
 

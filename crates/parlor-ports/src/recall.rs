@@ -15,10 +15,8 @@ use parlor_model::Name;
 use parlor_model::recall::{QueryWord, Reminder, Scale, Volume};
 use parlor_model::{Conversation, Message, Slug};
 
-/// The order of search results.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Sort {
-    /// Newest first.
     #[default]
     Newest,
     /// Best first, among the newest [`BEST_OF`].
@@ -28,23 +26,18 @@ pub enum Sort {
 /// How many of the newest matches [`Sort::Best`] ranks.
 pub const BEST_OF: u32 = 400;
 
-/// A search query.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SearchRequest {
-    /// In these worlds.
     pub worlds: Vec<Slug>,
     /// Lines must contain all of these words, as returned by [`parlor_model::words::query`].
     pub words: Vec<String>,
-    /// In this order.
     pub sort: Sort,
 }
 
 /// A line that was found.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SearchResult {
-    /// The line.
     pub message: Message,
-    /// Where it was said.
     pub conversation: Conversation,
 }
 

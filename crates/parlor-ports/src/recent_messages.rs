@@ -22,13 +22,11 @@ const MESSAGES_MAX: usize = 8;
 #[derive(Debug, Default)]
 pub struct RecentMessages(Mutex<RecentState>);
 
-/// A message that was committed.
 #[derive(Debug)]
 pub struct CommittedMessage<'a> {
     /// Its conversation, if known here. If a first message comes without it, the conversation must have been passed
     /// to [`RecentMessages::begin`] before.
     pub conversation: Option<&'a Conversation>,
-    /// The message.
     pub message: Arc<Message>,
     /// Who may know of it (display names).
     pub audience: Arc<[Name]>,

@@ -10,10 +10,8 @@ use parlor_model::room::{Room, RoomLine, RoomMember, SeatNumber};
 use parlor_model::{ConversationId, MessageId};
 use uuid::Uuid;
 
-/// Which lines of a room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RoomLineFilter {
-    /// The room.
     pub room: ConversationId,
     /// Only those with this seat in their audience.
     pub heard_by: Option<SeatNumber>,
@@ -25,7 +23,6 @@ pub struct RoomLineFilter {
     pub before: u32,
     /// If more than `limit` match: true returns the latest, false the earliest.
     pub latest: bool,
-    /// How many at most.
     pub limit: u32,
 }
 

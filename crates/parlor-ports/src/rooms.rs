@@ -15,10 +15,8 @@ pub const ROOMS_PER_PERSON_MAX: usize = 200;
 /// Maximum number of a person's rooms that are read, including those they have left.
 pub const ROOMS_LISTED_MAX: u32 = 10_000;
 
-/// A room to be created.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewRoom {
-    /// The world.
     pub world: Slug,
     /// The title shown in lists; `None`: the names of its characters.
     pub title: Option<String>,
@@ -31,9 +29,7 @@ pub struct NewRoom {
 /// The ongoing conversation that a person joins.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct JoinedTalk {
-    /// Name of the place.
     pub place: Option<String>,
-    /// What it was about.
     pub topic: Option<String>,
     /// The latest lines: the speaker's index in [`NewRoom::characters`], the text and the time.
     pub lines: Vec<(usize, String, DateTime<Utc>)>,
@@ -74,7 +70,6 @@ pub enum RoomLineResult {
     Writing,
     /// The line after the change.
     Changed(Box<NamedRoomLine>),
-    /// The new room.
     Branched(Arc<Room>),
 }
 
@@ -83,7 +78,6 @@ pub enum RoomLineResult {
 pub struct SentRoomLine {
     /// Repeating an id refers to the same line.
     pub id: MessageId,
-    /// The words.
     pub text: String,
     /// Who is addressed: names, slugs or seats.
     pub to: Vec<String>,
@@ -103,11 +97,8 @@ pub enum LastLine {
 /// One connection to a room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RoomSlot {
-    /// The room.
     pub room: ConversationId,
-    /// Whose it is.
     pub account: Uuid,
-    /// Their seat.
     pub seat: SeatNumber,
     /// True if they were a guest when they connected.
     pub is_guest: bool,
@@ -132,11 +123,9 @@ pub enum RoomUpdate {
     Typing(SeatNumber, Name),
     /// A piece of a character's line; the complete line follows and is authoritative.
     Piece {
-        /// Who speaks.
         speaker: (SeatNumber, Name),
         /// The line that is answered.
         answers: MessageId,
-        /// The piece.
         text: String,
     },
     /// The status of the answer being written, and whether it is over.
@@ -149,7 +138,6 @@ pub enum RoomUpdate {
 pub struct RoomConnection {
     /// Identifies their connection.
     pub slot: RoomSlot,
-    /// The room.
     pub room: Arc<Room>,
     /// Lines that they heard and don't have, oldest first.
     pub missed: Vec<NamedRoomLine>,
@@ -157,7 +145,6 @@ pub struct RoomConnection {
     pub updates: mpsc::Receiver<RoomUpdate>,
 }
 
-/// Why a room request failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RoomError {
     /// There is no such room, or they have no seat in it.
@@ -169,13 +156,10 @@ pub enum RoomError {
     /// The text does not identify one member of the room.
     #[error("'{0}' is not one member of this room: name them by their seat")]
     UnknownMember(String),
-    /// The world has no rooms.
     #[error("the world '{0}' has no rooms: its file can allow them with [mechanics.rooms]")]
     NoRooms(Slug),
-    /// Only the owner may do this.
     #[error("only who made the room may do that")]
     NotOwner,
-    /// The line is somebody else's.
     #[error(
         "only who said a line may change it; a character's, who was answered or who made the room"
     )]
@@ -183,7 +167,6 @@ pub enum RoomError {
     /// No seat is free; the sentence says why.
     #[error("{0}")]
     Full(String),
-    /// They have reached their limit of rooms.
     #[error("you have a seat in {ROOMS_PER_PERSON_MAX} rooms: leave or delete one")]
     TooManyRooms,
     /// An error that any chat can have.

@@ -7,7 +7,6 @@ use std::sync::Arc;
 /// What a worker needs to know for one event.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SceneRequest {
-    /// The conversation.
     pub conversation: ConversationId,
     /// The message that the event is about; `None` for an opening.
     pub message: Option<MessageId>,
@@ -22,7 +21,6 @@ pub struct SceneRequest {
 /// What the store knows for one event.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SceneRecord {
-    /// The conversation's current state.
     pub conversation: Arc<Conversation>,
     /// The message that the event is about, as stored; `None` when the request named none or the
     /// store has no such message in this conversation.
@@ -35,7 +33,6 @@ pub struct SceneRecord {
     /// from this and other conversations, were witnessed by the viewer, were said by or to a participant, and are
     /// not in `memory`. Found by the index of [`crate::recall::Recall`] and ranked by [`parlor_model::recall`].
     pub recalled: Vec<Message>,
-    /// The world is paused.
     pub paused: bool,
     /// The pace, if overridden; `None`: the world's own.
     pub pace: Option<Pace>,

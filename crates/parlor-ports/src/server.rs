@@ -12,9 +12,7 @@ pub struct ServerReport {
 /// Something about a server that should be changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerWarning {
-    /// What is wrong.
     pub what: String,
-    /// What to do about it.
     pub remedy: String,
 }
 

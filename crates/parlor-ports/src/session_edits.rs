@@ -36,9 +36,7 @@ impl SessionState {
 /// A line that replaces its previous revision.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LineReplacement {
-    /// The session.
     pub session: ConversationId,
-    /// The new state of the line.
     pub line: SessionLine,
     /// The text that is taken back, if any. It is erased from the files, from a title derived from it
     /// ([`parlor_model::session::title_of`]) and from the character's summary of the person.

@@ -22,17 +22,13 @@ pub const LINES_SINCE_MAX: u32 = 64;
 /// A line to be added to a session.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewLine {
-    /// The session.
     pub session: ConversationId,
     /// Its id; repeating an id adds nothing.
     pub id: MessageId,
-    /// Who says it.
     pub role: SpeakerRole,
-    /// The words.
     pub text: String,
     /// True if a dialect other than the character's own spoke the line.
     pub fallback: bool,
-    /// When it was said.
     pub at: DateTime<Utc>,
     /// The title that the session gets with it, if it has none.
     pub title: Option<String>,
@@ -41,7 +37,6 @@ pub struct NewLine {
     pub tell: Option<OutboxRow>,
 }
 
-/// The result of appending a line.
 #[derive(Debug, Clone, PartialEq)]
 pub enum AppendResult {
     /// It is now the session's latest line; the caller must send this row.
@@ -66,7 +61,6 @@ impl AppendResult {
 /// Whose sessions are listed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SessionFilter {
-    /// The account that owns them.
     pub owner: Uuid,
     /// With this character of this world.
     pub with: Option<(Slug, Slug)>,

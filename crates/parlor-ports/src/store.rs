@@ -51,7 +51,6 @@ use std::time::Duration;
 /// The result of committing one step's effects.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CommitOutcome {
-    /// Written.
     Applied,
     /// The guard did not hold: the event was handled before, or the conversation was closed
     /// meanwhile. Nothing but `clears` was written.
@@ -145,14 +144,11 @@ pub trait OutboxStore: Send + Sync {
 /// How many conversations are scanned for one page when filtering by participant.
 pub const CONVERSATIONS_SEARCHED: u32 = 10_000;
 
-/// Which conversations.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ConversationFilter {
-    /// Of this world.
     pub world: Option<Slug>,
     /// Active or closed ones.
     pub status: Option<ConversationStatus>,
-    /// Of this kind.
     pub kind: Option<ConversationKind>,
     /// Side threads of this one.
     pub parent: Option<ConversationId>,
@@ -212,13 +208,10 @@ pub trait Library: Send + Sync {
 pub struct Change {
     /// Where it is in the log: later changes have greater cursors.
     pub cursor: Cursor,
-    /// The world.
     pub world: Slug,
-    /// What happened.
     pub what: Happening,
 }
 
-/// What happened.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Happening {
     /// Something was said.

@@ -13,7 +13,7 @@
 //!       └─ create q-Rachel                 the next event
 //! ```
 //!
-//! Spans are told when they are over, with the times that are measured anyway. Without a tracer
+//! Spans are recorded when they are over, with the times that are measured anyway. Without a tracer
 //! ([`tracer`] is `None`) nothing is made and nothing is allocated.
 
 use crate::error::PortError;
@@ -39,14 +39,10 @@ pub enum SpanKind {
     Consumer,
 }
 
-/// The value of an attribute.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Value {
-    /// Plain text.
     Text(String),
-    /// A number.
     Number(i64),
-    /// Yes or no.
     Flag(bool),
 }
 
@@ -77,23 +73,18 @@ impl From<bool> for Value {
 /// A finished piece of work.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Span {
-    /// The trace it belongs to.
     pub trace: Uuid,
     /// Its own id, never 0.
     pub id: u64,
     /// The parent span's id; 0 for the root of the trace.
     pub parent: u64,
-    /// Its role between processes.
     pub kind: SpanKind,
     /// A human-readable name, the same for all work of this kind.
     pub name: String,
-    /// When it began.
     pub began: DateTime<Utc>,
-    /// How long it took.
     pub took: Duration,
     /// Details of the work. Never message text.
     pub attributes: Vec<(&'static str, Value)>,
-    /// Why it failed.
     pub error: Option<String>,
     /// A related trace: its id and a span in it.
     pub link: Option<(Uuid, u64)>,

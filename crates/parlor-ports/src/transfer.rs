@@ -7,7 +7,6 @@ use tokio::sync::mpsc::Receiver;
 /// A table to fill.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TableShape {
-    /// Its name.
     pub name: String,
     /// Name and type (`uuid`, `text[]`, ..) of each column, in row order.
     pub columns: Vec<(String, String)>,

@@ -15,11 +15,8 @@ use std::collections::BTreeMap;
 /// A request for the state of a place, as needed to handle an arrival.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PlaceRequest {
-    /// The world.
     pub world: Slug,
-    /// The place.
     pub place: Slug,
-    /// The arriving move.
     pub arrival: Option<EventId>,
     /// The places whose crowds to return, in this order.
     pub crowds: Vec<Slug>,
@@ -28,9 +25,7 @@ pub struct PlaceRequest {
 /// A request for the latest moves of a place and of some characters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PastRequest {
-    /// The world.
     pub world: Slug,
-    /// The place that they left.
     pub place: Slug,
     /// Characters who travelled.
     pub people: Vec<Slug>,
@@ -48,14 +43,11 @@ pub enum RunFilter {
     All,
 }
 
-/// A world's run.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TravelRun {
-    /// Its id.
     pub id: RunId,
     /// 1 for the world's first.
     pub number: u64,
-    /// When it began.
     pub at: DateTime<Utc>,
     /// Number of moves so far, grouped by who decided them. Excludes starts.
     pub moves: Vec<(MovedBy, u64)>,
@@ -64,13 +56,11 @@ pub struct TravelRun {
 /// A character's location.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Whereabouts {
-    /// Slug of the character.
     pub character: Slug,
     /// Slug of the place where they are, or where they are heading.
     pub place: Slug,
     /// Whether they have arrived.
     pub state: MoveState,
-    /// Since when.
     pub since: DateTime<Utc>,
     /// Moves since they left home.
     pub tired: u32,
@@ -81,9 +71,7 @@ pub struct Whereabouts {
 /// The number of characters at a place or on their way to it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Occupancy {
-    /// Slug of the place.
     pub place: Slug,
-    /// Characters at the place.
     pub here: u64,
     /// Characters on their way to the place.
     pub coming: u64,

@@ -19,19 +19,16 @@ pub const LATENCY_MS: [u64; 19] = [
     25, 50, 100, 150, 200, 300, 400, 500, 750, 1_000, 1_500, 2_000, 3_000, 5_000, 7_500, 10_000,
     15_000, 30_000, 60_000,
 ];
-/// Number of latency buckets.
 pub const LATENCY_BUCKETS: usize = LATENCY_MS.len() + 1;
 
 /// Identifies a world's budget for one day.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct BudgetDay {
-    /// The world.
     pub world: Slug,
     /// The day, in UTC.
     pub day: NaiveDate,
 }
 
-/// Calls and tokens.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct UsageAmount {
     /// Requests to a provider.
@@ -76,21 +73,12 @@ pub struct UsageCorrection {
 }
 
 /// A histogram of reply times.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Latency {
     /// Replies per bucket. [`LATENCY_MS`] gives the upper bounds; the last bucket holds anything slower.
     pub buckets: [u64; LATENCY_BUCKETS],
     /// The sum of all reply times, in microseconds.
     pub sum_us: u64,
-}
-
-impl Default for Latency {
-    fn default() -> Self {
-        Self {
-            buckets: [0; LATENCY_BUCKETS],
-            sum_us: 0,
-        }
-    }
 }
 
 impl Latency {
@@ -163,9 +151,7 @@ impl Latency {
 pub struct Usage {
     /// Requests made, including retries.
     pub calls: u64,
-    /// Tokens read.
     pub tokens_in: u64,
-    /// Tokens written.
     pub tokens_out: u64,
     /// Their cost, in millionths of the currency the prices are in.
     pub cost_micros: u64,
@@ -176,7 +162,6 @@ pub struct Usage {
     /// How often a person who mentioned suicide or self-harm was shown where to get help. This is unrelated to any
     /// model, so its entry has no model name.
     pub crisis_help: u64,
-    /// How long replies took.
     pub latency: Latency,
 }
 
@@ -254,11 +239,9 @@ fn bucket_name(slot: usize) -> String {
 /// The usage of one model by one world on one day.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UsageEntry {
-    /// The world and the day.
     pub of: BudgetDay,
     /// Provider and model: `gemini:gemini-3.5-flash-lite`.
     pub model: String,
-    /// The figures.
     pub usage: Usage,
 }
 

@@ -12,9 +12,7 @@ use uuid::Uuid;
 /// A URL that is notified of events.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Webhook {
-    /// Its id.
     pub id: Uuid,
-    /// The URL to deliver to.
     pub url: String,
     /// The key that deliveries are signed with.
     pub secret: Vec<u8>,
@@ -50,15 +48,11 @@ impl WebhookKind {
 pub struct WebhookDelivery {
     /// Increases with each delivery and is never reused.
     pub number: i64,
-    /// The webhook to notify.
     pub webhook: Uuid,
-    /// The kind of event.
     pub kind: WebhookKind,
-    /// The session it happened in.
     pub session: ConversationId,
     /// The line's order; for an ending, the order of the last line.
     pub order: u32,
-    /// When it happened.
     pub at: DateTime<Utc>,
     /// Number of attempts, including this one.
     pub tries: u32,

@@ -9,11 +9,9 @@ use std::collections::HashMap;
 /// The record of a search through what people said. The search terms are not stored: they may be a person's words.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PrivateSearch {
-    /// When.
     pub at: DateTime<Utc>,
     /// Who searched: an account id, or the command.
     pub searcher: String,
-    /// In which world.
     pub world: Slug,
 }
 

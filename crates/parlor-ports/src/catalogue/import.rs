@@ -30,20 +30,16 @@ pub enum SlugChoice {
     Given(Slug),
 }
 
-/// Options for importing a card.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ImportOptions {
-    /// How to choose the address.
     pub slug: SlugChoice,
     /// Whether it may replace the character with the given address or, if none is given, with its name.
     pub replace: bool,
-    /// Who is importing it.
     pub requester: Requester,
     /// A new random id, which becomes the slug of a new character in a chat world.
     pub id: Uuid,
 }
 
-/// A character that was imported.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ImportedCharacter {
     /// Its key in the world and the store.
@@ -64,7 +60,6 @@ pub enum CardImportError {
     /// A catalogue character has the same name, and replacing was not requested.
     #[error("'{name}' is in the catalogue already, by the slug '{slug}'")]
     NameTaken {
-        /// The name.
         name: String,
         /// That character's address.
         slug: Slug,
@@ -81,10 +76,8 @@ pub enum CardImportError {
     /// The card can't be stored, regardless of what is in the catalogue.
     #[error("{0}")]
     TooLarge(String),
-    /// There is no room.
     #[error("{0}")]
     Full(String),
-    /// Its owner has no account any more.
     #[error("its owner has no account")]
     NoAccount,
     /// Concurrent changes to the catalogue defeated every attempt.

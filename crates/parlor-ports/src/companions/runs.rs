@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// The progress of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum RunStatus {
@@ -44,12 +43,9 @@ impl std::str::FromStr for RunStatus {
     }
 }
 
-/// A run to begin.
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewCompanionRun {
-    /// The world.
     pub world: Slug,
-    /// The seed of the dice.
     pub seed: u64,
     /// When it begins, which is also the time of everything said in it.
     pub at: DateTime<Utc>,
@@ -81,15 +77,12 @@ impl NewCompanionRun {
 pub struct RunTotals {
     /// People processed.
     pub accounts: u64,
-    /// Conversations.
     pub conversations: u64,
-    /// Messages.
     pub messages: u64,
     /// Conversations by the number of participants.
     pub participants: BTreeMap<u32, u64>,
     /// People without a conversation, by the reason.
     pub skipped: BTreeMap<String, u64>,
-    /// Companions that ran away.
     pub runaways: u64,
     /// Batches that had to be tried again.
     pub errors: u64,
@@ -112,34 +105,25 @@ impl RunTotals {
     }
 }
 
-/// A run.
 #[derive(Debug, Clone, PartialEq)]
 pub struct GenerationRun {
-    /// Its id.
     pub id: Uuid,
-    /// The world.
     pub world: Slug,
     /// Counts the runs of the world, from 1.
     pub ordinal: u64,
-    /// The seed of the dice.
     pub seed: u64,
-    /// When it began.
     pub at: DateTime<Utc>,
     /// The scheduled time that it is for.
     pub due_at: Option<DateTime<Utc>>,
-    /// When it was done.
     pub ended_at: Option<DateTime<Utc>>,
     /// Share of the people that it reaches.
     pub percent: f64,
-    /// Its progress.
     pub status: RunStatus,
     /// People in its batches.
     pub planned: u64,
-    /// Its totals so far.
     pub tally: RunTotals,
 }
 
-/// A claimed batch.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ClaimedBatch {
     /// Its index in the run.
@@ -155,7 +139,6 @@ pub struct BulkLine {
     pub speaker: usize,
     /// The addressee's index among the participants.
     pub to: usize,
-    /// The words.
     pub text: String,
     /// -1.0 to 1.0.
     pub sentiment: f64,
@@ -164,11 +147,8 @@ pub struct BulkLine {
 /// A conversation that is written whole: closed, with all its lines.
 #[derive(Debug, Clone, PartialEq)]
 pub struct BulkTalk {
-    /// Its id.
     pub id: ConversationId,
-    /// What it is about.
     pub topic: String,
-    /// Its other details.
     pub details: TalkDetails,
     /// The participants, starting with the one who opens.
     pub participants: Vec<TalkParticipant>,
@@ -180,7 +160,6 @@ pub struct BulkTalk {
 /// The new state of a companion.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CompanionChange {
-    /// Its id.
     pub id: Uuid,
     /// Distinguishes it from the owner's other companions.
     pub number: u8,
@@ -188,11 +167,9 @@ pub struct CompanionChange {
     pub version: i64,
     /// Its mood in that version, by which a store may find it.
     pub mood_before: Mood,
-    /// Its mood.
     pub mood: Mood,
     /// Its strikes.
     pub unhappy_count: u32,
-    /// What it is doing.
     pub activity: Activity,
     /// When the activity ends.
     pub busy_until: Option<DateTime<Utc>>,
@@ -201,32 +178,25 @@ pub struct CompanionChange {
 /// A companion that runs away.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewRunaway {
-    /// Its id.
     pub id: Uuid,
     /// Distinguishes it from the owner's other companions.
     pub number: u8,
     /// The version that was read.
     pub version: i64,
-    /// How hard it is to win it back.
     pub difficulty: Difficulty,
 }
 
 /// The result of a run for one person.
 #[derive(Debug, Clone, PartialEq)]
 pub struct HouseholdResult {
-    /// Whose.
     pub owner: AccountId,
-    /// The conversation, if there is one.
     pub talk: Option<BulkTalk>,
-    /// Companions that change.
     pub changes: Vec<CompanionChange>,
-    /// Companions that run away.
     pub runaways: Vec<NewRunaway>,
     /// Their relationships, if changed.
     pub ties: Option<Vec<Tie>>,
     /// What they talked about lately, if changed.
     pub talks: Option<Vec<PastTalk>>,
-    /// Notices for the owner.
     pub notices: Vec<Notice>,
 }
 
@@ -235,13 +205,10 @@ pub struct HouseholdResult {
 pub struct BatchResult {
     /// Its index in the run.
     pub number: u32,
-    /// The people in it.
     pub households: Vec<HouseholdResult>,
-    /// Its totals.
     pub tally: RunTotals,
 }
 
-/// The result of a commit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum BulkOutcome {
     /// These batches were written now; the others had been written before.
@@ -250,7 +217,6 @@ pub enum BulkOutcome {
     Stale,
 }
 
-/// The runs.
 #[async_trait]
 pub trait Generation: Send + Sync {
     /// Begins a run and splits the households into batches. If the world already has a run for `due_at`, returns
@@ -326,12 +292,9 @@ pub trait Generation: Send + Sync {
     ) -> PortResult<bool>;
 }
 
-/// The state of a pool of topics.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PoolState {
-    /// When it was last asked for.
     pub asked_at: Option<DateTime<Utc>>,
-    /// When it was last refreshed.
     pub refreshed_at: Option<DateTime<Utc>>,
     /// Why the latest attempt failed.
     pub error: Option<String>,
