@@ -265,7 +265,7 @@ mod tests {
                 "parlor_live_readers 3.0",
                 "parlor_step_batch_size_sum 100.0",
                 r#"parlor_dialect_seconds_count{dialect="a \"b\""} 5"#,
-                "# HELP parlor_dialect_seconds from asking a dialect for a line to its answer",
+                "# HELP parlor_dialect_seconds Seconds until a dialect returned a line or failed (`dialect`).",
             ] {
                 assert!(told.lines().any(|l| l == line), "{line} is not in:\n{told}");
             }
