@@ -56,6 +56,7 @@ pub mod server;
 pub mod session_edits;
 pub mod sessions;
 pub mod store;
+pub mod stored_enum;
 pub mod trace;
 pub mod transfer;
 pub mod travel;
