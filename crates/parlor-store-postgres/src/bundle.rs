@@ -3,6 +3,7 @@
 //! gone (`outbox`); until then, this process tracks which of them are done.
 
 use crate::ledger::Ledger;
+use crate::row::{envelope_data, json_text};
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::{ConversationId, EventBody, EventId, Message, MessageId, OutboxRow, Slug};
@@ -35,9 +36,7 @@ impl PackedRow {
             _ => None,
         };
         let message = message.filter(|id| ledger.says(id));
-        let data = message
-            .is_none()
-            .then(|| String::from_utf8(envelope.record()).expect("serde_json writes UTF-8"));
+        let data = message.is_none().then(|| envelope_data(envelope));
         Self {
             id: envelope.id,
             inbox: row.inbox.clone(),
@@ -56,10 +55,7 @@ impl PackedRow {
     pub(crate) fn data(&self, messages: &HashMap<MessageId, Message>) -> Option<String> {
         match self.message {
             None => self.data.clone(),
-            Some(id) => messages.get(&id).map(|message| {
-                serde_json::to_string(message)
-                    .expect("strings, numbers and lists of strings always serialise")
-            }),
+            Some(id) => messages.get(&id).map(json_text),
         }
     }
 }
@@ -89,8 +85,7 @@ pub(crate) fn pack(ledger: &Ledger<'_>) -> Vec<OutboxBundle> {
                 world: world.clone(),
                 due_at: rows.iter().map(|row| row.due_at).min().unwrap_or_default(),
                 ids: rows.iter().map(|row| row.envelope.id).collect(),
-                rows: serde_json::to_string(&packed)
-                    .expect("ids, texts and times always serialise"),
+                rows: json_text(&packed),
             }
         })
         .collect()

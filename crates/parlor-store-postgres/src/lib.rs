@@ -40,6 +40,7 @@ mod connection;
 mod core;
 mod error;
 mod ledger;
+mod parameter;
 mod pooler;
 mod recent;
 mod row;

@@ -126,8 +126,8 @@ impl Connector {
 
 /// Applies the settings to a new connection.
 pub(crate) async fn greet(connection: &mut PgConnection, greeting: SqlStr) -> Result<(), Error> {
-    let told = sqlx::raw_sql(greeting).execute(connection);
-    within(CONNECT_TIMEOUT, told).await.map(|_| ())
+    let greeted = sqlx::raw_sql(greeting).execute(connection);
+    within(CONNECT_TIMEOUT, greeted).await.map(|_| ())
 }
 
 fn sql(text: String) -> SqlStr {
@@ -263,7 +263,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn settings_are_told_as_the_first_message_would_have() {
+    fn settings_are_applied_as_the_startup_message_would_have() {
         let options =
             PgConnectOptions::new().options([("jit", "off"), ("search_path", r"o'neil, a\b")]);
         let given = format!("--work-mem=8MB {}", options.get_options().unwrap());

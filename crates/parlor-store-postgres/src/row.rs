@@ -1,14 +1,12 @@
 //! Rows to model types and back.
 
-use chrono::{DateTime, Utc};
 use parlor_model::Name;
 use parlor_model::world::Pace;
-use parlor_model::{
-    Conversation, ConversationId, ConversationKind, ConversationStatus, Message, MessageId,
-    MessageKind, Move, Slug, SpeakerRole,
-};
+use parlor_model::{Conversation, ConversationId, Envelope, Message, MessageId, Slug};
+use parlor_ports::stored_enum::StoredEnum;
+use serde::Serialize;
 use sqlx::postgres::PgRow;
-use sqlx::{Decode, Error, Postgres, Row, Type};
+use sqlx::{Decode, Error, FromRow, Postgres, Row, Type};
 use std::time::Duration;
 
 /// The columns of a conversation in the order that [`conversation`] reads them; the table is `c`.
@@ -38,15 +36,33 @@ where
     row.try_get(0)
 }
 
+pub(crate) fn first_slug(row: &PgRow) -> Result<Slug, Error> {
+    slug(row.try_get(0)?)
+}
+
+/// Reads all columns.
+pub(crate) fn tuple<T: for<'r> FromRow<'r, PgRow>>(row: &PgRow) -> Result<T, Error> {
+    T::from_row(row)
+}
+
+/// Reads the first column, a position that SQL counts from 1, as an index.
+pub(crate) fn ordinal(row: &PgRow) -> Result<usize, Error> {
+    Ok(usize::try_from(row.try_get::<i64, _>(0)? - 1).unwrap_or(usize::MAX))
+}
+
 /// Converts a stored pace from microseconds.
 pub(crate) fn pace_from_micros(micros: i64) -> Option<Pace> {
     let micros = u64::try_from(micros).ok()?;
     Some(Pace::new(Duration::from_micros(micros)))
 }
 
-/// A move as it is stored.
-pub(crate) fn move_json(made: &Move) -> String {
-    serde_json::to_string(made).expect("strings, numbers and lists of strings always serialise")
+/// An envelope's data as it is stored.
+pub(crate) fn envelope_data(envelope: &Envelope) -> String {
+    String::from_utf8(envelope.record()).expect("serde_json writes UTF-8")
+}
+
+pub(crate) fn json_text(value: &impl Serialize) -> String {
+    serde_json::to_string(value).expect("strings, numbers and lists of strings always serialise")
 }
 
 /// Reads a count, size or version, which are never negative.
@@ -57,7 +73,7 @@ pub(crate) fn number(row: &PgRow, at: usize) -> Result<u64, Error> {
 
 /// Reads a world and its version.
 pub(crate) fn version(row: &PgRow) -> Result<(Slug, u64), Error> {
-    Ok((slug(row.try_get(0)?)?, number(row, 1)?))
+    Ok((first_slug(row)?, number(row, 1)?))
 }
 
 /// A count as a `bigint`, as large as that can be.
@@ -76,9 +92,9 @@ pub(crate) fn conversation(row: &PgRow, at: usize) -> Result<Conversation, Error
     Ok(Conversation {
         id: ConversationId(row.try_get(at)?),
         world: slug(row.try_get(at + 1)?)?,
-        kind: conversation_kind(row.try_get(at + 2)?)?,
+        kind: word(row.try_get(at + 2)?)?,
         parent_id: row.try_get::<Option<_>, _>(at + 3)?.map(ConversationId),
-        status: conversation_status(row.try_get(at + 4)?)?,
+        status: word(row.try_get(at + 4)?)?,
         participants: names(row, at + 5)?,
         topic: row.try_get(at + 6)?,
         exchanges: count(row.try_get(at + 7)?)?,
@@ -94,17 +110,17 @@ pub(crate) fn message(row: &PgRow, at: usize) -> Result<Message, Error> {
         id: MessageId(row.try_get(at)?),
         conversation_id: ConversationId(row.try_get(at + 1)?),
         parent_id: row.try_get::<Option<_>, _>(at + 2)?.map(ConversationId),
-        conversation_kind: conversation_kind(row.try_get(at + 3)?)?,
+        conversation_kind: word(row.try_get(at + 3)?)?,
         order: count(row.try_get(at + 4)?)?,
         from: row.try_get::<&str, _>(at + 5)?.into(),
         to: names(row, at + 6)?,
         text: row.try_get(at + 7)?,
-        kind: message_kind(row.try_get(at + 8)?)?,
-        role: speaker_role(row.try_get(at + 9)?)?,
+        kind: word(row.try_get(at + 8)?)?,
+        role: word(row.try_get(at + 9)?)?,
         sentiment: row.try_get(at + 10)?,
         heard_from: names(row, at + 11)?,
         fallback: row.try_get(at + 12)?,
-        created_at: row.try_get::<DateTime<Utc>, _>(at + 13)?,
+        created_at: row.try_get(at + 13)?,
     })
 }
 
@@ -117,78 +133,9 @@ pub(crate) fn slug(text: &str) -> Result<Slug, Error> {
     Slug::new(text).map_err(|_| strange("world", text))
 }
 
-fn conversation_kind(text: &str) -> Result<ConversationKind, Error> {
-    Ok(match text {
-        "duet" => ConversationKind::Duet,
-        "side" => ConversationKind::Side,
-        "group" => ConversationKind::Group,
-        "scene" => ConversationKind::Scene,
-        "feed" => ConversationKind::Feed,
-        "session" => ConversationKind::Session,
-        other => return Err(strange("conversation kind", other)),
-    })
-}
-
-/// The text that stands for `kind` in the tables.
-pub(crate) fn conversation_kind_text(kind: ConversationKind) -> &'static str {
-    match kind {
-        ConversationKind::Duet => "duet",
-        ConversationKind::Side => "side",
-        ConversationKind::Group => "group",
-        ConversationKind::Scene => "scene",
-        ConversationKind::Feed => "feed",
-        ConversationKind::Session => "session",
-    }
-}
-
-pub(crate) fn conversation_status(text: &str) -> Result<ConversationStatus, Error> {
-    Ok(match text {
-        "ACTIVE" => ConversationStatus::Active,
-        "CLOSED" => ConversationStatus::Closed,
-        other => return Err(strange("conversation status", other)),
-    })
-}
-
-/// The text that stands for `status` in the tables.
-pub(crate) fn conversation_status_text(status: ConversationStatus) -> &'static str {
-    match status {
-        ConversationStatus::Active => "ACTIVE",
-        ConversationStatus::Closed => "CLOSED",
-    }
-}
-
-fn message_kind(text: &str) -> Result<MessageKind, Error> {
-    Ok(match text {
-        "line" => MessageKind::Line,
-        "aside" => MessageKind::Aside,
-        "scene" => MessageKind::Scene,
-        other => return Err(strange("message kind", other)),
-    })
-}
-
-/// The text that stands for `kind` in the tables.
-pub(crate) fn message_kind_text(kind: MessageKind) -> &'static str {
-    match kind {
-        MessageKind::Line => "line",
-        MessageKind::Aside => "aside",
-        MessageKind::Scene => "scene",
-    }
-}
-
-pub(crate) fn speaker_role(text: &str) -> Result<SpeakerRole, Error> {
-    Ok(match text {
-        "ai" => SpeakerRole::Ai,
-        "user" => SpeakerRole::User,
-        other => return Err(strange("role", other)),
-    })
-}
-
-/// The text that stands for `role` in the tables.
-pub(crate) fn speaker_role_text(role: SpeakerRole) -> &'static str {
-    match role {
-        SpeakerRole::Ai => "ai",
-        SpeakerRole::User => "user",
-    }
+/// Parses a stored enum.
+pub(crate) fn word<T: StoredEnum>(text: &str) -> Result<T, Error> {
+    T::of_word(text).ok_or_else(|| strange(std::any::type_name::<T>(), text))
 }
 
 /// Something is in the tables that this program never writes.

@@ -1,16 +1,14 @@
 //! Statements, from taking a connection to reporting what went wrong.
 //!
-//! Everything here takes `what` ("can't list bots"), with which the error begins. What runs inside ends in a plain
+//! The store's methods take `what` ("can't list bots"), with which the error begins. What runs inside ends in a plain
 //! `.await?`.
 
 use crate::connection::{TimedConnection, Transaction};
+use crate::parameter::Query;
 use crate::store::PostgresStore;
 use parlor_ports::PortResult;
-use sqlx::postgres::{PgArguments, PgRow};
-use sqlx::query::Query;
-use sqlx::{Error, Postgres};
-
-type Statement<'q> = Query<'q, Postgres, PgArguments>;
+use sqlx::Error;
+use sqlx::postgres::PgRow;
 
 impl PostgresStore {
     /// Runs `work` on a connection of the pool.
@@ -39,7 +37,7 @@ impl PostgresStore {
     pub(crate) async fn rows<T>(
         &self,
         what: &str,
-        statement: Statement<'_>,
+        statement: Query<'_>,
         read: impl Fn(&PgRow) -> Result<T, Error>,
     ) -> PortResult<Vec<T>> {
         let rows = self.raw_rows(what, statement).await?;
@@ -51,7 +49,7 @@ impl PostgresStore {
     pub(crate) async fn row<T>(
         &self,
         what: &str,
-        statement: Statement<'_>,
+        statement: Query<'_>,
         read: impl Fn(&PgRow) -> Result<T, Error>,
     ) -> PortResult<Option<T>> {
         Ok(self.rows(what, statement, read).await?.pop())
@@ -61,7 +59,7 @@ impl PostgresStore {
     pub(crate) async fn one_row<T>(
         &self,
         what: &str,
-        statement: Statement<'_>,
+        statement: Query<'_>,
         read: impl Fn(&PgRow) -> Result<T, Error>,
     ) -> PortResult<T> {
         let row = self.row(what, statement, read).await?;
@@ -69,7 +67,7 @@ impl PostgresStore {
     }
 
     /// Not generic, so that it is compiled once.
-    async fn raw_rows(&self, what: &str, statement: Statement<'_>) -> PortResult<Vec<PgRow>> {
+    async fn raw_rows(&self, what: &str, statement: Query<'_>) -> PortResult<Vec<PgRow>> {
         self.with_connection(what, |mut connection| async move {
             statement.fetch_all(&mut *connection).await
         })
@@ -77,24 +75,53 @@ impl PostgresStore {
     }
 
     /// How many rows a statement has changed.
-    pub(crate) async fn count_changed(
-        &self,
-        what: &str,
-        statement: Statement<'_>,
-    ) -> PortResult<u64> {
+    pub(crate) async fn count_changed(&self, what: &str, statement: Query<'_>) -> PortResult<u64> {
         self.with_connection(what, |mut connection| async move {
-            Ok(statement.execute(&mut *connection).await?.rows_affected())
+            connection.run(statement).await
         })
         .await
     }
 
     /// Runs a statement and returns whether it changed a row.
-    pub(crate) async fn changed(&self, what: &str, statement: Statement<'_>) -> PortResult<bool> {
+    pub(crate) async fn changed(&self, what: &str, statement: Query<'_>) -> PortResult<bool> {
         Ok(self.count_changed(what, statement).await? > 0)
     }
 
     /// Runs a statement whose result does not matter.
-    pub(crate) async fn execute(&self, what: &str, statement: Statement<'_>) -> PortResult<()> {
+    pub(crate) async fn execute(&self, what: &str, statement: Query<'_>) -> PortResult<()> {
         self.count_changed(what, statement).await.map(drop)
+    }
+}
+
+impl TimedConnection {
+    /// Runs a statement and returns how many rows it changed.
+    pub(crate) async fn run(&mut self, statement: Query<'_>) -> Result<u64, Error> {
+        Ok(statement.execute(self).await?.rows_affected())
+    }
+
+    pub(crate) async fn rows<T>(
+        &mut self,
+        statement: Query<'_>,
+        read: impl Fn(&PgRow) -> Result<T, Error>,
+    ) -> Result<Vec<T>, Error> {
+        statement.fetch_all(self).await?.iter().map(read).collect()
+    }
+
+    pub(crate) async fn row<T>(
+        &mut self,
+        statement: Query<'_>,
+        read: impl Fn(&PgRow) -> Result<T, Error>,
+    ) -> Result<Option<T>, Error> {
+        let row = statement.fetch_optional(self).await?;
+        row.as_ref().map(read).transpose()
+    }
+
+    pub(crate) async fn one_row<T>(
+        &mut self,
+        statement: Query<'_>,
+        read: impl Fn(&PgRow) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        let row = statement.fetch_one(self).await?;
+        read(&row)
     }
 }

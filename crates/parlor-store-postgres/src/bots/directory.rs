@@ -1,7 +1,8 @@
 //! The directory of bots, which join and leave at run time.
 
 use crate::connection::TimedConnection;
-use crate::row::{first, number, slug, version};
+use crate::parameter::{array, query};
+use crate::row::{first, number, slug, tuple, version};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -10,7 +11,7 @@ use parlor_model::Name;
 use parlor_model::{ConversationId, EventId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::directory::{BotRecord, Directory, Lease, NewBot};
-use sqlx::postgres::{PgBindIterExt, PgRow};
+use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use std::collections::{BTreeSet, HashSet};
 use uuid::Uuid;
@@ -95,28 +96,38 @@ ORDER BY c.seq LIMIT $3";
 impl Directory for PostgresStore {
     async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>> {
         const WHAT: &str = "can't take bots into the directory";
-        self.with_transaction(WHAT, |mut transaction| async move {
-            let taken = put_in(&mut transaction, world, lease, bots).await?;
-            transaction.commit().await?;
-            Ok(bots
-                .iter()
-                .map(|b| taken.contains(b.name.as_str()))
-                .collect())
-        })
-        .await
+        let Lease { host, now, until } = lease;
+        let names = array(bots.iter().map(|bot| &bot.name));
+        let dialects = array(bots.iter().map(|bot| bot.dialect.as_deref()));
+        let keys = array(bots.iter().map(|bot| bot.key_digest.as_deref()));
+        let take_in = query!(TAKE_IN_SQL, world, host, now, names, dialects, keys);
+        let taken: Vec<String> = self
+            .with_transaction(WHAT, |mut transaction| async move {
+                advance(&mut transaction, world).await?;
+                transaction.run(query!(HOLD_SQL, host, now, until)).await?;
+                let taken = transaction.rows(take_in, first).await?;
+                transaction.commit().await?;
+                Ok(taken)
+            })
+            .await?;
+        let taken: HashSet<&str> = taken.iter().map(String::as_str).collect();
+        Ok(bots
+            .iter()
+            .map(|bot| taken.contains(bot.name.as_str()))
+            .collect())
     }
 
     async fn renew_lease(&self, lease: Lease) -> PortResult<bool> {
-        let renew = sqlx::query(RENEW_SQL)
-            .bind(lease.host)
-            .bind(lease.now)
-            .bind(lease.until);
+        let renew = query!(RENEW_SQL, lease.host, lease.now, lease.until);
         self.changed("can't renew a lease of bots", renew).await
     }
 
     async fn let_go(&self, world: &Slug, host: Uuid, names: &[Slug]) -> PortResult<u64> {
         self.with_transaction("can't let bots leave", |mut transaction| async move {
-            let left = take_out(&mut transaction, world, host, names).await?;
+            advance(&mut transaction, world).await?;
+            let let_go = query!(LET_GO_SQL, world, host, array(names));
+            let left = transaction.run(let_go).await?;
+            transaction.run(query!(FORGET_HOST_SQL, host)).await?;
             transaction.commit().await?;
             Ok(left)
         })
@@ -125,11 +136,7 @@ impl Directory for PostgresStore {
 
     async fn sweep_directory(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>> {
         self.with_transaction("can't sweep the directory", |mut transaction| async move {
-            let rows = sqlx::query(GONE_SQL)
-                .bind(now)
-                .fetch_all(&mut *transaction)
-                .await?;
-            let gone: Vec<_> = rows.iter().map(bot).collect::<Result<_, Error>>()?;
+            let gone = transaction.rows(query!(GONE_SQL, now), bot).await?;
             let worlds: BTreeSet<&Slug> = gone.iter().map(|(world, _)| world).collect();
             for world in worlds {
                 advance(&mut transaction, world).await?;
@@ -141,7 +148,7 @@ impl Directory for PostgresStore {
     }
 
     async fn directory_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
-        let list = sqlx::query(VERSIONS_SQL);
+        let list = query!(VERSIONS_SQL);
         self.rows("can't read versions of directories", list, version)
             .await
     }
@@ -153,11 +160,7 @@ impl Directory for PostgresStore {
         after: Option<&Slug>,
         limit: u32,
     ) -> PortResult<Vec<BotRecord>> {
-        let list = sqlx::query(LIST_SQL)
-            .bind(world.as_str())
-            .bind(after.map_or("", Slug::as_str))
-            .bind(now)
-            .bind(i64::from(limit));
+        let list = query!(LIST_SQL, world, after.map_or("", Slug::as_str), now, limit);
         self.rows("can't list bots", list, |row| Ok(bot(row)?.1))
             .await
     }
@@ -168,16 +171,13 @@ impl Directory for PostgresStore {
         name: &Slug,
         now: DateTime<Utc>,
     ) -> PortResult<Option<BotRecord>> {
-        let find = sqlx::query(FIND_SQL)
-            .bind(world.as_str())
-            .bind(name.as_str())
-            .bind(now);
+        let find = query!(FIND_SQL, world, name, now);
         self.row("can't look for a bot", find, |row| Ok(bot(row)?.1))
             .await
     }
 
     async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64> {
-        let count = sqlx::query(COUNT_SQL).bind(world.as_str()).bind(now);
+        let count = query!(COUNT_SQL, world, now);
         self.one_row("can't count bots", count, |row| number(row, 0))
             .await
     }
@@ -187,7 +187,7 @@ impl Directory for PostgresStore {
             let talks = u32::try_from(number(row, 1)?).unwrap_or(u32::MAX);
             Ok((Name::from(row.try_get::<&str, _>(0)?), talks))
         };
-        let count = sqlx::query(BUSY_SQL).bind(world.as_str());
+        let count = query!(BUSY_SQL, world);
         let counted = self.rows("can't count who talks", count, busy).await?;
         Ok(counted.into_iter().collect())
     }
@@ -199,10 +199,7 @@ impl Directory for PostgresStore {
         limit: u32,
     ) -> PortResult<Vec<ConversationId>> {
         let id = |row: &PgRow| first(row).map(ConversationId);
-        let list = sqlx::query(SILENT_SQL)
-            .bind(world.as_str())
-            .bind(before)
-            .bind(i64::from(limit));
+        let list = query!(SILENT_SQL, world, before, limit);
         self.rows("can't look for silence", list, id).await
     }
 
@@ -212,35 +209,26 @@ impl Directory for PostgresStore {
         host: Uuid,
         events: &[EventId],
     ) -> PortResult<()> {
-        let note = sqlx::query(TAKE_IN_HAND_SQL)
-            .bind(world.as_str())
-            .bind(host)
-            .bind(events.iter().map(|event| event.0).bind_iter());
+        let note = query!(TAKE_IN_HAND_SQL, world, host, array(events));
         self.execute("can't note what is in hand", note).await
     }
 
     async fn clear_in_flight(&self, events: &[EventId]) -> PortResult<()> {
-        let note = sqlx::query("DELETE FROM in_hand WHERE event = ANY ($1)")
-            .bind(events.iter().map(|event| event.0).bind_iter());
+        let note = query!("DELETE FROM in_hand WHERE event = ANY ($1)", array(events));
         self.execute("can't note what is done", note).await
     }
 
     async fn count_lost(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, u64)>> {
-        self.with_connection("can't count lost messages", |mut connection| async move {
-            let rows: Vec<(String, i64)> = sqlx::query_as(COUNT_LOST_SQL)
-                .bind(now)
-                .fetch_all(&mut *connection)
-                .await?;
-            let counted = |(world, count): (String, i64)| {
-                Some((Slug::new(&world).ok()?, u64::try_from(count).unwrap_or(0)))
-            };
-            Ok(rows.into_iter().filter_map(counted).collect())
-        })
-        .await
+        let count = query!(COUNT_LOST_SQL, now);
+        let rows = self.rows("can't count lost messages", count, tuple).await?;
+        let counted = |(world, count): (String, i64)| {
+            Some((Slug::new(&world).ok()?, u64::try_from(count).unwrap_or(0)))
+        };
+        Ok(rows.into_iter().filter_map(counted).collect())
     }
 
     async fn lost(&self, worlds: &[Slug]) -> PortResult<u64> {
-        let sum = sqlx::query(LOST_SQL).bind(worlds.iter().map(Slug::as_str).bind_iter());
+        let sum = query!(LOST_SQL, array(worlds));
         self.one_row("can't read how many messages are lost", sum, |row| {
             number(row, 0)
         })
@@ -248,58 +236,9 @@ impl Directory for PostgresStore {
     }
 }
 
-async fn put_in(
-    connection: &mut TimedConnection,
-    world: &Slug,
-    lease: Lease,
-    bots: &[NewBot],
-) -> Result<HashSet<String>, Error> {
-    advance(&mut *connection, world).await?;
-    sqlx::query(HOLD_SQL)
-        .bind(lease.host)
-        .bind(lease.now)
-        .bind(lease.until)
-        .execute(&mut *connection)
-        .await?;
-    let taken: Vec<String> = sqlx::query_scalar(TAKE_IN_SQL)
-        .bind(world.as_str())
-        .bind(lease.host)
-        .bind(lease.now)
-        .bind(bots.iter().map(|bot| bot.name.as_str()).bind_iter())
-        .bind(bots.iter().map(|bot| bot.dialect.as_deref()).bind_iter())
-        .bind(bots.iter().map(|bot| bot.key_digest.as_deref()).bind_iter())
-        .fetch_all(&mut *connection)
-        .await?;
-    Ok(taken.into_iter().collect())
-}
-
-async fn take_out(
-    connection: &mut TimedConnection,
-    world: &Slug,
-    host: Uuid,
-    names: &[Slug],
-) -> Result<u64, Error> {
-    advance(&mut *connection, world).await?;
-    let left = sqlx::query(LET_GO_SQL)
-        .bind(world.as_str())
-        .bind(host)
-        .bind(names.iter().map(Slug::as_str).bind_iter())
-        .execute(&mut *connection)
-        .await?;
-    sqlx::query(FORGET_HOST_SQL)
-        .bind(host)
-        .execute(&mut *connection)
-        .await?;
-    Ok(left.rows_affected())
-}
-
 /// Increments the version of a world's directory and locks it until the transaction ends.
 async fn advance(connection: &mut TimedConnection, world: &Slug) -> Result<(), Error> {
-    sqlx::query(ADVANCE_SQL)
-        .bind(world.as_str())
-        .execute(connection)
-        .await
-        .map(|_| ())
+    connection.run(query!(ADVANCE_SQL, world)).await.map(drop)
 }
 
 fn bot(row: &PgRow) -> Result<(Slug, BotRecord), Error> {

@@ -1,7 +1,8 @@
 //! Public posts, and who follows whom.
 
 use crate::connection::TimedConnection;
-use crate::row::{conversation_status, count, message, message_columns, slug, strange};
+use crate::parameter::{array, bind, query};
+use crate::row::{count, first, first_slug, message, message_columns, slug, tuple, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -10,7 +11,7 @@ use parlor_model::{ConversationStatus, MessageId, Slug};
 use parlor_ports::feeds::{FOLLOWING_MAX, FeedCounts, Feeds, PostFilter, PostResult, Ties, Words};
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::{PortError, PortResult};
-use sqlx::postgres::{PgBindIterExt, PgRow};
+use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use uuid::Uuid;
 
@@ -139,7 +140,7 @@ impl Feeds for PostgresStore {
     }
 
     async fn find_post(&self, world: &Slug, id: MessageId) -> PortResult<Option<Post>> {
-        let find = sqlx::query(FIND_SQL).bind(world.as_str()).bind(id.0);
+        let find = query!(FIND_SQL, world, id);
         self.row("can't find a post", find, read).await
     }
 
@@ -156,14 +157,12 @@ impl Feeds for PostgresStore {
             PostFilter::FollowedBy(_) => FOLLOWED_SQL,
             PostFilter::RepliesTo(_) => REPLIES_SQL,
         };
-        let query = sqlx::query(sql)
-            .bind(world.as_str())
-            .bind(after.map_or(i64::MAX, |cursor| cursor.major))
-            .bind(i64::from(limit) + 1);
+        let before = after.map_or(i64::MAX, |cursor| cursor.major);
+        let query = query!(sql, world, before, i64::from(limit) + 1);
         let query = match which {
             PostFilter::All => query,
-            PostFilter::Of(name) | PostFilter::FollowedBy(name) => query.bind(name.as_str()),
-            PostFilter::RepliesTo(id) => query.bind(id.0),
+            PostFilter::Of(name) | PostFilter::FollowedBy(name) => bind!(query, name),
+            PostFilter::RepliesTo(id) => bind!(query, *id),
         };
         let post = |row: &PgRow| {
             let major = row.try_get(0)?;
@@ -181,11 +180,7 @@ impl Feeds for PostgresStore {
         limit: u32,
     ) -> PortResult<Vec<Words>> {
         let words = |row: &PgRow| Ok((slug(row.try_get(0)?)?, row.try_get(1)?));
-        let list = sqlx::query(WORDS_SQL)
-            .bind(world.as_str())
-            .bind(from)
-            .bind(until)
-            .bind(i64::from(limit));
+        let list = query!(WORDS_SQL, world, from, until, limit);
         self.rows("can't read what was posted", list, words).await
     }
 
@@ -196,11 +191,7 @@ impl Feeds for PostgresStore {
         post: MessageId,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        let like = sqlx::query(LIKE_SQL)
-            .bind(post.0)
-            .bind(world.as_str())
-            .bind(who.as_str())
-            .bind(now);
+        let like = query!(LIKE_SQL, post, world, who, now);
         self.changed("can't like a post", like).await
     }
 
@@ -213,23 +204,17 @@ impl Feeds for PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
         let sql = if follows { FOLLOW_SQL } else { UNFOLLOW_SQL };
-        let mut query = sqlx::query(sql)
-            .bind(world.as_str())
-            .bind(who.as_str())
-            .bind(whom.as_str());
+        let mut query = query!(sql, world, who, whom);
         if follows {
-            query = query.bind(now).bind(i64::from(FOLLOWING_MAX));
+            query = bind!(query, now, FOLLOWING_MAX);
         }
         self.changed("can't change who follows whom", query).await
     }
 
     async fn follows(&self, world: &Slug, who: &Slug, whom: &[Slug]) -> PortResult<Vec<Slug>> {
-        let name = |row: &PgRow| slug(row.try_get(0)?);
-        let list = sqlx::query(FOLLOWS_SQL)
-            .bind(world.as_str())
-            .bind(who.as_str())
-            .bind(whom.iter().map(Slug::as_str).bind_iter());
-        self.rows("can't read who follows whom", list, name).await
+        let list = query!(FOLLOWS_SQL, world, who, array(whom));
+        self.rows("can't read who follows whom", list, first_slug)
+            .await
     }
 
     async fn standing(&self, world: &Slug, name: &Slug) -> PortResult<FeedCounts> {
@@ -240,9 +225,7 @@ impl Feeds for PostgresStore {
                 posts: count(row.try_get(2)?)?,
             })
         };
-        let read = sqlx::query(STANDING_SQL)
-            .bind(world.as_str())
-            .bind(name.as_str());
+        let read = query!(STANDING_SQL, world, name);
         self.one_row("can't read how somebody stands", read, counts)
             .await
     }
@@ -250,28 +233,15 @@ impl Feeds for PostgresStore {
     async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties> {
         const WHAT: &str = "can't read whom somebody knows";
         self.with_connection(WHAT, |mut connection| async move {
-            let of = (world, name, limit);
+            let follows = query!(KNOWN_SQL, world, name, limit);
+            let followed_by = query!(FOLLOWED_BY_SQL, world, name, limit);
             Ok(Ties {
-                follows: names(&mut connection, KNOWN_SQL, of).await?,
-                followed_by: names(&mut connection, FOLLOWED_BY_SQL, of).await?,
+                follows: connection.rows(follows, first_slug).await?,
+                followed_by: connection.rows(followed_by, first_slug).await?,
             })
         })
         .await
     }
-}
-
-async fn names(
-    connection: &mut TimedConnection,
-    sql: &'static str,
-    (world, name, limit): (&Slug, &Slug, u32),
-) -> Result<Vec<Slug>, Error> {
-    let names: Vec<String> = sqlx::query_scalar(sql)
-        .bind(world.as_str())
-        .bind(name.as_str())
-        .bind(i64::from(limit))
-        .fetch_all(connection)
-        .await?;
-    names.iter().map(|name| slug(name)).collect()
 }
 
 /// Writes everything for a post except its message. Returns the number of posts on its feed (`None` if the feed
@@ -281,64 +251,44 @@ async fn place(
     post: &NewPost,
 ) -> Result<Result<Option<u32>, PostResult>, Error> {
     let (id, feed) = (post.message.id.0, post.feed.id.0);
-    sqlx::query(LOCK_SQL)
-        .bind(feed.to_string())
-        .execute(&mut *connection)
-        .await?;
-    let is_there: bool = sqlx::query_scalar(IS_THERE_SQL)
-        .bind(id)
-        .fetch_one(&mut *connection)
-        .await?;
+    connection.run(query!(LOCK_SQL, feed.to_string())).await?;
+    let is_there: bool = connection.one_row(query!(IS_THERE_SQL, id), first).await?;
     if is_there {
         return Ok(Err(PostResult::Before));
     }
-    let found: Option<(i64, String)> = sqlx::query_as(FEED_SQL)
-        .bind(feed)
-        .fetch_optional(&mut *connection)
-        .await?;
+    let found: Option<(i64, String)> = connection.row(query!(FEED_SQL, feed), tuple).await?;
     let on_feed = match found {
-        Some((_, status)) if conversation_status(&status)? == ConversationStatus::Closed => {
+        Some((_, status)) if matches!(word(&status)?, ConversationStatus::Closed) => {
             return Ok(Err(PostResult::Closed));
         }
         Some((exchanges, _)) => Some(count(exchanges)?),
         None => None,
     };
-    sqlx::query(INSERT_SQL)
-        .bind(id)
-        .bind(post.feed.world.as_str())
-        .bind(post.author.as_str())
-        .bind(feed)
-        .bind(i64::from(on_feed.unwrap_or(0)) + 1)
-        .bind(post.message.created_at)
-        .bind(post.kind.as_str())
-        .bind(post.about.map(|about| about.0))
-        .execute(&mut *connection)
-        .await?;
+    let insert = query!(
+        INSERT_SQL,
+        id,
+        &post.feed.world,
+        &post.author,
+        feed,
+        i64::from(on_feed.unwrap_or(0)) + 1,
+        post.message.created_at,
+        post.kind,
+        post.about,
+    );
+    connection.run(insert).await?;
     let counted = match post.kind {
         PostKind::Post => return Ok(Ok(on_feed)),
         PostKind::Reply => COUNT_REPLY_SQL,
         PostKind::Repost => COUNT_REPOST_SQL,
     };
-    sqlx::query(counted)
-        .bind(post.about.map(|about| about.0))
-        .execute(&mut *connection)
-        .await?;
+    connection.run(query!(counted, post.about)).await?;
     Ok(Ok(on_feed))
-}
-
-fn post_kind(text: &str) -> Result<PostKind, Error> {
-    match text {
-        "post" => Ok(PostKind::Post),
-        "reply" => Ok(PostKind::Reply),
-        "repost" => Ok(PostKind::Repost),
-        other => Err(strange("kind of post", other)),
-    }
 }
 
 fn read(row: &PgRow) -> Result<Post, Error> {
     Ok(Post {
         author: slug(row.try_get(1)?)?,
-        kind: post_kind(row.try_get(2)?)?,
+        kind: word(row.try_get(2)?)?,
         about: row.try_get::<Option<Uuid>, _>(3)?.map(MessageId),
         likes: count(row.try_get(4)?)?,
         replies: count(row.try_get(5)?)?,

@@ -2,7 +2,8 @@
 
 use super::accounts::payment;
 use crate::companions::time_of;
-use crate::row::slug;
+use crate::parameter::query;
+use crate::row::{slug, tuple};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -31,14 +32,10 @@ impl Belongings for PostgresStore {
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>> {
         const WHAT: &str = "can't list the worlds of somebody's companions";
         self.with_connection(WHAT, |mut connection| async move {
-            let homes: Vec<(String, DateTime<Utc>)> = sqlx::query_as(HOMES_SQL)
-                .bind(owner.0)
-                .fetch_all(&mut *connection)
-                .await?;
-            let arrivals: Vec<(String, Uuid, DateTime<Utc>)> = sqlx::query_as(ARRIVALS_SQL)
-                .bind(owner.0)
-                .fetch_all(&mut *connection)
-                .await?;
+            let list = query!(HOMES_SQL, owner);
+            let homes: Vec<(String, DateTime<Utc>)> = connection.rows(list, tuple).await?;
+            let list = query!(ARRIVALS_SQL, owner);
+            let arrivals: Vec<(String, Uuid, DateTime<Utc>)> = connection.rows(list, tuple).await?;
             let home = |(world, since): (String, DateTime<Utc>)| {
                 let here = arrivals.iter().filter(|(of, ..)| *of == world);
                 Ok(Home {
@@ -96,11 +93,7 @@ impl PostgresStore {
         limit: u32,
         read: impl Fn(&PgRow) -> Result<T, Error> + Send,
     ) -> PortResult<Vec<T>> {
-        let list = sqlx::query(list)
-            .bind(owner.0)
-            .bind(time_of(from))
-            .bind(from.minor)
-            .bind(i64::from(limit) + 1);
+        let list = query!(list, owner, time_of(from), from.minor, i64::from(limit) + 1);
         self.rows("can't list what somebody has", list, read).await
     }
 }

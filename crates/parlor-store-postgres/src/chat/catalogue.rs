@@ -1,7 +1,8 @@
 //! Characters added to a world while its server runs.
 
 use crate::connection::TimedConnection;
-use crate::row::{bigint, first, number, slug, version};
+use crate::parameter::query;
+use crate::row::{bigint, first, number, slug, tuple, version};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -122,21 +123,14 @@ impl Catalogue for PostgresStore {
     ) -> PortResult<bool> {
         self.with_transaction("can't take out a character", |mut transaction| async move {
             advance(&mut transaction, world).await?;
-            let removed: i64 = sqlx::query_scalar(REMOVE_SQL)
-                .bind(world.as_str())
-                .bind(slug.as_str())
-                .bind(owner)
-                .fetch_one(transaction.patient())
-                .await?;
+            let remove = query!(REMOVE_SQL, world, slug, owner);
+            let removed: i64 = first(&remove.fetch_one(transaction.patient()).await?)?;
             if removed == 0 {
                 transaction.rollback().await?;
                 return Ok(false);
             }
             for journey in REMOVE_JOURNEY_SQL {
-                let journey = sqlx::query(journey)
-                    .bind(world.as_str())
-                    .bind(slug.as_str());
-                journey.execute(&mut *transaction).await?;
+                transaction.run(query!(journey, world, slug)).await?;
             }
             transaction.commit().await?;
             Ok(true)
@@ -145,19 +139,19 @@ impl Catalogue for PostgresStore {
     }
 
     async fn characters_of(&self, owner: Uuid) -> PortResult<Vec<OwnedCharacter>> {
-        let list = sqlx::query(OWNED_SQL).bind(owner);
+        let list = query!(OWNED_SQL, owner);
         self.rows("can't list somebody's characters", list, owned)
             .await
     }
 
     async fn catalogue_versions(&self) -> PortResult<Vec<(Slug, u64)>> {
-        let list = sqlx::query(VERSIONS_SQL);
+        let list = query!(VERSIONS_SQL);
         self.rows("can't read versions of catalogues", list, version)
             .await
     }
 
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>> {
-        let list = sqlx::query(LIST_SQL).bind(world.as_str());
+        let list = query!(LIST_SQL, world);
         self.rows("can't list a catalogue", list, listed).await
     }
 
@@ -170,16 +164,12 @@ impl Catalogue for PostgresStore {
                 picture: row.try_get(2)?,
             })
         };
-        let find = sqlx::query(CARD_SQL)
-            .bind(world.as_str())
-            .bind(slug.as_str());
+        let find = query!(CARD_SQL, world, slug);
         self.row("can't read a card", find, card).await
     }
 
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>> {
-        let find = sqlx::query(PICTURE_SQL)
-            .bind(world.as_str())
-            .bind(slug.as_str());
+        let find = query!(PICTURE_SQL, world, slug);
         let found = self.row("can't read a picture", find, first::<Option<Vec<u8>>>);
         Ok(found.await?.flatten())
     }
@@ -193,7 +183,7 @@ async fn put(
     now: DateTime<Utc>,
 ) -> Result<PutResult, Error> {
     if let Some(owner) = entry.owner {
-        let account = sqlx::query(ACCOUNT_SQL).bind(owner);
+        let account = query!(ACCOUNT_SQL, owner);
         if account.fetch_optional(&mut *connection).await?.is_none() {
             return Ok(PutResult::Gone);
         }
@@ -205,22 +195,23 @@ async fn put(
     if !matches!(put, PutResult::Added | PutResult::Replaced) {
         return Ok(put);
     }
-    sqlx::query(PUT_SQL)
-        .bind(entry.world.as_str())
-        .bind(entry.slug.as_str())
-        .bind(&entry.name)
-        .bind(version)
-        .bind(now)
-        .bind(bigint(entry.card.len()))
-        .bind(entry.picture.as_ref().map(|picture| bigint(picture.len())))
-        .bind(&entry.card)
-        .bind(entry.picture.as_deref())
-        .bind(folded)
-        .bind(entry.owner)
-        .bind(entry.address.as_str())
-        .bind(entry.is_apart)
-        .execute(&mut *connection)
-        .await?;
+    let write = query!(
+        PUT_SQL,
+        &entry.world,
+        &entry.slug,
+        &entry.name,
+        version,
+        now,
+        bigint(entry.card.len()),
+        entry.picture.as_ref().map(|picture| bigint(picture.len())),
+        &entry.card,
+        entry.picture.as_deref(),
+        folded,
+        entry.owner,
+        &entry.address,
+        entry.is_apart,
+    );
+    connection.run(write).await?;
     Ok(put)
 }
 
@@ -231,35 +222,37 @@ async fn around(
     folded: &str,
 ) -> Result<PutContext, Error> {
     let (world, who) = (entry.world.as_str(), entry.slug.as_str());
-    let before = sqlx::query(BEFORE_SQL).bind(world).bind(who);
-    let before = before.fetch_optional(&mut *connection).await?;
-    let before = before.map(|row| {
-        Ok::<_, Error>(SlugHolder {
-            amount: amount(&row)?,
-            version: number(&row, 3)?,
+    let holder = |row: &PgRow| {
+        Ok(SlugHolder {
+            amount: amount(row)?,
+            version: number(row, 3)?,
             owner: row.try_get(4)?,
             name: row.try_get(5)?,
             address: slug(row.try_get(6)?)?,
             is_apart: row.try_get(7)?,
         })
-    });
-    let (namesake, neighbour): (Option<String>, Option<String>) = sqlx::query_as(OTHER_SQL)
-        .bind(world)
-        .bind(who)
-        .bind(entry.owner)
-        .bind(entry.is_apart)
-        .bind(folded)
-        .bind(entry.address.as_str())
-        .fetch_one(&mut *connection)
-        .await?;
-    let others = |owner: Option<Uuid>| sqlx::query(OTHERS_SQL).bind(world).bind(who).bind(owner);
+    };
+    let before = query!(BEFORE_SQL, world, who);
+    let before = connection.row(before, holder).await?;
+    let find = query!(
+        OTHER_SQL,
+        world,
+        who,
+        entry.owner,
+        entry.is_apart,
+        folded,
+        &entry.address,
+    );
+    let (namesake, neighbour): (Option<String>, Option<String>) =
+        connection.one_row(find, tuple).await?;
+    let others = |owner: Option<Uuid>| query!(OTHERS_SQL, world, who, owner);
     Ok(PutContext {
-        before: before.transpose()?,
+        before,
         namesake: namesake.as_deref().map(slug).transpose()?,
         neighbour: neighbour.as_deref().map(slug).transpose()?,
-        others: amount(&others(None).fetch_one(&mut *connection).await?)?,
+        others: connection.one_row(others(None), amount).await?,
         theirs: match entry.owner {
-            Some(_) => amount(&others(entry.owner).fetch_one(&mut *connection).await?)?,
+            Some(_) => connection.one_row(others(entry.owner), amount).await?,
             None => CatalogueSize::default(),
         },
     })
@@ -286,10 +279,7 @@ fn owned(row: &PgRow) -> Result<OwnedCharacter, Error> {
 
 /// Increments the version of a world's catalogue and locks it until the transaction ends.
 async fn advance(connection: &mut TimedConnection, world: &Slug) -> Result<i64, Error> {
-    sqlx::query_scalar(ADVANCE_SQL)
-        .bind(world.as_str())
-        .fetch_one(connection)
-        .await
+    connection.one_row(query!(ADVANCE_SQL, world), first).await
 }
 
 fn listed(row: &PgRow) -> Result<CatalogueListing, Error> {

@@ -1,6 +1,7 @@
 //! Check-ins: which characters may write to which people first.
 
 use super::memories::acquaintance;
+use crate::parameter::query;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -33,26 +34,25 @@ impl CheckIns for PostgresStore {
         check_in: &KeptCheckIn,
         due_before: Option<DateTime<Utc>>,
     ) -> PortResult<bool> {
-        let keep = sqlx::query(due_before.map_or(KEEP_SQL, |_| ADVANCE_SQL))
-            .bind(check_in.of.owner)
-            .bind(check_in.of.world.as_str())
-            .bind(check_in.of.character.as_str())
-            .bind(Json(&check_in.allowed))
-            .bind(check_in.due_at)
-            .bind(due_before);
+        let keep = query!(
+            due_before.map_or(KEEP_SQL, |_| ADVANCE_SQL),
+            check_in.of.owner,
+            &check_in.of.world,
+            &check_in.of.character,
+            Json(&check_in.allowed),
+            check_in.due_at,
+            due_before,
+        );
         self.changed("can't keep a check-in", keep).await
     }
 
     async fn end_check_in(&self, of: &Acquaintance) -> PortResult<()> {
-        let end = sqlx::query(END_SQL)
-            .bind(of.owner)
-            .bind(of.world.as_str())
-            .bind(of.character.as_str());
+        let end = query!(END_SQL, of.owner, &of.world, &of.character);
         self.execute("can't end a check-in", end).await
     }
 
     async fn check_ins(&self, owner: Uuid) -> PortResult<Vec<KeptCheckIn>> {
-        let list = sqlx::query(OWNED_SQL).bind(owner);
+        let list = query!(OWNED_SQL, owner);
         self.rows("can't list somebody's check-ins", list, check_in)
             .await
     }
@@ -63,10 +63,7 @@ impl CheckIns for PostgresStore {
         now: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<KeptCheckIn>> {
-        let due = sqlx::query(DUE_SQL)
-            .bind(world.as_str())
-            .bind(now)
-            .bind(i64::from(limit));
+        let due = query!(DUE_SQL, world, now, limit);
         self.rows("can't list check-ins that are due", due, check_in)
             .await
     }

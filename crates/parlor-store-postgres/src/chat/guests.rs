@@ -1,5 +1,6 @@
 //! Guests.
 
+use crate::parameter::{bind, query};
 use crate::row::{count, first};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -23,6 +24,7 @@ UPDATE guests SET seen_at = $3, lines = array_append(array_remove(lines, $1), $1
 WHERE account = $2 AND ($1 = ANY (lines) OR cardinality(lines) < $4)";
 const SPEND_ANSWER_SQL: &str =
     "UPDATE guests SET seen_at = $2, answers = answers + 1 WHERE account = $1 AND answers < $3";
+const SILENT_SQL: &str = "SELECT account FROM guests WHERE seen_at < $1 LIMIT $2";
 const REGISTER_SQL: &str = "
 WITH guest AS (DELETE FROM guests WHERE account = $1 RETURNING account),
 talks AS (UPDATE sessions SET username = $2 WHERE owner IN (SELECT account FROM guest))
@@ -50,22 +52,24 @@ const HAND_OVER_SQL: [&str; 2] = [
 #[async_trait]
 impl Guests for PostgresStore {
     async fn predates_guests(&self) -> PortResult<bool> {
-        let read = sqlx::query("SELECT predates_guests FROM identity");
+        let read = query!("SELECT predates_guests FROM identity");
         let found = self.row("can't read how old the store is", read, first);
         Ok(found.await?.unwrap_or(true))
     }
 
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool> {
-        let add = sqlx::query(ADD_SQL)
-            .bind(account.id.0)
-            .bind(account.username.folded())
-            .bind(account.created_at)
-            .bind(i64::from(guests_max));
+        let add = query!(
+            ADD_SQL,
+            account.id,
+            account.username.folded(),
+            account.created_at,
+            guests_max,
+        );
         self.changed("can't let a guest in", add).await
     }
 
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {
-        let read = sqlx::query(LINES_SQL).bind(guest.0);
+        let read = query!(LINES_SQL, guest);
         self.row("can't read a guest", read, |row| count(row.try_get(0)?))
             .await
     }
@@ -77,13 +81,10 @@ impl Guests for PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
         let spend = match spending {
-            GuestSpending::Line(key) => sqlx::query(SPEND_LINE_SQL).bind(key),
-            GuestSpending::Answer => sqlx::query(SPEND_ANSWER_SQL),
+            GuestSpending::Line(key) => query!(SPEND_LINE_SQL, key, guest, now),
+            GuestSpending::Answer => query!(SPEND_ANSWER_SQL, guest, now),
         };
-        let spend = spend
-            .bind(guest.0)
-            .bind(now)
-            .bind(i64::from(GUEST_LINES_MAX));
+        let spend = bind!(spend, GUEST_LINES_MAX);
         self.changed("can't count what a guest says", spend).await
     }
 
@@ -93,16 +94,18 @@ impl Guests for PostgresStore {
         password: &PasswordHash,
     ) -> PortResult<CreateResult> {
         const WHAT: &str = "can't give a guest an account";
-        let register = sqlx::query(REGISTER_SQL)
-            .bind(account.id.0)
-            .bind(account.username.as_str())
-            .bind(account.username.folded())
-            .bind(&account.name)
-            .bind(&password.0);
+        let register = query!(
+            REGISTER_SQL,
+            account.id,
+            &account.username,
+            account.username.folded(),
+            &account.name,
+            &password.0,
+        );
         self.with_transaction(WHAT, |mut transaction| async move {
-            let is_made = match register.execute(&mut *transaction).await {
+            let is_made = match transaction.run(register).await {
                 Err(sqlx::Error::Database(error)) if error.is_unique_violation() => false,
-                done => done?.rows_affected() > 0,
+                done => done? > 0,
             };
             transaction.commit_if(is_made).await?;
             Ok(if is_made {
@@ -117,15 +120,11 @@ impl Guests for PostgresStore {
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()> {
         const WHAT: &str = "can't hand a guest's talks over";
         self.with_transaction(WHAT, |mut transaction| async move {
-            let lock =
-                sqlx::query("SELECT FROM guests WHERE account = $1 FOR UPDATE").bind(guest.0);
+            let lock = query!("SELECT FROM guests WHERE account = $1 FOR UPDATE", guest);
             if lock.fetch_optional(&mut *transaction).await?.is_some() {
                 for statement in HAND_OVER_SQL {
-                    let statement = sqlx::query(statement)
-                        .bind(guest.0)
-                        .bind(to.id.0)
-                        .bind(to.username.as_str());
-                    statement.execute(&mut *transaction).await?;
+                    let statement = query!(statement, guest, to.id, &to.username);
+                    transaction.run(statement).await?;
                 }
             }
             transaction.commit().await
@@ -134,8 +133,7 @@ impl Guests for PostgresStore {
     }
 
     async fn silent_guests(&self, before: DateTime<Utc>, limit: u32) -> PortResult<Vec<AccountId>> {
-        let list = sqlx::query("SELECT account FROM guests WHERE seen_at < $1 LIMIT $2");
-        let list = list.bind(before).bind(i64::from(limit));
+        let list = query!(SILENT_SQL, before, limit);
         self.rows("can't list silent guests", list, |row| {
             row.try_get(0).map(AccountId)
         })

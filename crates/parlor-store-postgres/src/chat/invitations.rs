@@ -1,5 +1,6 @@
 //! Invitations to sign up.
 
+use crate::parameter::query;
 use crate::row::first;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -15,12 +16,12 @@ const TAKE_SQL: &str = "DELETE FROM invitations WHERE digest = $1 RETURNING expi
 #[async_trait]
 impl Invitations for PostgresStore {
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()> {
-        let add = sqlx::query(ADD_SQL).bind(&code.0[..]).bind(expires_at);
+        let add = query!(ADD_SQL, code, expires_at);
         self.execute("can't keep an invitation", add).await
     }
 
     async fn take_invitation(&self, code: &KeyDigest) -> PortResult<Option<DateTime<Utc>>> {
-        let take = sqlx::query(TAKE_SQL).bind(&code.0[..]);
+        let take = query!(TAKE_SQL, code);
         self.row("can't use an invitation", take, first).await
     }
 }

@@ -1,10 +1,10 @@
 //! API keys for worlds that are not public.
 
+use crate::parameter::{array, query};
 use crate::row::slug;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::keys::{ApiKeys, KeyDigest, KeyRecord};
 use sqlx::postgres::PgRow;
@@ -28,38 +28,39 @@ const USE_SQL: &str =
 #[async_trait]
 impl ApiKeys for PostgresStore {
     async fn add_key(&self, record: &KeyRecord, digest: &KeyDigest) -> PortResult<bool> {
-        let worlds: Vec<_> = record.worlds.iter().map(Slug::to_string).collect();
-        let add = sqlx::query(ADD_SQL)
-            .bind(&record.prefix)
-            .bind(&digest.0[..])
-            .bind(&record.name)
-            .bind(worlds)
-            .bind(record.created_at)
-            .bind(record.expires_at)
-            .bind(record.revoked_at)
-            .bind(record.last_used_at)
-            .bind(record.signs_in);
+        let add = query!(
+            ADD_SQL,
+            &record.prefix,
+            digest,
+            &record.name,
+            array(&record.worlds),
+            record.created_at,
+            record.expires_at,
+            record.revoked_at,
+            record.last_used_at,
+            record.signs_in,
+        );
         self.changed("can't keep a key", add).await
     }
 
     async fn key(&self, prefix: &str) -> PortResult<Option<(KeyRecord, KeyDigest)>> {
         let key = |row: &PgRow| Ok((record(row)?, KeyDigest(row.try_get(7)?)));
-        let find = sqlx::query(FIND_SQL).bind(prefix);
+        let find = query!(FIND_SQL, prefix);
         self.row("can't look for a key", find, key).await
     }
 
     async fn keys(&self, limit: u32) -> PortResult<Vec<KeyRecord>> {
-        let list = sqlx::query(LIST_SQL).bind(i64::from(limit));
+        let list = query!(LIST_SQL, limit);
         self.rows("can't list keys", list, record).await
     }
 
     async fn revoke_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<bool> {
-        let revoke = sqlx::query(REVOKE_SQL).bind(prefix).bind(now);
+        let revoke = query!(REVOKE_SQL, prefix, now);
         self.changed("can't revoke a key", revoke).await
     }
 
     async fn use_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<()> {
-        let note = sqlx::query(USE_SQL).bind(prefix).bind(now);
+        let note = query!(USE_SQL, prefix, now);
         self.execute("can't keep the use of a key", note).await
     }
 }

@@ -1,6 +1,7 @@
 //! What characters remember of people.
 
 use super::sessions::line;
+use crate::parameter::query;
 use crate::row::{count, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -34,10 +35,8 @@ impl Memories for PostgresStore {
         owner: Uuid,
         with: Option<(&Slug, &Slug)>,
     ) -> PortResult<Vec<(Acquaintance, PersonMemory)>> {
-        let list = sqlx::query(LIST_SQL)
-            .bind(owner)
-            .bind(with.map(|(world, _)| world.as_str()))
-            .bind(with.map(|(_, character)| character.as_str()));
+        let (world, character) = with.unzip();
+        let list = query!(LIST_SQL, owner, world, character);
         let memory = |row: &PgRow| {
             let memory = PersonMemory {
                 notes: row.try_get(3)?,
@@ -60,17 +59,19 @@ impl Memories for PostgresStore {
         memory: &PersonMemory,
         _erase: bool,
     ) -> PortResult<bool> {
-        let keep = sqlx::query(KEEP_SQL)
-            .bind(of.owner)
-            .bind(of.world.as_str())
-            .bind(of.character.as_str())
-            .bind(&memory.notes)
-            .bind(memory.since)
-            .bind(&memory.summary)
-            .bind(memory.through)
-            .bind(&memory.pinned)
-            .bind(&memory.pinned_for)
-            .bind(i64::from(memory.revision));
+        let keep = query!(
+            KEEP_SQL,
+            of.owner,
+            &of.world,
+            &of.character,
+            &memory.notes,
+            memory.since,
+            &memory.summary,
+            memory.through,
+            &memory.pinned,
+            &memory.pinned_for,
+            memory.revision,
+        );
         self.changed("can't keep what is remembered of somebody", keep)
             .await
     }
@@ -81,13 +82,8 @@ impl Memories for PostgresStore {
         since: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<(ConversationId, SessionLine)>> {
-        let past = sqlx::query(PAST_SQL)
-            .bind(of.owner)
-            .bind(of.world.as_str())
-            .bind(of.character.as_str())
-            .bind(since)
-            .bind(i64::from(limit))
-            .bind(PAST_CHARS_MAX.cast_signed());
+        let past = query!(PAST_SQL, of.owner, &of.world, &of.character, since, limit);
+        let past = past.bind(PAST_CHARS_MAX.cast_signed());
         let mut lines = self
             .rows("can't read somebody's past talks", past, line)
             .await?;

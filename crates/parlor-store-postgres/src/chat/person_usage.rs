@@ -1,5 +1,6 @@
 //! Each person's language model usage.
 
+use crate::parameter::query;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::NaiveDate;
@@ -24,14 +25,16 @@ WHERE $1::uuid IS NULL AND day >= $2 ORDER BY day DESC, account, model";
 #[async_trait]
 impl PersonUsageStore for PostgresStore {
     async fn add_person_usage(&self, usage: &PersonUsage) -> PortResult<()> {
-        let add = sqlx::query(ADD_SQL)
-            .bind(usage.account)
-            .bind(usage.day)
-            .bind(&usage.model)
-            .bind(usage.spent.calls.cast_signed())
-            .bind(usage.spent.tokens_in.cast_signed())
-            .bind(usage.spent.tokens_out.cast_signed())
-            .bind(usage.spent.cost_micros.cast_signed());
+        let add = query!(
+            ADD_SQL,
+            usage.account,
+            usage.day,
+            &usage.model,
+            usage.spent.calls.cast_signed(),
+            usage.spent.tokens_in.cast_signed(),
+            usage.spent.tokens_out.cast_signed(),
+            usage.spent.cost_micros.cast_signed(),
+        );
         self.execute("can't count what somebody asked of a model", add)
             .await
     }
@@ -41,8 +44,7 @@ impl PersonUsageStore for PostgresStore {
         account: Option<Uuid>,
         from: NaiveDate,
     ) -> PortResult<Vec<PersonUsage>> {
-        let list = sqlx::query(account.map_or(OF_ALL_SQL, |_| OF_ONE_SQL));
-        let list = list.bind(account).bind(from);
+        let list = query!(account.map_or(OF_ALL_SQL, |_| OF_ONE_SQL), account, from);
         self.rows("can't read what people asked of models", list, usage)
             .await
     }

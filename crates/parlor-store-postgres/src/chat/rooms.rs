@@ -1,5 +1,6 @@
 //! Rooms.
 
+use crate::parameter::{array, query};
 use crate::row::{count, first, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -39,6 +40,8 @@ const ONE_SQL: &str = rooms!("WHERE r.id = $1");
 const OF_PERSON_SQL: &str = rooms!(
     "WHERE r.id IN (SELECT room_id FROM room_members WHERE account = $1) ORDER BY r.updated_at DESC, r.id LIMIT $2"
 );
+const REVISIONS_SQL: &str = "SELECT id, revision FROM rooms WHERE id = ANY ($1)";
+const LINE_SQL: &str = "SELECT line FROM room_lines WHERE room_id = $1 AND id = $2";
 const COMMIT_SQL: &str = "
 WITH made AS (
     INSERT INTO rooms (id, revision, updated_at, state, world, owner, created_at)
@@ -78,29 +81,29 @@ impl RoomStore for PostgresStore {
         lines: &[RoomLine],
     ) -> PortResult<bool> {
         let new = lines.iter().filter(|line| line.changes.is_none());
-        let commit = sqlx::query(COMMIT_SQL)
-            .bind(room.id.0)
-            .bind(i64::from(room.revision))
-            .bind(room.updated_at)
-            .bind(Json(&room.state))
-            .bind(room.world.as_str())
-            .bind(room.owner)
-            .bind(room.created_at)
-            .bind(Json(members))
-            .bind(Json(lines))
-            .bind(new.map(|line| line.id.0).collect::<Vec<_>>());
+        let commit = query!(
+            COMMIT_SQL,
+            room.id,
+            room.revision,
+            room.updated_at,
+            Json(&room.state),
+            &room.world,
+            room.owner,
+            room.created_at,
+            Json(members),
+            Json(lines),
+            array(new.map(|line| line.id)),
+        );
         self.changed("can't keep a room", commit).await
     }
 
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
-        let one = sqlx::query(ONE_SQL).bind(id.0);
+        let one = query!(ONE_SQL, id);
         self.row("can't read a room", one, room).await
     }
 
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>> {
-        let list = sqlx::query(OF_PERSON_SQL)
-            .bind(account)
-            .bind(i64::from(limit));
+        let list = query!(OF_PERSON_SQL, account, limit);
         self.rows("can't list somebody's rooms", list, room).await
     }
 
@@ -108,25 +111,26 @@ impl RoomStore for PostgresStore {
         &self,
         ids: &[ConversationId],
     ) -> PortResult<Vec<(ConversationId, u32)>> {
-        let ids: Vec<_> = ids.iter().map(|id| id.0).collect();
-        let list = sqlx::query("SELECT id, revision FROM rooms WHERE id = ANY ($1)").bind(ids);
+        let list = query!(REVISIONS_SQL, array(ids));
         let revision = |row: &PgRow| Ok((ConversationId(row.try_get(0)?), count(row.try_get(1)?)?));
         self.rows("can't look for rooms that have changed", list, revision)
             .await
     }
 
     async fn room_lines(&self, filter: RoomLineFilter) -> PortResult<Vec<RoomLine>> {
-        let list = sqlx::query(if filter.latest {
-            lines!("DESC")
-        } else {
-            lines!("ASC")
-        })
-        .bind(filter.room.0)
-        .bind(i64::from(filter.after))
-        .bind(i64::from(filter.before))
-        .bind(filter.heard_by.map(i64::from))
-        .bind(filter.gossip_about)
-        .bind(i64::from(filter.limit));
+        let list = query!(
+            if filter.latest {
+                lines!("DESC")
+            } else {
+                lines!("ASC")
+            },
+            filter.room,
+            filter.after,
+            filter.before,
+            filter.heard_by,
+            filter.gossip_about,
+            filter.limit,
+        );
         let mut lines = self
             .rows("can't read the lines of a room", list, line)
             .await?;
@@ -135,13 +139,12 @@ impl RoomStore for PostgresStore {
     }
 
     async fn room_line(&self, room: ConversationId, id: MessageId) -> PortResult<Option<RoomLine>> {
-        let one = sqlx::query("SELECT line FROM room_lines WHERE room_id = $1 AND id = $2");
-        let one = one.bind(room.0).bind(id.0);
+        let one = query!(LINE_SQL, room, id);
         self.row("can't read a line of a room", one, line).await
     }
 
     async fn delete_room(&self, id: ConversationId) -> PortResult<()> {
-        let delete = sqlx::query("DELETE FROM rooms WHERE id = $1").bind(id.0);
+        let delete = query!("DELETE FROM rooms WHERE id = $1", id);
         self.execute("can't delete a room", delete).await
     }
 
@@ -151,7 +154,7 @@ impl RoomStore for PostgresStore {
         now: DateTime<Utc>,
         until: DateTime<Utc>,
     ) -> PortResult<Vec<Uuid>> {
-        let renew = sqlx::query(RENEW_HOST_SQL).bind(host).bind(now).bind(until);
+        let renew = query!(RENEW_HOST_SQL, host, now, until);
         self.rows("can't note who holds rooms", renew, first).await
     }
 }

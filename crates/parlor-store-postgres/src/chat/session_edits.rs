@@ -1,5 +1,6 @@
 //! Editing lines and stopping answers.
 
+use crate::parameter::query;
 use crate::row::count;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -37,27 +38,29 @@ impl SessionEdits for PostgresStore {
                 stopped_after: count(row.try_get(3)?)?,
             })
         };
-        let find = sqlx::query(STATE_SQL).bind(id.0);
+        let find = query!(STATE_SQL, id);
         self.row("can't read how it stands with a session", find, state)
             .await
     }
 
     async fn stop_session(&self, id: ConversationId) -> PortResult<()> {
-        let stop = sqlx::query(STOP_SQL).bind(id.0);
+        let stop = query!(STOP_SQL, id);
         self.execute("can't stop an answer", stop).await
     }
 
     async fn replace_line(&self, replacement: &LineReplacement) -> PortResult<bool> {
         let line = &replacement.line;
-        let replace = sqlx::query(REPLACE_SQL)
-            .bind(replacement.session.0)
-            .bind(line.id.0)
-            .bind(i64::from(line.changes.revision))
-            .bind(&line.text)
-            .bind(line.fallback)
-            .bind(Json(&line.changes))
-            .bind(replacement.taken_back.as_deref().map(title_of))
-            .bind(title_of(&line.text));
+        let replace = query!(
+            REPLACE_SQL,
+            replacement.session,
+            line.id,
+            line.changes.revision,
+            &line.text,
+            line.fallback,
+            Json(&line.changes),
+            replacement.taken_back.as_deref().map(title_of),
+            title_of(&line.text),
+        );
         self.changed("can't change a line", replace).await
     }
 }

@@ -1,10 +1,8 @@
 //! Chat sessions between people and characters.
 
 use crate::connection::TimedConnection;
-use crate::row::{
-    conversation_status, conversation_status_text, count, first, slug, speaker_role,
-    speaker_role_text, strange,
-};
+use crate::parameter::{Query, array, bind, query};
+use crate::row::{count, envelope_data, first, ordinal, slug, strange, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -15,10 +13,10 @@ use parlor_ports::page::{Cursor, Page};
 use parlor_ports::sessions::{
     AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter, Sessions, sessions_page,
 };
-use sqlx::postgres::{PgArguments, PgBindIterExt, PgRow};
-use sqlx::query::Query;
+use sqlx::postgres::PgRow;
+
 use sqlx::types::Json;
-use sqlx::{Error, Postgres, Row};
+use sqlx::{Error, Row};
 use uuid::Uuid;
 
 /// The columns that [`session`] reads.
@@ -136,21 +134,23 @@ impl Sessions for PostgresStore {
         session: &Session,
         lease_until: DateTime<Utc>,
     ) -> PortResult<bool> {
-        let begin = sqlx::query(BEGIN_SQL)
-            .bind(session.id.0)
-            .bind(session.world.as_str())
-            .bind(session.character.as_str())
-            .bind(character_id(&session.world, &session.character))
-            .bind(session.owner)
-            .bind(&session.username)
-            .bind(&session.title)
-            .bind(conversation_status_text(session.status))
-            .bind(i64::from(session.lines))
-            .bind(session.created_at)
-            .bind(session.updated_at)
-            .bind(session.ended_at)
-            .bind(lease_until)
-            .bind(session.address.as_str());
+        let begin = query!(
+            BEGIN_SQL,
+            session.id,
+            &session.world,
+            &session.character,
+            character_id(&session.world, &session.character),
+            session.owner,
+            &session.username,
+            session.title.as_deref(),
+            session.status,
+            session.lines,
+            session.created_at,
+            session.updated_at,
+            session.ended_at,
+            lease_until,
+            &session.address,
+        );
         self.one_row("can't begin a session", begin, first).await
     }
 
@@ -161,11 +161,7 @@ impl Sessions for PostgresStore {
         now: DateTime<Utc>,
         lease_until: DateTime<Utc>,
     ) -> PortResult<Option<Session>> {
-        let resume = sqlx::query(RESUME_SQL)
-            .bind(id.0)
-            .bind(owner)
-            .bind(now)
-            .bind(lease_until);
+        let resume = query!(RESUME_SQL, id, owner, now, lease_until);
         self.row("can't take up a session", resume, session).await
     }
 
@@ -178,21 +174,17 @@ impl Sessions for PostgresStore {
             return Ok(Vec::new());
         }
         let renewed = |row: &PgRow| Ok((ConversationId(row.try_get(0)?), count(row.try_get(1)?)?));
-        let renew = sqlx::query(RENEW_SQL)
-            .bind(ids.iter().map(|id| id.0).bind_iter())
-            .bind(lease_until);
+        let renew = query!(RENEW_SQL, array(ids), lease_until);
         self.rows("can't renew sessions", renew, renewed).await
     }
 
     async fn close_session(&self, id: ConversationId, now: DateTime<Utc>) -> PortResult<bool> {
-        let close = sqlx::query(CLOSE_SQL).bind(id.0).bind(now);
+        let close = query!(CLOSE_SQL, id, now);
         self.changed("can't close a session", close).await
     }
 
     async fn close_ended_sessions(&self, now: DateTime<Utc>, limit: u32) -> PortResult<u32> {
-        let close = sqlx::query(CLOSE_ENDED_SQL)
-            .bind(now)
-            .bind(i64::from(limit));
+        let close = query!(CLOSE_ENDED_SQL, now, limit);
         let closed = self.count_changed("can't close sessions", close).await?;
         Ok(u32::try_from(closed).unwrap_or(u32::MAX))
     }
@@ -208,7 +200,7 @@ impl Sessions for PostgresStore {
     }
 
     async fn session(&self, id: ConversationId) -> PortResult<Option<Session>> {
-        let find = sqlx::query(FIND_SQL).bind(id.0);
+        let find = query!(FIND_SQL, id);
         self.row("can't look for a session", find, session).await
     }
 
@@ -219,13 +211,10 @@ impl Sessions for PostgresStore {
         limit: u32,
     ) -> PortResult<Page<Session>> {
         let with = filter.with.as_ref();
+        let (world, character) = (with.map(|with| &with.0), with.map(|with| &with.1));
+        let before = after.map_or(i64::MAX, |cursor| cursor.minor);
         let placed = |row: &PgRow| Ok((session(row)?, row.try_get(PLACE)?));
-        let list = sqlx::query(LIST_SQL)
-            .bind(filter.owner)
-            .bind(after.map_or(i64::MAX, |cursor| cursor.minor))
-            .bind(with.map(|(world, _)| world.as_str()))
-            .bind(with.map(|(_, character)| character.as_str()))
-            .bind(i64::from(limit));
+        let list = query!(LIST_SQL, filter.owner, before, world, character, limit);
         let found = self.rows("can't list sessions", list, placed).await?;
         Ok(sessions_page(found, limit))
     }
@@ -236,10 +225,7 @@ impl Sessions for PostgresStore {
         after: u32,
         limit: u32,
     ) -> PortResult<Vec<SessionLine>> {
-        let list = sqlx::query(LINES_SQL)
-            .bind(id.0)
-            .bind(i64::from(after))
-            .bind(i64::from(limit));
+        let list = query!(LINES_SQL, id, after, limit);
         let read = |row: &PgRow| Ok(line(row)?.1);
         self.rows("can't read lines of a session", list, read).await
     }
@@ -249,7 +235,7 @@ impl Sessions for PostgresStore {
         id: ConversationId,
         line: MessageId,
     ) -> PortResult<Option<SessionLine>> {
-        let find = sqlx::query(ONE_LINE_SQL).bind(id.0).bind(line.0);
+        let find = query!(ONE_LINE_SQL, id, line);
         let found = self.row("can't read a line of a session", find, self::line);
         Ok(found.await?.map(|(_, line)| line))
     }
@@ -261,10 +247,12 @@ impl Sessions for PostgresStore {
         if seen.is_empty() {
             return Ok(Vec::new());
         }
-        let list = sqlx::query(SINCE_SQL)
-            .bind(seen.iter().map(|(id, _)| id.0).bind_iter())
-            .bind(seen.iter().map(|(_, order)| i64::from(*order)).bind_iter())
-            .bind(i64::from(LINES_SINCE_MAX));
+        let list = query!(
+            SINCE_SQL,
+            array(seen.iter().map(|(id, _)| id)),
+            array(seen.iter().map(|(_, order)| *order)),
+            LINES_SINCE_MAX,
+        );
         self.rows("can't read new lines of sessions", list, line)
             .await
     }
@@ -275,23 +263,24 @@ impl Sessions for PostgresStore {
         owner: Uuid,
         title: &str,
     ) -> PortResult<bool> {
-        let rename = sqlx::query(RENAME_SQL).bind(id.0).bind(owner).bind(title);
+        let rename = query!(RENAME_SQL, id, owner, title);
         self.changed("can't rename a session", rename).await
     }
 
     async fn delete_session(&self, id: ConversationId, owner: Uuid) -> PortResult<bool> {
-        let delete = sqlx::query(DELETE_SQL).bind(owner).bind(id.0);
+        let delete = query!(DELETE_SQL, owner, id);
         let deleted = self.row("can't delete a session", delete, |_| Ok(()));
         Ok(deleted.await?.is_some())
     }
 
     async fn delete_sessions_of(&self, owner: Uuid) -> PortResult<Vec<ConversationId>> {
         self.with_connection("can't delete sessions", |mut connection| async move {
-            let deleted: Vec<Uuid> = sqlx::query_scalar(DELETE_ALL_SQL)
-                .bind(owner)
-                .fetch_all(connection.patient())
-                .await?;
-            Ok(deleted.into_iter().map(ConversationId).collect())
+            let delete = query!(DELETE_ALL_SQL, owner);
+            let deleted = delete.fetch_all(connection.patient()).await?;
+            deleted
+                .iter()
+                .map(|row| first(row).map(ConversationId))
+                .collect()
         })
         .await
     }
@@ -302,18 +291,18 @@ async fn append(
     connection: &mut TimedConnection,
     lines: &[NewLine],
 ) -> Result<Vec<AppendResult>, Error> {
-    let tells: Vec<_> = lines.iter().map(Tell::of).collect();
-    let fresh = bind_lines(sqlx::query(APPEND_FRESH_SQL), lines, &tells);
+    let events: Vec<_> = lines.iter().map(LineAnnouncement::of).collect();
+    let fresh = bind_lines(query!(APPEND_FRESH_SQL), lines, &events);
     let (rows, all_fresh) = match fresh.fetch_all(&mut *connection).await {
         Err(Error::Database(error)) if error.is_unique_violation() => {
-            let some_known = bind_lines(sqlx::query(APPEND_SQL), lines, &tells);
+            let some_known = bind_lines(query!(APPEND_SQL), lines, &events);
             (some_known.fetch_all(&mut *connection).await?, false)
         }
         rows => (rows?, true),
     };
     let mut appended = vec![AppendResult::Gone; lines.len()];
     for row in &rows {
-        let place = usize::try_from(row.try_get::<i64, _>(0)? - 1).unwrap_or(usize::MAX);
+        let place = ordinal(row)?;
         let (Some(new), Some(slot)) = (lines.get(place), appended.get_mut(place)) else {
             return Err(strange("place of a line", &place.to_string()));
         };
@@ -324,7 +313,7 @@ async fn append(
             AppendResult::Known(SessionLine {
                 id: new.id,
                 order,
-                role: speaker_role(row.try_get(3)?)?,
+                role: word(row.try_get(3)?)?,
                 fallback: row.try_get(4)?,
                 changes: LineChanges::default(),
                 at: row.try_get(5)?,
@@ -335,9 +324,9 @@ async fn append(
     // A line that already existed may have been edited since.
     for (new, appended) in lines.iter().zip(&mut appended) {
         if let AppendResult::Known(known) = appended {
-            let find = sqlx::query(ONE_LINE_SQL).bind(new.session.0).bind(new.id.0);
-            if let Some(row) = find.fetch_optional(&mut *connection).await? {
-                *known = line(&row)?.1;
+            let find = query!(ONE_LINE_SQL, new.session, new.id);
+            if let Some((_, stored)) = connection.row(find, line).await? {
+                *known = stored;
             }
         }
     }
@@ -346,86 +335,55 @@ async fn append(
 
 /// Binds the arguments of the two SQL functions that append lines.
 fn bind_lines<'q>(
-    query: Query<'q, Postgres, PgArguments>,
-    lines: &'q [NewLine],
-    tells: &'q [Tell],
-) -> Query<'q, Postgres, PgArguments> {
-    let tell = |of: fn(&OutboxRow) -> &str| tells.iter().map(move |t| t.row().map(of));
-    query
-        .bind(lines.iter().map(|line| line.session.0).bind_iter())
-        .bind(lines.iter().map(|line| line.id.0).bind_iter())
-        .bind(
-            lines
-                .iter()
-                .map(|line| speaker_role_text(line.role))
-                .bind_iter(),
-        )
-        .bind(lines.iter().map(|line| line.fallback).bind_iter())
-        .bind(lines.iter().map(|line| line.at).bind_iter())
-        .bind(lines.iter().map(|line| line.text.as_str()).bind_iter())
-        .bind(lines.iter().map(|line| line.title.as_deref()).bind_iter())
-        .bind(
-            tells
-                .iter()
-                .map(|t| t.row().map(|row| row.envelope.id.0))
-                .bind_iter(),
-        )
-        .bind(tell(|row| row.envelope.world.as_str()).bind_iter())
-        .bind(tell(|row| &row.inbox).bind_iter())
-        .bind(
-            tells
-                .iter()
-                .map(|t| t.row().map(|row| row.due_at))
-                .bind_iter(),
-        )
-        .bind(
-            tells
-                .iter()
-                .map(|t| t.row().map(|row| row.parked))
-                .bind_iter(),
-        )
-        .bind(tell(|row| row.envelope.kind()).bind_iter())
-        .bind(tell(|row| row.envelope.recipient.as_str()).bind_iter())
-        .bind(
-            tells
-                .iter()
-                .map(|t| t.row().map(|row| row.envelope.time))
-                .bind_iter(),
-        )
-        .bind(
-            tells
-                .iter()
-                .map(|t| t.row().map(|row| row.envelope.traceparent.to_string()))
-                .bind_iter(),
-        )
-        .bind(
-            tells
-                .iter()
-                .map(|t| t.0.as_ref().map(|(_, head, _)| head.as_str()))
-                .bind_iter(),
-        )
-        .bind(tells.iter().map(|t| t.0.as_ref()?.2.as_deref()).bind_iter())
+    query: Query<'q>,
+    lines: &[NewLine],
+    events: &[Option<LineAnnouncement>],
+) -> Query<'q> {
+    let events = || events.iter().map(Option::as_ref);
+    let rows = || events().map(|event| Some(&event?.row));
+    let envelopes = || rows().map(|row| Some(&row?.envelope));
+    bind!(
+        query,
+        array(lines.iter().map(|line| line.session)),
+        array(lines.iter().map(|line| line.id)),
+        array(lines.iter().map(|line| line.role)),
+        array(lines.iter().map(|line| line.fallback)),
+        array(lines.iter().map(|line| line.at)),
+        array(lines.iter().map(|line| &line.text)),
+        array(lines.iter().map(|line| line.title.as_deref())),
+        array(envelopes().map(|e| Some(e?.id))),
+        array(envelopes().map(|e| Some(&e?.world))),
+        array(rows().map(|row| Some(&row?.inbox))),
+        array(rows().map(|row| Some(row?.due_at))),
+        array(rows().map(|row| Some(row?.parked))),
+        array(envelopes().map(|e| Some(e?.kind()))),
+        array(envelopes().map(|e| Some(&e?.recipient))),
+        array(envelopes().map(|e| Some(e?.time))),
+        array(envelopes().map(|e| Some(e?.traceparent.to_string()))),
+        array(events().map(|event| Some(&event?.head))),
+        array(events().map(|event| event?.tail.as_deref())),
+    )
 }
 
 /// The event that announces a line: its outbox row, and its data split around the line's order, which the database
 /// fills in. Data that contains no order has no second half.
-struct Tell(Option<(OutboxRow, String, Option<String>)>);
+struct LineAnnouncement {
+    row: OutboxRow,
+    head: String,
+    tail: Option<String>,
+}
 
-impl Tell {
-    fn of(line: &NewLine) -> Self {
+impl LineAnnouncement {
+    fn of(line: &NewLine) -> Option<Self> {
         // Quotes inside a JSON string are escaped, so this can't match anywhere else.
         const ORDER: &str = ",\"order\":4294967295";
-        Self(line.told(u32::MAX).map(|row| {
-            let data = String::from_utf8(row.envelope.record()).expect("serde_json writes UTF-8");
-            match data.split_once(ORDER) {
-                Some((head, tail)) => (row, format!("{head},\"order\":"), Some(tail.to_owned())),
-                None => (row, data, None),
-            }
-        }))
-    }
-
-    fn row(&self) -> Option<&OutboxRow> {
-        self.0.as_ref().map(|(row, ..)| row)
+        let row = line.told(u32::MAX)?;
+        let data = envelope_data(&row.envelope);
+        let (head, tail) = match data.split_once(ORDER) {
+            Some((head, tail)) => (format!("{head},\"order\":"), Some(tail.to_owned())),
+            None => (data, None),
+        };
+        Some(Self { row, head, tail })
     }
 }
 
@@ -438,7 +396,7 @@ fn session(row: &PgRow) -> Result<Session, Error> {
         owner: row.try_get(3)?,
         username: row.try_get(4)?,
         title: row.try_get(5)?,
-        status: conversation_status(row.try_get(6)?)?,
+        status: word(row.try_get(6)?)?,
         lines: count(row.try_get(7)?)?,
         created_at: row.try_get(8)?,
         updated_at: row.try_get(9)?,
@@ -453,7 +411,7 @@ pub(super) fn line(row: &PgRow) -> Result<(ConversationId, SessionLine), Error> 
         SessionLine {
             id: MessageId(row.try_get(1)?),
             order: count(row.try_get(2)?)?,
-            role: speaker_role(row.try_get(3)?)?,
+            role: word(row.try_get(3)?)?,
             text: row.try_get(4)?,
             fallback: row.try_get(5)?,
             at: row.try_get(6)?,

@@ -1,10 +1,11 @@
 //! Webhooks and their pending deliveries. Triggers add the deliveries.
 
+use crate::parameter::{array, query};
 use crate::row::{count, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::{ConversationId, Slug};
+use parlor_model::ConversationId;
 use parlor_ports::PortResult;
 use parlor_ports::webhooks::{Webhook, WebhookDelivery, WebhookKind, Webhooks};
 use sqlx::Row;
@@ -29,11 +30,13 @@ UPDATE webhook_deliveries d SET due_at = again FROM ends WHERE d.number = ends.n
 #[async_trait]
 impl Webhooks for PostgresStore {
     async fn add_webhook(&self, webhook: &Webhook) -> PortResult<()> {
-        let add = sqlx::query(ADD_SQL)
-            .bind(webhook.id)
-            .bind(&webhook.url)
-            .bind(&webhook.secret)
-            .bind(webhook.world.as_ref().map(Slug::as_str));
+        let add = query!(
+            ADD_SQL,
+            webhook.id,
+            &webhook.url,
+            webhook.secret.as_slice(),
+            webhook.world.as_ref(),
+        );
         self.execute("can't keep a webhook", add).await
     }
 
@@ -46,12 +49,12 @@ impl Webhooks for PostgresStore {
                 world: row.try_get::<Option<&str>, _>(3)?.map(slug).transpose()?,
             })
         };
-        self.rows("can't list webhooks", sqlx::query(LIST_SQL), webhook)
+        self.rows("can't list webhooks", query!(LIST_SQL), webhook)
             .await
     }
 
     async fn remove_webhook(&self, id: Uuid) -> PortResult<bool> {
-        let remove = sqlx::query(REMOVE_SQL).bind(id);
+        let remove = query!(REMOVE_SQL, id);
         self.changed("can't remove a webhook", remove).await
     }
 
@@ -62,11 +65,7 @@ impl Webhooks for PostgresStore {
         until: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<WebhookDelivery>> {
-        let take = sqlx::query(TAKE_SQL)
-            .bind(webhook)
-            .bind(now)
-            .bind(until)
-            .bind(i64::from(limit));
+        let take = query!(TAKE_SQL, webhook, now, until, limit);
         let delivery = |row: &PgRow| {
             Ok(WebhookDelivery {
                 number: row.try_get(0)?,
@@ -84,7 +83,7 @@ impl Webhooks for PostgresStore {
 
     async fn settle_deliveries(&self, ends: &[(i64, Option<DateTime<Utc>>)]) -> PortResult<()> {
         let (numbers, again): (Vec<_>, Vec<_>) = ends.iter().copied().unzip();
-        let settle = sqlx::query(SETTLE_SQL).bind(numbers).bind(again);
+        let settle = query!(SETTLE_SQL, array(numbers), array(again));
         self.execute("can't end deliveries of a webhook", settle)
             .await
     }

@@ -1,5 +1,7 @@
 //! Archiving months. A partition whose conversations have all ended is dropped whole.
 
+use crate::parameter::{bind, query};
+use crate::row::json_text;
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -58,14 +60,10 @@ impl Archive for PostgresStore {
             None => (Uuid::nil(), 0),
         };
         self.with_connection(WHAT, |mut connection| async move {
-            let rows: Vec<(Uuid, i64, String)> = sqlx::query_as(ROWS_SQL)
-                .bind(month.begins())
-                .bind(month.ends())
-                .bind(conversation)
-                .bind(position)
-                .bind(i64::from(limit))
-                .fetch_all(connection.patient())
-                .await?;
+            let (from, to) = (month.begins(), month.ends());
+            let list = sqlx::query_as(ROWS_SQL);
+            let list = bind!(list, from, to, conversation, position, limit);
+            let rows: Vec<(Uuid, i64, String)> = list.fetch_all(connection.patient()).await?;
             let row = |(conversation, position, json)| ArchivedRow {
                 place: format!("{conversation} {position}"),
                 json,
@@ -102,11 +100,8 @@ impl Archive for PostgresStore {
             put.push(row);
         }
         self.with_connection(WHAT, |mut connection| async move {
-            let done = sqlx::query(PUT_SQL)
-                .bind(serde_json::Value::Array(put).to_string())
-                .execute(connection.patient())
-                .await?;
-            Ok(done.rows_affected())
+            let put = query!(PUT_SQL, json_text(&put));
+            Ok(put.execute(connection.patient()).await?.rows_affected())
         })
         .await
     }

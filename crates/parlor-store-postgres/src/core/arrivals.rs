@@ -3,18 +3,18 @@
 
 use crate::connection::TimedConnection;
 use crate::core::batch::OutboxPart;
-use crate::row::{array_text, move_json};
+use crate::parameter::{array, query};
+use crate::row::{array_text, bigint, first, json_text};
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::{Effects, EventId, Guard, NewMove, RunId, Slug};
 use sqlx::Error;
-use sqlx::postgres::PgBindIterExt;
 use std::collections::{BTreeMap, HashSet};
 
 const WRITE_SQL: &str = "SELECT write_arrivals($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, \
     $14, $15, $16, $17, $18, $19, $20, $21, $22, $23, $24, $25, $26, $27)";
 
 /// A departing character, with the number of their move within the batch, from 1.
-struct Goer<'a> {
+struct DepartingCharacter<'a> {
     slug: &'a Slug,
     nth: i64,
     tired: i64,
@@ -28,7 +28,7 @@ pub(crate) struct Arrivals<'a> {
     arrived: Vec<(EventId, DateTime<Utc>, i64)>,
     /// Each departing move and its position.
     made: Vec<(&'a NewMove, i64)>,
-    goers: Vec<Goer<'a>>,
+    departing: Vec<DepartingCharacter<'a>>,
     /// Places with limited capacity: the number of newcomers, and the capacity.
     rooms: BTreeMap<&'a Slug, (i64, i64)>,
 }
@@ -75,7 +75,7 @@ impl<'a> Arrivals<'a> {
             run,
             arrived: Vec::new(),
             made: Vec::new(),
-            goers: Vec::new(),
+            departing: Vec::new(),
             rooms: BTreeMap::new(),
         }
     }
@@ -87,7 +87,7 @@ impl<'a> Arrivals<'a> {
             if !left.insert(&who.slug) {
                 return None;
             }
-            self.goers.push(Goer {
+            self.departing.push(DepartingCharacter {
                 slug: &who.slug,
                 nth,
                 tired: who.tired.into(),
@@ -110,7 +110,7 @@ impl<'a> Arrivals<'a> {
             next.insert(*place, first);
             first += newcomers;
         }
-        let mut seats = Vec::with_capacity(self.goers.len());
+        let mut seats = Vec::with_capacity(self.departing.len());
         for (new, _) in &self.made {
             for _ in &new.travellers {
                 let next = new.room.and_then(|_| next.get_mut(&new.made.to.slug));
@@ -138,40 +138,37 @@ impl<'a> Arrivals<'a> {
         });
         let bundle = outbox.bundles.first();
         let size = bundle.map_or(0, |bundle| bundle.ids.len());
-        sqlx::query_scalar(WRITE_SQL)
-            .bind(self.world.as_str())
-            .bind(self.run.0)
-            .bind(self.arrived.iter().map(|(id, ..)| id.0).bind_iter())
-            .bind(self.arrived.iter().map(|(_, at, _)| time(at)).bind_iter())
-            .bind(self.arrived.iter().map(|(.., place)| *place).bind_iter())
-            .bind(made().map(|m| m.id.0).bind_iter())
-            .bind(
-                made()
-                    .map(|m| m.from.as_ref().map(|from| from.slug.as_str()))
-                    .bind_iter(),
-            )
-            .bind(made().map(|m| m.to.slug.as_str()).bind_iter())
-            .bind(made().map(|m| m.by.as_str()).bind_iter())
-            .bind(made().map(|m| m.incident.text.as_str()).bind_iter())
-            .bind(made().map(|m| m.sent_at).bind_iter())
-            .bind(whos.bind_iter())
-            .bind(made().map(move_json).bind_iter())
-            .bind(self.made.iter().map(|(_, place)| *place).bind_iter())
-            .bind(self.goers.iter().map(|goer| goer.slug.as_str()).bind_iter())
-            .bind(self.goers.iter().map(|goer| goer.nth).bind_iter())
-            .bind(self.goers.iter().map(|goer| goer.tired).bind_iter())
-            .bind(self.seats())
-            .bind(self.rooms.keys().map(|place| place.as_str()).bind_iter())
-            .bind(self.rooms.values().map(|(new, _)| *new).bind_iter())
-            .bind(self.rooms.values().map(|(_, room)| *room).bind_iter())
-            .bind(bundle.map(|bundle| bundle.due_at))
-            .bind(i64::try_from(size).unwrap_or(i64::MAX))
-            .bind(bundle.map(|bundle| bundle.rows.as_str()))
-            .bind(now)
-            .bind(&outbox.taken.emptied)
-            .bind(outbox.taken.others.iter().map(|id| id.0).bind_iter())
-            .fetch_one(connection)
-            .await
+        let write = query!(
+            WRITE_SQL,
+            self.world,
+            self.run,
+            array(self.arrived.iter().map(|(id, ..)| id)),
+            array(self.arrived.iter().map(|(_, at, _)| time(at))),
+            array(self.arrived.iter().map(|(.., place)| *place)),
+            array(made().map(|m| m.id)),
+            array(made().map(|m| m.from.as_ref().map(|from| &from.slug))),
+            array(made().map(|m| &m.to.slug)),
+            array(made().map(|m| m.by)),
+            array(made().map(|m| &m.incident.text)),
+            array(made().map(|m| m.sent_at)),
+            array(whos),
+            array(made().map(json_text)),
+            array(self.made.iter().map(|(_, place)| *place)),
+            array(self.departing.iter().map(|who| who.slug)),
+            array(self.departing.iter().map(|who| who.nth)),
+            array(self.departing.iter().map(|who| who.tired)),
+            array(self.seats()),
+            array(self.rooms.keys().copied()),
+            array(self.rooms.values().map(|(new, _)| *new)),
+            array(self.rooms.values().map(|(_, room)| *room)),
+            bundle.map(|bundle| bundle.due_at),
+            bigint(size),
+            bundle.map(|bundle| bundle.rows.as_str()),
+            now,
+            array(&outbox.taken.emptied),
+            array(&outbox.taken.others),
+        );
+        connection.one_row(write, first).await
     }
 }
 
@@ -181,7 +178,7 @@ pub(crate) async fn write_each(
     steps: &[&Effects],
     now: DateTime<Utc>,
 ) -> Result<Vec<bool>, Error> {
-    let nothing = OutboxPart::nothing();
+    let nothing = OutboxPart::default();
     let mut held = Vec::with_capacity(steps.len());
     let mut parts = vec![steps];
     while let Some(part) = parts.pop() {

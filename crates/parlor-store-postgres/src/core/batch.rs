@@ -2,22 +2,16 @@
 
 use crate::bundle::{ClearingRows, OutboxBundle};
 use crate::connection::TimedConnection;
-use crate::ledger::{Ledger, LedgerEntry, LedgerMessage, LoggedChange};
-use crate::row::{
-    array_text, conversation_kind_text, conversation_status_text, message_kind_text,
-    speaker_role_text,
-};
+use crate::ledger::{Ledger, LedgerEntry, LoggedChange};
+use crate::parameter::{Query, array, bind, query};
+use crate::row::{array_text, envelope_data, json_text, tuple};
 use chrono::{DateTime, Utc};
 use parlor_model::{EventId, OutboxRow};
-use sqlx::postgres::{PgArguments, PgBindIterExt};
-use sqlx::{Error, Postgres};
+use sqlx::Error;
 
 /// Maximum number of changes one batch may log. A change's `seq` is the batch's number times this, plus its position
 /// in the batch.
 pub(crate) const CHANGES_MAX: i64 = 65_536;
-
-type Row = (Option<i64>, i64, Vec<i64>);
-type Query<'q> = sqlx::query::QueryAs<'q, Postgres, Row, PgArguments>;
 
 /// The part of a write that every line needs: $1 to $35.
 macro_rules! lines {
@@ -157,12 +151,8 @@ pub(crate) async fn write(
     outbox: &OutboxPart,
     now: DateTime<Utc>,
 ) -> Result<Option<WriteResult>, Error> {
-    let parked: Vec<&OutboxRow> = ledger
-        .sends
-        .values()
-        .filter(|row| row.parked)
-        .copied()
-        .collect();
+    let sends = ledger.sends.values().copied();
+    let parked: Vec<&OutboxRow> = sends.filter(|row| row.parked).collect();
     let (opened, changed) = (ledger.opened(), ledger.changed());
     let only_lines = opened.is_empty()
         && parked.is_empty()
@@ -170,17 +160,16 @@ pub(crate) async fn write(
         && outbox.taken.others.is_empty()
         && outbox.replaces.is_empty();
     let sql = if only_lines { WRITE_LINES } else { WRITE };
-    let query = bind_changed(sqlx::query_as(sql), &changed);
+    let query = bind_changed(query!(sql), &changed);
     let query = bind_said(query, ledger).bind(now);
     let mut query = bind_bundles(query, outbox);
     if !only_lines {
         query = bind_opened(query, &opened);
         query = bind_happened(query, &ledger.happened);
-        query = bind_parked(query, &parked)
-            .bind(outbox.taken.others.iter().map(|id| id.0).bind_iter())
-            .bind(outbox.replaces.iter().map(|id| id.0).bind_iter());
+        query = bind_parked(query, &parked);
+        query = bind!(query, array(&outbox.taken.others), array(&outbox.replaces));
     }
-    let (base, opened, messages) = query.fetch_one(connection).await?;
+    let (base, opened, messages): (Option<i64>, _, _) = connection.one_row(query, tuple).await?;
     Ok(base.map(|base| WriteResult {
         base,
         opened,
@@ -189,7 +178,7 @@ pub(crate) async fn write(
 }
 
 /// What a batch does to the outbox besides parking rows.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct OutboxPart {
     pub(crate) bundles: Vec<OutboxBundle>,
     pub(crate) taken: ClearingRows,
@@ -197,163 +186,117 @@ pub(crate) struct OutboxPart {
     pub(crate) replaces: Vec<EventId>,
 }
 
-impl OutboxPart {
-    /// No changes to the outbox.
-    pub(crate) fn nothing() -> Self {
-        Self {
-            bundles: Vec::new(),
-            taken: ClearingRows::default(),
-            replaces: Vec::new(),
-        }
-    }
-}
-
 /// $36 to $51.
-fn bind_opened<'q>(query: Query<'q>, opened: &'q [(&'q LedgerEntry, i64)]) -> Query<'q> {
+fn bind_opened<'q>(query: Query<'q>, opened: &[(&LedgerEntry, i64)]) -> Query<'q> {
     let all = || opened.iter().map(|(entry, _)| &entry.conversation);
-    query
-        .bind(all().map(|c| c.id.0).bind_iter())
-        .bind(opened.iter().map(|(_, place)| *place).bind_iter())
-        .bind(all().map(|c| c.world.as_str()).bind_iter())
-        .bind(all().map(|c| conversation_kind_text(c.kind)).bind_iter())
-        .bind(all().map(|c| c.parent_id.map(|id| id.0)).bind_iter())
-        .bind(
-            all()
-                .map(|c| conversation_status_text(c.status))
-                .bind_iter(),
-        )
-        .bind(all().map(|c| array_text(&c.participants)).bind_iter())
-        .bind(all().map(|c| c.topic.as_deref()).bind_iter())
-        .bind(all().map(|c| i64::from(c.exchanges)).bind_iter())
-        .bind(all().map(|c| i64::from(c.carried)).bind_iter())
-        .bind(opened.iter().map(|(entry, _)| entry.messages).bind_iter())
-        .bind(opened.iter().map(|(entry, _)| entry.asides).bind_iter())
-        .bind(opened.iter().map(|(entry, _)| entry.since).bind_iter())
-        .bind(opened.iter().map(|(entry, _)| entry.until).bind_iter())
-        .bind(all().map(|c| c.created_at).bind_iter())
-        .bind(all().map(|c| c.ended_at).bind_iter())
+    bind!(
+        query,
+        array(all().map(|c| c.id)),
+        array(opened.iter().map(|(_, place)| *place)),
+        array(all().map(|c| &c.world)),
+        array(all().map(|c| c.kind)),
+        array(all().map(|c| c.parent_id)),
+        array(all().map(|c| c.status)),
+        array(all().map(|c| array_text(&c.participants))),
+        array(all().map(|c| c.topic.as_deref())),
+        array(all().map(|c| c.exchanges)),
+        array(all().map(|c| c.carried)),
+        array(opened.iter().map(|(entry, _)| entry.messages)),
+        array(opened.iter().map(|(entry, _)| entry.asides)),
+        array(opened.iter().map(|(entry, _)| entry.since)),
+        array(opened.iter().map(|(entry, _)| entry.until)),
+        array(all().map(|c| c.created_at)),
+        array(all().map(|c| c.ended_at)),
+    )
 }
 
 /// $1 to $10.
-fn bind_changed<'q>(query: Query<'q>, changed: &'q [&'q LedgerEntry]) -> Query<'q> {
+fn bind_changed<'q>(query: Query<'q>, changed: &[&LedgerEntry]) -> Query<'q> {
     let all = || changed.iter().map(|entry| &entry.conversation);
     let found = || changed.iter().map(|entry| entry.found);
-    query
-        .bind(all().map(|c| c.id.0).bind_iter())
-        .bind(found().map(|f| i64::from(f.exchanges)).bind_iter())
-        .bind(
-            found()
-                .map(|f| conversation_status_text(f.status))
-                .bind_iter(),
-        )
-        .bind(all().map(|c| i64::from(c.exchanges)).bind_iter())
-        .bind(
-            all()
-                .map(|c| conversation_status_text(c.status))
-                .bind_iter(),
-        )
-        .bind(all().map(|c| c.ended_at).bind_iter())
-        .bind(
-            changed
-                .iter()
-                .map(|e| e.messages - e.found.messages)
-                .bind_iter(),
-        )
-        .bind(
-            changed
-                .iter()
-                .map(|e| e.asides - e.found.asides)
-                .bind_iter(),
-        )
-        .bind(changed.iter().map(|entry| entry.since).bind_iter())
-        .bind(changed.iter().map(|entry| entry.until).bind_iter())
+    bind!(
+        query,
+        array(all().map(|c| c.id)),
+        array(found().map(|f| f.exchanges)),
+        array(found().map(|f| f.status)),
+        array(all().map(|c| c.exchanges)),
+        array(all().map(|c| c.status)),
+        array(all().map(|c| c.ended_at)),
+        array(changed.iter().map(|e| e.messages - e.found.messages)),
+        array(changed.iter().map(|e| e.asides - e.found.asides)),
+        array(changed.iter().map(|entry| entry.since)),
+        array(changed.iter().map(|entry| entry.until)),
+    )
 }
 
 /// $11 to $29.
-fn bind_said<'q>(query: Query<'q>, ledger: &'q Ledger<'q>) -> Query<'q> {
-    let said: &'q [LedgerMessage<'q>] = &ledger.said;
+fn bind_said<'q>(query: Query<'q>, ledger: &Ledger<'_>) -> Query<'q> {
+    let said = &ledger.said;
     let all = || said.iter().map(|s| s.message);
-    query
-        .bind(all().map(|m| m.conversation_id.0).bind_iter())
-        .bind(said.iter().map(|s| s.offset).bind_iter())
-        .bind(all().map(|m| m.created_at).bind_iter())
-        .bind(all().map(|m| m.id.0).bind_iter())
-        .bind(said.iter().map(|s| s.place).bind_iter())
-        .bind(said.iter().map(|s| ledger.world_of(s)).bind_iter())
-        .bind(all().map(|m| m.parent_id.map(|id| id.0)).bind_iter())
-        .bind(
-            all()
-                .map(|m| conversation_kind_text(m.conversation_kind))
-                .bind_iter(),
-        )
-        .bind(said.iter().map(|s| s.order).bind_iter())
-        .bind(all().map(|m| m.from.as_str()).bind_iter())
-        .bind(all().map(|m| array_text(&m.to)).bind_iter())
-        .bind(all().map(|m| m.text.as_str()).bind_iter())
-        .bind(all().map(|m| message_kind_text(m.kind)).bind_iter())
-        .bind(all().map(|m| speaker_role_text(m.role)).bind_iter())
-        .bind(all().map(|m| m.sentiment).bind_iter())
-        .bind(all().map(|m| array_text(&m.heard_from)).bind_iter())
-        .bind(all().map(|m| m.fallback).bind_iter())
-        .bind(said.iter().map(|s| array_text(s.audience)).bind_iter())
-        .bind(
-            said.iter()
-                .map(|s| s.latency.map(|latency| latency.pack()))
-                .bind_iter(),
-        )
+    bind!(
+        query,
+        array(all().map(|m| m.conversation_id)),
+        array(said.iter().map(|s| s.offset)),
+        array(all().map(|m| m.created_at)),
+        array(all().map(|m| m.id)),
+        array(said.iter().map(|s| s.place)),
+        array(said.iter().map(|s| ledger.world_of(s))),
+        array(all().map(|m| m.parent_id)),
+        array(all().map(|m| m.conversation_kind)),
+        array(said.iter().map(|s| s.order)),
+        array(all().map(|m| &m.from)),
+        array(all().map(|m| array_text(&m.to))),
+        array(all().map(|m| &m.text)),
+        array(all().map(|m| m.kind)),
+        array(all().map(|m| m.role)),
+        array(all().map(|m| m.sentiment)),
+        array(all().map(|m| array_text(&m.heard_from))),
+        array(all().map(|m| m.fallback)),
+        array(said.iter().map(|s| array_text(s.audience))),
+        array(said.iter().map(|s| s.latency.map(|latency| latency.pack()))),
+    )
 }
 
 /// $52 to $57.
-fn bind_happened<'q>(query: Query<'q>, happened: &'q [LoggedChange]) -> Query<'q> {
-    let json = |h: &LoggedChange| {
-        serde_json::to_string(&h.conversation)
-            .expect("strings, numbers and lists of strings always serialise")
-    };
-    query
-        .bind(happened.iter().map(|h| h.place).bind_iter())
-        .bind(
-            happened
-                .iter()
-                .map(|h| h.conversation.world.as_str())
-                .bind_iter(),
-        )
-        .bind(happened.iter().map(|h| h.what).bind_iter())
-        .bind(happened.iter().map(|h| h.conversation.id.0).bind_iter())
-        .bind(happened.iter().map(json).bind_iter())
-        .bind(
-            happened
-                .iter()
-                .map(|h| i64::from(h.conversation.carried))
-                .bind_iter(),
-        )
+fn bind_happened<'q>(query: Query<'q>, happened: &[LoggedChange]) -> Query<'q> {
+    bind!(
+        query,
+        array(happened.iter().map(|h| h.place)),
+        array(happened.iter().map(|h| &h.conversation.world)),
+        array(happened.iter().map(|h| h.what)),
+        array(happened.iter().map(|h| h.conversation.id)),
+        array(happened.iter().map(|h| json_text(&h.conversation))),
+        array(happened.iter().map(|h| h.conversation.carried)),
+    )
 }
 
 /// $58 to $67.
-fn bind_parked<'q>(query: Query<'q>, parked: &'q [&'q OutboxRow]) -> Query<'q> {
+fn bind_parked<'q>(query: Query<'q>, parked: &[&OutboxRow]) -> Query<'q> {
     let all = || parked.iter().map(|row| &*row.envelope);
-    let data = |e: &parlor_model::Envelope| {
-        String::from_utf8(e.record()).expect("serde_json writes UTF-8")
-    };
-    query
-        .bind(all().map(|e| e.id.0).bind_iter())
-        .bind(all().map(|e| e.world.as_str()).bind_iter())
-        .bind(parked.iter().map(|row| row.inbox.as_str()).bind_iter())
-        .bind(parked.iter().map(|row| row.due_at).bind_iter())
-        .bind(all().map(parlor_model::Envelope::kind).bind_iter())
-        .bind(all().map(|e| e.conversation.0).bind_iter())
-        .bind(all().map(|e| e.recipient.as_str()).bind_iter())
-        .bind(all().map(|e| e.time).bind_iter())
-        .bind(all().map(|e| e.traceparent.to_string()).bind_iter())
-        .bind(all().map(data).bind_iter())
+    bind!(
+        query,
+        array(all().map(|e| e.id)),
+        array(all().map(|e| &e.world)),
+        array(parked.iter().map(|row| &row.inbox)),
+        array(parked.iter().map(|row| row.due_at)),
+        array(all().map(parlor_model::Envelope::kind)),
+        array(all().map(|e| e.conversation)),
+        array(all().map(|e| &e.recipient)),
+        array(all().map(|e| e.time)),
+        array(all().map(|e| e.traceparent.to_string())),
+        array(all().map(envelope_data)),
+    )
 }
 
 /// $31 to $35.
-fn bind_bundles<'q>(query: Query<'q>, outbox: &'q OutboxPart) -> Query<'q> {
+fn bind_bundles<'q>(query: Query<'q>, outbox: &OutboxPart) -> Query<'q> {
     let bundles = &outbox.bundles;
-    query
-        .bind(bundles.iter().map(|b| b.world.as_str()).bind_iter())
-        .bind(bundles.iter().map(|b| b.due_at).bind_iter())
-        .bind(bundles.iter().map(|b| b.ids.len() as i64).bind_iter())
-        .bind(bundles.iter().map(|b| b.rows.as_str()).bind_iter())
-        .bind(&outbox.taken.emptied)
+    bind!(
+        query,
+        array(bundles.iter().map(|b| &b.world)),
+        array(bundles.iter().map(|b| b.due_at)),
+        array(bundles.iter().map(|b| b.ids.len() as i64)),
+        array(bundles.iter().map(|b| &b.rows)),
+        array(&outbox.taken.emptied),
+    )
 }

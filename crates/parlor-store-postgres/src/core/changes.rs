@@ -1,6 +1,7 @@
 //! The log of changes: messages and happenings in (xact, seq) order, up to the point where a running transaction
 //! could still add entries.
 
+use crate::parameter::query;
 use crate::row::{count, message, message_columns, pace_from_micros, slug, strange};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -50,16 +51,13 @@ SELECT xact::text::bigint, seq FROM (
 #[async_trait]
 impl Changes for PostgresStore {
     async fn changes(&self, after: Cursor, limit: u32) -> PortResult<Vec<Change>> {
-        let list = sqlx::query(CHANGES_SQL)
-            .bind(after.major.to_string())
-            .bind(after.minor)
-            .bind(i64::from(limit));
+        let list = query!(CHANGES_SQL, after.major.to_string(), after.minor, limit);
         self.rows("can't read the log of changes", list, change)
             .await
     }
 
     async fn latest_change(&self) -> PortResult<Cursor> {
-        let find = sqlx::query(LATEST_SQL);
+        let find = query!(LATEST_SQL);
         let latest = self.row("can't read the end of the log of changes", find, cursor);
         Ok(latest.await?.unwrap_or(Cursor::START))
     }

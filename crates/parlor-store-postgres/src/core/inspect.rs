@@ -1,7 +1,8 @@
 //! Queries for operators: one message with its timings, and overall counts.
 
 use crate::connection::TimedConnection;
-use crate::row::{message, message_columns, names, slug};
+use crate::parameter::{array, query};
+use crate::row::{first, first_slug, message, message_columns, names, tuple};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::{ConversationId, LatencyBreakdown, MessageId, Slug};
@@ -9,9 +10,8 @@ use parlor_ports::PortResult;
 use parlor_ports::inspect::{
     AnswerTiming, COUNTED_MAX, Inspection, InspectionResult, NEWEST_SEARCHED, StoreCounts,
 };
-use sqlx::postgres::{PgBindIterExt, PgRow};
+use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
-use uuid::Uuid;
 
 /// Finds a message's conversation by searching the newest messages.
 const AMONG_NEWEST_SQL: &str = "
@@ -75,25 +75,20 @@ impl Inspection for PostgresStore {
     }
 
     async fn tally(&self, worlds: &[Slug]) -> PortResult<StoreCounts> {
-        self.with_connection("can't count what there is", |mut connection| async move {
-            let counts: (i64, i64) = sqlx::query_as(TALLY_SQL)
-                .bind(worlds.iter().map(Slug::as_str).bind_iter())
-                .bind(i64::from(COUNTED_MAX))
-                .fetch_one(&mut *connection)
-                .await?;
-            let count = |n: i64| u32::try_from(n).unwrap_or(COUNTED_MAX);
-            Ok(StoreCounts {
-                active: count(counts.0),
-                conversations: count(counts.1),
-            })
+        let find = query!(TALLY_SQL, array(worlds), COUNTED_MAX);
+        let (active, all) = self
+            .one_row("can't count what there is", find, tuple)
+            .await?;
+        let count = |n: i64| u32::try_from(n).unwrap_or(COUNTED_MAX);
+        Ok(StoreCounts {
+            active: count(active),
+            conversations: count(all),
         })
-        .await
     }
 
     async fn worlds(&self) -> PortResult<Vec<Slug>> {
-        let list = sqlx::query(WORLDS_SQL);
-        self.rows("can't list the worlds", list, |row| slug(row.try_get(0)?))
-            .await
+        let list = query!(WORLDS_SQL);
+        self.rows("can't list the worlds", list, first_slug).await
     }
 }
 
@@ -105,32 +100,23 @@ async fn look_into(
     let conversation = match within {
         Some(conversation) => Some(conversation.0),
         None => {
-            sqlx::query_scalar::<_, Uuid>(AMONG_NEWEST_SQL)
-                .bind(id.0)
-                .bind(i64::from(NEWEST_SEARCHED))
-                .fetch_optional(&mut *connection)
-                .await?
+            let find = query!(AMONG_NEWEST_SQL, id, NEWEST_SEARCHED);
+            connection.row(find, first).await?
         }
     };
     let Some(conversation) = conversation else {
         return Ok(None);
     };
-    let row = sqlx::query(ONE_SQL)
-        .bind(conversation)
-        .bind(id.0)
-        .fetch_optional(&mut *connection)
-        .await?;
+    let find = query!(ONE_SQL, conversation, id);
+    let row = find.fetch_optional(&mut *connection).await?;
     let Some(row) = row else { return Ok(None) };
-    let next = sqlx::query(NEXT_SQL)
-        .bind(conversation)
-        .bind(row.try_get::<i64, _>(2)?)
-        .fetch_optional(connection)
-        .await?;
+    let find = query!(NEXT_SQL, conversation, row.try_get::<i64, _>(2)?);
+    let next = connection.row(find, answer).await?;
     Ok(Some(InspectionResult {
         message: message(&row, ONE_MESSAGE)?,
         audience: names(&row, 0)?,
         latency: latency(&row, 1)?,
-        next: next.as_ref().map(answer).transpose()?,
+        next,
     }))
 }
 

@@ -1,8 +1,9 @@
 //! Read queries for conversations and messages.
 
 use crate::connection::TimedConnection;
+use crate::parameter::query;
 use crate::row::{
-    CONVERSATION_COLUMNS, conversation, conversation_columns, message, message_columns,
+    CONVERSATION_COLUMNS, conversation, conversation_columns, first, message, message_columns,
 };
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -10,6 +11,7 @@ use parlor_model::{Conversation, ConversationId, Message, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::store::{CONVERSATIONS_SEARCHED, ConversationFilter, Library, MessageCursor};
+use parlor_ports::stored_enum::StoredEnum;
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Postgres, QueryBuilder, Row};
 
@@ -68,7 +70,7 @@ ORDER BY position DESC LIMIT 1";
 #[async_trait]
 impl Library for PostgresStore {
     async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>> {
-        let find = sqlx::query(CONVERSATION_SQL).bind(id.0);
+        let find = query!(CONVERSATION_SQL, id);
         self.row("can't read a conversation", find, |row| {
             conversation(row, 0)
         })
@@ -103,12 +105,8 @@ impl Library for PostgresStore {
         const WHAT: &str = "can't list the messages of a conversation";
         self.with_connection(WHAT, |mut connection| async move {
             let position = position(&mut connection, conversation, after).await?;
-            let rows = sqlx::query(MESSAGES_SQL)
-                .bind(conversation.0)
-                .bind(position)
-                .bind(one_more(limit))
-                .fetch_all(&mut *connection)
-                .await?;
+            let list = query!(MESSAGES_SQL, conversation, position, one_more(limit));
+            let rows = list.fetch_all(&mut *connection).await?;
             page(&rows, limit, message)
         })
         .await
@@ -122,12 +120,9 @@ impl Library for PostgresStore {
     ) -> PortResult<Page<Message>> {
         const WHAT: &str = "can't list the messages of a world";
         self.with_connection(WHAT, |mut connection| async move {
-            let rows = sqlx::query(WORLD_MESSAGES_SQL)
-                .bind(world.as_str())
-                .bind(after.map_or(i64::MAX, |cursor| cursor.minor))
-                .bind(one_more(limit))
-                .fetch_all(&mut *connection)
-                .await?;
+            let before = after.map_or(i64::MAX, |cursor| cursor.minor);
+            let list = query!(WORLD_MESSAGES_SQL, world, before, one_more(limit));
+            let rows = list.fetch_all(&mut *connection).await?;
             page(&rows, limit, message)
         })
         .await
@@ -157,9 +152,7 @@ fn conversations_query(
         None => &mut query,
     };
     if let Some(kind) = filter.kind {
-        query
-            .push(" AND c.kind = ")
-            .push_bind(crate::row::conversation_kind_text(kind));
+        query.push(" AND c.kind = ").push_bind(kind.word());
     }
     if let Some(parent) = filter.parent {
         query.push(" AND c.parent_id = ").push_bind(parent.0);
@@ -225,15 +218,10 @@ async fn position(
     let query = match after {
         MessageCursor::Start => return Ok(0),
         MessageCursor::Cursor(cursor) => return Ok(cursor.minor),
-        MessageCursor::Order(order) => sqlx::query_scalar(POSITION_OF_ORDER_SQL)
-            .bind(conversation.0)
-            .bind(i64::from(order)),
-        MessageCursor::Message(id) => sqlx::query_scalar(POSITION_OF_MESSAGE_SQL)
-            .bind(conversation.0)
-            .bind(id.0),
+        MessageCursor::Order(order) => query!(POSITION_OF_ORDER_SQL, conversation, order),
+        MessageCursor::Message(id) => query!(POSITION_OF_MESSAGE_SQL, conversation, id),
     };
-    let found: Option<i64> = query.fetch_optional(connection).await?;
-    Ok(found.unwrap_or(0))
+    Ok(connection.row(query, first).await?.unwrap_or(0))
 }
 
 /// Fetching one extra row shows whether there is another page.

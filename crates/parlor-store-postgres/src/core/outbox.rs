@@ -2,7 +2,8 @@
 
 use crate::bundle::{ClearingRows, PackedRow};
 use crate::connection::TimedConnection;
-use crate::row::{first, message, message_columns, slug, strange};
+use crate::parameter::{array, query};
+use crate::row::{envelope_data, first, message, message_columns, slug, strange, tuple};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -12,7 +13,7 @@ use parlor_ports::PortResult;
 use parlor_ports::bus::DeadLetter;
 use parlor_ports::store::{AbandonedFilter, OutboxStore};
 use serde::{Deserialize, Serialize};
-use sqlx::postgres::{PgBindIterExt, PgRow};
+use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use sqlx::{Error, Row};
 use std::collections::{BTreeMap, HashMap};
@@ -90,6 +91,9 @@ ON CONFLICT (world, id) DO UPDATE SET inbox = excluded.inbox, reason = excluded.
     put_at = excluded.put_at, headers = excluded.headers, body = excluded.body,
     sendable = coalesce(excluded.sendable, dead_letters.sendable)";
 
+const LETTERS_SQL: &str = "SELECT id, world, inbox, reason, put_at, headers, body FROM dead_letters
+             WHERE world = $1 ORDER BY put_at, id LIMIT $2";
+
 /// $3: only letters that can be sent again.
 const TAKE_LETTERS_SQL: &str = "
 DELETE FROM dead_letters
@@ -127,12 +131,14 @@ impl OutboxStore for PostgresStore {
         if let Some(abandoned) = abandoned {
             self.unpack(worlds, abandoned).await?;
         }
-        let take = sqlx::query(TAKE_SQL)
-            .bind(worlds.iter().map(Slug::as_str).bind_iter())
-            .bind(now)
-            .bind(abandoned.map(|rows| rows.taken_before))
-            .bind(i64::from(limit))
-            .bind(abandoned.map(|rows| rows.due_before));
+        let take = query!(
+            TAKE_SQL,
+            array(worlds),
+            now,
+            abandoned.map(|rows| rows.taken_before),
+            limit,
+            abandoned.map(|rows| rows.due_before),
+        );
         let mut taken = self.rows(WHAT, take, outbox_row).await?;
         taken.sort_by_key(|row| (row.due_at, row.envelope.id));
         Ok(taken)
@@ -146,21 +152,14 @@ impl OutboxStore for PostgresStore {
         let cleared = if taken.emptied.is_empty() && taken.others.is_empty() {
             Ok(())
         } else {
-            self.clear(&taken).await
+            let clear = query!(CLEAR_SQL, array(&taken.others), array(&taken.emptied));
+            self.execute("can't clear the outbox", clear).await
         };
-        if let Err(error) = cleared {
-            self.bundles.restore(taken);
-            return Err(error);
-        }
-        let left_over = self.bundles.confirm(taken);
-        if left_over.is_empty() {
-            return Ok(());
-        }
-        self.delete_bundles(&left_over).await
+        self.end_clearing(taken, cleared).await
     }
 
     async fn outbox_depth(&self, worlds: &[Slug]) -> PortResult<u64> {
-        let depth = sqlx::query(DEPTH_SQL).bind(worlds.iter().map(Slug::as_str).bind_iter());
+        let depth = query!(DEPTH_SQL, array(worlds));
         let count: i64 = self.one_row("can't count the outbox", depth, first).await?;
         let done_with = self.bundles.done_with(worlds);
         Ok(count.unsigned_abs().saturating_sub(done_with))
@@ -169,36 +168,26 @@ impl OutboxStore for PostgresStore {
     async fn keep_dead_letter(&self, letter: DeadLetter, row: Option<OutboxRow>) -> PortResult<()> {
         let id = row.as_ref().map(|row| row.envelope.id);
         let taken = self.bundles.take(std::iter::empty(), id.into_iter());
-        let keep = sqlx::query(KEEP_LETTER_SQL)
-            .bind(letter.world.as_str())
-            .bind(&letter.id)
-            .bind(&letter.inbox)
+        let keep = query!(
+            KEEP_LETTER_SQL,
+            &letter.world,
+            &letter.id,
+            &letter.inbox,
             // A foreign message may contain NULs, which PostgreSQL rejects. It is only kept for people to read.
-            .bind(letter.reason.replace('\0', "\u{fffd}"))
-            .bind(letter.at)
-            .bind(Json(&letter.headers))
-            .bind(letter.body.replace('\0', "\u{fffd}"))
-            .bind(row.as_ref().map(|row| Json(sendable(row))))
-            .bind(id.map(|id| id.0))
-            .bind(&taken.emptied);
-        if let Err(error) = self.execute("can't keep a dead letter", keep).await {
-            self.bundles.restore(taken);
-            return Err(error);
-        }
-        let left_over = self.bundles.confirm(taken);
-        if left_over.is_empty() {
-            return Ok(());
-        }
-        self.delete_bundles(&left_over).await
+            letter.reason.replace('\0', "\u{fffd}"),
+            letter.at,
+            Json(&letter.headers),
+            letter.body.replace('\0', "\u{fffd}"),
+            row.as_ref().map(|row| Json(sendable(row))),
+            id,
+            array(&taken.emptied),
+        );
+        let kept = self.execute("can't keep a dead letter", keep).await;
+        self.end_clearing(taken, kept).await
     }
 
     async fn dead_letters(&self, world: &Slug, limit: u32) -> PortResult<Vec<DeadLetter>> {
-        let list = sqlx::query(
-            "SELECT id, world, inbox, reason, put_at, headers, body FROM dead_letters
-             WHERE world = $1 ORDER BY put_at, id LIMIT $2",
-        )
-        .bind(world.as_str())
-        .bind(i64::from(limit));
+        let list = query!(LETTERS_SQL, world, limit);
         self.rows("can't list dead letters", list, dead_letter)
             .await
     }
@@ -210,39 +199,39 @@ impl OutboxStore for PostgresStore {
         replay: bool,
         now: DateTime<Utc>,
     ) -> PortResult<u64> {
-        self.with_transaction(
-            "can't take out dead letters",
-            |mut transaction| async move {
-                let taken: Vec<Option<Json<Sendable>>> = sqlx::query_scalar(TAKE_LETTERS_SQL)
-                    .bind(world.as_str())
-                    .bind(ids)
-                    .bind(replay)
-                    .fetch_all(&mut *transaction)
-                    .await?;
-                if replay {
-                    for Json(sendable) in taken.iter().flatten() {
-                        park(&mut transaction, sendable, now).await?;
-                    }
+        const WHAT: &str = "can't remove dead letters";
+        self.with_transaction(WHAT, |mut transaction| async move {
+            let list = query!(TAKE_LETTERS_SQL, world, array(ids), replay);
+            let taken: Vec<Option<Json<Sendable>>> = transaction.rows(list, first).await?;
+            if replay {
+                for Json(sendable) in taken.iter().flatten() {
+                    park(&mut transaction, sendable, now).await?;
                 }
-                transaction.commit().await?;
-                Ok(taken.len() as u64)
-            },
-        )
+            }
+            transaction.commit().await?;
+            Ok(taken.len() as u64)
+        })
         .await
     }
 }
 
 impl PostgresStore {
-    async fn clear(&self, taken: &ClearingRows) -> PortResult<()> {
-        let clear = sqlx::query(CLEAR_SQL)
-            .bind(taken.others.iter().map(|id| id.0).bind_iter())
-            .bind(&taken.emptied);
-        self.execute("can't clear the outbox", clear).await
+    /// Updates the bundles once the statement that cleared these rows has ended.
+    async fn end_clearing(&self, taken: ClearingRows, cleared: PortResult<()>) -> PortResult<()> {
+        if cleared.is_err() {
+            self.bundles.restore(taken);
+            return cleared;
+        }
+        let left_over = self.bundles.confirm(taken);
+        if left_over.is_empty() {
+            return Ok(());
+        }
+        self.delete_bundles(&left_over).await
     }
 
     /// Deletes bundles that are empty.
     pub(crate) async fn delete_bundles(&self, ids: &[i64]) -> PortResult<()> {
-        let delete = sqlx::query(DELETE_BUNDLES_SQL).bind(ids);
+        let delete = query!(DELETE_BUNDLES_SQL, array(ids));
         self.execute("can't delete what was sent", delete).await
     }
 
@@ -250,14 +239,15 @@ impl PostgresStore {
     async fn unpack(&self, worlds: &[Slug], abandoned: AbandonedFilter) -> PortResult<()> {
         const WHAT: &str = "can't unpack what another process had in hand";
         self.with_transaction(WHAT, |mut transaction| async move {
+            let list = query!(
+                ABANDONED_BUNDLES_SQL,
+                array(worlds),
+                abandoned.taken_before,
+                abandoned.due_before,
+                BUNDLES_MAX,
+            );
             let bundles: Vec<(i64, String, DateTime<Utc>, String)> =
-                sqlx::query_as(ABANDONED_BUNDLES_SQL)
-                    .bind(worlds.iter().map(Slug::as_str).bind_iter())
-                    .bind(abandoned.taken_before)
-                    .bind(abandoned.due_before)
-                    .bind(BUNDLES_MAX)
-                    .fetch_all(&mut *transaction)
-                    .await?;
+                transaction.rows(list, tuple).await?;
             if bundles.is_empty() {
                 return transaction.rollback().await;
             }
@@ -268,10 +258,8 @@ impl PostgresStore {
                 packed.retain(|row| !self.bundles.is_done(*id, row.id));
                 put_in_outbox(&mut transaction, world, *taken_at, &packed).await?;
             }
-            sqlx::query(DELETE_BUNDLES_SQL)
-                .bind(&ids)
-                .execute(&mut *transaction)
-                .await?;
+            let delete = query!(DELETE_BUNDLES_SQL, array(&ids));
+            transaction.run(delete).await?;
             transaction.commit().await?;
             self.bundles.forget(&ids);
             Ok(())
@@ -292,21 +280,21 @@ async fn put_in_outbox(
         .filter_map(|row| Some((row, row.data(&messages)?)))
         .collect();
     let all = || rows.iter().map(|(row, _)| row);
-    sqlx::query(UNPACK_SQL)
-        .bind(taken_at)
-        .bind(world)
-        .bind(all().map(|row| row.id.0).bind_iter())
-        .bind(all().map(|row| row.inbox.as_str()).bind_iter())
-        .bind(all().map(|row| row.due_at).bind_iter())
-        .bind(all().map(|row| row.kind.as_str()).bind_iter())
-        .bind(all().map(|row| row.conversation.0).bind_iter())
-        .bind(all().map(|row| row.recipient.as_str()).bind_iter())
-        .bind(all().map(|row| row.time).bind_iter())
-        .bind(all().map(|row| row.traceparent.as_str()).bind_iter())
-        .bind(rows.iter().map(|(_, data)| data.as_str()).bind_iter())
-        .execute(connection)
-        .await?;
-    Ok(())
+    let unpack = query!(
+        UNPACK_SQL,
+        taken_at,
+        world,
+        array(all().map(|row| row.id)),
+        array(all().map(|row| &row.inbox)),
+        array(all().map(|row| row.due_at)),
+        array(all().map(|row| &row.kind)),
+        array(all().map(|row| row.conversation)),
+        array(all().map(|row| &row.recipient)),
+        array(all().map(|row| row.time)),
+        array(all().map(|row| &row.traceparent)),
+        array(rows.iter().map(|(_, data)| data)),
+    );
+    connection.run(unpack).await.map(drop)
 }
 
 /// Loads the messages that a bundle's rows refer to.
@@ -318,19 +306,13 @@ async fn messages_of(
         .iter()
         .filter_map(|row| Some((row.conversation.0, row.message?.0)))
         .collect();
-    let rows = sqlx::query(MESSAGES_SQL)
-        .bind(
-            named
-                .iter()
-                .map(|(conversation, _)| *conversation)
-                .bind_iter(),
-        )
-        .bind(named.iter().map(|(_, message)| *message).bind_iter())
-        .fetch_all(connection)
-        .await?;
-    rows.iter()
-        .map(|row| message(row, 0).map(|message| (message.id, message)))
-        .collect()
+    let list = query!(
+        MESSAGES_SQL,
+        array(named.iter().map(|(conversation, _)| *conversation)),
+        array(named.iter().map(|(_, message)| *message)),
+    );
+    let found = connection.rows(list, |row| message(row, 0)).await?;
+    Ok(found.into_iter().map(|m| (m.id, m)).collect())
 }
 
 async fn park(
@@ -339,20 +321,20 @@ async fn park(
     now: DateTime<Utc>,
 ) -> Result<(), Error> {
     let envelope = envelope_of(sendable)?;
-    sqlx::query(PARK_SQL)
-        .bind(envelope.id.0)
-        .bind(envelope.world.as_str())
-        .bind(&sendable.inbox)
-        .bind(now)
-        .bind(envelope.kind())
-        .bind(envelope.conversation.0)
-        .bind(envelope.recipient.as_str())
-        .bind(envelope.time)
-        .bind(envelope.traceparent.to_string())
-        .bind(&sendable.data)
-        .execute(connection)
-        .await?;
-    Ok(())
+    let park = query!(
+        PARK_SQL,
+        envelope.id,
+        &envelope.world,
+        &sendable.inbox,
+        now,
+        envelope.kind(),
+        envelope.conversation,
+        &envelope.recipient,
+        envelope.time,
+        envelope.traceparent.to_string(),
+        &sendable.data,
+    );
+    connection.run(park).await.map(drop)
 }
 
 fn sendable(row: &OutboxRow) -> Sendable {
@@ -363,11 +345,10 @@ fn sendable(row: &OutboxRow) -> Sendable {
         .map(|(name, value)| (name.to_owned(), value))
         .collect();
     attributes.insert("traceparent".to_owned(), envelope.traceparent.to_string());
-    let data = String::from_utf8(envelope.record()).expect("serde_json writes UTF-8");
     Sendable {
         inbox: row.inbox.clone(),
         attributes,
-        data,
+        data: envelope_data(envelope),
     }
 }
 

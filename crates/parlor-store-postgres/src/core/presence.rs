@@ -1,11 +1,13 @@
 //! Status reports from roles: a handful of rows, each written once a second.
 
+use crate::parameter::{array, query};
+use crate::row::{json_text, tuple};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
 use parlor_ports::presence::{DesiredState, FORGOTTEN_AFTER, Presence, RoleRecord, RoleReport};
-use sqlx::postgres::{PgBindIterExt, PgRow};
+use sqlx::postgres::PgRow;
 use sqlx::types::Json;
 use sqlx::{Error, Row};
 use std::collections::HashMap;
@@ -38,17 +40,19 @@ ORDER BY began_at, id LIMIT $1";
 #[async_trait]
 impl Presence for PostgresStore {
     async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()> {
-        let beat = sqlx::query(BEAT_SQL)
-            .bind(id)
-            .bind(Json(report))
-            .bind(report.started_at)
-            .bind(now)
-            .bind(now - FORGOTTEN_AFTER);
+        let beat = query!(
+            BEAT_SQL,
+            id,
+            Json(report),
+            report.started_at,
+            now,
+            now - FORGOTTEN_AFTER,
+        );
         self.execute("can't keep what a role tells", beat).await
     }
 
     async fn leave(&self, id: Uuid) -> PortResult<()> {
-        let leave = sqlx::query(LEAVE_SQL).bind(id);
+        let leave = query!(LEAVE_SQL, id);
         self.execute("can't let a role leave", leave).await
     }
 
@@ -57,37 +61,32 @@ impl Presence for PostgresStore {
         roles: &[(Uuid, RoleReport)],
         now: DateTime<Utc>,
     ) -> PortResult<Vec<DesiredState>> {
-        self.with_connection("can't look after roles", |mut connection| async move {
-            let reports = roles.iter().map(|(_, report)| encode(report));
-            let began = roles.iter().map(|(_, report)| report.started_at);
-            let rows = sqlx::query_as::<_, (Uuid, bool)>(LOOK_AFTER_SQL)
-                .bind(roles.iter().map(|(id, _)| *id).bind_iter())
-                .bind(reports.bind_iter())
-                .bind(began.bind_iter())
-                .bind(now)
-                .fetch_all(&mut *connection)
-                .await?;
-            let stopped: HashMap<_, _> = rows.into_iter().collect();
-            let of = |id| DesiredState::stopped_if(stopped.get(id).copied().unwrap_or_default());
-            Ok(roles.iter().map(|(id, _)| of(id)).collect())
-        })
-        .await
+        let ids = array(roles.iter().map(|(id, _)| id));
+        let reports = array(roles.iter().map(|(_, report)| json_text(report)));
+        let began = array(roles.iter().map(|(_, report)| report.started_at));
+        let keep = query!(LOOK_AFTER_SQL, ids, reports, began, now);
+        let rows: Vec<(Uuid, bool)> = self.rows("can't look after roles", keep, tuple).await?;
+        let stopped: HashMap<_, _> = rows.into_iter().collect();
+        let of = |id| DesiredState::stopped_if(stopped.get(id).copied().unwrap_or_default());
+        Ok(roles.iter().map(|(id, _)| of(id)).collect())
     }
 
     async fn give_up(&self, ids: &[Uuid]) -> PortResult<()> {
-        let forget = sqlx::query("DELETE FROM presence WHERE id = ANY ($1)").bind(ids);
+        let forget = query!("DELETE FROM presence WHERE id = ANY ($1)", array(ids));
         self.execute("can't forget roles", forget).await
     }
 
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>> {
-        let list = sqlx::query(ROLES_SQL).bind(i64::from(limit));
+        let list = query!(ROLES_SQL, limit);
         self.rows("can't list roles", list, record).await
     }
 
     async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
-        let want = sqlx::query("UPDATE presence SET stopped = $2 WHERE id = $1")
-            .bind(id)
-            .bind(wanted == DesiredState::Stopped);
+        let want = query!(
+            "UPDATE presence SET stopped = $2 WHERE id = $1",
+            id,
+            wanted == DesiredState::Stopped,
+        );
         self.changed("can't keep what is wanted of a role", want)
             .await
     }
@@ -103,8 +102,4 @@ fn record(row: &PgRow) -> Result<RoleRecord, Error> {
         supervised_at: row.try_get(4)?,
         wanted: DesiredState::stopped_if(row.try_get(5)?),
     })
-}
-
-fn encode(report: &RoleReport) -> String {
-    serde_json::to_string(report).expect("a report has only string keys and nothing that fails")
 }

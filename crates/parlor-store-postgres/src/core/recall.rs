@@ -2,7 +2,8 @@
 
 use crate::connection::TimedConnection;
 use crate::core::words::{self, IndexHit};
-use crate::row::{conversation, conversation_columns, message, message_columns};
+use crate::parameter::{array, query};
+use crate::row::{conversation, conversation_columns, first, message, message_columns};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -11,7 +12,7 @@ use parlor_model::recall::{
     CANDIDATES_MAX, COMMON_LINES, QueryWord, Reminder, Scale, Volume, telling,
 };
 use parlor_model::words::world_mark;
-use parlor_model::{Conversation, ConversationId, Message, Slug};
+use parlor_model::{Message, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::recall::{
@@ -20,7 +21,6 @@ use parlor_ports::recall::{
 };
 use parlor_ports::store::{SceneRecord, SceneRequest};
 use sqlx::Error;
-use sqlx::postgres::PgBindIterExt;
 use std::collections::HashMap;
 
 /// Maximum number of lines that a search for common words scans, across all its worlds.
@@ -36,6 +36,9 @@ const LATELY_SQL: &str = concat!(
     ) m
     WHERE $3 = ANY (m.audience) ORDER BY m.seq DESC LIMIT $4"
 );
+
+const LATEST_SQL: &str =
+    "SELECT coalesce((SELECT seq FROM line_words ORDER BY seq DESC LIMIT 1), 0)";
 
 const CONVERSATIONS_SQL: &str = concat!(
     "SELECT ",
@@ -56,11 +59,9 @@ impl Recall for PostgresStore {
     }
 
     async fn unindexed_since(&self) -> PortResult<Option<DateTime<Utc>>> {
-        const WHAT: &str = "can't look how far words are indexed";
-        self.with_connection(WHAT, |mut connection| async move {
-            words::unindexed_since(&mut connection).await
-        })
-        .await
+        let find = query!(words::UNINDEXED_SINCE_SQL);
+        self.row("can't look how far words are indexed", find, first)
+            .await
     }
 
     async fn search(
@@ -85,11 +86,7 @@ impl Recall for PostgresStore {
     }
 
     async fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> PortResult<Vec<Message>> {
-        let list = sqlx::query(LATELY_SQL)
-            .bind(world.as_str())
-            .bind(i64::from(LATELY))
-            .bind(name)
-            .bind(i64::from(limit));
+        let list = query!(LATELY_SQL, world, LATELY, name, limit);
         self.rows("can't read what somebody witnessed", list, |row| {
             message(row, 0)
         })
@@ -189,7 +186,10 @@ async fn search(
     }
     let end = match after {
         Some(cursor) => cursor.minor,
-        None => latest(connection).await?.saturating_add(1),
+        None => {
+            let latest: i64 = connection.one_row(query!(LATEST_SQL), first).await?;
+            latest.saturating_add(1)
+        }
     };
     let most = match question.sort {
         Sort::Newest => limit.saturating_add(1),
@@ -201,12 +201,6 @@ async fn search(
         Sort::Best => best_page(hits, (&asked, volume), after, end, limit),
     };
     found(connection, page).await
-}
-
-async fn latest(connection: &mut TimedConnection) -> Result<i64, Error> {
-    sqlx::query_scalar("SELECT coalesce((SELECT seq FROM line_words ORDER BY seq DESC LIMIT 1), 0)")
-        .fetch_one(connection)
-        .await
 }
 
 /// Finds lines before `end`, newest first. Also returns the position the scan went down to.
@@ -275,14 +269,9 @@ async fn found(
     page: Page<Message>,
 ) -> Result<Page<SearchResult>, Error> {
     let ids = page.items.iter().map(|message| message.conversation_id.0);
-    let rows = sqlx::query(CONVERSATIONS_SQL)
-        .bind(ids.bind_iter())
-        .fetch_all(connection)
-        .await?;
-    let conversations: HashMap<ConversationId, Conversation> = rows
-        .iter()
-        .map(|row| conversation(row, 0).map(|c| (c.id, c)))
-        .collect::<Result<_, _>>()?;
+    let list = query!(CONVERSATIONS_SQL, array(ids));
+    let found = connection.rows(list, |row| conversation(row, 0)).await?;
+    let conversations: HashMap<_, _> = found.into_iter().map(|c| (c.id, c)).collect();
     let items = page.items.into_iter().filter_map(|message| {
         let conversation = conversations.get(&message.conversation_id)?.clone();
         Some(SearchResult {

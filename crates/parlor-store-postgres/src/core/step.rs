@@ -6,9 +6,10 @@ use crate::core::arrivals::{self, Arrivals};
 use crate::core::batch::{self, CHANGES_MAX, OutboxPart, WriteResult};
 use crate::core::recall;
 use crate::ledger::{Ledger, LedgerEntry, OrphanMessage};
+use crate::parameter::{array, query};
 use crate::row::{
-    CONVERSATION_COLUMNS, conversation, conversation_columns, conversation_status, count, message,
-    message_columns, pace_from_micros,
+    CONVERSATION_COLUMNS, conversation, conversation_columns, count, first, message,
+    message_columns, ordinal, pace_from_micros, word,
 };
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -16,7 +17,7 @@ use parlor_model::world::Pace;
 use parlor_model::{Conversation, ConversationId, Effects, EventId, Guard, MessageId};
 use parlor_ports::store::{CommitOutcome, SceneRecord, SceneRequest, StepStore};
 use parlor_ports::{PortError, PortResult};
-use sqlx::postgres::{PgBindIterExt, PgRow};
+use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
@@ -25,6 +26,7 @@ use uuid::Uuid;
 /// Attempts at a commit, which restarts if another process opened the same conversation first.
 const TRIES_MAX: usize = 5;
 const SCENES: &str = "can't load scenes";
+const CONTENDED: &str = "other processes keep opening the same conversations";
 const COMMIT: &str = "can't commit";
 
 /// One row per request and remembered message, newest first. The requested message is included even if the viewer
@@ -129,10 +131,7 @@ impl StepStore for PostgresStore {
                 return Ok(outcomes);
             }
         }
-        Err(PortError::retryable(
-            COMMIT,
-            "other processes keep opening the same conversations",
-        ))
+        Err(PortError::retryable(COMMIT, CONTENDED))
     }
 }
 
@@ -151,12 +150,9 @@ impl PostgresStore {
         let ids = recalled
             .iter()
             .map(|r| r.as_ref().map(|r| r.conversation.id.0));
-        let rows = sqlx::query(STATE_SQL)
-            .bind(ids.bind_iter())
-            .fetch_all(connection)
-            .await?;
+        let rows = query!(STATE_SQL, array(ids)).fetch_all(connection).await?;
         for row in &rows {
-            let n = usize::try_from(row.try_get::<i64, _>(0)? - 1).unwrap_or(usize::MAX);
+            let n = ordinal(row)?;
             let (Some(slot), Some(cached)) = (
                 records.get_mut(n),
                 recalled.get_mut(n).and_then(Option::take),
@@ -166,7 +162,7 @@ impl PostgresStore {
             if row.try_get::<i64, _>(1)? == cached.position {
                 *slot = Some(SceneRecord {
                     conversation: Arc::new(Conversation {
-                        status: conversation_status(row.try_get(2)?)?,
+                        status: word(row.try_get(2)?)?,
                         exchanges: count(row.try_get(3)?)?,
                         ended_at: row.try_get(4)?,
                         ..cached.conversation
@@ -276,10 +272,7 @@ impl PostgresStore {
                 return Ok(outcomes);
             }
         }
-        Err(PortError::retryable(
-            COMMIT,
-            "other processes keep opening the same conversations",
-        ))
+        Err(PortError::retryable(COMMIT, CONTENDED))
     }
 
     /// Writes `steps` in a transaction and commits it; `wrote` says whether the transaction already has writes.
@@ -430,18 +423,13 @@ pub(crate) async fn lock(
     connection: &mut TimedConnection,
     ids: &BTreeSet<Uuid>,
 ) -> Result<Vec<LedgerEntry>, Error> {
-    let rows = sqlx::query(LOCK_SQL)
-        .bind(ids.iter().bind_iter())
-        .fetch_all(connection)
-        .await?;
     let at = CONVERSATION_COLUMNS;
-    rows.iter()
-        .map(|row| {
-            let counters = (row.try_get(at)?, row.try_get(at + 1)?);
-            let span = (row.try_get(at + 2)?, row.try_get(at + 3)?);
-            Ok(LedgerEntry::new(conversation(row, 0)?, counters, span))
-        })
-        .collect()
+    let entry = |row: &PgRow| {
+        let counters = (row.try_get(at)?, row.try_get(at + 1)?);
+        let span = (row.try_get(at + 2)?, row.try_get(at + 3)?);
+        Ok(LedgerEntry::new(conversation(row, 0)?, counters, span))
+    };
+    connection.rows(query!(LOCK_SQL, array(ids)), entry).await
 }
 
 /// Finds the already stored messages among those whose guard can't detect a redelivery. Runs after locking, so that
@@ -469,28 +457,13 @@ async fn present(
     ];
     for (sql, asked) in kinds {
         if !asked.is_empty() {
-            let found = find_present(connection, sql, &asked).await?;
+            let conversations = array(asked.iter().map(|(conversation, _)| *conversation));
+            let find = query!(sql, conversations, array(asked.iter().map(|(_, id)| *id)));
+            let found = connection.rows(find, first).await?;
             present.extend(found.into_iter().map(MessageId));
         }
     }
     Ok(present)
-}
-
-async fn find_present(
-    connection: &mut TimedConnection,
-    sql: &'static str,
-    asked: &[(ConversationId, MessageId)],
-) -> Result<Vec<Uuid>, Error> {
-    sqlx::query_scalar(sql)
-        .bind(
-            asked
-                .iter()
-                .map(|(conversation, _)| conversation.0)
-                .bind_iter(),
-        )
-        .bind(asked.iter().map(|(_, message)| message.0).bind_iter())
-        .fetch_all(connection)
-        .await
 }
 
 fn apply_steps<'a>(
@@ -519,18 +492,14 @@ async fn read_scenes(
     connection: &mut TimedConnection,
     requests: &[SceneRequest],
 ) -> Result<Vec<Option<SceneRecord>>, Error> {
-    let rows = sqlx::query(SCENES_SQL)
-        .bind(requests.iter().map(|r| r.conversation.0).bind_iter())
-        .bind(
-            requests
-                .iter()
-                .map(|r| r.message.map(|id| id.0))
-                .bind_iter(),
-        )
-        .bind(requests.iter().map(|r| r.viewer.as_str()).bind_iter())
-        .bind(requests.iter().map(|r| i64::from(r.window)).bind_iter())
-        .fetch_all(connection)
-        .await?;
+    let list = query!(
+        SCENES_SQL,
+        array(requests.iter().map(|r| r.conversation)),
+        array(requests.iter().map(|r| r.message)),
+        array(requests.iter().map(|r| &r.viewer)),
+        array(requests.iter().map(|r| r.window)),
+    );
+    let rows = list.fetch_all(connection).await?;
     gather(requests, &rows)
 }
 
@@ -544,7 +513,7 @@ fn pace(row: &PgRow, column: usize) -> Result<Option<Pace>, Error> {
 fn gather(requests: &[SceneRequest], rows: &[PgRow]) -> Result<Vec<Option<SceneRecord>>, Error> {
     let mut records: Vec<Option<SceneRecord>> = vec![None; requests.len()];
     for row in rows {
-        let index = usize::try_from(row.try_get::<i64, _>(0)? - 1).unwrap_or(usize::MAX);
+        let index = ordinal(row)?;
         let (Some(request), Some(slot)) = (requests.get(index), records.get_mut(index)) else {
             continue;
         };

@@ -4,7 +4,8 @@ use crate::connection::TimedConnection;
 use crate::core::batch::{self, OutboxPart};
 use crate::core::step::lock;
 use crate::ledger::Ledger;
-use crate::row::first;
+use crate::parameter::query;
+use crate::row::{first, tuple};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -12,12 +13,11 @@ use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::server::ServerReport;
 use parlor_ports::store::{StoreIdentity, Upkeep};
-use sqlx::postgres::PgRow;
-use sqlx::{Error, Row};
+use sqlx::Error;
 use std::collections::{BTreeSet, HashSet};
 
-/// How long an idempotency key is remembered, in hours.
-const KEY_HOURS: i64 = 24;
+/// How long an idempotency key is remembered.
+const KEY_LIFE: TimeDelta = TimeDelta::days(1);
 
 /// $1 key, $2 digest, $3 now. Keys used before $4 have expired; each call deletes a few of them.
 const REMEMBER_SQL: &str = "
@@ -40,6 +40,10 @@ RETURNING true";
 const RESUME_SQL: &str =
     "UPDATE worlds SET paused = false, changed_at = $2 WHERE slug = $1 AND paused RETURNING true";
 
+const LOG_SQL: &str = "INSERT INTO happenings (xact, seq, world, what, carried, logged_at)
+         VALUES (pg_current_xact_id(), nextval('change_batches') * 65536, $1, $2, 0, $3)";
+const LOCK_SQL: &str = "SELECT pg_advisory_xact_lock(hashtextextended('parlor world ' || $1, 0))";
+
 /// The oldest server version that is tested.
 const OLDEST: &str = "15";
 const SERVER_SQL: &str = "
@@ -57,7 +61,7 @@ impl Upkeep for PostgresStore {
     }
 
     async fn identity(&self) -> PortResult<StoreIdentity> {
-        let find = sqlx::query("SELECT id FROM identity");
+        let find = query!("SELECT id FROM identity");
         let id = self
             .one_row("can't read which store this is", find, first)
             .await?;
@@ -66,10 +70,8 @@ impl Upkeep for PostgresStore {
 
     async fn server_report(&self) -> PortResult<ServerReport> {
         const WHAT: &str = "can't ask for the server's settings";
-        let settings = |row: &PgRow| Ok((row.try_get(0)?, row.try_get(1)?));
-        let (version, is_kept): (String, bool) = self
-            .one_row(WHAT, sqlx::query(SERVER_SQL), settings)
-            .await?;
+        let (version, is_kept): (String, bool) =
+            self.one_row(WHAT, query!(SERVER_SQL), tuple).await?;
         let mut report = ServerReport::of("PostgreSQL", &version, OLDEST);
         if !is_kept {
             report.warn(
@@ -117,7 +119,7 @@ impl Upkeep for PostgresStore {
             }
             let mut ledger = Ledger::new(known, HashSet::new());
             ledger.close(id, now);
-            batch::write(&mut transaction, &ledger, &OutboxPart::nothing(), now).await?;
+            batch::write(&mut transaction, &ledger, &OutboxPart::default(), now).await?;
             transaction.commit().await?;
             self.tick();
             Ok(ledger.happened.pop().map(|closed| closed.conversation))
@@ -128,19 +130,25 @@ impl Upkeep for PostgresStore {
     async fn set_paused(&self, world: &Slug, paused: bool, now: DateTime<Utc>) -> PortResult<()> {
         const WHAT: &str = "can't pause or resume a world";
         self.with_transaction(WHAT, |mut transaction| async move {
-            let changed = write_pause(&mut transaction, world, paused, now).await?;
-            transaction.commit_if(changed).await?;
-            if changed {
-                self.tick();
+            lock_world(&mut transaction, world).await?;
+            let set = if paused { PAUSE_SQL } else { RESUME_SQL };
+            if transaction.run(query!(set, world, now)).await? == 0 {
+                return transaction.rollback().await;
             }
+            let what = if paused { "paused" } else { "resumed" };
+            transaction.run(query!(LOG_SQL, world, what, now)).await?;
+            transaction.commit().await?;
+            self.tick();
             Ok(())
         })
         .await
     }
 
     async fn is_paused(&self, world: &Slug) -> PortResult<bool> {
-        let ask = sqlx::query("SELECT EXISTS (SELECT FROM worlds WHERE slug = $1 AND paused)")
-            .bind(world.as_str());
+        let ask = query!(
+            "SELECT EXISTS (SELECT FROM worlds WHERE slug = $1 AND paused)",
+            world,
+        );
         self.one_row("can't ask whether a world is paused", ask, first)
             .await
     }
@@ -151,11 +159,7 @@ impl Upkeep for PostgresStore {
         digest: &str,
         now: DateTime<Utc>,
     ) -> PortResult<String> {
-        let remember = sqlx::query(REMEMBER_SQL)
-            .bind(key)
-            .bind(digest)
-            .bind(now)
-            .bind(now - TimeDelta::hours(KEY_HOURS));
+        let remember = query!(REMEMBER_SQL, key, digest, now, now - KEY_LIFE);
         self.one_row("can't remember an idempotency key", remember, first)
             .await
     }
@@ -171,37 +175,5 @@ pub(crate) async fn lock_world(
     connection: &mut TimedConnection,
     world: &Slug,
 ) -> Result<(), Error> {
-    sqlx::query("SELECT pg_advisory_xact_lock(hashtextextended('parlor world ' || $1, 0))")
-        .bind(world.as_str())
-        .execute(connection)
-        .await?;
-    Ok(())
-}
-
-/// Writes and logs a change. Returns false if nothing changed.
-async fn write_pause(
-    connection: &mut TimedConnection,
-    world: &Slug,
-    paused: bool,
-    now: DateTime<Utc>,
-) -> Result<bool, Error> {
-    lock_world(connection, world).await?;
-    let changed: Option<bool> = sqlx::query_scalar(if paused { PAUSE_SQL } else { RESUME_SQL })
-        .bind(world.as_str())
-        .bind(now)
-        .fetch_optional(&mut *connection)
-        .await?;
-    if changed.is_none() {
-        return Ok(false);
-    }
-    sqlx::query(
-        "INSERT INTO happenings (xact, seq, world, what, carried, logged_at)
-         VALUES (pg_current_xact_id(), nextval('change_batches') * 65536, $1, $2, 0, $3)",
-    )
-    .bind(world.as_str())
-    .bind(if paused { "paused" } else { "resumed" })
-    .bind(now)
-    .execute(connection)
-    .await?;
-    Ok(true)
+    connection.run(query!(LOCK_SQL, world)).await.map(drop)
 }

@@ -1,5 +1,6 @@
 //! Budgets and usage figures for language models.
 
+use crate::parameter::{array, query};
 use crate::row::{bigint, first, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -45,23 +46,21 @@ impl UsageStore for PostgresStore {
         want: UsageAmount,
         limits: DailyLimits,
     ) -> PortResult<bool> {
-        let reserve = sqlx::query(RESERVE_SQL)
-            .bind(of.world.as_str())
-            .bind(of.day)
-            .bind(bigint(want.calls))
-            .bind(bigint(want.tokens))
-            .bind(limits.calls_max.map_or(i64::MAX, bigint))
-            .bind(limits.tokens_max.map_or(i64::MAX, bigint));
+        let reserve = query!(
+            RESERVE_SQL,
+            &of.world,
+            of.day,
+            bigint(want.calls),
+            bigint(want.tokens),
+            limits.calls_max.map_or(i64::MAX, bigint),
+            limits.tokens_max.map_or(i64::MAX, bigint),
+        );
         let taken = self.row("can't set aside calls of a budget", reserve, first);
         Ok(taken.await?.unwrap_or(false))
     }
 
     async fn correct(&self, of: &BudgetDay, by: UsageCorrection) -> PortResult<()> {
-        let correct = sqlx::query(CORRECT_SQL)
-            .bind(of.world.as_str())
-            .bind(of.day)
-            .bind(by.calls)
-            .bind(by.tokens);
+        let correct = query!(CORRECT_SQL, &of.world, of.day, by.calls, by.tokens);
         self.execute("can't correct what is spent of a budget", correct)
             .await
     }
@@ -73,57 +72,36 @@ impl UsageStore for PostgresStore {
                 tokens: row.try_get::<i64, _>(1)?.unsigned_abs(),
             })
         };
-        let find = sqlx::query(SPENT_SQL).bind(of.world.as_str()).bind(of.day);
+        let find = query!(SPENT_SQL, &of.world, of.day);
         let spent = self.row("can't read what is spent of a budget", find, amount);
         Ok(spent.await?.unwrap_or_default())
     }
 
     async fn add_usage(&self, entries: &[UsageEntry]) -> PortResult<()> {
-        let columns = Columns::of(entries);
-        if columns.worlds.is_empty() {
+        let entries = merged(entries);
+        let mut rows = Vec::new();
+        for entry in &entries {
+            let counters = entry.usage.counters().into_iter();
+            rows.extend(counters.map(|(counter, value)| (entry, counter, value)));
+        }
+        if rows.is_empty() {
             return Ok(());
         }
-        let add = sqlx::query(ADD_SQL)
-            .bind(columns.worlds)
-            .bind(columns.days)
-            .bind(columns.models)
-            .bind(columns.counters)
-            .bind(columns.values);
+        let add = query!(
+            ADD_SQL,
+            array(rows.iter().map(|(entry, ..)| &entry.of.world)),
+            array(rows.iter().map(|(entry, ..)| entry.of.day)),
+            array(rows.iter().map(|(entry, ..)| &entry.model)),
+            array(rows.iter().map(|(_, counter, _)| counter)),
+            array(rows.iter().map(|(.., value)| bigint(*value))),
+        );
         self.execute("can't add to the usage of models", add).await
     }
 
     async fn usage(&self, world: Option<&Slug>, from: NaiveDate) -> PortResult<Vec<UsageEntry>> {
-        let list = sqlx::query(LIST_SQL)
-            .bind(from)
-            .bind(world.map(Slug::as_str));
+        let list = query!(LIST_SQL, from, world);
         let counters = self.rows("can't list the usage of models", list, counter);
         Ok(entries_of(counters.await?))
-    }
-}
-
-/// Entries as arrays, one for each column of the table.
-#[derive(Default)]
-struct Columns {
-    worlds: Vec<String>,
-    days: Vec<NaiveDate>,
-    models: Vec<String>,
-    counters: Vec<String>,
-    values: Vec<i64>,
-}
-
-impl Columns {
-    fn of(entries: &[UsageEntry]) -> Self {
-        let mut columns = Self::default();
-        for entry in merged(entries) {
-            for (counter, value) in entry.usage.counters() {
-                columns.worlds.push(entry.of.world.to_string());
-                columns.days.push(entry.of.day);
-                columns.models.push(entry.model.clone());
-                columns.counters.push(counter);
-                columns.values.push(bigint(value));
-            }
-        }
-        columns
     }
 }
 

@@ -1,5 +1,6 @@
 //! Message audiences, and people's private conversations.
 
+use crate::parameter::query;
 use crate::row::{names, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
@@ -27,7 +28,7 @@ impl Witnesses for PostgresStore {
         &self,
         conversation: ConversationId,
     ) -> PortResult<HashMap<MessageId, Vec<Name>>> {
-        let list = sqlx::query(AUDIENCES_SQL).bind(conversation.0);
+        let list = query!(AUDIENCES_SQL, conversation);
         let audience = |row: &PgRow| Ok((MessageId(row.try_get(0)?), names(row, 1)?));
         let found = self
             .rows("can't read who heard what", list, audience)
@@ -36,9 +37,7 @@ impl Witnesses for PostgresStore {
     }
 
     async fn private_talks(&self, world: &Slug, limit: u32) -> PortResult<Vec<ConversationId>> {
-        let list = sqlx::query(TALKS_SQL)
-            .bind(world.as_str())
-            .bind(i64::from(limit));
+        let list = query!(TALKS_SQL, world, limit);
         self.rows("can't list people's talks", list, |row| {
             row.try_get(0).map(ConversationId)
         })
@@ -46,16 +45,13 @@ impl Witnesses for PostgresStore {
     }
 
     async fn note_private_search(&self, search: &PrivateSearch) -> PortResult<()> {
-        let note = sqlx::query(NOTE_SQL)
-            .bind(search.at)
-            .bind(&search.searcher)
-            .bind(search.world.as_str());
+        let note = query!(NOTE_SQL, search.at, &search.searcher, &search.world);
         self.execute("can't note a search in people's talks", note)
             .await
     }
 
     async fn private_searches(&self, limit: u32) -> PortResult<Vec<PrivateSearch>> {
-        let list = sqlx::query(SEARCHES_SQL).bind(i64::from(limit));
+        let list = query!(SEARCHES_SQL, limit);
         let search = |row: &PgRow| {
             Ok(PrivateSearch {
                 at: row.try_get(0)?,

@@ -1,13 +1,14 @@
 //! The full-text index: filling it, off the hot path, and looking up lines in it.
 
 use crate::connection::TimedConnection;
-use crate::row::{array_text, message, message_columns, names};
+use crate::parameter::{array, query};
+use crate::row::{array_text, first, message, message_columns, names, ordinal, tuple};
 use chrono::{DateTime, Utc};
 use parlor_model::Message;
 use parlor_model::Name;
 use parlor_model::recall::{QueryWord, Volume};
 use parlor_model::words::{self, marks_of};
-use sqlx::postgres::{PgBindIterExt, PgRow};
+use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,7 +46,8 @@ SET lines = v.lines + excluded.lines, words = v.words + excluded.words";
 
 const DONE_SQL: &str = "UPDATE words_done SET xact = $1::text::xid8, seq = $2";
 
-const UNINDEXED_SINCE_SQL: &str = "
+/// The time of the oldest message that is not indexed.
+pub(super) const UNINDEXED_SINCE_SQL: &str = "
 SELECT created_at FROM messages
 WHERE (xact, seq) > ((SELECT xact FROM words_done), (SELECT seq FROM words_done))
     AND xact < pg_snapshot_xmin(pg_current_snapshot())
@@ -119,30 +121,20 @@ struct UnindexedLine {
 
 /// Indexes up to `limit` messages in the caller's transaction, and returns how many.
 pub(crate) async fn index(connection: &mut TimedConnection, limit: u32) -> Result<u32, Error> {
-    let done: Option<(i64, i64)> = sqlx::query_as(LOCK_SQL)
-        .fetch_optional(&mut *connection)
-        .await?;
+    let done: Option<(i64, i64)> = connection.row(query!(LOCK_SQL), tuple).await?;
     let Some((xact, seq)) = done else {
         return Ok(0);
     };
-    let rows = sqlx::query(UNINDEXED_SQL)
-        .bind(xact.to_string())
-        .bind(seq)
-        .bind(i64::from(limit))
-        .fetch_all(&mut *connection)
-        .await?;
-    let lines = rows.iter().map(line).collect::<Result<Vec<_>, _>>()?;
+    let list = query!(UNINDEXED_SQL, xact.to_string(), seq, limit);
+    let lines = connection.rows(list, line).await?;
     let Some(last) = lines.last() else {
         return Ok(0);
     };
     let added = add(connection, &lines).await?;
     let new: Vec<&UnindexedLine> = lines.iter().filter(|l| added.contains(&l.seq)).collect();
     count(connection, &new).await?;
-    sqlx::query(DONE_SQL)
-        .bind(last.xact.to_string())
-        .bind(last.seq)
-        .execute(connection)
-        .await?;
+    let done = query!(DONE_SQL, last.xact.to_string(), last.seq);
+    connection.run(done).await?;
     Ok(u32::try_from(lines.len()).unwrap_or(u32::MAX))
 }
 
@@ -172,15 +164,16 @@ async fn add(
         let all: Vec<String> = line.marks.iter().chain(&line.words).cloned().collect();
         array_text(&all)
     };
-    let added: Vec<i64> = sqlx::query_scalar(ADD_SQL)
-        .bind(lines.iter().map(|l| l.seq).bind_iter())
-        .bind(lines.iter().map(|l| l.world.as_str()).bind_iter())
-        .bind(lines.iter().map(|l| l.conversation).bind_iter())
-        .bind(lines.iter().map(|l| l.position).bind_iter())
-        .bind(lines.iter().map(|l| l.created_at).bind_iter())
-        .bind(lines.iter().map(terms).bind_iter())
-        .fetch_all(connection)
-        .await?;
+    let add = query!(
+        ADD_SQL,
+        array(lines.iter().map(|l| l.seq)),
+        array(lines.iter().map(|l| &l.world)),
+        array(lines.iter().map(|l| l.conversation)),
+        array(lines.iter().map(|l| l.position)),
+        array(lines.iter().map(|l| l.created_at)),
+        array(lines.iter().map(terms)),
+    );
+    let added: Vec<i64> = connection.rows(add, first).await?;
     Ok(added.into_iter().collect())
 }
 
@@ -194,28 +187,20 @@ async fn count(connection: &mut TimedConnection, lines: &[&UnindexedLine]) -> Re
         let volume = volumes.entry(&line.world).or_default();
         *volume = (volume.0 + 1, volume.1 + line.length);
     }
-    sqlx::query(COUNT_WORDS_SQL)
-        .bind(counts.keys().map(|(world, _)| *world).bind_iter())
-        .bind(counts.keys().map(|(_, word)| *word).bind_iter())
-        .bind(counts.values().copied().bind_iter())
-        .execute(&mut *connection)
-        .await?;
-    sqlx::query(COUNT_LINES_SQL)
-        .bind(volumes.keys().copied().bind_iter())
-        .bind(volumes.values().map(|(lines, _)| *lines).bind_iter())
-        .bind(volumes.values().map(|(_, words)| *words).bind_iter())
-        .execute(connection)
-        .await?;
-    Ok(())
-}
-
-/// The time of the oldest message that is not indexed.
-pub(crate) async fn unindexed_since(
-    connection: &mut TimedConnection,
-) -> Result<Option<DateTime<Utc>>, Error> {
-    sqlx::query_scalar(UNINDEXED_SINCE_SQL)
-        .fetch_optional(connection)
-        .await
+    let count_words = query!(
+        COUNT_WORDS_SQL,
+        array(counts.keys().map(|(world, _)| *world)),
+        array(counts.keys().map(|(_, word)| *word)),
+        array(counts.values().copied()),
+    );
+    connection.run(count_words).await?;
+    let count_lines = query!(
+        COUNT_LINES_SQL,
+        array(volumes.keys().copied()),
+        array(volumes.values().map(|(lines, _)| *lines)),
+        array(volumes.values().map(|(_, words)| *words)),
+    );
+    connection.run(count_lines).await.map(drop)
 }
 
 /// How common each word is in its world, and how much of that world is indexed, in order.
@@ -223,11 +208,12 @@ pub(crate) async fn counted(
     connection: &mut TimedConnection,
     pairs: &[(&str, &str)],
 ) -> Result<Vec<(QueryWord, Volume)>, Error> {
-    let rows = sqlx::query(COUNTED_SQL)
-        .bind(pairs.iter().map(|(world, _)| *world).bind_iter())
-        .bind(pairs.iter().map(|(_, word)| *word).bind_iter())
-        .fetch_all(connection)
-        .await?;
+    let list = query!(
+        COUNTED_SQL,
+        array(pairs.iter().map(|(world, _)| *world)),
+        array(pairs.iter().map(|(_, word)| *word)),
+    );
+    let rows = list.fetch_all(connection).await?;
     let number = |row: &PgRow, at| Ok::<_, Error>(row.try_get::<i64, _>(at)?.unsigned_abs());
     rows.iter()
         .zip(pairs)
@@ -272,13 +258,13 @@ pub(crate) async fn find_rare(
     before: i64,
     limit: u32,
 ) -> Result<Vec<IndexHit>, Error> {
-    let rows = sqlx::query(RARE_SQL)
-        .bind(questions.iter().map(String::as_str).bind_iter())
-        .bind(questions.iter().map(|_| before).bind_iter())
-        .bind(i64::from(limit))
-        .fetch_all(connection)
-        .await?;
-    rows.iter().map(hit).collect()
+    let list = query!(
+        RARE_SQL,
+        array(questions),
+        array(questions.iter().map(|_| before)),
+        limit,
+    );
+    connection.rows(list, hit).await
 }
 
 /// Scans `walk` lines of a world before a position, newest first. Returns up to `limit` matches and the position the
@@ -290,27 +276,16 @@ pub(crate) async fn find_common(
     before: i64,
     (limit, walk): (u32, i64),
 ) -> Result<(Vec<IndexHit>, i64), Error> {
-    let rows = sqlx::query(COMMON_SQL)
-        .bind(question)
-        .bind(before)
-        .bind(i64::from(limit))
-        .bind(walk)
-        .bind(world)
-        .fetch_all(&mut *connection)
-        .await?;
-    let floor: Option<i64> = sqlx::query_scalar(FLOOR_SQL)
-        .bind(world)
-        .bind(before)
-        .bind(walk)
-        .fetch_optional(connection)
-        .await?;
-    let hits = rows.iter().map(hit).collect::<Result<_, _>>()?;
+    let list = query!(COMMON_SQL, question, before, limit, walk, world);
+    let hits = connection.rows(list, hit).await?;
+    let find = query!(FLOOR_SQL, world, before, walk);
+    let floor: Option<i64> = connection.row(find, first).await?;
     Ok((hits, floor.unwrap_or(0)))
 }
 
 fn hit(row: &PgRow) -> Result<IndexHit, Error> {
     Ok(IndexHit {
-        question: usize::try_from(row.try_get::<i64, _>(0)? - 1).unwrap_or(usize::MAX),
+        question: ordinal(row)?,
         seq: row.try_get(1)?,
         audience: names(row, 2)?,
         message: message(row, 3)?,

@@ -4,19 +4,18 @@ mod past;
 mod relief;
 
 use crate::connection::TimedConnection;
-use crate::row::{move_json, pace_from_micros, slug, strange};
+use crate::parameter::{array, query};
+use crate::row::{first, json_text, ordinal, pace_from_micros, slug, tuple, word};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use parlor_model::travel::{HERE_MAX, Occupant, PlaceRecord};
-use parlor_model::{
-    Effects, EventId, Move, MoveState, MovedBy, NewTravelRun, OutboxRow, RunId, Slug,
-};
+use parlor_model::{Effects, EventId, Move, NewTravelRun, OutboxRow, RunId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::travel::{
     Journeys, Occupancy, PastRequest, PlaceRequest, RunFilter, TravelRun, Whereabouts, gather,
 };
-use sqlx::postgres::{PgBindIterExt, PgRow};
+use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use std::collections::HashMap;
 use uuid::Uuid;
@@ -136,19 +135,14 @@ impl Journeys for PostgresStore {
 
     async fn run(&self, world: &Slug) -> PortResult<Option<TravelRun>> {
         self.with_connection("can't read a run", |mut connection| async move {
-            let run = sqlx::query(RUN_SQL)
-                .bind(world.as_str())
-                .fetch_optional(&mut *connection)
-                .await?;
+            let find = query!(RUN_SQL, world);
+            let run = find.fetch_optional(&mut *connection).await?;
             let Some(run) = run else { return Ok(None) };
             let id = RunId(run.try_get(0)?);
-            let counts: Vec<(String, i64)> = sqlx::query_as(COUNTS_SQL)
-                .bind(id.0)
-                .fetch_all(&mut *connection)
-                .await?;
+            let counts: Vec<(String, i64)> = connection.rows(query!(COUNTS_SQL, id), tuple).await?;
             let moves = counts
                 .iter()
-                .map(|(by, count)| Ok((moved_by(by)?, count.unsigned_abs())));
+                .map(|(by, count)| Ok((word(by)?, count.unsigned_abs())));
             Ok(Some(TravelRun {
                 id,
                 number: run.try_get::<i64, _>(1)?.unsigned_abs(),
@@ -160,15 +154,13 @@ impl Journeys for PostgresStore {
     }
 
     async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>> {
-        let list = sqlx::query(CROWDS_SQL).bind(world.as_str());
+        let list = query!(CROWDS_SQL, world);
         let people = self.rows("can't look who is where", list, whereabouts);
         Ok(gather(people.await?, named))
     }
 
     async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>> {
-        let find = sqlx::query(WHERE_IS_SQL)
-            .bind(world.as_str())
-            .bind(character.as_str());
+        let find = query!(WHERE_IS_SQL, world, character);
         self.row("can't look where somebody is", find, whereabouts)
             .await
     }
@@ -233,38 +225,35 @@ async fn read_places(
     let onward = requests
         .iter()
         .map(|r| r.arrival.map(|id| Move::onward_id(id).0));
-    let rows = sqlx::query(PLACES_SQL)
-        .bind(worlds().bind_iter())
-        .bind(arrivals().bind_iter())
-        .bind(onward.bind_iter())
-        .fetch_all(&mut *connection)
-        .await?;
-    let mut records = Vec::with_capacity(requests.len());
-    for row in &rows {
-        records.push(PlaceRecord {
+    let list = query!(
+        PLACES_SQL,
+        array(worlds()),
+        array(arrivals()),
+        array(onward),
+    );
+    let place = |row: &PgRow| {
+        Ok(PlaceRecord {
             paused: row.try_get(0)?,
             pace: row.try_get::<Option<i64>, _>(1)?.and_then(pace_from_micros),
             run: row.try_get::<Option<_>, _>(2)?.map(RunId),
-            arrival: row
-                .try_get::<Option<&str>, _>(3)?
-                .map(move_state)
-                .transpose()?,
+            arrival: row.try_get::<Option<&str>, _>(3)?.map(word).transpose()?,
             relieved: row.try_get(4)?,
             here: Vec::new(),
             crowds: Vec::new(),
-        });
-    }
-    let runs: Vec<Option<Uuid>> = records.iter().map(|r| r.run.map(|run| run.0)).collect();
-    let rows = sqlx::query(HERE_SQL)
-        .bind(worlds().bind_iter())
-        .bind(requests.iter().map(|r| r.place.as_str()).bind_iter())
-        .bind(runs.iter().copied().bind_iter())
-        .bind(arrivals().bind_iter())
-        .bind(i64::from(HERE_MAX))
-        .fetch_all(&mut *connection)
-        .await?;
+        })
+    };
+    let mut records = connection.rows(list, place).await?;
+    let list = query!(
+        HERE_SQL,
+        array(worlds()),
+        array(requests.iter().map(|r| &r.place)),
+        array(records.iter().map(|r| r.run)),
+        array(arrivals()),
+        HERE_MAX,
+    );
+    let rows = list.fetch_all(&mut *connection).await?;
     for row in &rows {
-        let n = usize::try_from(row.try_get::<i64, _>(0)? - 1).unwrap_or(usize::MAX);
+        let n = ordinal(row)?;
         if let Some(record) = records.get_mut(n) {
             record.here.push(Occupant {
                 slug: slug(row.try_get(1)?)?,
@@ -299,12 +288,13 @@ async fn crowds(
     if list.is_empty() {
         return Ok(());
     }
-    let counts: Vec<i64> = sqlx::query_scalar(CROWD_SQL)
-        .bind(list.iter().map(|(world, ..)| world.as_str()).bind_iter())
-        .bind(list.iter().map(|(_, place, _)| place.as_str()).bind_iter())
-        .bind(list.iter().map(|(.., run)| *run).bind_iter())
-        .fetch_all(connection)
-        .await?;
+    let find = query!(
+        CROWD_SQL,
+        array(list.iter().map(|(world, ..)| *world)),
+        array(list.iter().map(|(_, place, _)| *place)),
+        array(list.iter().map(|(.., run)| *run)),
+    );
+    let counts: Vec<i64> = connection.rows(find, first).await?;
     for (request, record) in requests.iter().zip(records) {
         let Some(run) = record.run else { continue };
         let counted = request.crowds.iter().map(|place| {
@@ -318,58 +308,46 @@ async fn crowds(
 
 async fn begin(connection: &mut TimedConnection, run: &NewTravelRun) -> Result<bool, Error> {
     let world = run.world.as_str();
-    sqlx::query(LOCK_RUNS_SQL)
-        .bind(world)
-        .execute(&mut *connection)
-        .await?;
-    let begun = sqlx::query(INSERT_RUN_SQL)
-        .bind(world)
-        .bind(run.id.0)
-        .bind(run.at)
-        .execute(&mut *connection)
-        .await?;
-    if begun.rows_affected() == 0 {
+    connection.run(query!(LOCK_RUNS_SQL, world)).await?;
+    let insert_run = query!(INSERT_RUN_SQL, world, run.id, run.at);
+    if connection.run(insert_run).await? == 0 {
         return Ok(false);
     }
-    let seen: Vec<i64> = sqlx::query_scalar(LOCK_CAST_SQL)
-        .bind(world)
-        .fetch_all(&mut *connection)
-        .await?;
+    let seen: Vec<i64> = connection.rows(query!(LOCK_CAST_SQL, world), first).await?;
     let seen = seen.into_iter().max().unwrap_or(0).to_string();
-    sqlx::query(EMPTY_SQL)
-        .bind(world)
-        .execute(&mut *connection)
-        .await?;
-    sqlx::query(PLACE_ALL_SQL)
-        .bind(world)
-        .bind(run.id.0)
-        .bind(run.at)
-        .bind(run.cast.iter().map(|(who, _)| who.as_str()).bind_iter())
-        .bind(run.cast.iter().map(|(_, place)| place.as_str()).bind_iter())
-        .bind(&seen)
-        .execute(&mut *connection)
-        .await?;
+    connection.run(query!(EMPTY_SQL, world)).await?;
+    let place_all = query!(
+        PLACE_ALL_SQL,
+        world,
+        run.id,
+        run.at,
+        array(run.cast.iter().map(|(who, _)| who)),
+        array(run.cast.iter().map(|(_, place)| place)),
+        &seen,
+    );
+    connection.run(place_all).await?;
     if !run.starts.is_empty() {
-        sqlx::query(STARTS_SQL)
-            .bind(world)
-            .bind(run.id.0)
-            .bind(run.at)
-            .bind(run.starts.iter().map(|made| made.id.0).bind_iter())
-            .bind(run.starts.iter().map(move_json).bind_iter())
-            .bind(&seen)
-            .execute(&mut *connection)
-            .await?;
+        let starts = query!(
+            STARTS_SQL,
+            world,
+            run.id,
+            run.at,
+            array(run.starts.iter().map(|made| made.id)),
+            array(run.starts.iter().map(json_text)),
+            &seen,
+        );
+        connection.run(starts).await?;
     }
     Ok(true)
 }
 
-/// A move from the columns data, state and arrived_at, which begin at `at`.
-fn read_move(row: &PgRow, at: usize) -> Result<Move, Error> {
-    let data: &str = row.try_get(at)?;
+/// A move from a row that begins with data, state and arrived_at.
+fn read_move(row: &PgRow) -> Result<Move, Error> {
+    let data: &str = row.try_get(0)?;
     let made: Move = serde_json::from_str(data).map_err(|error| Error::Decode(Box::new(error)))?;
     Ok(Move {
-        state: move_state(row.try_get(at + 1)?)?,
-        arrived_at: row.try_get(at + 2)?,
+        state: word(row.try_get(1)?)?,
+        arrived_at: row.try_get(2)?,
         ..made
     })
 }
@@ -378,7 +356,7 @@ fn whereabouts(row: &PgRow) -> Result<Whereabouts, Error> {
     Ok(Whereabouts {
         character: slug(row.try_get(0)?)?,
         place: slug(row.try_get(1)?)?,
-        state: move_state(row.try_get(2)?)?,
+        state: word(row.try_get(2)?)?,
         since: row.try_get(3)?,
         tired: count(row.try_get(4)?),
         moves: row.try_get::<i64, _>(5)?.unsigned_abs(),
@@ -388,24 +366,4 @@ fn whereabouts(row: &PgRow) -> Result<Whereabouts, Error> {
 /// Converts a count, saturating at `u32::MAX`.
 fn count(number: i64) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
-}
-
-fn move_state(text: &str) -> Result<MoveState, Error> {
-    match text {
-        "sent" => Ok(MoveState::Sent),
-        "arrived" => Ok(MoveState::Arrived),
-        other => Err(strange("state of a move", other)),
-    }
-}
-
-fn moved_by(text: &str) -> Result<MovedBy, Error> {
-    let all = [
-        MovedBy::Start,
-        MovedBy::Script,
-        MovedBy::Model,
-        MovedBy::Hand,
-    ];
-    let mut all = all.into_iter();
-    all.find(|by| by.as_str() == text)
-        .ok_or_else(|| strange("maker of moves", text))
 }

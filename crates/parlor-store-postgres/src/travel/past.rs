@@ -2,10 +2,12 @@
 
 use super::{read_move, this_run};
 use crate::connection::TimedConnection;
+use crate::parameter::{array, query};
+use crate::row::first;
 use parlor_model::{Move, Slug};
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::travel::{PastRequest, RunFilter, within_run};
-use sqlx::postgres::PgBindIterExt;
+use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use std::collections::BTreeMap;
 
@@ -43,26 +45,22 @@ pub(super) async fn journey(
 ) -> Result<Page<Move>, Error> {
     let mut after = after.unwrap_or(Cursor::START);
     if runs == RunFilter::Latest {
-        let latest: i64 = sqlx::query_scalar(LATEST_SQL)
-            .bind(world.as_str())
-            .fetch_one(&mut *connection)
-            .await?;
+        let latest: i64 = connection.one_row(query!(LATEST_SQL, world), first).await?;
         after = within_run(after, latest);
     }
-    let rows = sqlx::query(JOURNEY_SQL)
-        .bind(world.as_str())
-        .bind(character.as_str())
-        .bind(after.major)
-        .bind(after.minor)
-        .bind(i64::from(limit) + 1)
-        .fetch_all(connection)
-        .await?;
-    let mut moves = Vec::with_capacity(rows.len());
-    for row in &rows {
+    let list = query!(
+        JOURNEY_SQL,
+        world,
+        character,
+        after.major,
+        after.minor,
+        i64::from(limit) + 1,
+    );
+    let placed = |row: &PgRow| {
         let (major, minor) = (row.try_get(3)?, row.try_get(4)?);
-        moves.push((Cursor { major, minor }, read_move(row, 0)?));
-    }
-    Ok(Page::of_items(moves, limit))
+        Ok((Cursor { major, minor }, read_move(row)?))
+    };
+    Ok(Page::of_items(connection.rows(list, placed).await?, limit))
 }
 
 /// Moves that left the place or involved one of the people, oldest first, without duplicates.
@@ -71,21 +69,12 @@ pub(super) async fn lately(
     request: &PastRequest,
 ) -> Result<Vec<Move>, Error> {
     let limit = i64::from(request.limit);
-    let left = sqlx::query(LEFT_SQL)
-        .bind(request.world.as_str())
-        .bind(request.place.as_str())
-        .bind(limit)
-        .fetch_all(&mut *connection)
-        .await?;
-    let own = sqlx::query(OWN_SQL)
-        .bind(request.world.as_str())
-        .bind(request.people.iter().map(Slug::as_str).bind_iter())
-        .bind(limit)
-        .fetch_all(connection)
-        .await?;
+    let list = query!(LEFT_SQL, &request.world, &request.place, limit);
+    let left = connection.rows(list, read_move).await?;
+    let list = query!(OWN_SQL, &request.world, array(&request.people), limit);
+    let own = connection.rows(list, read_move).await?;
     let mut found = BTreeMap::new();
-    for row in left.iter().chain(&own) {
-        let made = read_move(row, 0)?;
+    for made in left.into_iter().chain(own) {
         found.insert((made.sent_at, made.id), made);
     }
     Ok(found.into_values().collect())

@@ -2,10 +2,10 @@
 
 use super::{STARTS_SQL, read_move, this_run};
 use crate::connection::TimedConnection;
-use crate::row::move_json;
+use crate::parameter::{array, query};
+use crate::row::{first, json_text};
 use parlor_model::{EventId, Move, Slug};
 use sqlx::Error;
-use sqlx::postgres::PgBindIterExt;
 use std::collections::HashSet;
 use uuid::Uuid;
 
@@ -21,6 +21,7 @@ const WAITING_SQL: &str = concat!(
     "
     ) waiting JOIN moves m ON m.id = waiting.id ORDER BY m.sent_at, m.id"
 );
+/// Which of these moves exist.
 const MADE_SQL: &str = "SELECT id FROM moves WHERE id = ANY ($1)";
 /// Locks the move, so that this and a concurrent arrival run one after the other.
 const HOLDS_SQL: &str = concat!(
@@ -36,32 +37,16 @@ pub(super) async fn waiting(
     places: &[Slug],
     limit: u32,
 ) -> Result<Vec<Move>, Error> {
-    let rows = sqlx::query(WAITING_SQL)
-        .bind(world.as_str())
-        .bind(places.iter().map(Slug::as_str).bind_iter())
-        .fetch_all(&mut *connection)
-        .await?;
-    let moves: Result<Vec<_>, Error> = rows.iter().map(|row| read_move(row, 0)).collect();
-    let mut moves = moves?;
+    let list = query!(WAITING_SQL, world, array(places));
+    let mut moves = connection.rows(list, read_move).await?;
     moves.retain(Move::leads_on);
     let onward = moves.iter().map(|made| Move::onward_id(made.id).0);
-    let made = made(connection, onward).await?;
+    let find = query!(MADE_SQL, array(onward));
+    let made: Vec<Uuid> = connection.rows(find, first).await?;
+    let made: HashSet<_> = made.into_iter().collect();
     moves.retain(|waits| !made.contains(&Move::onward_id(waits.id).0));
     moves.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
     Ok(moves)
-}
-
-/// Which of these moves exist.
-async fn made(
-    connection: &mut TimedConnection,
-    ids: impl Iterator<Item = Uuid>,
-) -> Result<HashSet<Uuid>, Error> {
-    let ids: Vec<Uuid> = ids.collect();
-    let made: Vec<Uuid> = sqlx::query_scalar(MADE_SQL)
-        .bind(ids)
-        .fetch_all(connection)
-        .await?;
-    Ok(made.into_iter().collect())
 }
 
 /// Writes the starting move with which a waiting group continues. Returns false if it may not continue.
@@ -70,27 +55,21 @@ pub(super) async fn relieve(
     waits: EventId,
     start: &Move,
 ) -> Result<bool, Error> {
-    let waiting: Option<i32> = sqlx::query_scalar(HOLDS_SQL)
-        .bind(start.world.as_str())
-        .bind(waits.0)
-        .bind(start.run.0)
-        .fetch_optional(&mut *connection)
-        .await?;
-    if waiting.is_none()
-        || !made(connection, std::iter::once(start.id.0))
-            .await?
-            .is_empty()
-    {
+    let find = query!(HOLDS_SQL, &start.world, waits, start.run);
+    let waiting: Option<i32> = connection.row(find, first).await?;
+    let find = query!(MADE_SQL, array([start.id]));
+    if waiting.is_none() || connection.row(find, first::<Uuid>).await?.is_some() {
         return Ok(false);
     }
-    sqlx::query(STARTS_SQL)
-        .bind(start.world.as_str())
-        .bind(start.run.0)
-        .bind(start.sent_at)
-        .bind(vec![start.id.0])
-        .bind(vec![move_json(start)])
-        .bind("0")
-        .execute(connection)
-        .await?;
+    let starts = query!(
+        STARTS_SQL,
+        &start.world,
+        start.run,
+        start.sent_at,
+        array([start.id]),
+        array([json_text(start)]),
+        "0",
+    );
+    connection.run(starts).await?;
     Ok(true)
 }

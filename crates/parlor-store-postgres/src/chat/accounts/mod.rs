@@ -7,7 +7,8 @@ use crate::chat::catalogue;
 use crate::chat::sessions;
 use crate::companions::runs;
 use crate::connection::TimedConnection;
-use crate::row::bigint;
+use crate::parameter::query;
+use crate::row::{bigint, first};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -15,8 +16,8 @@ use parlor_model::AccountId;
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{
-    AccountStore, CreateResult, EndedGrants, Grant, GrantFilter, KeyDigest, NETWORKS_MAX,
-    PasswordHash, Payment, PaymentResult, PublicKey, RotateResult,
+    AccountStore, CreateResult, EndedGrants, GRANTS_MAX, Grant, GrantFilter, KeyDigest,
+    NETWORKS_MAX, PUBLIC_KEYS_MAX, PasswordHash, Payment, PaymentResult, PublicKey, RotateResult,
 };
 use rows::{ACCOUNT_COLUMNS, account_columns};
 use sqlx::postgres::PgRow;
@@ -92,16 +93,18 @@ impl AccountStore for PostgresStore {
         account: &Account,
         password: &PasswordHash,
     ) -> PortResult<CreateResult> {
-        let create = sqlx::query(CREATE_SQL)
-            .bind(account.id.0)
-            .bind(account.username.as_str())
-            .bind(account.username.folded())
-            .bind(&account.name)
-            .bind(account.role == AccountRole::Admin)
-            .bind(bigint(account.coins))
-            .bind(&password.0)
-            .bind(account.created_at)
-            .bind(account.last_login_at);
+        let create = query!(
+            CREATE_SQL,
+            account.id,
+            &account.username,
+            account.username.folded(),
+            &account.name,
+            account.role == AccountRole::Admin,
+            bigint(account.coins),
+            &password.0,
+            account.created_at,
+            account.last_login_at,
+        );
         Ok(if self.changed("can't make an account", create).await? {
             CreateResult::Created
         } else {
@@ -117,21 +120,19 @@ impl AccountStore for PostgresStore {
             let password = row.try_get(ACCOUNT_COLUMNS)?;
             Ok((rows::account(row, 0)?, PasswordHash(password)))
         };
-        let find = sqlx::query(NAMED_SQL).bind(username.folded());
+        let find = query!(NAMED_SQL, username.folded());
         self.row("can't look for an account", find, account).await
     }
 
     async fn account(&self, id: AccountId) -> PortResult<Option<Account>> {
-        self.with_connection("can't read an account", |mut connection| async move {
-            find(&mut connection, id).await
-        })
-        .await
+        let find = query!(FIND_SQL, id);
+        self.row("can't read an account", find, |row| rows::account(row, 0))
+            .await
     }
 
     async fn accounts(&self, after: Option<&Username>, limit: u32) -> PortResult<Vec<Account>> {
-        let list = sqlx::query(LIST_SQL)
-            .bind(after.map(Username::folded).unwrap_or_default())
-            .bind(i64::from(limit));
+        let after = after.map(Username::folded).unwrap_or_default();
+        let list = query!(LIST_SQL, after, limit);
         self.rows("can't list accounts", list, |row| rows::account(row, 0))
             .await
     }
@@ -143,13 +144,20 @@ impl AccountStore for PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         self.with_connection("can't keep a signing in", |mut connection| async move {
-            signed_in(&mut connection, id, network, now).await
+            connection.run(query!(SIGNED_IN_SQL, id, now)).await?;
+            if let Some(network) = network {
+                let know = query!(KNOW_NETWORK_SQL, id, network, now);
+                connection.run(know).await?;
+                let forget = query!(FORGET_NETWORKS_SQL, id, NETWORKS_MAX);
+                connection.run(forget).await?;
+            }
+            Ok(())
         })
         .await
     }
 
     async fn networks(&self, username: &Username) -> PortResult<Vec<KeyDigest>> {
-        let list = sqlx::query(NETWORKS_SQL).bind(username.folded());
+        let list = query!(NETWORKS_SQL, username.folded());
         self.rows("can't read known networks", list, |row| {
             rows::digest(row, 0)
         })
@@ -157,13 +165,13 @@ impl AccountStore for PostgresStore {
     }
 
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
-        let set = sqlx::query(SET_NAME_SQL).bind(id.0).bind(name);
+        let set = query!(SET_NAME_SQL, id, name);
         self.changed("can't set the name of an account", set).await
     }
 
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool> {
         let is_admin = role == AccountRole::Admin;
-        let set = sqlx::query(SET_ROLE_SQL).bind(id.0).bind(is_admin);
+        let set = query!(SET_ROLE_SQL, id, is_admin);
         self.changed("can't set the role of an account", set).await
     }
 
@@ -173,27 +181,19 @@ impl AccountStore for PostgresStore {
         password: &PasswordHash,
         keep: Option<Uuid>,
     ) -> PortResult<bool> {
-        let set = sqlx::query(SET_PASSWORD_SQL)
-            .bind(id.0)
-            .bind(&password.0)
-            .bind(keep);
+        let set = query!(SET_PASSWORD_SQL, id, &password.0, keep);
         self.changed("can't set a password", set).await
     }
 
     async fn delete_account(&self, id: AccountId) -> PortResult<bool> {
         self.with_transaction("can't delete an account", |mut transaction| async move {
-            let done = sqlx::query(DELETE_SQL)
-                .bind(id.0)
-                .execute(&mut *transaction)
-                .await?;
+            let deleted = transaction.run(query!(DELETE_SQL, id)).await?;
             for belongings in DELETE_BELONGINGS_SQL {
-                sqlx::query(belongings)
-                    .bind(id.0)
-                    .execute(transaction.patient())
-                    .await?;
+                let delete = query!(belongings, id);
+                delete.execute(transaction.patient()).await?;
             }
             transaction.commit().await?;
-            Ok(done.rows_affected() > 0)
+            Ok(deleted > 0)
         })
         .await
     }
@@ -215,7 +215,7 @@ impl AccountStore for PostgresStore {
     }
 
     async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>> {
-        let list = sqlx::query(PAYMENTS_SQL).bind(id.0).bind(i64::from(limit));
+        let list = query!(PAYMENTS_SQL, id, limit);
         self.rows("can't list payments", list, payment).await
     }
 
@@ -225,7 +225,12 @@ impl AccountStore for PostgresStore {
         secret: &KeyDigest,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        self.add_grant(grant, secret, now).await
+        self.with_transaction("can't keep a grant", |mut transaction| async move {
+            let added = grants::add(&mut transaction, grant, secret, now).await?;
+            transaction.commit_if(added).await?;
+            Ok(added)
+        })
+        .await
     }
 
     async fn rotate(
@@ -235,7 +240,11 @@ impl AccountStore for PostgresStore {
         new: &KeyDigest,
         now: DateTime<Utc>,
     ) -> PortResult<RotateResult> {
-        self.rotate_grant(id, old, new, now).await
+        const WHAT: &str = "can't change the secret of a grant";
+        self.with_connection(WHAT, |mut connection| async move {
+            grants::rotate(&mut connection, id, old, new, now).await
+        })
+        .await
     }
 
     async fn granted(
@@ -243,69 +252,46 @@ impl AccountStore for PostgresStore {
         id: Uuid,
         now: DateTime<Utc>,
     ) -> PortResult<Option<(Grant, KeyDigest, Account)>> {
-        self.find_grant(id, now).await
+        let find = query!(grants::FIND_SQL, id, now);
+        self.row("can't read a grant", find, grants::granted).await
     }
 
     async fn grants(&self, id: AccountId) -> PortResult<Vec<Grant>> {
-        self.list_grants(id).await
+        let list = query!(grants::LIST_SQL, id, GRANTS_MAX);
+        self.rows("can't list grants", list, rows::grant).await
     }
 
     async fn revoke_grant(&self, id: Uuid) -> PortResult<()> {
-        self.end_grant(id).await
+        let end = query!(grants::END_SQL, id);
+        self.execute("can't end a grant", end).await
     }
 
     async fn revoke_grants(&self, id: AccountId, which: GrantFilter) -> PortResult<u64> {
-        self.end_some_grants(id, which).await
+        let end = match which {
+            GrantFilter::One(grant) => query!(grants::END_OWN_SQL, id, grant),
+            GrantFilter::Others(grant) => query!(grants::END_OTHERS_SQL, id, grant),
+        };
+        self.count_changed("can't end grants", end).await
     }
 
     async fn ended_grants(&self, after: u64) -> PortResult<EndedGrants> {
-        self.list_ended_grants(after).await
+        let list = query!(grants::ENDED_SQL, after.to_string());
+        self.one_row("can't read ended grants", list, grants::ended)
+            .await
     }
 
     async fn publish_key(&self, key: PublicKey, now: DateTime<Utc>) -> PortResult<()> {
-        self.add_public_key(key, now).await
+        self.with_connection("can't publish a key", |mut connection| async move {
+            grants::publish(&mut connection, key, now).await
+        })
+        .await
     }
 
     async fn public_keys(&self) -> PortResult<Vec<PublicKey>> {
-        self.list_public_keys().await
+        let key = |row: &PgRow| rows::bytes32(row.try_get(0)?).map(PublicKey);
+        let list = query!(grants::KEYS_SQL, PUBLIC_KEYS_MAX);
+        self.rows("can't list public keys", list, key).await
     }
-}
-
-async fn signed_in(
-    connection: &mut TimedConnection,
-    id: AccountId,
-    network: Option<&KeyDigest>,
-    now: DateTime<Utc>,
-) -> Result<(), Error> {
-    sqlx::query(SIGNED_IN_SQL)
-        .bind(id.0)
-        .bind(now)
-        .execute(&mut *connection)
-        .await?;
-    let Some(network) = network else {
-        return Ok(());
-    };
-    sqlx::query(KNOW_NETWORK_SQL)
-        .bind(id.0)
-        .bind(&network.0[..])
-        .bind(now)
-        .execute(&mut *connection)
-        .await?;
-    sqlx::query(FORGET_NETWORKS_SQL)
-        .bind(id.0)
-        .bind(i64::from(NETWORKS_MAX))
-        .execute(connection)
-        .await?;
-    Ok(())
-}
-
-/// The account with this id.
-async fn find(connection: &mut TimedConnection, id: AccountId) -> Result<Option<Account>, Error> {
-    let row = sqlx::query(FIND_SQL)
-        .bind(id.0)
-        .fetch_optional(connection)
-        .await?;
-    row.map(|row| rows::account(&row, 0)).transpose()
 }
 
 /// Makes a payment, locking the account's row until the transaction ends.
@@ -316,37 +302,20 @@ async fn pay(
     key: &str,
     now: DateTime<Utc>,
 ) -> Result<PaymentResult, Error> {
-    let there_are: Option<i64> = sqlx::query_scalar(COINS_SQL)
-        .bind(id.0)
-        .fetch_optional(&mut *connection)
-        .await?;
-    let Some(there_are) = there_are else {
+    let balance: Option<i64> = connection.row(query!(COINS_SQL, id), first).await?;
+    let Some(balance) = balance else {
         return Ok(PaymentResult::Nobody);
     };
-    let is_paid: bool = sqlx::query_scalar(IS_PAID_SQL)
-        .bind(id.0)
-        .bind(key)
-        .fetch_one(&mut *connection)
-        .await?;
-    if is_paid {
-        return Ok(PaymentResult::Before(there_are.unsigned_abs()));
+    let find = query!(IS_PAID_SQL, id, key);
+    if connection.one_row(find, first).await? {
+        return Ok(PaymentResult::Before(balance.unsigned_abs()));
     }
-    let left = there_are.saturating_add(coins);
+    let left = balance.saturating_add(coins);
     if left < 0 {
-        return Ok(PaymentResult::TooFew(there_are.unsigned_abs()));
+        return Ok(PaymentResult::TooFew(balance.unsigned_abs()));
     }
-    sqlx::query(PAY_SQL)
-        .bind(id.0)
-        .bind(key)
-        .bind(coins)
-        .bind(now)
-        .execute(&mut *connection)
-        .await?;
-    sqlx::query(SET_COINS_SQL)
-        .bind(id.0)
-        .bind(left)
-        .execute(&mut *connection)
-        .await?;
+    connection.run(query!(PAY_SQL, id, key, coins, now)).await?;
+    connection.run(query!(SET_COINS_SQL, id, left)).await?;
     Ok(PaymentResult::Now(left.unsigned_abs()))
 }
 
