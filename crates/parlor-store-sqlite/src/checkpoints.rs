@@ -25,7 +25,7 @@ pub(crate) struct Checkpoints {
 impl Checkpoints {
     /// Starts the thread for the database at `path`.
     pub(crate) fn start(path: &Path) -> Result<Self> {
-        let conn = connect::checkpointer(path)?;
+        let conn = connect::another(path)?;
         let (committed, commits) = sync_channel(1);
         let thread = std::thread::Builder::new()
             .name("parlor-sqlite-log".to_owned())

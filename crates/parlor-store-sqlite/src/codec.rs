@@ -4,10 +4,10 @@ use crate::fault::{Fault, Result};
 use chrono::{DateTime, Utc};
 use parlor_model::Name;
 use parlor_model::{
-    Conversation, ConversationId, ConversationKind, ConversationStatus, EventBody, Message,
-    MessageId, MessageKind, MoveState, MovedBy, Redelivery, Slug, SpeakerRole,
+    Conversation, ConversationId, ConversationKind, EventBody, Message, MessageId, Redelivery, Slug,
 };
-use rusqlite::types::Type;
+use parlor_ports::stored_enum::StoredEnum;
+use rusqlite::types::{FromSql, Type, ValueRef};
 use rusqlite::{Error, Row};
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
@@ -17,10 +17,6 @@ const SEPARATOR: char = '\n';
 
 /// The value of `conversations.status` for closed. Active is 0, as the partial index assumes.
 pub(crate) const CLOSED: i64 = 1;
-/// The value of `messages.kind` for a line; the partial index covers the other kinds.
-pub(crate) const LINE: i64 = 0;
-/// The value of `messages.kind` for an aside.
-pub(crate) const ASIDE: i64 = 1;
 
 /// Joins names into one string. An empty list gives the empty string.
 ///
@@ -61,45 +57,22 @@ pub(crate) fn micros(time: DateTime<Utc>) -> i64 {
     time.timestamp_micros()
 }
 
-pub(crate) fn conversation_kind(kind: ConversationKind) -> i64 {
-    match kind {
-        ConversationKind::Duet => 0,
-        ConversationKind::Side => 1,
-        ConversationKind::Group => 2,
-        ConversationKind::Scene => 3,
-        ConversationKind::Feed => 4,
-        ConversationKind::Session => 5,
-    }
+/// An enum that is stored as a number.
+pub(crate) fn variant<T: StoredEnum>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
+    let code = row.get(column)?;
+    T::of_code(code).ok_or(Error::IntegralValueOutOfRange(column, code))
 }
 
-pub(crate) fn status(status: ConversationStatus) -> i64 {
-    match status {
-        ConversationStatus::Active => 0,
-        ConversationStatus::Closed => CLOSED,
-    }
+pub(crate) fn first<T: FromSql>(row: &Row<'_>) -> rusqlite::Result<T> {
+    row.get(0)
 }
 
-pub(crate) fn message_kind(kind: MessageKind) -> i64 {
-    match kind {
-        MessageKind::Line => LINE,
-        MessageKind::Aside => ASIDE,
-        MessageKind::Scene => 2,
-    }
-}
-
-pub(crate) fn role(role: SpeakerRole) -> i64 {
-    match role {
-        SpeakerRole::Ai => 0,
-        SpeakerRole::User => 1,
-    }
-}
-
-pub(crate) fn read_role(row: &Row<'_>, column: usize) -> rusqlite::Result<SpeakerRole> {
-    match row.get(column)? {
-        0 => Ok(SpeakerRole::Ai),
-        1 => Ok(SpeakerRole::User),
-        other => Err(Error::IntegralValueOutOfRange(column, other)),
-    }
+/// The error for a text that can't be parsed.
+pub(crate) fn unreadable(
+    column: usize,
+    error: impl Into<Box<dyn std::error::Error + Send + Sync>>,
+) -> Error {
+    Error::FromSqlConversionFailure(column, Type::Text, error.into())
 }
 
 pub(crate) fn body_kind(body: &EventBody) -> i64 {
@@ -116,70 +89,24 @@ pub(crate) fn body_kind(body: &EventBody) -> i64 {
 
 /// The body of an envelope from its kind and JSON.
 pub(crate) fn body(row: &Row<'_>, kind: usize, data: usize) -> rusqlite::Result<EventBody> {
-    let json = text(row, data)?;
-    let bad = |error| Error::FromSqlConversionFailure(data, Type::Text, Box::new(error));
-    match row.get(kind)? {
-        0 => serde_json::from_str(json)
-            .map(EventBody::Opening)
-            .map_err(bad),
-        1 => serde_json::from_str(json).map(EventBody::Said).map_err(bad),
-        2 => serde_json::from_str(json)
-            .map(EventBody::Overheard)
-            .map_err(bad),
-        3 => Redelivery::from_json(json.as_bytes())
-            .map(|again| EventBody::Again(Box::new(again)))
-            .map_err(bad),
-        4 => serde_json::from_str(json)
-            .map(EventBody::Wrote)
-            .map_err(bad),
-        5 => serde_json::from_str(json)
-            .map(EventBody::Answered)
-            .map_err(bad),
-        6 => serde_json::from_str(json)
-            .map(|made| EventBody::Arrival(Box::new(made)))
-            .map_err(bad),
-        other => Err(Error::IntegralValueOutOfRange(kind, other)),
-    }
-}
-
-pub(crate) fn moved_by(by: MovedBy) -> i64 {
-    match by {
-        MovedBy::Start => 0,
-        MovedBy::Script => 1,
-        MovedBy::Model => 2,
-        MovedBy::Hand => 3,
-    }
-}
-
-pub(crate) fn read_moved_by(row: &Row<'_>, column: usize) -> rusqlite::Result<MovedBy> {
-    Ok(match row.get(column)? {
-        0 => MovedBy::Start,
-        1 => MovedBy::Script,
-        2 => MovedBy::Model,
-        3 => MovedBy::Hand,
-        other => return Err(Error::IntegralValueOutOfRange(column, other)),
-    })
-}
-
-pub(crate) fn move_state(state: MoveState) -> i64 {
-    match state {
-        MoveState::Sent => 0,
-        MoveState::Arrived => 1,
-    }
-}
-
-pub(crate) fn read_move_state(row: &Row<'_>, column: usize) -> rusqlite::Result<MoveState> {
-    Ok(match row.get(column)? {
-        0 => MoveState::Sent,
-        1 => MoveState::Arrived,
-        other => return Err(Error::IntegralValueOutOfRange(column, other)),
+    Ok(match row.get(kind)? {
+        0 => EventBody::Opening(json(row, data)?),
+        1 => EventBody::Said(json(row, data)?),
+        2 => EventBody::Overheard(json(row, data)?),
+        3 => {
+            let again = Redelivery::from_json(text(row, data)?.as_bytes());
+            EventBody::Again(Box::new(again.map_err(|error| unreadable(data, error))?))
+        }
+        4 => EventBody::Wrote(json(row, data)?),
+        5 => EventBody::Answered(json(row, data)?),
+        6 => EventBody::Arrival(json(row, data)?),
+        other => return Err(Error::IntegralValueOutOfRange(kind, other)),
     })
 }
 
 /// Parses a value that is stored as JSON.
 pub(crate) fn json<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
-    serde_json::from_str(text(row, column)?)
-        .map_err(|error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error)))
+    serde_json::from_str(text(row, column)?).map_err(|error| unreadable(column, error))
 }
 
 /// A count, size or version, which are never negative.
@@ -195,28 +122,17 @@ pub(crate) fn integer(count: impl TryInto<i64>) -> i64 {
 /// A text, borrowed from the row.
 pub(crate) fn text<'a>(row: &'a Row<'_>, column: usize) -> rusqlite::Result<&'a str> {
     let value = row.get_ref(column)?;
-    value
-        .as_str()
-        .map_err(|error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error)))
+    value.as_str().map_err(|error| unreadable(column, error))
 }
 
-/// A list of names.
 pub(crate) fn names(row: &Row<'_>, column: usize) -> rusqlite::Result<Vec<Name>> {
     Ok(split(text(row, column)?))
 }
 
-/// A slug.
 pub(crate) fn slug(row: &Row<'_>, column: usize) -> rusqlite::Result<Slug> {
-    Slug::new(text(row, column)?)
-        .map_err(|error| Error::FromSqlConversionFailure(column, Type::Text, Box::new(error)))
+    Slug::new(text(row, column)?).map_err(|error| unreadable(column, error))
 }
 
-/// A UUID as SQLite stores it.
-pub(crate) fn bytes(id: &Uuid) -> &[u8] {
-    id.as_bytes()
-}
-
-/// A UUID.
 pub(crate) fn uuid(row: &Row<'_>, column: usize) -> rusqlite::Result<Uuid> {
     row.get(column).map(Uuid::from_bytes)
 }
@@ -227,41 +143,18 @@ pub(crate) fn optional_uuid(row: &Row<'_>, column: usize) -> rusqlite::Result<Op
         .map(Uuid::from_bytes))
 }
 
-/// A time.
 pub(crate) fn time(row: &Row<'_>, column: usize) -> rusqlite::Result<DateTime<Utc>> {
     let micros = row.get(column)?;
     DateTime::from_timestamp_micros(micros).ok_or(Error::IntegralValueOutOfRange(column, micros))
 }
 
-/// A time, or `NULL`.
 pub(crate) fn optional_time(
     row: &Row<'_>,
     column: usize,
 ) -> rusqlite::Result<Option<DateTime<Utc>>> {
     match row.get_ref(column)? {
-        rusqlite::types::ValueRef::Null => Ok(None),
+        ValueRef::Null => Ok(None),
         _ => time(row, column).map(Some),
-    }
-}
-
-/// The status of a conversation.
-pub(crate) fn status_of(closed: bool) -> ConversationStatus {
-    if closed {
-        ConversationStatus::Closed
-    } else {
-        ConversationStatus::Active
-    }
-}
-
-fn kind_of_conversation(row: &Row<'_>, column: usize) -> rusqlite::Result<ConversationKind> {
-    match row.get(column)? {
-        0 => Ok(ConversationKind::Duet),
-        1 => Ok(ConversationKind::Side),
-        2 => Ok(ConversationKind::Group),
-        3 => Ok(ConversationKind::Scene),
-        4 => Ok(ConversationKind::Feed),
-        5 => Ok(ConversationKind::Session),
-        other => Err(Error::IntegralValueOutOfRange(column, other)),
     }
 }
 
@@ -273,13 +166,12 @@ pub(crate) const CONVERSATION_COLUMNS: usize = 12;
 
 /// A conversation from the columns [`CONVERSATION`], `at` being the first of them.
 pub(crate) fn conversation(row: &Row<'_>, at: usize) -> rusqlite::Result<Conversation> {
-    let closed = row.get::<_, i64>(at + 5)? == CLOSED;
     Ok(Conversation {
         id: ConversationId(uuid(row, at + 1)?),
         world: slug(row, at + 2)?,
-        kind: kind_of_conversation(row, at + 3)?,
+        kind: variant(row, at + 3)?,
         parent_id: optional_uuid(row, at + 4)?.map(ConversationId),
-        status: status_of(closed),
+        status: variant(row, at + 5)?,
         participants: names(row, at + 6)?,
         topic: row.get(at + 7)?,
         exchanges: row.get(at + 8)?,
@@ -307,11 +199,11 @@ impl MessageContext {
     }
 
     /// From the columns [`PLACE`], `at` being the first of them.
-    pub(crate) fn read(row: &Row<'_>, at: usize) -> rusqlite::Result<Self> {
+    fn read(row: &Row<'_>, at: usize) -> rusqlite::Result<Self> {
         Ok(Self {
             conversation: ConversationId(uuid(row, at)?),
             parent: optional_uuid(row, at + 1)?.map(ConversationId),
-            kind: kind_of_conversation(row, at + 2)?,
+            kind: variant(row, at + 2)?,
         })
     }
 }
@@ -337,13 +229,8 @@ pub(crate) fn message(row: &Row<'_>, place: MessageContext) -> rusqlite::Result<
         parent_id: place.parent,
         conversation_kind: place.kind,
         order: row.get(3)?,
-        kind: match row.get(4)? {
-            LINE => MessageKind::Line,
-            ASIDE => MessageKind::Aside,
-            2 => MessageKind::Scene,
-            other => return Err(Error::IntegralValueOutOfRange(4, other)),
-        },
-        role: read_role(row, 5)?,
+        kind: variant(row, 4)?,
+        role: variant(row, 5)?,
         fallback: row.get(6)?,
         sentiment: row.get(7)?,
         created_at: time(row, 8)?,
@@ -352,6 +239,11 @@ pub(crate) fn message(row: &Row<'_>, place: MessageContext) -> rusqlite::Result<
         heard_from: names(row, 11)?,
         text: row.get(12)?,
     })
+}
+
+/// A message from the columns [`MESSAGE`], followed by [`PLACE`].
+pub(crate) fn placed_message(row: &Row<'_>) -> rusqlite::Result<Message> {
+    message(row, MessageContext::read(row, MESSAGE_COLUMNS)?)
 }
 
 #[cfg(test)]

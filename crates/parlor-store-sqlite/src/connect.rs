@@ -76,11 +76,6 @@ pub(crate) fn reader(path: &Path) -> Result<Connection> {
     Ok(conn)
 }
 
-/// The connection that checkpoints the database at `path`.
-pub(crate) fn checkpointer(path: &Path) -> Result<Connection> {
-    another(path)
-}
-
 /// The connection that erases deleted data. It checkpoints often, so that a large database doesn't need disk space
 /// for a second copy.
 pub(crate) fn eraser(path: &Path) -> Result<Connection> {
@@ -90,7 +85,7 @@ pub(crate) fn eraser(path: &Path) -> Result<Connection> {
 }
 
 /// Opens another connection to an existing file.
-fn another(path: &Path) -> Result<Connection> {
+pub(crate) fn another(path: &Path) -> Result<Connection> {
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let conn = Connection::open_with_flags(path, flags)?;
     conn.busy_timeout(BUSY_TIMEOUT)?;

@@ -37,6 +37,7 @@ mod erase;
 mod fault;
 mod migrate;
 mod options;
+mod parameter;
 #[cfg(test)]
 mod plan;
 mod ration;

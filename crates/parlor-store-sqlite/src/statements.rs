@@ -2,7 +2,7 @@
 //! is better prepared before it.
 
 use crate::fault::Result;
-use crate::writer::Tx;
+
 use rusqlite::{Connection, OptionalExtension, Params, Row};
 
 /// What the queries of this crate ask of a connection or a transaction.
@@ -39,11 +39,8 @@ pub(crate) trait Statements {
         values: impl Params,
         read: impl FnOnce(&Row<'_>) -> rusqlite::Result<T>,
     ) -> Result<Option<T>> {
-        Ok(self
-            .connection()
-            .prepare_cached(sql)?
-            .query_row(values, read)
-            .optional()?)
+        let mut statement = self.connection().prepare_cached(sql)?;
+        Ok(statement.query_row(values, read).optional()?)
     }
 
     /// The first row of a statement that always gives one.
@@ -53,21 +50,13 @@ pub(crate) trait Statements {
         values: impl Params,
         read: impl FnOnce(&Row<'_>) -> rusqlite::Result<T>,
     ) -> Result<T> {
-        Ok(self
-            .connection()
-            .prepare_cached(sql)?
-            .query_row(values, read)?)
+        let mut statement = self.connection().prepare_cached(sql)?;
+        Ok(statement.query_row(values, read)?)
     }
 }
 
 impl Statements for Connection {
     fn connection(&self) -> &Connection {
         self
-    }
-}
-
-impl Statements for Tx<'_> {
-    fn connection(&self) -> &Connection {
-        self.conn
     }
 }

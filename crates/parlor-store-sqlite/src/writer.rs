@@ -2,14 +2,16 @@
 
 use crate::any_result::AnyResult;
 use crate::checkpoints::Checkpoints;
-use crate::codec;
+use crate::codec::{self, first};
 use crate::erase::{self, Eraser, Turn};
 use crate::fault::{Fault, Result};
+use crate::parameter::params;
 use crate::ration::CommitRation;
+use crate::statements::Statements;
 use foldhash::{HashMap, HashMapExt};
 use parking_lot::MutexGuard;
 use parlor_model::Clock;
-use rusqlite::{Connection, OptionalExtension, params};
+use rusqlite::Connection;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -30,6 +32,12 @@ pub(crate) struct Tx<'c> {
     logged: bool,
     erases: bool,
     worlds: &'c mut HashMap<String, i64>,
+}
+
+impl Statements for Tx<'_> {
+    fn connection(&self) -> &Connection {
+        self.conn
+    }
 }
 
 impl Tx<'_> {
@@ -54,9 +62,10 @@ impl Tx<'_> {
         if let Some(id) = self.worlds.get(name) {
             return Ok(*id);
         }
-        self.conn
-            .prepare_cached("INSERT INTO worlds (name) VALUES (?1) ON CONFLICT (name) DO NOTHING")?
-            .execute(params![name])?;
+        self.conn.run(
+            "INSERT INTO worlds (name) VALUES (?1) ON CONFLICT (name) DO NOTHING",
+            params![name],
+        )?;
         let id = find_world(self.conn, name)?.ok_or_else(|| {
             Fault::Refused(format!("world '{name}' is gone while it was written"))
         })?;
@@ -73,16 +82,13 @@ pub(crate) fn latest_change(conn: &Connection) -> Result<i64> {
     let max =
         "SELECT max(ifnull((SELECT max(seq) FROM messages WHERE seq < 4611686018427387904), 0),
                           ifnull((SELECT max(seq) FROM happenings), 0))";
-    Ok(conn.prepare_cached(max)?.query_row([], |row| row.get(0))?)
+    conn.one_row(max, [], first)
 }
 
 /// A world's numeric id, if it has one.
 pub(crate) fn find_world(conn: &Connection, name: &str) -> Result<Option<i64>> {
     let find = "SELECT id FROM worlds WHERE name = ?1";
-    Ok(conn
-        .prepare_cached(find)?
-        .query_row(params![name], |row| row.get(0))
-        .optional()?)
+    conn.row(find, params![name], first)
 }
 
 /// The work that a write request does.
@@ -110,13 +116,13 @@ impl Job {
     }
 }
 
-type Alone = Box<dyn FnOnce(&mut Connection) + Send>;
+type ExclusiveWork = Box<dyn FnOnce(&mut Connection) + Send>;
 
 enum WriteRequest {
     /// May share a transaction.
     Job(Job),
     /// Manages its own transactions.
-    Alone(Alone),
+    Alone(ExclusiveWork),
     /// Stops the thread.
     Stop(oneshot::Sender<()>),
 }
@@ -230,9 +236,9 @@ struct Service {
 }
 
 /// Why a transaction was rolled back.
-enum Undone {
+enum Rollback {
     /// One request failed; the others can be retried without it.
-    ByOne(Fault),
+    Request(Fault),
     /// The transaction could not be started or committed.
     Whole(Fault),
 }
@@ -290,17 +296,17 @@ impl Service {
     fn write(&mut self, group: &mut Vec<Job>) {
         match self.attempt(group) {
             Ok(()) => end_all(group, || Ok(())),
-            Err(Undone::ByOne(fault)) if group.len() == 1 => {
+            Err(Rollback::Request(fault)) if group.len() == 1 => {
                 if let Some(job) = group.pop() {
                     job.end(Err(fault));
                 }
             }
-            Err(Undone::ByOne(_)) => {
+            Err(Rollback::Request(_)) => {
                 for job in std::mem::take(group) {
                     self.write(&mut vec![job]);
                 }
             }
-            Err(Undone::Whole(fault)) => {
+            Err(Rollback::Whole(fault)) => {
                 let text = fault.to_string();
                 let mut first = Some(fault);
                 // One error, many callers: the first gets the error itself, the others its text. It is retryable for
@@ -319,7 +325,7 @@ impl Service {
         }
     }
 
-    fn attempt(&mut self, group: &mut [Job]) -> std::result::Result<(), Undone> {
+    fn attempt(&mut self, group: &mut [Job]) -> std::result::Result<(), Rollback> {
         let turn = self.turn.clone();
         let turn = turn.lock();
         let result = self.transact(group);
@@ -333,9 +339,11 @@ impl Service {
     }
 
     /// Returns true if the log of changes grew.
-    fn transact(&mut self, group: &mut [Job]) -> std::result::Result<bool, Undone> {
+    fn transact(&mut self, group: &mut [Job]) -> std::result::Result<bool, Rollback> {
         let now = codec::micros(self.clock.now());
-        execute(&self.conn, "BEGIN IMMEDIATE").map_err(Undone::Whole)?;
+        self.conn
+            .run("BEGIN IMMEDIATE", [])
+            .map_err(Rollback::Whole)?;
         let mut tx = Tx {
             conn: &self.conn,
             now,
@@ -345,14 +353,14 @@ impl Service {
             worlds: &mut self.worlds,
         };
         for job in group {
-            job.run(&mut tx).map_err(Undone::ByOne)?;
+            job.run(&mut tx).map_err(Rollback::Request)?;
         }
         let logged = tx.logged;
         let eraser = self.eraser.as_ref().filter(|_| tx.erases);
         if eraser.is_some() {
-            execute(&self.conn, erase::ASK).map_err(Undone::Whole)?;
+            self.conn.run(erase::ASK, []).map_err(Rollback::Whole)?;
         }
-        execute(&self.conn, "COMMIT").map_err(Undone::Whole)?;
+        self.conn.run("COMMIT", []).map_err(Rollback::Whole)?;
         if let Some(eraser) = eraser {
             eraser.ask();
         }
@@ -365,16 +373,11 @@ impl Service {
     fn undo(&mut self) {
         self.worlds.clear();
         if !self.conn.is_autocommit()
-            && let Err(error) = execute(&self.conn, "ROLLBACK")
+            && let Err(error) = self.conn.run("ROLLBACK", [])
         {
             tracing::error!(%error, "sqlite: a failed transaction could not be undone");
         }
     }
-}
-
-fn execute(conn: &Connection, sql: &'static str) -> Result<()> {
-    conn.prepare_cached(sql)?.execute([])?;
-    Ok(())
 }
 
 fn end_all(group: &mut Vec<Job>, mut result: impl FnMut() -> Result<()>) {

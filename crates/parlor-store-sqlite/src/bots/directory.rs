@@ -1,10 +1,10 @@
 //! The directory of bots, which join and leave at run time.
 
-use crate::codec::{self, bytes};
+use crate::codec;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
-use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use foldhash::HashMap;
@@ -12,8 +12,8 @@ use parlor_model::Name;
 use parlor_model::{ConversationId, EventId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::directory::{BotRecord, Directory, Lease, NewBot};
-use rusqlite::{Row, params};
-use std::collections::BTreeMap;
+use rusqlite::Row;
+use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
 
 const HOLD: &str = "INSERT INTO bot_hosts (id, seen_at, until) VALUES (?1, ?2, ?3)
@@ -30,6 +30,7 @@ const TAKE_IN: &str = "INSERT INTO bots (world, name, host, since, dialect, key_
 const LET_GO: &str = "DELETE FROM bots WHERE world = ?1 AND name = ?2 AND host = ?3";
 const FORGET_HOST: &str =
     "DELETE FROM bot_hosts WHERE id = ?1 AND NOT EXISTS (SELECT 1 FROM bots WHERE host = ?1)";
+/// Increments the version of a world's directory.
 const ADVANCE: &str = "INSERT INTO directory_versions (world, version) VALUES (?1, 1)
      ON CONFLICT (world) DO UPDATE SET version = version + 1";
 const GONE: &str = "DELETE FROM bots
@@ -48,6 +49,7 @@ const COUNT: &str = "SELECT count(*) FROM bots b JOIN bot_hosts h ON h.id = b.ho
      WHERE b.world = ?1 AND h.until >= ?2";
 const TAKE_IN_HAND: &str =
     "INSERT INTO in_hand (event, world, host) VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING";
+const CLEAR_IN_HAND: &str = "DELETE FROM in_hand WHERE event = ?1";
 const LOSE: &str = "DELETE FROM in_hand
      WHERE NOT EXISTS (SELECT 1 FROM bot_hosts h WHERE h.id = in_hand.host AND h.until >= ?1)
      RETURNING world";
@@ -63,14 +65,14 @@ impl Directory for SqliteStore {
     async fn take_in(&self, world: &Slug, lease: Lease, bots: &[NewBot]) -> PortResult<Vec<bool>> {
         let (world, bots) = (world.clone(), bots.to_vec());
         self.write("take bots into the directory", move |tx| {
-            hold(tx, lease)?;
+            tx.run(HOLD, params![lease.host, lease.now, lease.until])?;
             let mut take_in = tx.conn.prepare_cached(TAKE_IN)?;
             let taken = bots.iter().map(|bot| {
                 let values = params![
-                    world.as_str(),
-                    bot.name.as_str(),
-                    bytes(&lease.host),
-                    codec::micros(lease.now),
+                    world,
+                    bot.name,
+                    lease.host,
+                    lease.now,
                     bot.dialect,
                     bot.key_digest,
                 ];
@@ -78,7 +80,7 @@ impl Directory for SqliteStore {
             });
             let taken: Vec<bool> = taken.collect::<Result<_>>()?;
             if taken.contains(&true) {
-                advance(tx, world.as_str())?;
+                tx.run(ADVANCE, params![world])?;
             }
             Ok(taken)
         })
@@ -87,12 +89,7 @@ impl Directory for SqliteStore {
 
     async fn renew_lease(&self, lease: Lease) -> PortResult<bool> {
         self.write("renew a lease of bots", move |tx| {
-            let values = params![
-                bytes(&lease.host),
-                codec::micros(lease.now),
-                codec::micros(lease.until)
-            ];
-            Ok(tx.run(RENEW, values)? > 0)
+            Ok(tx.run(RENEW, params![lease.host, lease.now, lease.until])? > 0)
         })
         .await
     }
@@ -103,11 +100,11 @@ impl Directory for SqliteStore {
             let mut let_go = tx.conn.prepare_cached(LET_GO)?;
             let mut left = 0;
             for name in &names {
-                left += let_go.execute(params![world.as_str(), name.as_str(), bytes(&host)])?;
+                left += let_go.execute(params![world, name, host])?;
             }
             if left > 0 {
-                advance(tx, world.as_str())?;
-                tx.run(FORGET_HOST, params![bytes(&host)])?;
+                tx.run(ADVANCE, params![world])?;
+                tx.run(FORGET_HOST, params![host])?;
             }
             Ok(left as u64)
         })
@@ -116,14 +113,12 @@ impl Directory for SqliteStore {
 
     async fn sweep_directory(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, BotRecord)>> {
         self.write("sweep the directory", move |tx| {
-            let now = params![codec::micros(now)];
+            let now = params![now];
             let gone = tx.rows(GONE, now, bot)?;
             tx.run(FORGET_HOSTS, now)?;
-            let mut worlds: Vec<&Slug> = gone.iter().map(|(world, _)| world).collect();
-            worlds.sort_unstable();
-            worlds.dedup();
+            let worlds: BTreeSet<&Slug> = gone.iter().map(|(world, _)| world).collect();
             for world in worlds {
-                advance(tx, world.as_str())?;
+                tx.run(ADVANCE, params![world])?;
             }
             Ok(gone)
         })
@@ -149,7 +144,7 @@ impl Directory for SqliteStore {
         let world = world.clone();
         let after = after.map_or_else(String::new, ToString::to_string);
         self.read("list bots", move |conn| {
-            let values = params![world.as_str(), after, codec::micros(now), limit];
+            let values = params![world, after, now, limit];
             conn.rows(LIST, values, |row| Ok(bot(row)?.1))
         })
         .await
@@ -163,8 +158,7 @@ impl Directory for SqliteStore {
     ) -> PortResult<Option<BotRecord>> {
         let (world, name) = (world.clone(), name.clone());
         self.read("look for a bot", move |conn| {
-            let values = params![world.as_str(), name.as_str(), codec::micros(now)];
-            Ok(conn.row(FIND, values, bot)?.map(|(_, bot)| bot))
+            conn.row(FIND, params![world, name, now], |row| Ok(bot(row)?.1))
         })
         .await
     }
@@ -172,8 +166,7 @@ impl Directory for SqliteStore {
     async fn bots_count(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<u64> {
         let world = world.clone();
         self.read("count bots", move |conn| {
-            let values = params![world.as_str(), codec::micros(now)];
-            conn.one_row(COUNT, values, |row| codec::number(row, 0))
+            conn.one_row(COUNT, params![world, now], |row| codec::number(row, 0))
         })
         .await
     }
@@ -185,7 +178,7 @@ impl Directory for SqliteStore {
         let world = world.clone();
         self.read("count who talks", move |conn| {
             let mut list = conn.prepare_cached(BUSY)?;
-            let mut rows = list.query(params![world.as_str()])?;
+            let mut rows = list.query(params![world])?;
             let mut busy: HashMap<Name, u32> = HashMap::default();
             while let Some(row) = rows.next()? {
                 for name in codec::names(row, 0)? {
@@ -208,7 +201,7 @@ impl Directory for SqliteStore {
         }
         let world = world.clone();
         self.read("look for silence", move |conn| {
-            let values = params![world.as_str(), codec::micros(before), limit];
+            let values = params![world, before, limit];
             conn.rows(SILENT, values, |row| {
                 Ok(ConversationId(codec::uuid(row, 0)?))
             })
@@ -226,7 +219,7 @@ impl Directory for SqliteStore {
         self.write("note what is in hand", move |tx| {
             let mut take = tx.conn.prepare_cached(TAKE_IN_HAND)?;
             for event in &events {
-                take.execute(params![bytes(&event.0), world.as_str(), bytes(&host)])?;
+                take.execute(params![event, world, host])?;
             }
             Ok(())
         })
@@ -236,11 +229,9 @@ impl Directory for SqliteStore {
     async fn clear_in_flight(&self, events: &[EventId]) -> PortResult<()> {
         let events = events.to_vec();
         self.write("note what is done", move |tx| {
-            let mut delete = tx
-                .conn
-                .prepare_cached("DELETE FROM in_hand WHERE event = ?1")?;
+            let mut delete = tx.conn.prepare_cached(CLEAR_IN_HAND)?;
             for event in &events {
-                delete.execute(params![bytes(&event.0)])?;
+                delete.execute(params![event])?;
             }
             Ok(())
         })
@@ -249,16 +240,14 @@ impl Directory for SqliteStore {
 
     async fn count_lost(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, u64)>> {
         self.write("count lost messages", move |tx| {
-            let mut gone = tx.conn.prepare_cached(LOSE)?;
-            let rows = gone.query_map(params![codec::micros(now)], |row| codec::slug(row, 0))?;
             let mut counts: BTreeMap<Slug, u64> = BTreeMap::new();
-            for world in rows {
-                *counts.entry(world?).or_default() += 1;
+            for world in tx.rows(LOSE, params![now], |row| codec::slug(row, 0))? {
+                *counts.entry(world).or_default() += 1;
             }
             let mut add = tx.conn.prepare_cached(ADD_LOST)?;
             for (world, count) in &counts {
                 let count = codec::integer(*count);
-                add.execute(params![world.as_str(), count])?;
+                add.execute(params![world, count])?;
             }
             Ok(counts.into_iter().collect())
         })
@@ -283,22 +272,6 @@ const SILENT: &str = "SELECT c.id FROM conversations c
        AND ifnull((SELECT m.created_at FROM messages m WHERE m.conversation = c.seq
                    ORDER BY m.seq DESC LIMIT 1), 0) < ?2
      ORDER BY c.seq LIMIT ?3";
-
-fn hold(tx: &Tx<'_>, lease: Lease) -> Result<()> {
-    let values = params![
-        bytes(&lease.host),
-        codec::micros(lease.now),
-        codec::micros(lease.until)
-    ];
-    tx.run(HOLD, values)?;
-    Ok(())
-}
-
-/// Increments the version of a world's directory.
-fn advance(tx: &Tx<'_>, world: &str) -> Result<()> {
-    tx.run(ADVANCE, params![world])?;
-    Ok(())
-}
 
 fn bot(row: &Row<'_>) -> rusqlite::Result<(Slug, BotRecord)> {
     let record = BotRecord {

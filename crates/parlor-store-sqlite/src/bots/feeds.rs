@@ -1,9 +1,10 @@
 //! Public posts, and who follows whom.
 
-use crate::codec::{self, MESSAGE, MESSAGE_COLUMNS, MessageContext, PLACE, bytes};
+use crate::codec::{self, MESSAGE, MESSAGE_COLUMNS, PLACE};
 use crate::core::commit::{self, EncodedStep};
 use crate::core::library::{one_more, page};
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -15,7 +16,7 @@ use parlor_ports::PortResult;
 use parlor_ports::feeds::{FOLLOWING_MAX, FeedCounts, Feeds, PostFilter, PostResult, Ties, Words};
 use parlor_ports::page::{Cursor, Page};
 use rusqlite::types::Value;
-use rusqlite::{Connection, Error, Row, params};
+use rusqlite::{Connection, Row};
 
 /// `posts.kind` of a repost.
 const REPOST: i64 = 2;
@@ -115,7 +116,7 @@ impl Feeds for SqliteStore {
         }
         let world = world.clone();
         self.read("find a post", move |conn| {
-            conn.row(&find_query(), params![world.as_str(), bytes(&id.0)], post)
+            conn.row(&find_query(), params![world, id], post)
         })
         .await
     }
@@ -138,11 +139,11 @@ impl Feeds for SqliteStore {
         let of: Value = match which {
             PostFilter::All => Value::Null,
             PostFilter::Of(name) | PostFilter::FollowedBy(name) => name.as_str().to_owned().into(),
-            PostFilter::RepliesTo(id) => bytes(&id.0).to_vec().into(),
+            PostFilter::RepliesTo(id) => id.0.as_bytes().to_vec().into(),
         };
         let before = after.map_or(i64::MAX, |cursor| cursor.major);
         self.read("list posts", move |conn| {
-            let values = params![world.as_str(), before, one_more(limit), of];
+            let values = params![world, before, one_more(limit), of];
             page(conn, &sql, values, limit, post)
         })
         .await
@@ -159,9 +160,8 @@ impl Feeds for SqliteStore {
             return Ok(ephemeral.posted_words(world, from, until, limit));
         }
         let world = world.clone();
-        let (from, until) = (codec::micros(from), codec::micros(until));
         self.read("read what was posted", move |conn| {
-            conn.rows(WORDS, params![world.as_str(), from, until, limit], |row| {
+            conn.rows(WORDS, params![world, from, until, limit], |row| {
                 Ok((codec::slug(row, 0)?, row.get(1)?))
             })
         })
@@ -180,11 +180,9 @@ impl Feeds for SqliteStore {
         }
         let (world, who) = (world.clone(), who.clone());
         self.write("like a post", move |tx| {
-            let id = bytes(&post.0);
-            let values = params![id, world.as_str(), who.as_str(), codec::micros(now)];
-            let likes = tx.run(LIKE, values)? > 0;
+            let likes = tx.run(LIKE, params![post, world, who, now])? > 0;
             if likes {
-                tx.run(COUNT_LIKE, params![id])?;
+                tx.run(COUNT_LIKE, params![post])?;
             }
             Ok(likes)
         })
@@ -202,13 +200,10 @@ impl Feeds for SqliteStore {
         let (world, who, whom) = (world.clone(), who.clone(), whom.clone());
         self.write("follow somebody", move |tx| {
             let world = tx.world(world.as_str())?;
-            let (who, whom) = (who.as_str(), whom.as_str());
             let changed = if follows {
-                let values = params![world, who, whom, codec::micros(now), FOLLOWING_MAX];
-                tx.run(FOLLOW, values)?
+                tx.run(FOLLOW, params![world, who, whom, now, FOLLOWING_MAX])?
             } else {
-                let values = params![world, who, whom];
-                tx.run(UNFOLLOW, values)?
+                tx.run(UNFOLLOW, params![world, who, whom])?
             };
             Ok(changed > 0)
         })
@@ -221,7 +216,7 @@ impl Feeds for SqliteStore {
             let mut follows = conn.prepare_cached(FOLLOWS)?;
             let mut followed = Vec::new();
             for name in &whom {
-                if follows.exists(params![world.as_str(), who.as_str(), name.as_str()])? {
+                if follows.exists(params![world, who, name])? {
                     followed.push(name.clone());
                 }
             }
@@ -248,8 +243,7 @@ impl Feeds for SqliteStore {
         let (world, name) = (world.clone(), name.clone());
         self.read("read whom somebody knows", move |conn| {
             let names = |sql: &str| -> Result<Vec<Slug>> {
-                let values = params![world.as_str(), name.as_str(), limit];
-                conn.rows(sql, values, |row| codec::slug(row, 0))
+                conn.rows(sql, params![world, name, limit], |row| codec::slug(row, 0))
             };
             Ok(Ties {
                 follows: names(FOLLOWED)?,
@@ -261,7 +255,7 @@ impl Feeds for SqliteStore {
 }
 
 fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
-    let (id, feed) = (bytes(&post.message.id.0), bytes(&post.feed.id.0));
+    let (id, feed) = (post.message.id, post.feed.id);
     if tx.exists(IS_THERE, params![id])? {
         return Ok(PostResult::Before);
     }
@@ -277,15 +271,14 @@ fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
         .collect::<Result<_>>()?;
     commit::commit(tx, &steps)?;
     let world = tx.world(post.feed.world.as_str())?;
-    let about = post.about.as_ref().map(|about| bytes(&about.0));
     let values = params![
         feed,
         id,
         world,
-        post.author.as_str(),
-        kind_code(post.kind),
-        about,
-        codec::micros(post.message.created_at),
+        post.author,
+        post.kind,
+        post.about,
+        post.message.created_at,
     ];
     tx.run(INSERT, values)?;
     let count = match post.kind {
@@ -293,12 +286,12 @@ fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
         PostKind::Reply => COUNT_REPLY,
         PostKind::Repost => COUNT_REPOST,
     };
-    tx.run(count, params![about])?;
+    tx.run(count, params![post.about])?;
     Ok(PostResult::Now)
 }
 
 fn standing(conn: &Connection, world: &Slug, name: &Slug) -> Result<FeedCounts> {
-    let found = conn.row(STANDING, params![world.as_str(), name.as_str()], |row| {
+    let found = conn.row(STANDING, params![world, name], |row| {
         Ok(FeedCounts {
             following: row.get(0)?,
             followers: row.get(1)?,
@@ -308,27 +301,12 @@ fn standing(conn: &Connection, world: &Slug, name: &Slug) -> Result<FeedCounts> 
     Ok(found.unwrap_or_default())
 }
 
-/// The value stored in `posts.kind`.
-fn kind_code(kind: PostKind) -> i64 {
-    match kind {
-        PostKind::Post => 0,
-        PostKind::Reply => 1,
-        PostKind::Repost => REPOST,
-    }
-}
-
 fn post(row: &Row<'_>) -> rusqlite::Result<Post> {
-    let place = MessageContext::read(row, MESSAGE_COLUMNS)?;
     let at = MESSAGE_COLUMNS + 3;
     Ok(Post {
-        message: codec::message(row, place)?.into(),
+        message: codec::placed_message(row)?.into(),
         author: codec::slug(row, at)?,
-        kind: match row.get(at + 1)? {
-            0 => PostKind::Post,
-            1 => PostKind::Reply,
-            REPOST => PostKind::Repost,
-            other => return Err(Error::IntegralValueOutOfRange(at + 1, other)),
-        },
+        kind: codec::variant(row, at + 1)?,
         about: codec::optional_uuid(row, at + 2)?.map(MessageId),
         likes: row.get(at + 3)?,
         replies: row.get(at + 4)?,

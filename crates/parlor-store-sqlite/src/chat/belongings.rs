@@ -2,6 +2,7 @@
 
 use super::accounts::payment;
 use crate::codec;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -10,7 +11,7 @@ use parlor_ports::PortResult;
 use parlor_ports::accounts::Payment;
 use parlor_ports::belongings::{Belongings, Home, KeptAttempt};
 use parlor_ports::page::{Cursor, Page};
-use rusqlite::{Row, params};
+use rusqlite::Row;
 use std::collections::BTreeMap;
 
 /// CROSS JOIN puts the few worlds first, since the households index starts with the world.
@@ -27,7 +28,6 @@ const PAYMENTS: &str = "SELECT key, coins, made_at FROM payments \
 impl Belongings for SqliteStore {
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>> {
         self.read("list the worlds of somebody's companions", move |conn| {
-            let owner = owner.0.as_bytes();
             let mut homes = conn.prepare_cached(HOMES)?;
             let mut arrivals = conn.prepare_cached(ARRIVALS)?;
             let mut rows = homes.query(params![owner])?;
@@ -91,7 +91,7 @@ impl SqliteStore {
         read: impl Fn(&Row<'_>) -> rusqlite::Result<T> + Send + 'static,
     ) -> PortResult<Vec<T>> {
         self.read("list what somebody has", move |conn| {
-            let limits = params![owner.0.as_bytes(), from.major, from.minor, limit + 1];
+            let limits = params![owner, from.major, from.minor, limit + 1];
             conn.rows(list, limits, &read)
         })
         .await

@@ -1,7 +1,8 @@
 //! Characters added to a world while its server runs.
 
-use crate::codec;
+use crate::codec::{self, first};
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -13,7 +14,7 @@ use parlor_ports::catalogue::{
     Catalogue, CatalogueEntry, CatalogueListing, CatalogueSize, KeptCard, OwnedCharacter,
     PutContext, PutResult, ReplacePolicy, Requester, SlugHolder,
 };
-use rusqlite::{Row, params};
+use rusqlite::Row;
 use uuid::Uuid;
 
 const HAS_ACCOUNT: &str = "SELECT 1 FROM accounts WHERE id = ?1";
@@ -106,7 +107,7 @@ impl Catalogue for SqliteStore {
 
     async fn characters_of(&self, owner: Uuid) -> PortResult<Vec<OwnedCharacter>> {
         self.read("list somebody's characters", move |conn| {
-            conn.rows(OWNED, params![owner.as_bytes()], |row| {
+            conn.rows(OWNED, params![owner], |row| {
                 Ok(OwnedCharacter {
                     world: codec::slug(row, 0)?,
                     slug: codec::slug(row, 1)?,
@@ -132,7 +133,7 @@ impl Catalogue for SqliteStore {
     async fn catalogue(&self, world: &Slug) -> PortResult<Vec<CatalogueListing>> {
         let world = world.clone();
         self.read("list a catalogue", move |conn| {
-            conn.rows(LIST, params![world.as_str()], listed)
+            conn.rows(LIST, params![world], listed)
         })
         .await
     }
@@ -148,7 +149,7 @@ impl Catalogue for SqliteStore {
                     address: codec::slug(row, 3)?,
                 })
             };
-            conn.row(CARD, params![world.as_str(), slug.as_str()], card)
+            conn.row(CARD, params![world, slug], card)
         })
         .await
     }
@@ -156,9 +157,7 @@ impl Catalogue for SqliteStore {
     async fn kept_picture(&self, world: &Slug, slug: &Slug) -> PortResult<Option<Vec<u8>>> {
         let (world, slug) = (world.clone(), slug.clone());
         self.read("read a picture", move |conn| {
-            conn.row(PICTURE, params![world.as_str(), slug.as_str()], |row| {
-                row.get(0)
-            })
+            conn.row(PICTURE, params![world, slug], first)
         })
         .await
     }
@@ -166,27 +165,25 @@ impl Catalogue for SqliteStore {
 
 /// Removes a character and, if it belonged to a person, all traces of it.
 fn remove(tx: &mut Tx<'_>, world: &Slug, slug: &Slug, owner: Option<Uuid>) -> Result<bool> {
-    let (of, who) = (world.as_str(), slug.as_str());
-    let owner = owner.as_ref().map(Uuid::as_bytes);
-    let removed = tx.row(REMOVE, params![of, who, owner], |row| {
+    let removed = tx.row(REMOVE, params![world, slug, owner], |row| {
         let owner = codec::optional_uuid(row, 1)?;
         Ok((row.get::<_, String>(0)?, owner, row.get::<_, bool>(2)?))
     })?;
     let Some((name, owner, is_apart)) = removed else {
         return Ok(false);
     };
-    tx.run(REMOVE_PICTURE, params![of, who])?;
+    tx.run(REMOVE_PICTURE, params![world, slug])?;
     for journey in REMOVE_JOURNEY {
-        tx.run(journey, params![of, who])?;
+        tx.run(journey, params![world, slug])?;
     }
     advance(tx, world)?;
     if owner.is_some() {
         for events in FORGET_EVENTS {
-            tx.run(events, params![of, who])?;
+            tx.run(events, params![world, slug])?;
         }
         // If the character was kept apart, that name in the conversations belongs to somebody else.
         if !is_apart {
-            tx.run(FORGET_NAME, params![of, name])?;
+            tx.run(FORGET_NAME, params![world, name])?;
         }
         tx.erase();
     }
@@ -195,7 +192,7 @@ fn remove(tx: &mut Tx<'_>, world: &Slug, slug: &Slug, owner: Option<Uuid>) -> Re
 
 /// Removes all of a person's characters.
 pub(crate) fn remove_all_of(tx: &mut Tx<'_>, owner: Uuid) -> Result<()> {
-    let all: Vec<(Slug, Slug)> = tx.rows(ALL_OF, params![owner.as_bytes()], |row| {
+    let all: Vec<(Slug, Slug)> = tx.rows(ALL_OF, params![owner], |row| {
         Ok((codec::slug(row, 0)?, codec::slug(row, 1)?))
     })?;
     for (world, slug) in all {
@@ -210,8 +207,7 @@ fn put(
     (over, requester): (ReplacePolicy, Requester),
     now: DateTime<Utc>,
 ) -> Result<PutResult> {
-    let (world, slug_text) = (entry.world.as_str(), entry.slug.as_str());
-    let owner = entry.owner.as_ref().map(Uuid::as_bytes);
+    let (world, slug, owner) = (&entry.world, &entry.slug, entry.owner);
     if let Some(owner) = owner
         && !tx.exists(HAS_ACCOUNT, params![owner])?
     {
@@ -223,34 +219,32 @@ fn put(
         return Ok(put);
     }
     let version = advance(tx, &entry.world)?;
+    let picture_bytes = entry.picture.as_ref().map(Vec::len).map(codec::integer);
     let values = params![
         world,
-        slug_text,
+        slug,
         entry.name,
         version,
-        codec::micros(now),
+        now,
         codec::integer(entry.card.len()),
-        entry
-            .picture
-            .as_ref()
-            .map(|picture| codec::integer(picture.len())),
+        picture_bytes,
         entry.card,
         folded,
         owner,
-        entry.address.as_str(),
+        entry.address,
         entry.is_apart,
     ];
     tx.run(PUT, values)?;
-    tx.run(REMOVE_PICTURE, params![world, slug_text])?;
+    tx.run(REMOVE_PICTURE, params![world, slug])?;
     if let Some(picture) = &entry.picture {
-        tx.run(PUT_PICTURE, params![world, slug_text, picture])?;
+        tx.run(PUT_PICTURE, params![world, slug, picture])?;
     }
     Ok(put)
 }
 
 /// Loads the facts that decide whether a character can be put in the catalogue.
 fn around(tx: &Tx<'_>, entry: &CatalogueEntry, folded: &str) -> Result<PutContext> {
-    let (world, who) = (entry.world.as_str(), entry.slug.as_str());
+    let (world, who) = (&entry.world, &entry.slug);
     let before = |row: &Row<'_>| {
         Ok(SlugHolder {
             amount: amount(row)?,
@@ -263,15 +257,10 @@ fn around(tx: &Tx<'_>, entry: &CatalogueEntry, folded: &str) -> Result<PutContex
     };
     let before = tx.row(BEFORE, params![world, who], before)?;
     let other = |query, text: &str| -> Result<Option<Slug>> {
-        let owner = entry.owner.as_ref().map(Uuid::as_bytes);
-        let values = params![world, who, owner, entry.is_apart, text];
+        let values = params![world, who, entry.owner, entry.is_apart, text];
         tx.row(query, values, |row| codec::slug(row, 0))
     };
-    let mut others = tx.conn.prepare_cached(OTHERS)?;
-    let mut others = |owner: Option<Uuid>| {
-        let owner = owner.as_ref().map(Uuid::as_bytes);
-        others.query_row(params![world, who, owner], amount)
-    };
+    let others = |owner: Option<Uuid>| tx.one_row(OTHERS, params![world, who, owner], amount);
     Ok(PutContext {
         before,
         namesake: other(NAMESAKE, folded)?,
@@ -294,7 +283,7 @@ fn amount(row: &Row<'_>) -> rusqlite::Result<CatalogueSize> {
 
 /// Increments the version of a world's catalogue.
 fn advance(tx: &Tx<'_>, world: &Slug) -> Result<i64> {
-    tx.one_row(ADVANCE, params![world.as_str()], |row| row.get(0))
+    tx.one_row(ADVANCE, params![world], first)
 }
 
 fn listed(row: &Row<'_>) -> rusqlite::Result<CatalogueListing> {

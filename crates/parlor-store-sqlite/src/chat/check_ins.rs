@@ -1,8 +1,9 @@
 //! Check-ins: which characters may write to which people first.
 
 use super::memories::acquaintance;
-use crate::codec::{self, bytes};
+use crate::codec;
 use crate::companions::rows::to_json;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -11,7 +12,7 @@ use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::check_ins::{CheckIns, KeptCheckIn};
 use parlor_ports::memories::Acquaintance;
-use rusqlite::{Row, params};
+use rusqlite::Row;
 use uuid::Uuid;
 
 const KEEP: &str =
@@ -36,15 +37,14 @@ impl CheckIns for SqliteStore {
         let statement = due_before.map_or(KEEP, |_| ADVANCE);
         self.write("keep a check-in", move |tx| {
             let values = params![
-                bytes(&new.of.owner),
-                new.of.world.as_str(),
-                new.of.character.as_str(),
+                new.of.owner,
+                new.of.world,
+                new.of.character,
                 to_json(&new.allowed),
-                codec::micros(new.due_at),
-                due_before.map(codec::micros),
+                new.due_at,
+                due_before,
             ];
-            let kept = tx.run(statement, values)?;
-            Ok(kept > 0)
+            Ok(tx.run(statement, values)? > 0)
         })
         .await
     }
@@ -52,7 +52,7 @@ impl CheckIns for SqliteStore {
     async fn end_check_in(&self, of: &Acquaintance) -> PortResult<()> {
         let of = of.clone();
         self.write("end a check-in", move |tx| {
-            let values = params![bytes(&of.owner), of.world.as_str(), of.character.as_str()];
+            let values = params![of.owner, of.world, of.character];
             if tx.run(END, values)? > 0 {
                 tx.erase();
             }
@@ -63,7 +63,7 @@ impl CheckIns for SqliteStore {
 
     async fn check_ins(&self, owner: Uuid) -> PortResult<Vec<KeptCheckIn>> {
         self.read("list somebody's check-ins", move |conn| {
-            conn.rows(OWNED, params![bytes(&owner)], check_in)
+            conn.rows(OWNED, params![owner], check_in)
         })
         .await
     }
@@ -74,7 +74,7 @@ impl CheckIns for SqliteStore {
         now: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<KeptCheckIn>> {
-        let (world, now) = (world.to_string(), codec::micros(now));
+        let world = world.clone();
         self.read("list check-ins that are due", move |conn| {
             conn.rows(DUE, params![world, now, limit], check_in)
         })

@@ -1,6 +1,7 @@
 //! Guests.
 
-use crate::codec;
+use crate::codec::{self, first};
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -10,7 +11,6 @@ use parlor_model::account::Account;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::guests::{GUEST_LINES_MAX, GuestSpending, Guests};
-use rusqlite::{OptionalExtension, params};
 
 /// No password has the hash `!`.
 const ADD_ACCOUNT: &str =
@@ -48,29 +48,23 @@ const HAND_OVER_SEATS: [&str; 2] = [
 impl Guests for SqliteStore {
     async fn predates_guests(&self) -> PortResult<bool> {
         self.read("read how old the store is", |conn| {
-            Ok(conn.query_row("SELECT predates_guests FROM identity", [], |row| row.get(0))?)
+            conn.one_row("SELECT predates_guests FROM identity", [], first)
         })
         .await
     }
 
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool> {
-        let (id, username) = (account.id.0.into_bytes(), account.username.folded());
-        let at = codec::micros(account.created_at);
+        let (id, username, at) = (account.id, account.username.folded(), account.created_at);
         self.write("let a guest in", move |tx| {
-            let has_room = tx
-                .conn
-                .execute(ADD_ACCOUNT, params![id, username, at, guests_max])?
-                > 0;
-            Ok(has_room && tx.conn.execute(ADD, params![id, at])? > 0)
+            let has_room = tx.run(ADD_ACCOUNT, params![id, username, at, guests_max])? > 0;
+            Ok(has_room && tx.run(ADD, params![id, at])? > 0)
         })
         .await
     }
 
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {
         self.read("read a guest", move |conn| {
-            Ok(conn
-                .query_row(LINES, [guest.0.as_bytes()], |row| row.get(0))
-                .optional()?)
+            conn.row(LINES, params![guest], first)
         })
         .await
     }
@@ -81,16 +75,13 @@ impl Guests for SqliteStore {
         spending: GuestSpending,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        let (id, now) = (guest.0.into_bytes(), codec::micros(now));
         self.write("count what a guest says", move |tx| {
             let spent = match spending {
-                GuestSpending::Line(key) => tx.conn.execute(
+                GuestSpending::Line(key) => tx.run(
                     SPEND_LINE,
-                    params![id, now, GUEST_LINES_MAX, key.to_string()],
+                    params![guest, now, GUEST_LINES_MAX, key.to_string()],
                 ),
-                GuestSpending::Answer => tx
-                    .conn
-                    .execute(SPEND_ANSWER, params![id, now, GUEST_LINES_MAX]),
+                GuestSpending::Answer => tx.run(SPEND_ANSWER, params![guest, now, GUEST_LINES_MAX]),
             };
             Ok(spent? > 0)
         })
@@ -104,21 +95,13 @@ impl Guests for SqliteStore {
     ) -> PortResult<CreateResult> {
         let (account, password) = (account.clone(), password.0.clone());
         self.write("give a guest an account", move |tx| {
-            let (id, username) = (account.id.0.as_bytes(), &account.username);
-            let values = params![
-                id,
-                username.as_str(),
-                username.folded(),
-                account.name,
-                password
-            ];
-            if tx.conn.execute(REGISTER, values)? == 0 {
+            let (id, username) = (account.id, &account.username);
+            let values = params![id, username, username.folded(), account.name, password];
+            if tx.run(REGISTER, values)? == 0 {
                 return Ok(CreateResult::Taken);
             }
-            tx.conn
-                .execute("DELETE FROM guests WHERE account = ?1", [id])?;
-            tx.conn
-                .execute(GIVE_SESSIONS, params![id, id, username.as_str()])?;
+            tx.run("DELETE FROM guests WHERE account = ?1", params![id])?;
+            tx.run(GIVE_SESSIONS, params![id, id, username])?;
             Ok(CreateResult::Created)
         })
         .await
@@ -127,16 +110,13 @@ impl Guests for SqliteStore {
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()> {
         let (to, username) = (to.id.0, to.username.to_string());
         self.write("hand a guest's talks over", move |tx| {
-            let (guest, heir) = (guest.0.as_bytes(), to.as_bytes());
-            if tx.exists(LINES, [guest])? {
-                tx.conn
-                    .execute(GIVE_SESSIONS, params![guest, heir, username])?;
+            if tx.exists(LINES, params![guest])? {
+                tx.run(GIVE_SESSIONS, params![guest, to, username])?;
                 for statement in HAND_OVER {
-                    tx.conn.execute(statement, [guest, heir])?;
+                    tx.run(statement, params![guest, to])?;
                 }
                 for statement in HAND_OVER_SEATS {
-                    tx.conn
-                        .execute(statement, params![guest, heir, to.to_string()])?;
+                    tx.run(statement, params![guest, to, to.to_string()])?;
                 }
             }
             Ok(())
@@ -148,7 +128,7 @@ impl Guests for SqliteStore {
         self.read("list silent guests", move |conn| {
             conn.rows(
                 "SELECT account FROM guests WHERE seen_at < ?1 LIMIT ?2",
-                params![codec::micros(before), limit],
+                params![before, limit],
                 |row| codec::uuid(row, 0).map(AccountId),
             )
         })

@@ -1,6 +1,7 @@
 //! Invitations to sign up.
 
 use crate::codec;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -8,7 +9,6 @@ use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
 use parlor_ports::invitations::Invitations;
 use parlor_ports::keys::KeyDigest;
-use rusqlite::params;
 
 const ADD: &str = "INSERT INTO invitations VALUES (?1, ?2) ON CONFLICT DO NOTHING";
 const TAKE: &str = "DELETE FROM invitations WHERE digest = ?1 RETURNING expires_at";
@@ -18,7 +18,7 @@ impl Invitations for SqliteStore {
     async fn add_invitation(&self, code: &KeyDigest, expires_at: DateTime<Utc>) -> PortResult<()> {
         let code = code.0;
         self.write("keep an invitation", move |tx| {
-            tx.run(ADD, params![code, codec::micros(expires_at)])?;
+            tx.run(ADD, params![code, expires_at])?;
             Ok(())
         })
         .await

@@ -1,6 +1,7 @@
 //! API keys for worlds that are not public.
 
 use crate::codec;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -8,8 +9,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::keys::{ApiKeys, KeyDigest, KeyRecord};
-use rusqlite::types::Type;
-use rusqlite::{Error, Row, params};
+use rusqlite::Row;
 
 const ADD: &str = "INSERT INTO api_keys
      (prefix, digest, name, worlds, created_at, expires_at, revoked_at, last_used_at, signs_in)
@@ -34,14 +34,13 @@ impl ApiKeys for SqliteStore {
                 digest,
                 record.name,
                 words_of(&record.worlds),
-                codec::micros(record.created_at),
-                record.expires_at.map(codec::micros),
-                record.revoked_at.map(codec::micros),
-                record.last_used_at.map(codec::micros),
+                record.created_at,
+                record.expires_at,
+                record.revoked_at,
+                record.last_used_at,
                 record.signs_in,
             ];
-            let added = tx.run(ADD, values)?;
-            Ok(added > 0)
+            Ok(tx.run(ADD, values)? > 0)
         })
         .await
     }
@@ -66,7 +65,7 @@ impl ApiKeys for SqliteStore {
     async fn revoke_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<bool> {
         let prefix = prefix.to_owned();
         self.write("revoke a key", move |tx| {
-            Ok(tx.run(REVOKE, params![prefix, codec::micros(now)])? > 0)
+            Ok(tx.run(REVOKE, params![prefix, now])? > 0)
         })
         .await
     }
@@ -74,7 +73,7 @@ impl ApiKeys for SqliteStore {
     async fn use_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<()> {
         let prefix = prefix.to_owned();
         self.write("keep the use of a key", move |tx| {
-            tx.run(USE, params![prefix, codec::micros(now)])?;
+            tx.run(USE, params![prefix, now])?;
             Ok(())
         })
         .await
@@ -100,9 +99,6 @@ fn words_of(worlds: &[Slug]) -> String {
 }
 
 fn worlds_of(words: &str) -> rusqlite::Result<Vec<Slug>> {
-    let slug = |word: &str| {
-        Slug::new(word)
-            .map_err(|error| Error::FromSqlConversionFailure(2, Type::Text, Box::new(error)))
-    };
+    let slug = |word: &str| Slug::new(word).map_err(|error| codec::unreadable(2, error));
     words.split_whitespace().map(slug).collect()
 }

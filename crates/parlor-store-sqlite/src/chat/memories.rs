@@ -1,7 +1,8 @@
 //! What characters remember of people.
 
 use super::sessions::line;
-use crate::codec::{self, bytes};
+use crate::codec;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -9,7 +10,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::{ConversationId, SessionLine, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, Memories, PAST_CHARS_MAX, PersonMemory};
-use rusqlite::{Row, params};
+use rusqlite::Row;
 use uuid::Uuid;
 
 const LIST: &str =
@@ -36,7 +37,7 @@ impl Memories for SqliteStore {
         let with = with.map(|(world, character)| (world.to_string(), character.to_string()));
         let (world, character) = with.unzip();
         self.read("read what is remembered of somebody", move |conn| {
-            conn.rows(LIST, params![bytes(&owner), world, character], |row| {
+            conn.rows(LIST, params![owner, world, character], |row| {
                 let memory = PersonMemory {
                     notes: row.get(3)?,
                     since: codec::time(row, 4)?,
@@ -61,13 +62,13 @@ impl Memories for SqliteStore {
         let (of, memory) = (of.clone(), memory.clone());
         self.write("keep what is remembered of somebody", move |tx| {
             let values = params![
-                bytes(&of.owner),
-                of.world.as_str(),
-                of.character.as_str(),
+                of.owner,
+                of.world,
+                of.character,
                 memory.notes,
-                codec::micros(memory.since),
+                memory.since,
                 memory.summary,
-                codec::micros(memory.through),
+                memory.through,
                 memory.pinned,
                 memory.pinned_for,
                 memory.revision,
@@ -90,10 +91,10 @@ impl Memories for SqliteStore {
         let of = of.clone();
         self.read("read somebody's past talks", move |conn| {
             let values = params![
-                bytes(&of.owner),
-                of.world.as_str(),
-                of.character.as_str(),
-                codec::micros(since),
+                of.owner,
+                of.world,
+                of.character,
+                since,
                 limit,
                 PAST_CHARS_MAX,
             ];

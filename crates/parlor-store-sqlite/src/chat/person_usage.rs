@@ -1,14 +1,14 @@
 //! Each person's language model usage.
 
-use crate::codec::{self, bytes};
+use crate::codec;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::NaiveDate;
 use parlor_ports::PortResult;
 use parlor_ports::person_usage::{PersonUsage, PersonUsageStore, Spending};
-use rusqlite::types::Type;
-use rusqlite::{Error, Row, params};
+use rusqlite::Row;
 use uuid::Uuid;
 
 const ADD: &str =
@@ -26,7 +26,7 @@ impl PersonUsageStore for SqliteStore {
         let usage = usage.clone();
         self.write("count what somebody asked of a model", move |tx| {
             let values = params![
-                bytes(&usage.account),
+                usage.account,
                 usage.day.to_string(),
                 usage.model,
                 usage.spent.calls.cast_signed(),
@@ -46,7 +46,7 @@ impl PersonUsageStore for SqliteStore {
         from: NaiveDate,
     ) -> PortResult<Vec<PersonUsage>> {
         self.read("read what people asked of models", move |conn| {
-            let values = params![account.as_ref().map(bytes), from.to_string()];
+            let values = params![account, from.to_string()];
             conn.rows(account.map_or(OF_ALL, |_| OF_ONE), values, usage)
         })
         .await
@@ -58,7 +58,7 @@ fn usage(row: &Row<'_>) -> rusqlite::Result<PersonUsage> {
     let day = codec::text(row, 1)?.parse::<NaiveDate>();
     Ok(PersonUsage {
         account: codec::uuid(row, 0)?,
-        day: day.map_err(|error| Error::FromSqlConversionFailure(1, Type::Text, error.into()))?,
+        day: day.map_err(|error| codec::unreadable(1, error))?,
         model: row.get(2)?,
         spent: Spending {
             calls: count(3)?,

@@ -1,7 +1,8 @@
 //! Rooms.
 
-use crate::codec::{self, bytes};
+use crate::codec::{self, first};
 use crate::fault::{Fault, Result};
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -10,7 +11,7 @@ use parlor_model::room::{Room, RoomLine, RoomMember};
 use parlor_model::{ConversationId, MessageId};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::{RoomLineFilter, RoomStore};
-use rusqlite::{Connection, OptionalExtension, Row, params};
+use rusqlite::{Connection, Row};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -47,6 +48,7 @@ const ADD_LINE: &str = "INSERT INTO room_lines VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?
 const LINE: &str =
     "SELECT line FROM room_lines WHERE room = (SELECT seq FROM rooms WHERE id = ?1) AND id = ?2";
 const REVISION: &str = "SELECT revision FROM rooms WHERE id = ?1";
+const FORGET_HOSTS: &str = "DELETE FROM room_hosts WHERE alive_until < ?1";
 const RENEW_HOST: &str =
     "INSERT INTO room_hosts VALUES (?1, ?2) ON CONFLICT (id) DO UPDATE SET alive_until = ?2";
 
@@ -77,15 +79,13 @@ impl RoomStore for SqliteStore {
     }
 
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
-        self.read("read a room", move |conn| {
-            conn.row(ONE, [bytes(&id.0)], room)
-        })
-        .await
+        self.read("read a room", move |conn| conn.row(ONE, params![id], room))
+            .await
     }
 
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>> {
         self.read("list somebody's rooms", move |conn| {
-            conn.rows(OF_PERSON, params![bytes(&account), limit], room)
+            conn.rows(OF_PERSON, params![account, limit], room)
         })
         .await
     }
@@ -96,13 +96,9 @@ impl RoomStore for SqliteStore {
     ) -> PortResult<Vec<(ConversationId, u32)>> {
         let ids = ids.to_vec();
         self.read("look for rooms that have changed", move |conn| {
-            let (mut revision, mut found) = (conn.prepare_cached(REVISION)?, Vec::new());
+            let mut found = Vec::new();
             for id in &ids {
-                found.extend(
-                    revision
-                        .query_row([bytes(&id.0)], |row| Ok((*id, row.get(0)?)))
-                        .optional()?,
-                );
+                found.extend(conn.row(REVISION, params![id], |row| Ok((*id, row.get(0)?)))?);
             }
             Ok(found)
         })
@@ -114,14 +110,13 @@ impl RoomStore for SqliteStore {
             let seat = filter
                 .heard_by
                 .map_or_else(|| " ".to_owned(), |seat| format!(" {seat} "));
-            let about = filter.gossip_about.map(Uuid::into_bytes);
             let values = params![
-                bytes(&filter.room.0),
+                filter.room,
                 filter.after,
                 filter.before,
                 seat,
-                about,
-                filter.limit
+                filter.gossip_about,
+                filter.limit,
             ];
             let list = if filter.latest {
                 lines!("DESC")
@@ -142,8 +137,7 @@ impl RoomStore for SqliteStore {
 
     async fn delete_room(&self, id: ConversationId) -> PortResult<()> {
         self.write("delete a room", move |tx| {
-            tx.conn
-                .execute("DELETE FROM rooms WHERE id = ?1", [bytes(&id.0)])?;
+            tx.run("DELETE FROM rooms WHERE id = ?1", params![id])?;
             tx.erase();
             Ok(())
         })
@@ -157,12 +151,8 @@ impl RoomStore for SqliteStore {
         until: DateTime<Utc>,
     ) -> PortResult<Vec<Uuid>> {
         self.write("note who holds rooms", move |tx| {
-            tx.conn.execute(
-                "DELETE FROM room_hosts WHERE alive_until < ?1",
-                [codec::micros(now)],
-            )?;
-            tx.conn
-                .execute(RENEW_HOST, params![bytes(&host), codec::micros(until)])?;
+            tx.run(FORGET_HOSTS, params![now])?;
+            tx.run(RENEW_HOST, params![host, until])?;
             tx.rows("SELECT id FROM room_hosts", [], |row| codec::uuid(row, 0))
         })
         .await
@@ -176,64 +166,39 @@ fn commit(conn: &Connection, room: &Room, lines: &[RoomLine]) -> Result<bool> {
             return Ok(false);
         }
     }
-    let (id, updated_at, state) = (
-        bytes(&room.id.0),
-        codec::micros(room.updated_at),
-        json(&room.state)?,
-    );
-    let seq = |row: &Row<'_>| row.get::<_, i64>(0);
-    let seq = if room.revision == 1 {
-        let (world, owner, created_at) = (
-            room.world.as_str(),
-            bytes(&room.owner),
-            codec::micros(room.created_at),
-        );
-        let values = params![
-            id,
-            room.revision,
-            updated_at,
-            state,
-            world,
-            owner,
-            created_at
-        ];
-        conn.prepare_cached(MAKE)?.query_row(values, seq)
+    let (id, revision, at, state) = (room.id, room.revision, room.updated_at, json(&room.state)?);
+    let seq: Option<i64> = if revision == 1 {
+        let (world, owner, created_at) = (&room.world, room.owner, room.created_at);
+        let values = params![id, revision, at, state, world, owner, created_at];
+        conn.row(MAKE, values, first)?
     } else {
-        conn.prepare_cached(CHANGE)?
-            .query_row(params![id, room.revision, updated_at, state], seq)
+        conn.row(CHANGE, params![id, revision, at, state], first)?
     };
-    let Some(seq) = seq.optional()? else {
+    let Some(seq) = seq else {
         return Ok(false);
     };
     for member in &room.members {
-        let account = member.account.map(Uuid::into_bytes);
-        conn.run(
-            KEEP_MEMBER,
-            params![seq, member.seat, account, json(member)?],
-        )?;
+        let values = params![seq, member.seat, member.account, json(member)?];
+        conn.run(KEEP_MEMBER, values)?;
     }
     for line in lines {
         let seats: Vec<_> = line.audience.iter().map(u32::to_string).collect();
-        conn.run(
-            ADD_LINE,
-            params![
-                seq,
-                line.order,
-                bytes(&line.id.0),
-                line.account.map(Uuid::into_bytes),
-                format!(" {} ", seats.join(" ")),
-                line.passes_on.is_some(),
-                json(line)?,
-            ],
-        )?;
+        let values = params![
+            seq,
+            line.order,
+            line.id,
+            line.account,
+            format!(" {} ", seats.join(" ")),
+            line.passes_on.is_some(),
+            json(line)?,
+        ];
+        conn.run(ADD_LINE, values)?;
     }
     Ok(true)
 }
 
 fn line(conn: &Connection, room: ConversationId, id: MessageId) -> Result<Option<RoomLine>> {
-    conn.row(LINE, [bytes(&room.0), bytes(&id.0)], |row| {
-        codec::json(row, 0)
-    })
+    conn.row(LINE, params![room, id], |row| codec::json(row, 0))
 }
 
 fn room(row: &Row<'_>) -> rusqlite::Result<Room> {

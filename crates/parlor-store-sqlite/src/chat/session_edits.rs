@@ -1,8 +1,9 @@
 //! Editing lines and stopping answers.
 
 use super::sessions::FORGET_SUMMARY;
-use crate::codec::bytes;
+use crate::codec::first;
 use crate::companions::rows::to_json;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -10,7 +11,6 @@ use parlor_model::ConversationId;
 use parlor_model::session::title_of;
 use parlor_ports::PortResult;
 use parlor_ports::session_edits::{LineReplacement, SessionEdits, SessionState};
-use rusqlite::params;
 
 const STATE: &str = "SELECT lines, changes, stops, stopped_after FROM sessions WHERE id = ?1";
 const STOP: &str = "UPDATE sessions SET stops = stops + 1, stopped_after = lines WHERE id = ?1";
@@ -26,7 +26,7 @@ const COUNT_CHANGE: &str = "UPDATE sessions
 impl SessionEdits for SqliteStore {
     async fn session_state(&self, id: ConversationId) -> PortResult<Option<SessionState>> {
         self.read("read how it stands with a session", move |conn| {
-            conn.row(STATE, params![bytes(&id.0)], |row| {
+            conn.row(STATE, params![id], |row| {
                 Ok(SessionState {
                     lines: row.get(0)?,
                     changes: row.get(1)?,
@@ -40,7 +40,7 @@ impl SessionEdits for SqliteStore {
 
     async fn stop_session(&self, id: ConversationId) -> PortResult<()> {
         self.write("stop an answer", move |tx| {
-            tx.run(STOP, params![bytes(&id.0)])?;
+            tx.run(STOP, params![id])?;
             Ok(())
         })
         .await
@@ -54,14 +54,14 @@ impl SessionEdits for SqliteStore {
         } = replacement.clone();
         self.write("change a line", move |tx| {
             let values = params![
-                bytes(&session.0),
-                bytes(&line.id.0),
+                session,
+                line.id,
                 line.changes.revision,
                 line.text,
                 line.fallback,
                 to_json(&line.changes),
             ];
-            let replaced = tx.row(REPLACE, values, |row| row.get::<_, i64>(0))?;
+            let replaced = tx.row(REPLACE, values, first::<i64>)?;
             let Some(seq) = replaced else {
                 return Ok(false);
             };

@@ -1,24 +1,23 @@
 //! Chat sessions between people and characters.
 
-use crate::codec::{self, bytes};
-use crate::core::commit::{INSERT_SENDING, keep_row};
+use crate::codec::{self, first};
+use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::{
-    ConversationId, ConversationStatus, LineChanges, MessageId, Session, SessionLine,
-};
+use parlor_model::{ConversationId, LineChanges, MessageId, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::sessions::{
     AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter, Sessions, sessions_page,
 };
 use rusqlite::types::ValueRef;
-use rusqlite::{Connection, OptionalExtension, Row, params};
+use rusqlite::{OptionalExtension, Row};
 use uuid::Uuid;
 
 const HAS_ACCOUNT: &str = "SELECT EXISTS (SELECT 1 FROM accounts WHERE id = ?1)";
@@ -97,24 +96,23 @@ impl Sessions for SqliteStore {
     ) -> PortResult<bool> {
         let session = session.clone();
         self.write("begin a session", move |tx| {
-            let owner = bytes(&session.owner);
-            if !tx.one_row(HAS_ACCOUNT, [owner], |row| row.get::<_, bool>(0))? {
+            if !tx.one_row(HAS_ACCOUNT, params![session.owner], first::<bool>)? {
                 return Ok(false);
             }
             let values = params![
-                bytes(&session.id.0),
-                session.world.as_str(),
-                session.character.as_str(),
-                owner,
+                session.id,
+                session.world,
+                session.character,
+                session.owner,
                 session.username,
                 session.title,
-                codec::status(session.status),
+                session.status,
                 session.lines,
-                codec::micros(session.created_at),
-                codec::micros(session.updated_at),
-                session.ended_at.map(codec::micros),
-                codec::micros(lease_until),
-                session.address.as_str(),
+                session.created_at,
+                session.updated_at,
+                session.ended_at,
+                lease_until,
+                session.address,
             ];
             tx.run(BEGIN, values)?;
             Ok(true)
@@ -130,13 +128,7 @@ impl Sessions for SqliteStore {
         lease_until: DateTime<Utc>,
     ) -> PortResult<Option<Session>> {
         self.write("take up a session", move |tx| {
-            let values = params![
-                bytes(&id.0),
-                bytes(&owner),
-                codec::micros(now),
-                codec::micros(lease_until)
-            ];
-            tx.row(RESUME, values, session)
+            tx.row(RESUME, params![id, owner, now, lease_until], session)
         })
         .await
     }
@@ -151,8 +143,8 @@ impl Sessions for SqliteStore {
             let mut renew = tx.conn.prepare_cached(RENEW)?;
             let mut renewed = Vec::with_capacity(ids.len());
             for id in &ids {
-                let values = params![bytes(&id.0), codec::micros(lease_until)];
-                let lines = renew.query_row(values, |row| row.get(0)).optional()?;
+                let values = params![id, lease_until];
+                let lines = renew.query_row(values, first).optional()?;
                 renewed.extend(lines.map(|lines| (*id, lines)));
             }
             Ok(renewed)
@@ -162,14 +154,14 @@ impl Sessions for SqliteStore {
 
     async fn close_session(&self, id: ConversationId, now: DateTime<Utc>) -> PortResult<bool> {
         self.write("close a session", move |tx| {
-            Ok(tx.run(CLOSE, params![bytes(&id.0), codec::micros(now)])? > 0)
+            Ok(tx.run(CLOSE, params![id, now])? > 0)
         })
         .await
     }
 
     async fn close_ended_sessions(&self, now: DateTime<Utc>, limit: u32) -> PortResult<u32> {
         self.write("close sessions", move |tx| {
-            let closed = tx.run(CLOSE_ENDED, params![codec::micros(now), limit])?;
+            let closed = tx.run(CLOSE_ENDED, params![now, limit])?;
             Ok(u32::try_from(closed).unwrap_or(u32::MAX))
         })
         .await
@@ -184,7 +176,7 @@ impl Sessions for SqliteStore {
 
     async fn session(&self, id: ConversationId) -> PortResult<Option<Session>> {
         self.read("look for a session", move |conn| {
-            conn.row(FIND, params![bytes(&id.0)], session)
+            conn.row(FIND, params![id], session)
         })
         .await
     }
@@ -197,12 +189,9 @@ impl Sessions for SqliteStore {
     ) -> PortResult<Page<Session>> {
         let filter = filter.clone();
         self.read("list sessions", move |conn| {
-            let (world, character) = match &filter.with {
-                Some((world, character)) => (Some(world.as_str()), Some(character.as_str())),
-                None => (None, None),
-            };
+            let (world, character) = filter.with.clone().unzip();
             let before = after.map_or(i64::MAX, |cursor| cursor.minor);
-            let values = params![bytes(&filter.owner), before, world, character, limit];
+            let values = params![filter.owner, before, world, character, limit];
             let found = conn.rows(LIST, values, |row| Ok((session(row)?, row.get(SEQ)?)))?;
             Ok(sessions_page(found, limit))
         })
@@ -216,7 +205,7 @@ impl Sessions for SqliteStore {
         limit: u32,
     ) -> PortResult<Vec<SessionLine>> {
         self.read("read lines of a session", move |conn| {
-            lines_after(conn, id, after, limit)
+            conn.rows(LINES, params![id, after, limit], line)
         })
         .await
     }
@@ -227,8 +216,7 @@ impl Sessions for SqliteStore {
         line: MessageId,
     ) -> PortResult<Option<SessionLine>> {
         self.read("read a line of a session", move |conn| {
-            let values = params![bytes(&id.0), bytes(&line.0)];
-            conn.row(ONE_LINE, values, self::line)
+            conn.row(ONE_LINE, params![id, line], self::line)
         })
         .await
     }
@@ -241,7 +229,7 @@ impl Sessions for SqliteStore {
         self.read("read new lines of sessions", move |conn| {
             let mut all = Vec::new();
             for (id, after) in &seen {
-                let lines = lines_after(conn, *id, *after, LINES_SINCE_MAX)?;
+                let lines = conn.rows(LINES, params![id, after, LINES_SINCE_MAX], line)?;
                 all.extend(lines.into_iter().map(|line| (*id, line)));
             }
             Ok(all)
@@ -257,7 +245,7 @@ impl Sessions for SqliteStore {
     ) -> PortResult<bool> {
         let title = title.to_owned();
         self.write("rename a session", move |tx| {
-            Ok(tx.run(RENAME, params![bytes(&id.0), bytes(&owner), title])? > 0)
+            Ok(tx.run(RENAME, params![id, owner, title])? > 0)
         })
         .await
     }
@@ -276,13 +264,13 @@ impl Sessions for SqliteStore {
 }
 
 fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
-    let place = tx.row(PLACE, params![bytes(&new.session.0)], |row| {
+    let place = tx.row(PLACE, params![new.session], |row| {
         Ok((row.get::<_, i64>(0)?, row.get::<_, u32>(1)?))
     })?;
     let Some((session, lines)) = place else {
         return Ok(AppendResult::Gone);
     };
-    let known = tx.row(FIND_LINE, params![session, bytes(&new.id.0)], line)?;
+    let known = tx.row(FIND_LINE, params![session, new.id], line)?;
     if let Some(known) = known {
         return Ok(AppendResult::Known(known));
     }
@@ -290,21 +278,19 @@ fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
     let values = params![
         session,
         order,
-        bytes(&new.id.0),
-        codec::role(new.role),
+        new.id,
+        new.role,
         new.fallback,
-        codec::micros(new.at),
+        new.at,
         new.text,
     ];
     tx.run(ADD_LINE, values)?;
-    let at = codec::micros(new.at);
-    tx.run(COUNT_LINE, params![session, order, at, new.title])?;
-    let told = new.told(order);
-    if let Some(row) = &told {
-        let mut statement = tx.conn.prepare_cached(INSERT_SENDING)?;
-        keep_row(tx, &mut statement, &EncodedRow::encode(row.clone()))?;
+    tx.run(COUNT_LINE, params![session, order, new.at, new.title])?;
+    let event = new.told(order);
+    if let Some(row) = &event {
+        send_one(tx, &EncodedRow::encode(row.clone()))?;
     }
-    Ok(AppendResult::Added(new.line(order), told))
+    Ok(AppendResult::Added(new.line(order), event))
 }
 
 /// Deletes somebody's sessions, or one of them, with everything said there.
@@ -313,8 +299,7 @@ pub(crate) fn delete(
     owner: Uuid,
     only: Option<ConversationId>,
 ) -> Result<Vec<ConversationId>> {
-    let only = only.map(|id| id.0);
-    let values = params![bytes(&owner), only.as_ref().map(bytes)];
+    let values = params![owner, only];
     let found: Vec<_> = tx.rows(OWNED, values, |row| {
         Ok((row.get::<_, i64>(0)?, ConversationId(codec::uuid(row, 1)?)))
     })?;
@@ -333,20 +318,11 @@ pub(crate) fn delete(
     Ok(found.into_iter().map(|(_, id)| id).collect())
 }
 
-fn lines_after(
-    conn: &Connection,
-    id: ConversationId,
-    after: u32,
-    limit: u32,
-) -> Result<Vec<SessionLine>> {
-    conn.rows(LINES, params![bytes(&id.0), after, limit], line)
-}
-
 pub(super) fn line(row: &Row<'_>) -> rusqlite::Result<SessionLine> {
     Ok(SessionLine {
         id: MessageId(codec::uuid(row, 0)?),
         order: row.get(1)?,
-        role: codec::read_role(row, 2)?,
+        role: codec::variant(row, 2)?,
         text: row.get(3)?,
         fallback: row.get(4)?,
         at: codec::time(row, 5)?,
@@ -366,11 +342,7 @@ fn session(row: &Row<'_>) -> rusqlite::Result<Session> {
         owner: codec::uuid(row, 3)?,
         username: row.get(4)?,
         title: row.get(5)?,
-        status: match row.get(6)? {
-            0 => ConversationStatus::Active,
-            1 => ConversationStatus::Closed,
-            other => return Err(rusqlite::Error::IntegralValueOutOfRange(6, other)),
-        },
+        status: codec::variant(row, 6)?,
         lines: row.get(7)?,
         created_at: codec::time(row, 8)?,
         updated_at: codec::time(row, 9)?,

@@ -1,14 +1,14 @@
 //! Webhooks and their pending deliveries. Triggers add the deliveries.
 
-use crate::codec::{self, bytes};
+use crate::codec;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::{ConversationId, Slug};
+use parlor_model::ConversationId;
 use parlor_ports::PortResult;
 use parlor_ports::webhooks::{Webhook, WebhookDelivery, WebhookKind, Webhooks};
-use rusqlite::params;
 use uuid::Uuid;
 
 const ADD: &str = "INSERT INTO webhooks VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO NOTHING";
@@ -26,8 +26,7 @@ impl Webhooks for SqliteStore {
     async fn add_webhook(&self, webhook: &Webhook) -> PortResult<()> {
         let new = webhook.clone();
         self.write("keep a webhook", move |tx| {
-            let world = new.world.as_ref().map(Slug::as_str);
-            tx.run(ADD, params![bytes(&new.id), new.url, new.secret, world])?;
+            tx.run(ADD, params![new.id, new.url, new.secret, new.world])?;
             Ok(())
         })
         .await
@@ -50,7 +49,7 @@ impl Webhooks for SqliteStore {
 
     async fn remove_webhook(&self, id: Uuid) -> PortResult<bool> {
         self.write("remove a webhook", move |tx| {
-            Ok(tx.run(REMOVE, params![bytes(&id)])? > 0)
+            Ok(tx.run(REMOVE, params![id])? > 0)
         })
         .await
     }
@@ -62,9 +61,8 @@ impl Webhooks for SqliteStore {
         until: DateTime<Utc>,
         limit: u32,
     ) -> PortResult<Vec<WebhookDelivery>> {
-        let (now, until) = (codec::micros(now), codec::micros(until));
         self.write("take deliveries of a webhook", move |tx| {
-            tx.rows(TAKE, params![bytes(&webhook), now, until, limit], |row| {
+            tx.rows(TAKE, params![webhook, now, until, limit], |row| {
                 Ok(WebhookDelivery {
                     number: row.get(0)?,
                     webhook,
@@ -83,10 +81,7 @@ impl Webhooks for SqliteStore {
         let ends = ends.to_vec();
         self.write("end deliveries of a webhook", move |tx| {
             for (number, again) in &ends {
-                tx.run(
-                    again.map_or(DONE, |_| POSTPONE),
-                    params![number, again.map(codec::micros)],
-                )?;
+                tx.run(again.map_or(DONE, |_| POSTPONE), params![number, again])?;
             }
             Ok(())
         })

@@ -1,13 +1,15 @@
 //! Writes a run's batches, each as a whole.
 
-use super::rows::{bytes, to_json};
-use crate::codec;
+use super::rows::to_json;
+use crate::codec::{self, first};
 use crate::fault::Result;
+use crate::parameter::params;
+use crate::statements::Statements;
 use crate::writer::{FIRST_BULK, Tx};
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::{MessageId, PastTalk, Slug, Tie};
+use parlor_model::{MessageId, PastTalk, Tie};
 use parlor_ports::companions::{BatchResult, BulkTalk, GenerationRun, HouseholdResult};
-use rusqlite::{CachedStatement, Connection, params};
+use rusqlite::{CachedStatement, Connection};
 use uuid::Uuid;
 
 const LEFT: &str =
@@ -39,43 +41,45 @@ const NOTICE: &str = "INSERT INTO notifications (id, owner, world, kind, text, c
 const PAID: &str = "INSERT INTO payments (account, key, coins, made_at) VALUES (?1, ?2, ?3, ?4)";
 const COINS: &str = "UPDATE accounts SET coins = coins + ?2 WHERE id = ?1";
 
-/// The outcome of writing batches.
-pub(super) enum BulkResult {
-    /// The numbers of the batches written.
-    Batches(Vec<u32>),
-    /// A companion has changed since it was read: the transaction must be rolled back.
-    Stale,
-}
-
-/// Writes the batches that are not done yet.
-pub(super) fn write(
+/// Writes the batches that are not done yet and returns their numbers. If a companion has changed since it was read,
+/// writes nothing and returns `None`.
+pub(super) fn write_or_undo(
     tx: &mut Tx<'_>,
     run: &GenerationRun,
     batches: &[BatchResult],
-) -> Result<BulkResult> {
+) -> Result<Option<Vec<u32>>> {
+    tx.conn.execute_batch("SAVEPOINT part_of_a_run")?;
+    let written = write(tx, run, batches);
+    tx.conn.execute_batch(match written {
+        Ok(Some(_)) => "RELEASE part_of_a_run",
+        _ => "ROLLBACK TO part_of_a_run; RELEASE part_of_a_run",
+    })?;
+    written
+}
+
+fn write(
+    tx: &mut Tx<'_>,
+    run: &GenerationRun,
+    batches: &[BatchResult],
+) -> Result<Option<Vec<u32>>> {
     let mut left = Vec::new();
     for batch in batches {
-        let mut asked = tx.conn.prepare_cached(LEFT)?;
-        if asked.exists(params![bytes(run.id), batch.number])? {
+        if tx.exists(LEFT, params![run.id, batch.number])? {
             left.push(batch);
         }
     }
     let conn = tx.conn;
     let world = tx.world(run.world.as_str())?;
-    let mut pen = BulkStatements::new(conn, run, world)?;
+    let mut statements = BulkStatements::new(conn, run, world)?;
     for batch in &left {
         for person in &batch.households {
-            if !pen.person(person)? {
-                return Ok(BulkResult::Stale);
+            if !statements.person(person)? {
+                return Ok(None);
             }
         }
-        conn.prepare_cached(DONE)?.execute(params![
-            bytes(run.id),
-            batch.number,
-            to_json(&batch.tally)
-        ])?;
+        conn.run(DONE, params![run.id, batch.number, to_json(&batch.tally)])?;
     }
-    Ok(BulkResult::Batches(left.iter().map(|b| b.number).collect()))
+    Ok(Some(left.iter().map(|b| b.number).collect()))
 }
 
 /// The statements, prepared once.
@@ -83,7 +87,6 @@ struct BulkStatements<'a> {
     conn: &'a Connection,
     run: &'a GenerationRun,
     world: i64,
-    at: i64,
     next: i64,
     change: CachedStatement<'a>,
     conversation: CachedStatement<'a>,
@@ -95,14 +98,11 @@ struct BulkStatements<'a> {
 
 impl<'a> BulkStatements<'a> {
     fn new(conn: &'a Connection, run: &'a GenerationRun, world: i64) -> Result<Self> {
-        let last: i64 = conn
-            .prepare_cached(LAST)?
-            .query_row(params![FIRST_BULK - 1], |row| row.get(0))?;
+        let last: i64 = conn.one_row(LAST, params![FIRST_BULK - 1], first)?;
         Ok(Self {
             conn,
             run,
             world,
-            at: codec::micros(run.at),
             next: last + 1,
             change: conn.prepare_cached(CHANGE)?,
             conversation: conn.prepare_cached(CONVERSATION)?,
@@ -117,33 +117,32 @@ impl<'a> BulkStatements<'a> {
     fn person(&mut self, person: &HouseholdResult) -> Result<bool> {
         for change in &person.changes {
             let changed = self.change.execute(params![
-                bytes(change.id),
+                change.id,
                 change.version,
-                change.mood.as_str(),
+                change.mood,
                 change.unhappy_count,
-                change.activity.as_str(),
-                change.busy_until.map(codec::micros),
+                change.activity,
+                change.busy_until,
             ])?;
             if changed == 0 {
                 return Ok(false);
             }
         }
         for runaway in &person.runaways {
-            let left = self.conn.prepare_cached(LEAVE)?.execute(params![
-                bytes(runaway.id),
+            let values = params![
+                runaway.id,
                 runaway.version,
-                runaway.difficulty.as_str(),
-                self.at,
-                bytes(self.run.id),
-            ])?;
+                runaway.difficulty,
+                self.run.at,
+                self.run.id,
+            ];
+            let left = self.conn.run(LEAVE, values)?;
             if left == 0 {
                 return Ok(false);
             }
-            self.conn
-                .prepare_cached(GONE)?
-                .execute(params![bytes(runaway.id)])?;
+            self.conn.run(GONE, params![runaway.id])?;
         }
-        if !self.stand(person)? {
+        if !self.ties(person)? {
             return Ok(false);
         }
         if let Some(talk) = &person.talk {
@@ -155,8 +154,8 @@ impl<'a> BulkStatements<'a> {
 
     /// Writes the companions' ties. Returns false if the person has been deleted, since anything else written for
     /// them would stay forever.
-    fn stand(&mut self, person: &HouseholdResult) -> Result<bool> {
-        let owner = bytes(person.owner.0);
+    fn ties(&mut self, person: &HouseholdResult) -> Result<bool> {
+        let owner = person.owner;
         if person.ties.is_none() && person.talks.is_none() {
             return Ok(self.here.exists(params![self.world, owner])?);
         }
@@ -171,15 +170,15 @@ impl<'a> BulkStatements<'a> {
         let names = codec::join(&names)?;
         let lines = i64::try_from(talk.lines.len()).unwrap_or(i64::MAX);
         let conversation = self.conversation.insert(params![
-            bytes(talk.id.0),
+            talk.id,
             self.world,
             lines,
             names,
             talk.topic,
-            self.at,
-            codec::micros(line_time(self.run.at, lines)),
-            bytes(owner),
-            bytes(self.run.id),
+            self.run.at,
+            line_time(self.run.at, lines),
+            owner,
+            self.run.id,
             to_json(&talk.details),
         ])?;
         for (number, line) in (1_i64..).zip(&talk.lines) {
@@ -188,10 +187,10 @@ impl<'a> BulkStatements<'a> {
                 self.next,
                 conversation,
                 self.world,
-                bytes(MessageId::derive(talk.id.0, &number.to_string()).0),
+                MessageId::derive(talk.id.0, &number.to_string()),
                 number,
                 line.sentiment,
-                codec::micros(line_time(self.run.at, number)),
+                line_time(self.run.at, number),
                 name(line.speaker),
                 name(line.to),
                 names,
@@ -203,42 +202,36 @@ impl<'a> BulkStatements<'a> {
             self.participant.execute(params![
                 conversation,
                 place,
-                bytes(participant.companion),
-                Slug::as_str(&participant.character),
+                participant.companion,
+                participant.character,
                 participant.name,
                 participant.opinion,
-                participant.before.as_str(),
-                participant.after.as_str(),
+                participant.before,
+                participant.after,
             ])?;
         }
         if talk.details.coins > 0 {
-            let owner = bytes(owner);
             let key = format!("found {}", talk.id);
-            self.conn.prepare_cached(PAID)?.execute(params![
-                owner,
-                key,
-                talk.details.coins,
-                self.at
-            ])?;
-            self.conn
-                .prepare_cached(COINS)?
-                .execute(params![owner, talk.details.coins])?;
+            let values = params![owner, key, talk.details.coins, self.run.at];
+            self.conn.run(PAID, values)?;
+            self.conn.run(COINS, params![owner, talk.details.coins])?;
         }
         Ok(())
     }
 
     fn notices(&mut self, person: &HouseholdResult) -> Result<()> {
         for notice in &person.notices {
-            self.conn.prepare_cached(NOTICE)?.execute(params![
-                bytes(notice.id),
-                bytes(person.owner.0),
+            let values = params![
+                notice.id,
+                person.owner,
                 self.world,
                 notice.kind,
                 notice.text,
-                notice.companion.map(bytes),
+                notice.companion,
                 notice.coins,
-                codec::micros(notice.created_at),
-            ])?;
+                notice.created_at,
+            ];
+            self.conn.run(NOTICE, values)?;
         }
         Ok(())
     }

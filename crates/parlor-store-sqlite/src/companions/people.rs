@@ -1,18 +1,25 @@
 //! Each person's companions, runaways and notifications.
 
-use super::rows::{COMPANION, bytes, companion, named, to_json};
+use super::rows::{self, COMPANION, named, to_json};
 use super::runs::households;
-use crate::codec;
+use super::talks;
+use crate::codec::{self, first};
 use crate::fault::{Fault, Result};
+use crate::parameter::params;
 use crate::statements::Statements;
+use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
 use parlor_model::companion::{COMPANIONS_MAX, TALKERS_MIN};
-use parlor_model::{AccountId, Companion, Household, Slug};
+use parlor_model::{AccountId, Companion, ConversationId, Household, Slug};
+use parlor_ports::PortResult;
 use parlor_ports::companions::{
-    Attempt, AttemptOutcome, NewCompanion, Notice, RunawayRecord, companion_id,
+    Attempt, AttemptOutcome, Companions, MoodPoint, NewCompanion, Notice, RunawayRecord,
+    TalkRecord, companion_id,
 };
 use parlor_ports::page::{Cursor, Page};
-use rusqlite::{Connection, params};
+use rusqlite::Connection;
 use uuid::Uuid;
 
 const HOUSEHOLD: &str = "INSERT INTO households (world, owner, seen_at, ties, made_at) \
@@ -58,20 +65,288 @@ pub(crate) const NOTICES: &str = "SELECT id, kind, text, companion, coins, creat
      FROM notifications WHERE owner = ?1 AND created_at <= ?2 \
      ORDER BY created_at DESC, id DESC LIMIT ?4 OFFSET ?3";
 
-pub(super) fn give(
+#[async_trait]
+impl Companions for SqliteStore {
+    async fn give_companions(
+        &self,
+        world: &Slug,
+        owner: AccountId,
+        given: &[NewCompanion],
+        now: DateTime<Utc>,
+    ) -> PortResult<Household> {
+        let (world, given) = (world.clone(), given.to_vec());
+        self.write("give companions", move |tx| {
+            give(tx, &world, owner, &given, now)
+        })
+        .await
+    }
+
+    async fn welcome_companions(
+        &self,
+        world: &Slug,
+        owner: AccountId,
+        given: &[NewCompanion],
+        now: DateTime<Utc>,
+    ) -> PortResult<Option<Household>> {
+        let (world, given) = (world.clone(), given.to_vec());
+        self.write("welcome companions", move |tx| {
+            let number = tx.world(world.as_str())?;
+            let at_home: u32 = tx.one_row(AT_HOME, params![number, owner], first)?;
+            if at_home as usize >= TALKERS_MIN {
+                return Ok(None);
+            }
+            give(tx, &world, owner, &given, now).map(Some)
+        })
+        .await
+    }
+
+    async fn seed_households(
+        &self,
+        world: &Slug,
+        people: &[(AccountId, Vec<NewCompanion>)],
+        now: DateTime<Utc>,
+    ) -> PortResult<()> {
+        let (world, people) = (world.clone(), people.to_vec());
+        self.write("make people for trials", move |tx| {
+            let number = tx.world(world.as_str())?;
+            let conn = tx.conn;
+            for (owner, companions) in &people {
+                let username = format!("seed-{owner}");
+                conn.run(SEED_ACCOUNT, params![owner, username, now])?;
+                let made = conn.run(HOUSEHOLD, params![number, owner, now])?;
+                if made == 0 {
+                    continue;
+                }
+                for (place, companion) in (0_u8..).zip(companions) {
+                    add(conn, (number, &world), *owner, place, companion, now)?;
+                }
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    async fn household(&self, world: &Slug, owner: AccountId) -> PortResult<Option<Household>> {
+        let world = world.clone();
+        self.read("read somebody's companions", move |conn| {
+            Ok(households(conn, &world, owner.0, owner.0)?.pop())
+        })
+        .await
+    }
+
+    async fn households_after(
+        &self,
+        world: &Slug,
+        after: Option<AccountId>,
+        limit: u32,
+    ) -> PortResult<Vec<Household>> {
+        let world = world.clone();
+        self.read("list people with companions", move |conn| {
+            let Some(number) = find_world(conn, world.as_str())? else {
+                return Ok(Vec::new());
+            };
+            let after = after.map_or(Uuid::nil(), |owner| owner.0);
+            let owners: Vec<Uuid> = conn.rows(AFTER, params![number, after, limit], |row| {
+                codec::uuid(row, 0)
+            })?;
+            match (owners.first(), owners.last()) {
+                (Some(from), Some(to)) => households(conn, &world, *from, *to),
+                _ => Ok(Vec::new()),
+            }
+        })
+        .await
+    }
+
+    async fn owner_seen(
+        &self,
+        world: &Slug,
+        owner: AccountId,
+        now: DateTime<Utc>,
+    ) -> PortResult<()> {
+        let world = world.clone();
+        self.write("note that somebody is here", move |tx| {
+            let world = tx.world(world.as_str())?;
+            tx.run(SEEN, params![world, owner, now])?;
+            Ok(())
+        })
+        .await
+    }
+
+    async fn meditate(
+        &self,
+        world: &Slug,
+        owner: AccountId,
+        companion: Uuid,
+        until: Option<DateTime<Utc>>,
+        now: DateTime<Utc>,
+    ) -> PortResult<Option<Companion>> {
+        let world = world.clone();
+        self.write("let a companion meditate", move |tx| {
+            let world = tx.world(world.as_str())?;
+            let sql = format!(
+                "UPDATE companions AS c SET
+            busy_until = CASE WHEN {STILL_MEDITATES} THEN busy_until ELSE ?4 END,
+            version = version + CASE WHEN {STILL_MEDITATES} THEN 0 ELSE 1 END,
+            activity = CASE WHEN ?4 IS NULL THEN 'available' ELSE 'meditating' END
+         WHERE c.id = ?3 AND c.world = ?1 AND c.owner = ?2 RETURNING {}",
+                COMPANION.replace("c.", "")
+            );
+            let values = params![world, owner, companion, until, now];
+            tx.row(&sql, values, |row| rows::companion(row, 0))
+        })
+        .await
+    }
+
+    async fn choose_team(
+        &self,
+        world: &Slug,
+        owner: AccountId,
+        members: &[Uuid],
+    ) -> PortResult<Option<Household>> {
+        let (world, members) = (world.clone(), members.to_vec());
+        self.write("choose a team", move |tx| {
+            let number = tx.world(world.as_str())?;
+            let conn = tx.conn;
+            for member in &members {
+                if !conn.exists(THEIRS, params![number, owner, member])? {
+                    return Ok(None);
+                }
+            }
+            for sql in [NO_TEAM, NO_PLACE] {
+                conn.run(sql, params![number, owner])?;
+            }
+            for (place, member) in (1_u8..).zip(&members) {
+                conn.run(PLACE, params![member, place])?;
+            }
+            Ok(households(conn, &world, owner.0, owner.0)?.pop())
+        })
+        .await
+    }
+
+    async fn talks(
+        &self,
+        world: &Slug,
+        owner: AccountId,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<TalkRecord>> {
+        let world = world.clone();
+        self.read("list somebody's conversations", move |conn| {
+            talks::list(conn, &world, owner, after, limit)
+        })
+        .await
+    }
+
+    async fn talk(&self, owner: AccountId, id: ConversationId) -> PortResult<Option<TalkRecord>> {
+        self.read("read a conversation", move |conn| {
+            talks::find(conn, owner, id)
+        })
+        .await
+    }
+
+    async fn mark_read(
+        &self,
+        owner: AccountId,
+        id: ConversationId,
+        now: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        self.write("mark a conversation as read", move |tx| {
+            talks::mark_read(tx.conn, owner, id, now)
+        })
+        .await
+    }
+
+    async fn unread(&self, world: &Slug, owner: AccountId) -> PortResult<u32> {
+        let world = world.clone();
+        self.read("count unread conversations", move |conn| {
+            talks::unread(conn, &world, owner)
+        })
+        .await
+    }
+
+    async fn runaways(&self, world: &Slug, owner: AccountId) -> PortResult<Vec<RunawayRecord>> {
+        let world = world.clone();
+        self.read("list runaways", move |conn| {
+            let Some(world) = find_world(conn, world.as_str())? else {
+                return Ok(Vec::new());
+            };
+            conn.rows(RUNAWAYS, params![world, owner], |row| {
+                Ok(RunawayRecord {
+                    id: codec::uuid(row, 0)?,
+                    character: codec::slug(row, 1)?,
+                    name: row.get(2)?,
+                    ran_at: codec::time(row, 3)?,
+                    difficulty: named(row, 4)?,
+                    attempts: row.get(5)?,
+                })
+            })
+        })
+        .await
+    }
+
+    async fn attempt(&self, attempt: &Attempt) -> PortResult<AttemptOutcome> {
+        let attempt = attempt.clone();
+        self.write("try to win somebody back", move |tx| {
+            self::attempt(tx, &attempt)
+        })
+        .await
+    }
+
+    async fn mood_points(
+        &self,
+        world: &Slug,
+        owner: AccountId,
+        since: DateTime<Utc>,
+    ) -> PortResult<Vec<MoodPoint>> {
+        let world = world.clone();
+        self.read("list moods", move |conn| {
+            talks::moods(conn, &world, owner, since)
+        })
+        .await
+    }
+
+    async fn notices(
+        &self,
+        owner: AccountId,
+        after: Option<Cursor>,
+        limit: u32,
+    ) -> PortResult<Page<Notice>> {
+        self.read("list notifications", move |conn| {
+            let from = after.unwrap_or(Cursor::NEWEST);
+            let limits = params![owner, from.major, from.minor, limit + 1];
+            let items: Vec<Notice> = conn.rows(NOTICES, limits, |row| {
+                Ok(Notice {
+                    id: codec::uuid(row, 0)?,
+                    kind: row.get(1)?,
+                    text: row.get(2)?,
+                    companion: codec::optional_uuid(row, 3)?,
+                    coins: row.get(4)?,
+                    created_at: codec::time(row, 5)?,
+                    read_at: codec::optional_time(row, 6)?,
+                })
+            })?;
+            Ok(Page::of_times(items, limit, from, |notice| {
+                notice.created_at
+            }))
+        })
+        .await
+    }
+}
+
+fn give(
     tx: &mut Tx<'_>,
     world: &Slug,
     owner: AccountId,
     given: &[NewCompanion],
-    now: i64,
+    now: DateTime<Utc>,
 ) -> Result<Household> {
     let number = tx.world(world.as_str())?;
     let conn = tx.conn;
-    conn.run(HOUSEHOLD, params![number, bytes(owner.0), now])?;
-    if !conn.exists(IS_THERE, params![number, bytes(owner.0)])? {
+    conn.run(HOUSEHOLD, params![number, owner, now])?;
+    if !conn.exists(IS_THERE, params![number, owner])? {
         return Err(Fault::Refused("there is no such account".to_owned()));
     }
-    let taken: Vec<u8> = conn.rows(NUMBERS, params![number, bytes(owner.0)], |row| row.get(0))?;
+    let taken: Vec<u8> = conn.rows(NUMBERS, params![number, owner], first)?;
     if taken.len() + given.len() > COMPANIONS_MAX {
         let refusal = format!("nobody can have more companions than {COMPANIONS_MAX}");
         return Err(Fault::Refused(refusal));
@@ -90,153 +365,28 @@ fn add(
     owner: AccountId,
     place: u8,
     companion: &NewCompanion,
-    now: i64,
+    now: DateTime<Utc>,
 ) -> Result<()> {
     let values = params![
-        bytes(companion_id(world, owner, place)),
+        companion_id(world, owner, place),
         number,
-        bytes(owner.0),
+        owner,
         place,
-        companion.character.as_str(),
+        companion.character,
         companion.name,
         companion.team_slot,
         now,
-        companion.mood.as_str(),
+        companion.mood,
         companion.unhappy_count,
     ];
     conn.run(ADD, values)?;
     Ok(())
 }
 
-pub(super) fn seed(
-    tx: &mut Tx<'_>,
-    world: &Slug,
-    people: &[(AccountId, Vec<NewCompanion>)],
-    now: i64,
-) -> Result<()> {
-    let number = tx.world(world.as_str())?;
-    let conn = tx.conn;
-    for (owner, companions) in people {
-        let username = format!("seed-{owner}");
-        conn.run(SEED_ACCOUNT, params![bytes(owner.0), username, now])?;
-        let made = conn.run(HOUSEHOLD, params![number, bytes(owner.0), now])?;
-        if made == 0 {
-            continue;
-        }
-        for (place, companion) in (0_u8..).zip(companions) {
-            add(conn, (number, world), *owner, place, companion, now)?;
-        }
-    }
-    Ok(())
-}
-
-pub(super) fn households_after(
-    conn: &Connection,
-    world: &Slug,
-    after: Option<AccountId>,
-    limit: u32,
-) -> Result<Vec<Household>> {
-    let Some(number) = find_world(conn, world.as_str())? else {
-        return Ok(Vec::new());
-    };
-    let after = bytes(after.map_or(Uuid::nil(), |owner| owner.0));
-    let owners: Vec<Uuid> = conn.rows(AFTER, params![number, after, limit], |row| {
-        codec::uuid(row, 0)
-    })?;
-    match (owners.first(), owners.last()) {
-        (Some(first), Some(last)) => households(conn, world, *first, *last),
-        _ => Ok(Vec::new()),
-    }
-}
-
-pub(super) fn seen(tx: &mut Tx<'_>, world: &Slug, owner: AccountId, now: i64) -> Result<()> {
-    let world = tx.world(world.as_str())?;
-    tx.run(SEEN, params![world, bytes(owner.0), now])?;
-    Ok(())
-}
-
-pub(super) fn meditate(
-    tx: &mut Tx<'_>,
-    world: &Slug,
-    owner: AccountId,
-    id: Uuid,
-    until: Option<i64>,
-    now: i64,
-) -> Result<Option<Companion>> {
-    let world = tx.world(world.as_str())?;
-    let sql = format!(
-        "UPDATE companions AS c SET
-            busy_until = CASE WHEN {STILL_MEDITATES} THEN busy_until ELSE ?4 END,
-            version = version + CASE WHEN {STILL_MEDITATES} THEN 0 ELSE 1 END,
-            activity = CASE WHEN ?4 IS NULL THEN 'available' ELSE 'meditating' END
-         WHERE c.id = ?3 AND c.world = ?1 AND c.owner = ?2 RETURNING {}",
-        COMPANION.replace("c.", "")
-    );
-    let values = params![world, bytes(owner.0), bytes(id), until, now];
-    tx.row(&sql, values, |row| companion(row, 0))
-}
-
-pub(super) fn welcome(
-    tx: &mut Tx<'_>,
-    world: &Slug,
-    owner: AccountId,
-    given: &[NewCompanion],
-    now: i64,
-) -> Result<Option<Household>> {
-    let number = tx.world(world.as_str())?;
-    let at_home: u32 = tx.one_row(AT_HOME, params![number, bytes(owner.0)], |row| row.get(0))?;
-    if at_home as usize >= TALKERS_MIN {
-        return Ok(None);
-    }
-    give(tx, world, owner, given, now).map(Some)
-}
-
-pub(super) fn choose_team(
-    tx: &mut Tx<'_>,
-    world: &Slug,
-    owner: AccountId,
-    members: &[Uuid],
-) -> Result<Option<Household>> {
-    let number = tx.world(world.as_str())?;
-    let (conn, whose) = (tx.conn, bytes(owner.0));
-    for member in members {
-        if !conn.exists(THEIRS, params![number, whose, bytes(*member)])? {
-            return Ok(None);
-        }
-    }
-    for sql in [NO_TEAM, NO_PLACE] {
-        conn.run(sql, params![number, whose])?;
-    }
-    for (place, member) in (1_u8..).zip(members) {
-        conn.run(PLACE, params![bytes(*member), place])?;
-    }
-    Ok(households(conn, world, owner.0, owner.0)?.pop())
-}
-
-pub(super) fn runaways(
-    conn: &Connection,
-    world: &Slug,
-    owner: AccountId,
-) -> Result<Vec<RunawayRecord>> {
-    let Some(world) = find_world(conn, world.as_str())? else {
-        return Ok(Vec::new());
-    };
-    conn.rows(RUNAWAYS, params![world, bytes(owner.0)], |row| {
-        Ok(RunawayRecord {
-            id: codec::uuid(row, 0)?,
-            character: codec::slug(row, 1)?,
-            name: row.get(2)?,
-            ran_at: codec::time(row, 3)?,
-            difficulty: named(row, 4)?,
-            attempts: row.get(5)?,
-        })
-    })
-}
-
-pub(super) fn attempt(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<AttemptOutcome> {
+fn attempt(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<AttemptOutcome> {
     let world = tx.world(attempt.world.as_str())?;
     let conn = tx.conn;
-    let owner = bytes(attempt.owner.0);
+    let owner = attempt.owner;
     let known = conn.row(KEY, params![owner, attempt.key], |row| codec::json(row, 0))?;
     if let Some(made) = known {
         return Ok(AttemptOutcome::Made(made));
@@ -244,11 +394,8 @@ pub(super) fn attempt(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<AttemptOutco
     let coins: Option<u64> = conn.row(COINS, params![owner], |row| {
         Ok(row.get::<_, i64>(0)?.unsigned_abs())
     })?;
-    let attempts: Option<u32> = conn.row(
-        ATTEMPTS,
-        params![world, owner, bytes(attempt.companion)],
-        |row| row.get(0),
-    )?;
+    let values = params![world, owner, attempt.companion];
+    let attempts: Option<u32> = conn.row(ATTEMPTS, values, first)?;
     let (Some(coins), Some(attempts)) = (coins, attempts) else {
         return Ok(AttemptOutcome::Unknown);
     };
@@ -260,62 +407,23 @@ pub(super) fn attempt(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<AttemptOutco
     };
     make(conn, world, attempt)?;
     let made = attempt.made(left);
-    let values = params![
-        owner,
-        attempt.key,
-        to_json(&made),
-        codec::micros(attempt.at)
-    ];
+    let values = params![owner, attempt.key, to_json(&made), attempt.at];
     conn.run(MADE, values)?;
     Ok(AttemptOutcome::Made(made))
 }
 
 fn make(conn: &Connection, world: i64, attempt: &Attempt) -> Result<()> {
-    let (owner, id) = (bytes(attempt.owner.0), bytes(attempt.companion));
-    let at = codec::micros(attempt.at);
+    let (owner, id, at) = (attempt.owner, attempt.companion, attempt.at);
     let values = params![owner, attempt.payment_key(), attempt.price, at];
     conn.run(PAID, values)?;
     conn.run(PAY, params![owner, attempt.price])?;
     if !attempt.succeeds {
-        conn.run(HARDER, params![id, attempt.difficulty.as_str()])?;
+        conn.run(HARDER, params![id, attempt.difficulty])?;
         return Ok(());
     }
     conn.run(RETURN, params![id, at])?;
     conn.run(BACK, params![id])?;
-    conn.run(
-        NOTICE,
-        params![
-            bytes(attempt.notice_id()),
-            owner,
-            world,
-            attempt.text,
-            id,
-            at
-        ],
-    )?;
+    let values = params![attempt.notice_id(), owner, world, attempt.text, id, at];
+    conn.run(NOTICE, values)?;
     Ok(())
-}
-
-pub(super) fn notices(
-    conn: &Connection,
-    owner: AccountId,
-    after: Option<Cursor>,
-    limit: u32,
-) -> Result<Page<Notice>> {
-    let from = after.unwrap_or(Cursor::NEWEST);
-    let limits = params![bytes(owner.0), from.major, from.minor, limit + 1];
-    let items: Vec<Notice> = conn.rows(NOTICES, limits, |row| {
-        Ok(Notice {
-            id: codec::uuid(row, 0)?,
-            kind: row.get(1)?,
-            text: row.get(2)?,
-            companion: codec::optional_uuid(row, 3)?,
-            coins: row.get(4)?,
-            created_at: codec::time(row, 5)?,
-            read_at: codec::optional_time(row, 6)?,
-        })
-    })?;
-    Ok(Page::of_times(items, limit, from, |notice| {
-        notice.created_at
-    }))
 }

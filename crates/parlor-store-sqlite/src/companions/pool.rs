@@ -3,12 +3,14 @@
 use super::rows::to_json;
 use crate::codec;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::{Tx, find_world};
+use chrono::{DateTime, Utc};
 use parlor_model::Slug;
 use parlor_model::world::Topic;
 use parlor_ports::companions::PoolState;
-use rusqlite::{Connection, params};
+use rusqlite::Connection;
 
 /// Maximum number of topics in one pool.
 const TOPICS_MAX: u32 = 10_000;
@@ -25,7 +27,7 @@ const DONE: &str = "INSERT INTO topic_sources (world, asked_at, refreshed_at) VA
 const FAILED: &str = "INSERT INTO topic_sources (world, asked_at, error) VALUES (?1, ?2, ?3) \
      ON CONFLICT (world) DO UPDATE SET asked_at = ?2, error = ?3";
 
-pub(super) fn read(conn: &Connection, world: &Slug, now: i64) -> Result<Vec<Topic>> {
+pub(super) fn read(conn: &Connection, world: &Slug, now: DateTime<Utc>) -> Result<Vec<Topic>> {
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(Vec::new());
     };
@@ -52,8 +54,8 @@ pub(super) fn refresh(
     tx: &mut Tx<'_>,
     world: &Slug,
     topics: &[Topic],
-    now: i64,
-    expires_at: i64,
+    now: DateTime<Utc>,
+    expires_at: DateTime<Utc>,
 ) -> Result<()> {
     let world = tx.world(world.as_str())?;
     tx.run(EXPIRE, params![world, now])?;
@@ -65,7 +67,12 @@ pub(super) fn refresh(
     Ok(())
 }
 
-pub(super) fn failed(tx: &mut Tx<'_>, world: &Slug, reason: &str, now: i64) -> Result<()> {
+pub(super) fn failed(
+    tx: &mut Tx<'_>,
+    world: &Slug,
+    reason: &str,
+    now: DateTime<Utc>,
+) -> Result<()> {
     let world = tx.world(world.as_str())?;
     tx.run(FAILED, params![world, now, reason])?;
     Ok(())

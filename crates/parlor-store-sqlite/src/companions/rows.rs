@@ -2,10 +2,8 @@
 
 use crate::codec;
 use parlor_model::Companion;
-use rusqlite::types::Type;
-use rusqlite::{Error, Row};
+use rusqlite::Row;
 use std::str::FromStr;
-use uuid::Uuid;
 
 /// The columns that [`companion`] reads; the table is `c`.
 pub(super) const COMPANION: &str = "c.id, c.character, c.name, c.number, c.mood, c.unhappy_count, \
@@ -33,13 +31,9 @@ where
 {
     codec::text(row, column)?
         .parse()
-        .map_err(|error: T::Err| Error::FromSqlConversionFailure(column, Type::Text, error.into()))
+        .map_err(|error: T::Err| codec::unreadable(column, error))
 }
 
 pub(crate) fn to_json<T: serde::Serialize>(value: &T) -> String {
     serde_json::to_string(value).unwrap_or_default()
-}
-
-pub(super) fn bytes(id: Uuid) -> [u8; 16] {
-    id.into_bytes()
 }

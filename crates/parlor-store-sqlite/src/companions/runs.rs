@@ -1,13 +1,24 @@
 //! Beginning runs, splitting them into batches, claiming batches and finishing runs; also leases.
 
-use super::rows::{COMPANION, bytes, companion, named};
-use crate::codec;
+use super::rows::{COMPANION, companion, named};
+use super::{bulk, pool};
+use crate::codec::{self, first};
 use crate::fault::{Fault, Result};
+use crate::parameter::params;
 use crate::statements::Statements;
+use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_model::world::Topic;
 use parlor_model::{AccountId, Household, PastTalk, Slug, Tie};
-use parlor_ports::companions::{ClaimedBatch, GenerationRun, NewCompanionRun, RunTotals};
-use rusqlite::{Connection, Row, params};
+use parlor_ports::PortResult;
+use parlor_ports::companions::{
+    BatchResult, BulkOutcome, ClaimedBatch, Generation, GenerationRun, NewCompanionRun, PoolState,
+    RunTotals,
+};
+use rusqlite::{Connection, Row};
+use std::sync::Arc;
 use uuid::Uuid;
 
 const DUE: &str = "SELECT id FROM generation_runs WHERE world = ?1 AND due_at = ?2";
@@ -61,13 +72,156 @@ pub(crate) fn households_query() -> String {
 }
 
 /// A claimed batch: its number, and its first and last owner.
-pub(super) type Claimed = (u32, Uuid, Uuid);
+type BatchRange = (u32, Uuid, Uuid);
 
-pub(super) fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
+#[async_trait]
+impl Generation for SqliteStore {
+    async fn begin_run(&self, run: &NewCompanionRun) -> PortResult<GenerationRun> {
+        let run = run.clone();
+        self.write("begin a run", move |tx| begin(tx, &run)).await
+    }
+
+    async fn runs(&self, world: &Slug, limit: u32) -> PortResult<Vec<GenerationRun>> {
+        let world = world.clone();
+        self.read("list runs", move |conn| {
+            let Some(world) = find_world(conn, world.as_str())? else {
+                return Ok(Vec::new());
+            };
+            let sql = format!("{RUN} WHERE r.world = ?1 ORDER BY r.ordinal DESC LIMIT ?2");
+            let runs: Vec<GenerationRun> = conn.rows(&sql, params![world, limit], read)?;
+            runs.into_iter().map(|run| tallied(conn, run)).collect()
+        })
+        .await
+    }
+
+    async fn unfinished_run(&self, world: &Slug) -> PortResult<Option<GenerationRun>> {
+        let world = world.clone();
+        self.read("look for an unfinished run", move |conn| {
+            let Some(world) = find_world(conn, world.as_str())? else {
+                return Ok(None);
+            };
+            let sql = format!(
+                "{RUN} WHERE r.world = ?1 AND r.status = 'running' ORDER BY r.ordinal LIMIT 1"
+            );
+            let run = conn.row(&sql, params![world], read)?;
+            run.map(|run| tallied(conn, run)).transpose()
+        })
+        .await
+    }
+
+    async fn claim_batches(
+        &self,
+        run: &GenerationRun,
+        now: DateTime<Utc>,
+        until: DateTime<Utc>,
+        limit: u32,
+    ) -> PortResult<Vec<ClaimedBatch>> {
+        let id = run.id;
+        let claimed = self
+            .write("claim a batch", move |tx| {
+                claim(tx.conn, id, now, until, limit)
+            })
+            .await?;
+        let world = run.world.clone();
+        self.read("read a batch", move |conn| {
+            let batch = |(number, first, last): &BatchRange| {
+                Ok(ClaimedBatch {
+                    number: *number,
+                    households: households(conn, &world, *first, *last)?,
+                })
+            };
+            claimed.iter().map(batch).collect()
+        })
+        .await
+    }
+
+    async fn commit_batches(
+        &self,
+        run: &GenerationRun,
+        batches: Vec<BatchResult>,
+    ) -> PortResult<BulkOutcome> {
+        let (run, batches) = (Arc::new(run.clone()), Arc::new(batches));
+        let (its, parts) = (Arc::clone(&run), Arc::clone(&batches));
+        let write = move |tx: &mut Tx<'_>| bulk::write_or_undo(tx, &its, &parts);
+        if let Some(numbers) = self.write("write a part of a run", write).await? {
+            return Ok(BulkOutcome::Applied(numbers));
+        }
+        self.write("give up a claim", move |tx| {
+            let mut release = tx.conn.prepare_cached(RELEASE)?;
+            for batch in batches.iter() {
+                release.execute(params![run.id, batch.number])?;
+            }
+            Ok(())
+        })
+        .await?;
+        Ok(BulkOutcome::Stale)
+    }
+
+    async fn finish_run(&self, run: Uuid, now: DateTime<Utc>) -> PortResult<Option<GenerationRun>> {
+        self.write("finish a run", move |tx| {
+            tx.run(FINISH, params![run, now])?;
+            one(tx.conn, run)
+        })
+        .await
+    }
+
+    async fn pooled_topics(&self, world: &Slug, now: DateTime<Utc>) -> PortResult<Vec<Topic>> {
+        let world = world.clone();
+        self.read("read the pool of topics", move |conn| {
+            pool::read(conn, &world, now)
+        })
+        .await
+    }
+
+    async fn pool_state(&self, world: &Slug) -> PortResult<PoolState> {
+        let world = world.clone();
+        self.read("look at the source of topics", move |conn| {
+            pool::state(conn, &world)
+        })
+        .await
+    }
+
+    async fn refresh_pool(
+        &self,
+        world: &Slug,
+        topics: &[Topic],
+        now: DateTime<Utc>,
+        expires_at: DateTime<Utc>,
+    ) -> PortResult<()> {
+        let (world, topics) = (world.clone(), topics.to_vec());
+        self.write("refresh the pool of topics", move |tx| {
+            pool::refresh(tx, &world, &topics, now, expires_at)
+        })
+        .await
+    }
+
+    async fn pool_failed(&self, world: &Slug, reason: &str, now: DateTime<Utc>) -> PortResult<()> {
+        let (world, reason) = (world.clone(), reason.to_owned());
+        self.write("note that the pool was not refreshed", move |tx| {
+            pool::failed(tx, &world, &reason, now)
+        })
+        .await
+    }
+
+    async fn take_lease(
+        &self,
+        name: &str,
+        holder: Uuid,
+        now: DateTime<Utc>,
+        until: DateTime<Utc>,
+    ) -> PortResult<bool> {
+        let name = name.to_owned();
+        self.write("take a lease", move |tx| {
+            Ok(tx.run(LEASE, params![name, holder, now, until])? > 0)
+        })
+        .await
+    }
+}
+
+fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
     let world = tx.world(run.world.as_str())?;
     let conn = tx.conn;
-    let due_at = run.due_at.map(codec::micros);
-    let known = conn.row(DUE, params![world, due_at], |row| codec::uuid(row, 0))?;
+    let known = conn.row(DUE, params![world, run.due_at], |row| codec::uuid(row, 0))?;
     let running = || -> Result<Option<Uuid>> {
         let (most, only) = limits(run);
         conn.row(RUNNING, params![world, most, only], |row| {
@@ -81,16 +235,16 @@ pub(super) fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<Generation
     if let Some(id) = known {
         return found(conn, id);
     }
-    let ordinal: i64 = conn.one_row(ORDINAL, params![world], |row| row.get(0))?;
+    let ordinal: i64 = conn.one_row(ORDINAL, params![world], first)?;
     let id = run.id(ordinal.unsigned_abs());
     let planned = cut(conn, world, id, run)?;
     let values = params![
-        bytes(id),
+        id,
         world,
         ordinal,
         run.seed.cast_signed(),
-        codec::micros(run.at),
-        due_at,
+        run.at,
+        run.due_at,
         run.percent,
         planned,
     ];
@@ -99,10 +253,10 @@ pub(super) fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<Generation
 }
 
 /// The maximum number of people in a run, and the single owner it is restricted to, if any.
-fn limits(run: &NewCompanionRun) -> (i64, Option<[u8; 16]>) {
+fn limits(run: &NewCompanionRun) -> (i64, Option<AccountId>) {
     let most = run.accounts_max;
     let most = most.map_or(-1, |most| i64::try_from(most).unwrap_or(-1));
-    (most, run.only.map(|owner| bytes(owner.0)))
+    (most, run.only)
 }
 
 /// Splits the households into batches and returns the number of households.
@@ -121,98 +275,37 @@ fn cut(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun) -> Result
         if held == run.batch.max(1)
             && let Some((first, last)) = bounds.take()
         {
-            add.execute(params![bytes(id), number, bytes(first), bytes(last)])?;
+            add.execute(params![id, number, first, last])?;
             (number, held) = (number + 1, 0);
         }
     }
     if let Some((first, last)) = bounds {
-        add.execute(params![bytes(id), number, bytes(first), bytes(last)])?;
+        add.execute(params![id, number, first, last])?;
     }
     Ok(planned)
 }
 
-pub(super) fn list(conn: &Connection, world: &Slug, limit: u32) -> Result<Vec<GenerationRun>> {
-    let Some(world) = find_world(conn, world.as_str())? else {
-        return Ok(Vec::new());
-    };
-    let sql = format!("{RUN} WHERE r.world = ?1 ORDER BY r.ordinal DESC LIMIT ?2");
-    let runs: Vec<GenerationRun> = conn.rows(&sql, params![world, limit], read)?;
-    runs.into_iter().map(|run| tallied(conn, run)).collect()
-}
-
-pub(super) fn unfinished(conn: &Connection, world: &Slug) -> Result<Option<GenerationRun>> {
-    let Some(world) = find_world(conn, world.as_str())? else {
-        return Ok(None);
-    };
-    let sql =
-        format!("{RUN} WHERE r.world = ?1 AND r.status = 'running' ORDER BY r.ordinal LIMIT 1");
-    let run = conn.row(&sql, params![world], read)?;
-    run.map(|run| tallied(conn, run)).transpose()
-}
-
-pub(super) fn claim(
+fn claim(
     conn: &Connection,
     run: Uuid,
-    now: i64,
-    until: i64,
+    now: DateTime<Utc>,
+    until: DateTime<Utc>,
     limit: u32,
-) -> Result<Vec<Claimed>> {
-    let claimed: Vec<Claimed> = conn.rows(FREE, params![bytes(run), now, limit], |row| {
+) -> Result<Vec<BatchRange>> {
+    let claimed: Vec<BatchRange> = conn.rows(FREE, params![run, now, limit], |row| {
         Ok((row.get(0)?, codec::uuid(row, 1)?, codec::uuid(row, 2)?))
     })?;
     let mut claim = conn.prepare_cached(CLAIM)?;
     for (number, ..) in &claimed {
-        claim.execute(params![bytes(run), number, until])?;
+        claim.execute(params![run, number, until])?;
     }
     Ok(claimed)
 }
 
-pub(super) fn batches(
-    conn: &Connection,
-    world: &Slug,
-    claimed: &[Claimed],
-) -> Result<Vec<ClaimedBatch>> {
-    let batch = |(number, first, last): &Claimed| {
-        Ok(ClaimedBatch {
-            number: *number,
-            households: households(conn, world, *first, *last)?,
-        })
-    };
-    claimed.iter().map(batch).collect()
-}
-
-pub(super) fn release(
-    conn: &Connection,
-    run: Uuid,
-    numbers: impl Iterator<Item = u32>,
-) -> Result<()> {
-    let mut release = conn.prepare_cached(RELEASE)?;
-    for number in numbers {
-        release.execute(params![bytes(run), number])?;
-    }
-    Ok(())
-}
-
 /// Removes a deleted owner from the bounds of unfinished batches. Finished batches name no owners.
 pub(crate) fn forget_owner(conn: &Connection, owner: Uuid) -> Result<()> {
-    conn.run(FORGET_OWNER, params![bytes(owner)])?;
+    conn.run(FORGET_OWNER, params![owner])?;
     Ok(())
-}
-
-pub(super) fn finish(conn: &Connection, run: Uuid, now: i64) -> Result<Option<GenerationRun>> {
-    conn.run(FINISH, params![bytes(run), now])?;
-    one(conn, run)
-}
-
-pub(super) fn take_lease(
-    conn: &Connection,
-    name: &str,
-    holder: Uuid,
-    now: i64,
-    until: i64,
-) -> Result<bool> {
-    let changed = conn.run(LEASE, params![name, bytes(holder), now, until])?;
-    Ok(changed > 0)
 }
 
 pub(super) fn households(
@@ -225,7 +318,7 @@ pub(super) fn households(
         return Ok(Vec::new());
     };
     let mut all = conn.prepare_cached(&households_query())?;
-    let mut rows = all.query(params![world, bytes(first), bytes(last)])?;
+    let mut rows = all.query(params![world, first, last])?;
     let mut households: Vec<Household> = Vec::new();
     while let Some(row) = rows.next()? {
         let owner = AccountId(codec::uuid(row, 0)?);
@@ -249,7 +342,7 @@ pub(super) fn households(
 }
 
 fn one(conn: &Connection, id: Uuid) -> Result<Option<GenerationRun>> {
-    let run = conn.row(&format!("{RUN} WHERE r.id = ?1"), params![bytes(id)], read)?;
+    let run = conn.row(&format!("{RUN} WHERE r.id = ?1"), params![id], read)?;
     run.map(|run| tallied(conn, run)).transpose()
 }
 
@@ -275,7 +368,7 @@ fn read(row: &Row<'_>) -> rusqlite::Result<GenerationRun> {
 
 fn tallied(conn: &Connection, mut run: GenerationRun) -> Result<GenerationRun> {
     let mut tallies = conn.prepare_cached(TALLIES)?;
-    let mut rows = tallies.query(params![bytes(run.id)])?;
+    let mut rows = tallies.query(params![run.id])?;
     while let Some(row) = rows.next()? {
         let tries = row.get::<_, i64>(1)?.unsigned_abs();
         run.tally.errors += tries.saturating_sub(1);

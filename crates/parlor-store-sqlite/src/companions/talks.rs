@@ -1,14 +1,18 @@
 //! Conversations as their owner sees them.
 
-use super::rows::{bytes, named};
-use crate::codec::{self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MessageContext, message};
+use super::rows::named;
+use crate::codec::{
+    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MessageContext, first, message,
+};
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::find_world;
+use chrono::{DateTime, Utc};
 use parlor_model::{AccountId, ConversationId, Slug};
 use parlor_ports::companions::{MoodPoint, TalkDetails, TalkParticipant, TalkRecord, UNREAD_MAX};
 use parlor_ports::page::{Cursor, Page};
-use rusqlite::{Connection, Row, params};
+use rusqlite::{Connection, Row};
 
 pub(crate) const READ: &str = "UPDATE conversations SET read_at = ifnull(read_at, ?3) \
      WHERE id = ?1 AND owner = ?2";
@@ -47,7 +51,7 @@ pub(super) fn list(
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(Page::empty());
     };
-    let limits = params![bytes(owner.0), world, last.major, last.minor, limit + 1];
+    let limits = params![owner, world, last.major, last.minor, limit + 1];
     let mut found: Vec<(i64, TalkRecord)> = conn.rows(&talks_query(), limits, record)?;
     let more = found.len() > limit as usize;
     found.truncate(limit as usize);
@@ -73,7 +77,7 @@ pub(super) fn find(
         "SELECT {CONVERSATION}, c.details, c.read_at FROM conversations AS c
          CROSS JOIN worlds AS w ON w.id = c.world WHERE c.id = ?1 AND c.owner = ?2"
     );
-    let found = conn.row(&sql, params![bytes(id.0), bytes(owner.0)], record)?;
+    let found = conn.row(&sql, params![id, owner], record)?;
     found
         .map(|(seq, record)| whole(conn, seq, record))
         .transpose()
@@ -83,30 +87,29 @@ pub(super) fn mark_read(
     conn: &Connection,
     owner: AccountId,
     id: ConversationId,
-    now: i64,
+    now: DateTime<Utc>,
 ) -> Result<bool> {
-    let changed = conn.run(READ, params![bytes(id.0), bytes(owner.0), now])?;
-    Ok(changed > 0)
+    Ok(conn.run(READ, params![id, owner, now])? > 0)
 }
 
 pub(super) fn unread(conn: &Connection, world: &Slug, owner: AccountId) -> Result<u32> {
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(0);
     };
-    let limits = params![bytes(owner.0), world, UNREAD_MAX];
-    conn.one_row(UNREAD, limits, |row| row.get(0))
+    let limits = params![owner, world, UNREAD_MAX];
+    conn.one_row(UNREAD, limits, first)
 }
 
 pub(super) fn moods(
     conn: &Connection,
     world: &Slug,
     owner: AccountId,
-    since: i64,
+    since: DateTime<Utc>,
 ) -> Result<Vec<MoodPoint>> {
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(Vec::new());
     };
-    conn.rows(MOODS, params![bytes(owner.0), world, since], |row| {
+    conn.rows(MOODS, params![owner, world, since], |row| {
         Ok(MoodPoint {
             at: codec::time(row, 0)?,
             companion: codec::uuid(row, 1)?,

@@ -1,7 +1,8 @@
 //! Archiving months.
 
-use crate::codec::{self, CLOSED};
+use crate::codec::{CLOSED, first};
 use crate::fault::{Fault, Result};
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -9,7 +10,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::archive::{Archive, ArchivedRow, Month};
 use parlor_ports::{PortError, PortResult};
-use rusqlite::{Connection, params};
+use rusqlite::Connection;
 
 /// ?1: only messages before this time.
 const MONTHS: &str =
@@ -43,7 +44,7 @@ const THERE: &str = "SELECT m.id = unhex(?1 ->> 'id') FROM messages m WHERE m.se
 #[async_trait]
 impl Archive for SqliteStore {
     async fn months_before(&self, before: DateTime<Utc>) -> PortResult<Vec<(Month, u64)>> {
-        let end = codec::micros(Month::of(before).begins());
+        let end = Month::of(before).begins();
         self.read("look for months that are over", move |conn| {
             months(conn, end)
         })
@@ -63,7 +64,7 @@ impl Archive for SqliteStore {
                 .map_err(|_| PortError::terminal(WHAT, format_args!("'{place}' is no place")))?,
             None => 0,
         };
-        let (from, to) = ends(month);
+        let (from, to) = (month.begins(), month.ends());
         self.read(WHAT, move |conn| {
             conn.rows(ROWS, params![after, from, to, CLOSED, limit], |row| {
                 Ok(ArchivedRow {
@@ -76,16 +77,14 @@ impl Archive for SqliteStore {
     }
 
     async fn drop_month(&self, month: Month, rows: u64) -> PortResult<bool> {
-        let (from, to) = ends(month);
+        let (from, to) = (month.begins(), month.ends());
         self.write("remove a month", move |tx| {
             // There are no concurrent writers.
-            let there: i64 = tx
-                .conn
-                .query_row(COUNT, params![from, to, CLOSED], |row| row.get(0))?;
+            let there: i64 = tx.one_row(COUNT, params![from, to, CLOSED], first)?;
             if there.unsigned_abs() != rows {
                 return Ok(false);
             }
-            tx.conn.execute(REMOVE, params![from, to, CLOSED])?;
+            tx.run(REMOVE, params![from, to, CLOSED])?;
             Ok(true)
         })
         .await
@@ -98,18 +97,12 @@ impl Archive for SqliteStore {
     }
 }
 
-fn ends(month: Month) -> (i64, i64) {
-    (codec::micros(month.begins()), codec::micros(month.ends()))
-}
-
-fn months(conn: &Connection, end: i64) -> Result<Vec<(Month, u64)>> {
-    let mut months = conn.prepare_cached(MONTHS)?;
-    let rows = months.query_map(params![end, CLOSED], |row| {
+fn months(conn: &Connection, end: DateTime<Utc>) -> Result<Vec<(Month, u64)>> {
+    let rows = conn.rows(MONTHS, params![end, CLOSED], |row| {
         Ok((row.get::<_, String>(0)?, row.get::<_, i64>(1)?))
     })?;
     let mut all = Vec::new();
-    for row in rows {
-        let (name, count) = row?;
+    for (name, count) in rows {
         let month = name.parse::<Month>();
         let month = month.map_err(|error| Fault::Refused(format!("{name}: {error}")))?;
         all.push((month, count.unsigned_abs()));
@@ -125,7 +118,7 @@ fn put(tx: &mut Tx<'_>, rows: &[String]) -> Result<u64> {
         if put > 0 {
             continue;
         }
-        let there: Option<Option<bool>> = tx.row(THERE, params![row], |row| row.get(0))?;
+        let there: Option<Option<bool>> = tx.row(THERE, params![row], first)?;
         if there.flatten() != Some(true) {
             return Err(Fault::Refused(
                 "a line is no message of this store: its conversation is not there, or its place is \

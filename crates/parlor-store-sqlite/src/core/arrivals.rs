@@ -1,12 +1,14 @@
 //! The part of a commit that writes travel: an arrival, the moves that it leads to, and their guard.
 
-use crate::codec::{self, bytes};
+use crate::codec::{self, first};
 use crate::core::happenings::MOVED;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::Tx;
+use chrono::{DateTime, Utc};
 use parlor_model::{EventId, Move, MoveState, NewMove, RunId};
-use rusqlite::{Connection, params};
+use rusqlite::Connection;
 
 const RUN: &str = "SELECT id, number, at FROM journey_runs WHERE world = ?1 \
      ORDER BY number DESC LIMIT 1";
@@ -22,6 +24,8 @@ const LEAVE: &str = "UPDATE whereabouts SET place = ?3, state = 0, move = ?4, mo
      tired = ?5, since = ?6 WHERE world = ?1 AND character = ?2 RETURNING moves";
 const INSERT_TRAVELLER: &str =
     "INSERT INTO travellers (run, character, nth, move) VALUES (?1, ?2, ?3, ?4)";
+const LOG: &str =
+    "INSERT INTO happenings (seq, kind, world, at, moved) VALUES (?1, ?2, ?3, ?4, ?5)";
 pub(crate) const CROWD: &str =
     "SELECT count(*) FROM whereabouts WHERE world = ?1 AND place = ?2 AND run = ?3";
 
@@ -32,10 +36,10 @@ pub(crate) struct EncodedMove {
 }
 
 impl EncodedMove {
-    pub(crate) fn encode(new: NewMove) -> Self {
+    pub(crate) fn encode(new: &NewMove) -> Self {
         Self {
             json: json(&new.made),
-            new,
+            new: new.clone(),
         }
     }
 }
@@ -57,8 +61,8 @@ pub(crate) fn holds(
         return Ok(false);
     }
     if let Some(id) = arrives {
-        let found = conn.row(STATE, params![bytes(&id.0)], |row| {
-            Ok((codec::read_move_state(row, 0)?, codec::uuid(row, 1)?))
+        let found = conn.row(STATE, params![id], |row| {
+            Ok((codec::variant(row, 0)?, codec::uuid(row, 1)?))
         })?;
         if found != Some((MoveState::Sent, run.0)) {
             return Ok(false);
@@ -72,11 +76,9 @@ pub(crate) fn holds(
         if !has_room(conn, (world, run), new, &moves[..n])? {
             return Ok(false);
         }
-        let from = new.made.from.as_ref().map(|from| from.slug.as_str());
+        let from = new.made.from.as_ref().map(|from| &from.slug);
         for traveller in &new.travellers {
-            let who = traveller.slug.as_str();
-            let by = arrives.map(|id| bytes(&id.0));
-            if !is_there.exists(params![world, who, bytes(&run.0), from, by])? {
+            if !is_there.exists(params![world, traveller.slug, run, from, arrives])? {
                 return Ok(false);
             }
         }
@@ -86,7 +88,7 @@ pub(crate) fn holds(
 
 /// True if a move with this id exists.
 pub(crate) fn is_made(conn: &Connection, id: &EventId) -> Result<bool> {
-    conn.exists(STATE, params![bytes(&id.0)])
+    conn.exists(STATE, params![id])
 }
 
 /// True if the move's destination has room, counting the earlier moves of the same step.
@@ -100,9 +102,7 @@ fn has_room(
         return Ok(true);
     };
     let to = &new.made.to.slug;
-    let there: u32 = conn.one_row(CROWD, params![world, to.as_str(), bytes(&run.0)], |row| {
-        row.get(0)
-    })?;
+    let there: u32 = conn.one_row(CROWD, params![world, to, run], first)?;
     let before = before.iter().filter(|other| other.new.made.to.slug == *to);
     let before: usize = before.map(|other| other.new.travellers.len()).sum();
     let free = usize::try_from(room.saturating_sub(there)).unwrap_or(usize::MAX);
@@ -115,18 +115,17 @@ pub(crate) fn write(
     world: i64,
     run: RunId,
     arrives: Option<&EventId>,
-    at: i64,
+    at: DateTime<Utc>,
     moves: &[EncodedMove],
 ) -> Result<()> {
     if let Some(id) = arrives {
-        let mut made: Move =
-            tx.one_row(ARRIVE, params![bytes(&id.0), at], |row| codec::json(row, 0))?;
+        let mut made: Move = tx.one_row(ARRIVE, params![id, at], |row| codec::json(row, 0))?;
         let mut receive = tx.conn.prepare_cached(RECEIVE)?;
         for character in &made.characters {
-            receive.execute(params![world, character.slug.as_str(), bytes(&id.0), at])?;
+            receive.execute(params![world, character.slug, id, at])?;
         }
         made.state = MoveState::Arrived;
-        made.arrived_at = chrono::DateTime::from_timestamp_micros(at);
+        made.arrived_at = DateTime::from_timestamp_micros(codec::micros(at));
         log(tx, world, at, &json(&made))?;
     }
     for moving in moves {
@@ -138,48 +137,35 @@ pub(crate) fn write(
 fn set_out(tx: &mut Tx<'_>, world: i64, run: RunId, moving: &EncodedMove) -> Result<()> {
     let made = &moving.new.made;
     let seq = insert(tx, world, made, &moving.json)?;
-    let at = codec::micros(made.sent_at);
+    let at = made.sent_at;
     for traveller in &moving.new.travellers {
-        let who = traveller.slug.as_str();
-        let values = params![
-            world,
-            who,
-            made.to.slug.as_str(),
-            bytes(&made.id.0),
-            traveller.tired,
-            at
-        ];
-        let nth: i64 = tx.one_row(LEAVE, values, |row| row.get(0))?;
-        tx.run(INSERT_TRAVELLER, params![bytes(&run.0), who, nth, seq])?;
+        let who = &traveller.slug;
+        let values = params![world, who, made.to.slug, made.id, traveller.tired, at];
+        let nth: i64 = tx.one_row(LEAVE, values, first)?;
+        tx.run(INSERT_TRAVELLER, params![run, who, nth, seq])?;
     }
     log(tx, world, at, &moving.json)
 }
 
 pub(crate) fn insert(tx: &Tx<'_>, world: i64, made: &Move, json: &str) -> Result<i64> {
-    let values = params![
-        bytes(&made.id.0),
-        world,
-        bytes(&made.run.0),
-        codec::move_state(made.state),
-        codec::moved_by(made.by),
-        json,
-    ];
+    let values = params![made.id, world, made.run, made.state, made.by, json];
     tx.run(INSERT_MOVE, values)?;
     Ok(tx.conn.last_insert_rowid())
 }
 
-pub(crate) fn log(tx: &mut Tx<'_>, world: i64, at: i64, json: &str) -> Result<()> {
+pub(crate) fn log(tx: &mut Tx<'_>, world: i64, at: DateTime<Utc>, json: &str) -> Result<()> {
     let change = tx.next_change()?;
-    tx.run(
-        "INSERT INTO happenings (seq, kind, world, at, moved) VALUES (?1, ?2, ?3, ?4, ?5)",
-        params![change, MOVED, world, at, json],
-    )?;
+    tx.run(LOG, params![change, MOVED, world, at, json])?;
     Ok(())
 }
 
 /// The world's current run: id, number and start time.
-pub(crate) fn current(conn: &Connection, world: i64) -> Result<Option<(RunId, i64, i64)>> {
+pub(crate) fn current(
+    conn: &Connection,
+    world: i64,
+) -> Result<Option<(RunId, i64, DateTime<Utc>)>> {
     conn.row(RUN, params![world], |row| {
-        Ok((RunId(codec::uuid(row, 0)?), row.get(1)?, row.get(2)?))
+        let id = RunId(codec::uuid(row, 0)?);
+        Ok((id, row.get(1)?, codec::time(row, 2)?))
     })
 }

@@ -1,11 +1,10 @@
 //! The log of changes: messages and happenings in one sequence.
 
-use crate::codec::{
-    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS, MessageContext, PLACE,
-};
+use crate::codec::{self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS, PLACE};
 use crate::core::happenings::{CLOSED, MOVED, OPENED, PAUSED};
 use crate::core::pacing;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{FIRST_BULK, latest_change};
@@ -15,7 +14,7 @@ use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Changes, Happening};
 use rusqlite::types::ValueRef;
-use rusqlite::{Connection, Row, params};
+use rusqlite::{Connection, Row};
 use tokio::sync::watch;
 
 /// Messages after a position. CROSS JOIN makes messages the outer table, read in order.
@@ -88,10 +87,7 @@ fn message(row: &Row<'_>) -> rusqlite::Result<Change> {
     Ok(Change {
         cursor: cursor(row.get(codec::MESSAGE_SEQ)?),
         world: codec::slug(row, MESSAGE_COLUMNS + 3)?,
-        what: Happening::Message(codec::message(
-            row,
-            MessageContext::read(row, MESSAGE_COLUMNS)?,
-        )?),
+        what: Happening::Message(codec::placed_message(row)?),
     })
 }
 

@@ -1,17 +1,19 @@
 //! The write side of the hot path: the effects of steps.
 
-use crate::codec::{self, bytes};
+use crate::codec::{self, first};
 use crate::core::arrivals::{self, EncodedMove};
 use crate::core::happenings::{CLOSED, INSERT_HAPPENING, OPENED};
 use crate::core::outbox::{CLEAR, EncodedRow};
 use crate::fault::{Fault, Result};
+use crate::parameter::params;
+use crate::statements::Statements;
 use crate::writer::{Tx, find_world};
 use chrono::{DateTime, Utc};
 use parlor_model::Name;
 use parlor_model::{Conversation, ConversationId, Effects, EventId, Guard, Message, NewMessage};
 use parlor_ports::recent_messages::{CommittedMessage, RecentMessages};
 use parlor_ports::store::CommitOutcome;
-use rusqlite::{CachedStatement, Connection, OptionalExtension, params};
+use rusqlite::{CachedStatement, Connection, OptionalExtension};
 use std::sync::Arc;
 
 pub(crate) const FIND: &str =
@@ -28,7 +30,7 @@ const INSERT_CONVERSATION: &str = "INSERT INTO conversations (id, world, kind, s
 const INSERT_MESSAGE: &str = "INSERT INTO messages (seq, conversation, world, id, kind, ord, role, \
      fallback, sentiment, created_at, speaker, addressees, audience, heard_from, text, legs) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16)";
-pub(crate) const INSERT_SENDING: &str = "INSERT OR REPLACE INTO outbox (id, world, due_at, taken_at, inbox, \
+const INSERT_SENDING: &str = "INSERT OR REPLACE INTO outbox (id, world, due_at, taken_at, inbox, \
      conversation, recipient, sent_at, traceparent, kind, data) \
      VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)";
 
@@ -75,12 +77,7 @@ impl EncodedStep {
             follows: effects.follows,
             opened: effects.opened.iter().map(named).collect::<Result<_>>()?,
             messages: effects.messages.iter().map(said).collect::<Result<_>>()?,
-            moves: effects
-                .moves
-                .iter()
-                .cloned()
-                .map(EncodedMove::encode)
-                .collect(),
+            moves: effects.moves.iter().map(EncodedMove::encode).collect(),
             sends: effects
                 .sends
                 .iter()
@@ -187,7 +184,7 @@ impl<'c> CommitStatements<'c> {
     }
 
     fn find(&mut self, id: ConversationId) -> Result<Option<ConversationState>> {
-        let found = self.find.query_row(params![bytes(&id.0)], |row| {
+        let found = self.find.query_row(params![id], |row| {
             Ok(ConversationState {
                 seq: row.get(0)?,
                 world: row.get(1)?,
@@ -198,10 +195,6 @@ impl<'c> CommitStatements<'c> {
             })
         });
         Ok(found.optional()?)
-    }
-
-    fn find_active(&mut self, id: ConversationId) -> Result<Option<ConversationState>> {
-        Ok(self.find(id)?.filter(|found| !found.closed))
     }
 }
 
@@ -228,7 +221,7 @@ fn write_step(
     lines: &mut Vec<MessagePosition>,
 ) -> Result<CommitOutcome> {
     for id in &step.clears {
-        statements.clear.execute(params![bytes(&id.0)])?;
+        statements.clear.execute(params![id])?;
     }
     let Some(pass) = check(statements, tx, step)? else {
         return Ok(CommitOutcome::Stale);
@@ -236,13 +229,8 @@ fn write_step(
     let mut ended = Vec::new();
     for (conversation, participants) in &step.opened {
         let opened = open(tx, conversation, participants)?;
-        ended.extend(
-            opened.zip(
-                conversation
-                    .ended_at
-                    .map(|time| (conversation.exchanges, time)),
-            ),
-        );
+        let end = conversation.ended_at.map(|at| (conversation.exchanges, at));
+        ended.extend(opened.zip(end));
     }
     for (message, said) in step.messages.iter().enumerate() {
         if let Some((order, position)) = say(tx, statements, step, said, pass)? {
@@ -279,17 +267,10 @@ fn write_step(
     } = &step.guard
     {
         let world = tx.world(world.as_str())?;
-        arrivals::write(
-            tx,
-            world,
-            *run,
-            arrives.as_ref(),
-            codec::micros(*at),
-            &step.moves,
-        )?;
+        arrivals::write(tx, world, *run, arrives.as_ref(), *at, &step.moves)?;
     }
     for sending in &step.sends {
-        send(tx, statements, sending)?;
+        keep_row(tx, &mut statements.sending, sending)?;
     }
     Ok(CommitOutcome::Applied)
 }
@@ -331,8 +312,8 @@ fn check(
             exchanges,
             close_at,
         } => Ok(statements
-            .find_active(id)?
-            .filter(|found| found.exchanges == exchanges)
+            .find(id)?
+            .filter(|found| !found.closed && found.exchanges == exchanges)
             .map(|found| Pass::Advance {
                 id,
                 found,
@@ -358,8 +339,7 @@ fn check(
                 return Ok(None);
             };
             for said in &step.messages {
-                let mut seen = tx.conn.prepare_cached(FIND_ASIDE)?;
-                if seen.exists(params![bytes(&said.message.id.0)])? {
+                if tx.exists(FIND_ASIDE, params![said.message.id])? {
                     return Ok(None);
                 }
             }
@@ -375,27 +355,25 @@ fn open(
     participants: &str,
 ) -> Result<Option<(i64, i64)>> {
     let world = tx.world(conversation.world.as_str())?;
-    let written = tx
-        .conn
-        .prepare_cached(INSERT_CONVERSATION)?
-        .execute(params![
-            bytes(&conversation.id.0),
-            world,
-            codec::conversation_kind(conversation.kind),
-            codec::status(conversation.status),
-            conversation.exchanges,
-            conversation.carried,
-            conversation.parent_id.as_ref().map(|id| bytes(&id.0)),
-            participants,
-            conversation.topic,
-            codec::micros(conversation.created_at),
-            conversation.ended_at.map(codec::micros),
-        ])?;
+    let values = params![
+        conversation.id,
+        world,
+        conversation.kind,
+        conversation.status,
+        conversation.exchanges,
+        conversation.carried,
+        conversation.parent_id,
+        participants,
+        conversation.topic,
+        conversation.created_at,
+        conversation.ended_at,
+    ];
+    let written = tx.run(INSERT_CONVERSATION, values)?;
     if written == 0 {
         return Ok(None);
     }
     let seq = tx.conn.last_insert_rowid();
-    let at = codec::micros(conversation.created_at);
+    let at = conversation.created_at;
     happen(tx, OPENED, world, Some(seq), conversation.exchanges, at)?;
     Ok(Some((seq, world)))
 }
@@ -408,8 +386,7 @@ pub(crate) fn close(
     exchanges: u32,
     time: DateTime<Utc>,
 ) -> Result<()> {
-    let time = codec::micros(time);
-    tx.conn.prepare_cached(CLOSE)?.execute(params![seq, time])?;
+    tx.run(CLOSE, params![seq, time])?;
     happen(tx, CLOSED, world, Some(seq), exchanges, time)
 }
 
@@ -420,18 +397,12 @@ pub(crate) fn happen(
     world: i64,
     conversation: Option<i64>,
     exchanges: u32,
-    at: i64,
+    at: DateTime<Utc>,
 ) -> Result<()> {
     let change = tx.next_change()?;
-    tx.conn.prepare_cached(INSERT_HAPPENING)?.execute(params![
-        change,
-        kind,
-        world,
-        conversation,
-        exchanges,
-        at,
-        None::<i64>,
-    ])?;
+    let pace = None::<i64>;
+    let values = params![change, kind, world, conversation, exchanges, at, pace];
+    tx.run(INSERT_HAPPENING, values)?;
     Ok(())
 }
 
@@ -449,8 +420,7 @@ fn say(
             (found, message.order, Some(found.messages() + 1))
         }
         Pass::Aside { id, found } if id == message.conversation_id => {
-            let mut count = tx.conn.prepare_cached(COUNT_ASIDE)?;
-            let order = count.query_row(params![found.seq], |row| row.get(0))?;
+            let order = tx.one_row(COUNT_ASIDE, params![found.seq], first)?;
             (found, order, Some(found.messages() + 1))
         }
         _ => {
@@ -460,8 +430,7 @@ fn say(
                     message.id, message.conversation_id
                 ))
             })?;
-            let mut seen = tx.conn.prepare_cached(FIND_MESSAGE)?;
-            if seen.exists(params![found.seq, bytes(&message.id.0)])? {
+            if tx.exists(FIND_MESSAGE, params![found.seq, message.id])? {
                 return Ok(None);
             }
             // A new conversation's count already includes its first line.
@@ -480,14 +449,14 @@ fn say(
         change,
         found.seq,
         found.world,
-        bytes(&message.id.0),
-        codec::message_kind(message.kind),
+        message.id,
+        message.kind,
         order,
-        codec::role(message.role),
+        message.role,
         message.fallback,
         message.sentiment,
-        codec::micros(message.created_at),
-        message.from.as_str(),
+        message.created_at,
+        message.from,
         said.to,
         said.audience,
         said.heard_from,
@@ -499,20 +468,12 @@ fn say(
 
 /// Puts a row into the outbox, as taken or parked according to the row.
 pub(crate) fn send_one(tx: &mut Tx<'_>, sending: &EncodedRow) -> Result<()> {
-    let mut statements = CommitStatements::prepare(tx.conn)?;
-    send(tx, &mut statements, sending)
-}
-
-fn send(
-    tx: &mut Tx<'_>,
-    statements: &mut CommitStatements<'_>,
-    sending: &EncodedRow,
-) -> Result<()> {
-    keep_row(tx, &mut statements.sending, sending)
+    let mut statement = tx.conn.prepare_cached(INSERT_SENDING)?;
+    keep_row(tx, &mut statement, sending)
 }
 
 /// Writes a row of the outbox.
-pub(crate) fn keep_row(
+fn keep_row(
     tx: &mut Tx<'_>,
     statement: &mut CachedStatement<'_>,
     sending: &EncodedRow,
@@ -520,14 +481,14 @@ pub(crate) fn keep_row(
     let (row, envelope) = (&sending.row, &sending.row.envelope);
     let world = tx.world(envelope.world.as_str())?;
     statement.execute(params![
-        bytes(&envelope.id.0),
+        envelope.id,
         world,
-        codec::micros(row.due_at),
+        row.due_at,
         (!row.parked).then_some(tx.now),
         row.inbox,
-        bytes(&envelope.conversation.0),
-        envelope.recipient.as_str(),
-        codec::micros(envelope.time),
+        envelope.conversation,
+        envelope.recipient,
+        envelope.time,
         envelope.traceparent.to_string(),
         codec::body_kind(&envelope.body),
         sending.data,

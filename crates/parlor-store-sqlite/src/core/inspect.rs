@@ -1,9 +1,8 @@
 //! Queries for operators: one message with its timings, and overall counts.
 
-use crate::codec::{
-    self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, MessageContext, PLACE, bytes,
-};
+use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, PLACE, first};
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -12,7 +11,7 @@ use parlor_ports::PortResult;
 use parlor_ports::inspect::{
     AnswerTiming, COUNTED_MAX, Inspection, InspectionResult, NEWEST_SEARCHED, StoreCounts,
 };
-use rusqlite::{Connection, Row, params};
+use rusqlite::{Connection, Row};
 
 /// A message by its `seq`, followed by its latency legs and its conversation's `seq`.
 pub(crate) fn one_query() -> String {
@@ -84,20 +83,14 @@ fn inspect(
     id: MessageId,
     within: Option<ConversationId>,
 ) -> Result<Option<InspectionResult>> {
-    let place = match within {
-        Some(conversation) => {
-            let values = params![bytes(&conversation.0), bytes(&id.0)];
-            conn.row(IN_CONVERSATION, values, |row| row.get::<_, i64>(0))?
-        }
-        None => {
-            let values = params![bytes(&id.0), NEWEST_SEARCHED];
-            conn.row(AMONG_NEWEST, values, |row| row.get::<_, i64>(0))?
-        }
+    let place: Option<i64> = match within {
+        Some(conversation) => conn.row(IN_CONVERSATION, params![conversation, id], first)?,
+        None => conn.row(AMONG_NEWEST, params![id, NEWEST_SEARCHED], first)?,
     };
     let Some(place) = place else { return Ok(None) };
     let found = conn.row(&one_query(), params![place], |row| {
         let inspected = InspectionResult {
-            message: codec::message(row, MessageContext::read(row, MESSAGE_COLUMNS)?)?,
+            message: codec::placed_message(row)?,
             audience: codec::names(row, MESSAGE_AUDIENCE)?,
             latency: latency(row, LATENCY)?,
             next: None,
@@ -125,7 +118,7 @@ fn latency(row: &Row<'_>, column: usize) -> rusqlite::Result<Option<LatencyBreak
 
 fn tally(conn: &Connection, worlds: &[Slug]) -> Result<StoreCounts> {
     let count = |sql: &str, world: &Slug, max: u32| -> Result<u32> {
-        let found: Option<u32> = conn.row(sql, params![world.as_str(), max], |row| row.get(0))?;
+        let found: Option<u32> = conn.row(sql, params![world, max], first)?;
         Ok(found.unwrap_or(0))
     };
     let mut tally = StoreCounts::default();

@@ -1,10 +1,10 @@
 //! Read queries: paged lists.
 
 use crate::codec::{
-    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_COLUMNS, MESSAGE_SEQ,
-    MessageContext, PLACE, bytes,
+    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_SEQ, PLACE, first, placed_message,
 };
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
@@ -12,8 +12,9 @@ use parlor_model::{Conversation, ConversationId, Message, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::store::{CONVERSATIONS_SEARCHED, ConversationFilter, Library, MessageCursor};
+use parlor_ports::stored_enum::StoredEnum;
 use rusqlite::types::Value;
-use rusqlite::{Connection, Params, Row, params, params_from_iter};
+use rusqlite::{Connection, Params, Row, params_from_iter};
 
 /// One conversation.
 pub(crate) fn one_query() -> String {
@@ -68,10 +69,10 @@ pub(crate) fn conversations_query(
         conditions.push_str(&format!(" AND {condition} ?{}", values.len()));
     };
     if let Some(kind) = filter.kind {
-        and("c.kind =", codec::conversation_kind(kind).into());
+        and("c.kind =", kind.code().into());
     }
     if let Some(parent) = filter.parent {
-        and("c.parent =", bytes(&parent.0).to_vec().into());
+        and("c.parent =", parent.0.as_bytes().to_vec().into());
     }
     let mut end = "";
     if let Some(world) = &filter.world {
@@ -84,7 +85,7 @@ pub(crate) fn conversations_query(
     conditions.push_str(end);
     // A literal, so that the index on active conversations can be used.
     if let Some(status) = filter.status {
-        conditions.push_str(&format!(" AND c.status = {}", codec::status(status)));
+        conditions.push_str(&format!(" AND c.status = {}", status.code()));
     }
     if let Some(worlds) = &filter.among {
         // The `+` keeps the scan in list order: nearly every conversation is in one of these worlds.
@@ -170,8 +171,8 @@ impl Library for SqliteStore {
         }
         self.read("list messages", move |conn| {
             let start = place(conn, conversation, after)?;
-            let values = params![bytes(&conversation.0), start, one_more(limit)];
-            page(conn, &messages_query(), values, limit, message)
+            let values = params![conversation, start, one_more(limit)];
+            page(conn, &messages_query(), values, limit, placed_message)
         })
         .await
     }
@@ -188,8 +189,8 @@ impl Library for SqliteStore {
         let world = world.clone();
         let before = after.map_or(i64::MAX, |cursor| cursor.major);
         self.read("list a world's messages", move |conn| {
-            let values = params![world.as_str(), before, one_more(limit)];
-            page(conn, &world_messages_query(), values, limit, message)
+            let values = params![world, before, one_more(limit)];
+            page(conn, &world_messages_query(), values, limit, placed_message)
         })
         .await
     }
@@ -197,30 +198,21 @@ impl Library for SqliteStore {
 
 /// The current state of one conversation.
 pub(crate) fn find(conn: &Connection, id: ConversationId) -> Result<Option<Conversation>> {
-    conn.row(&one_query(), params![bytes(&id.0)], |row| {
-        codec::conversation(row, 0)
-    })
+    conn.row(&one_query(), params![id], |row| codec::conversation(row, 0))
 }
 
 fn place(conn: &Connection, conversation: ConversationId, after: MessageCursor) -> Result<i64> {
-    let id = bytes(&conversation.0);
     let found = match after {
         MessageCursor::Start | MessageCursor::Order(0) => None,
         MessageCursor::Cursor(cursor) => Some(cursor.major),
         MessageCursor::Order(order) => {
-            conn.row(PLACE_OF_ORDER, params![id, order], |row| row.get(0))?
+            conn.row(PLACE_OF_ORDER, params![conversation, order], first)?
         }
         MessageCursor::Message(message) => {
-            conn.row(PLACE_OF_MESSAGE, params![id, bytes(&message.0)], |row| {
-                row.get(0)
-            })?
+            conn.row(PLACE_OF_MESSAGE, params![conversation, message], first)?
         }
     };
     Ok(found.unwrap_or(0))
-}
-
-fn message(row: &Row<'_>) -> rusqlite::Result<Message> {
-    codec::message(row, MessageContext::read(row, MESSAGE_COLUMNS)?)
 }
 
 /// Fetching one extra row shows whether there is another page.

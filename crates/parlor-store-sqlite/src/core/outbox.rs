@@ -1,7 +1,9 @@
 //! The outbox and the dead letters.
 
-use crate::codec::{self, bytes};
+use crate::codec;
 use crate::fault::Result;
+use crate::parameter::params;
+use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
 use async_trait::async_trait;
@@ -11,8 +13,7 @@ use parlor_model::{Envelope, EventId, OutboxRow, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::bus::DeadLetter;
 use parlor_ports::store::{AbandonedFilter, OutboxStore};
-use rusqlite::types::Type;
-use rusqlite::{Connection, Error, Row, params};
+use rusqlite::{Connection, Row};
 use std::sync::Arc;
 
 /// The columns that [`read_row`] reads, of `outbox AS o JOIN worlds AS w`.
@@ -96,7 +97,6 @@ impl OutboxStore for SqliteStore {
             return Ok(ephemeral.take_outbox(worlds, now, abandoned, limit));
         }
         let worlds = worlds.to_vec();
-        let now = codec::micros(now);
         let take = move |tx: &mut Tx<'_>| take(tx.conn, &worlds, now, abandoned, limit);
         self.write("take rows of the outbox", take).await
     }
@@ -113,7 +113,7 @@ impl OutboxStore for SqliteStore {
         let clear = move |tx: &mut Tx<'_>| {
             let mut clear = tx.conn.prepare_cached(CLEAR)?;
             for id in &ids {
-                clear.execute(params![bytes(&id.0)])?;
+                clear.execute(params![id])?;
             }
             Ok(())
         };
@@ -128,10 +128,7 @@ impl OutboxStore for SqliteStore {
         let count = "SELECT count(*) FROM outbox WHERE world IN
              (SELECT id FROM worlds WHERE name IN (SELECT value FROM json_each(?1)))";
         self.read("count the outbox", move |conn| {
-            Ok(conn
-                .prepare_cached(count)?
-                .query_row(params![names], |row| row.get::<_, i64>(0))?
-                .unsigned_abs())
+            conn.one_row(count, params![names], |row| codec::number(row, 0))
         })
         .await
     }
@@ -168,7 +165,6 @@ impl OutboxStore for SqliteStore {
             return Ok(ephemeral.take_dead_letters(world, ids, replay, now));
         }
         let (world, ids) = (world.clone(), json(ids.iter().map(String::as_str)));
-        let now = codec::micros(now);
         let take = move |tx: &mut Tx<'_>| take_letters(tx.conn, &world, &ids, replay, now);
         self.write("take out dead letters", take).await
     }
@@ -182,7 +178,7 @@ fn json<'a>(texts: impl Iterator<Item = &'a str>) -> String {
 fn take(
     conn: &Connection,
     worlds: &[Slug],
-    now: i64,
+    now: DateTime<Utc>,
     abandoned: Option<AbandonedFilter>,
     limit: u32,
 ) -> Result<Vec<OutboxRow>> {
@@ -191,25 +187,10 @@ fn take(
         let Some(world) = find_world(conn, world.as_str())? else {
             continue;
         };
-        let mut parked = conn.prepare_cached(&parked_query())?;
-        collect(
-            parked.query_map(params![world, now, limit], read_row)?,
-            &mut due,
-        )?;
+        due.extend(conn.rows(&parked_query(), params![world, now, limit], read_row)?);
         if let Some(rows) = abandoned {
-            let mut stale = conn.prepare_cached(&stale_query())?;
-            collect(
-                stale.query_map(
-                    params![
-                        world,
-                        codec::micros(rows.taken_before),
-                        limit,
-                        codec::micros(rows.due_before)
-                    ],
-                    read_row,
-                )?,
-                &mut due,
-            )?;
+            let values = params![world, rows.taken_before, limit, rows.due_before];
+            due.extend(conn.rows(&stale_query(), values, read_row)?);
         }
     }
     due.sort_by_key(|(seq, row)| (row.due_at, *seq));
@@ -223,48 +204,31 @@ fn take(
     Ok(due.into_iter().map(|(_, row)| row).collect())
 }
 
-fn collect<T>(
-    rows: impl Iterator<Item = rusqlite::Result<T>>,
-    into: &mut Vec<T>,
-) -> rusqlite::Result<()> {
-    for row in rows {
-        into.push(row?);
-    }
-    Ok(())
-}
-
 fn keep(tx: &mut Tx<'_>, letter: &DeadLetter, sending: Option<&EncodedRow>) -> Result<()> {
     let world = tx.world(letter.world.as_str())?;
-    let headers = serde_json::Value::from_iter(
-        letter
-            .headers
-            .iter()
-            .map(|(name, value)| [name.as_str(), value.as_str()].to_vec()),
-    );
     let row = sending.map(|sending| &sending.row);
     let envelope = row.map(|row| &row.envelope);
-    tx.conn.prepare_cached(INSERT_LETTER)?.execute(params![
+    let values = params![
         world,
         letter.id,
         letter.inbox,
         letter.reason,
-        codec::micros(letter.at),
-        headers.to_string(),
+        letter.at,
+        serde_json::json!(letter.headers).to_string(),
         letter.body,
-        envelope.map(|e| bytes(&e.id.0)),
+        envelope.map(|e| e.id),
         row.map(|row| row.inbox.as_str()),
-        envelope.map(|e| bytes(&e.conversation.0)),
+        envelope.map(|e| e.conversation),
         envelope.map(|e| e.recipient.as_str()),
-        envelope.map(|e| codec::micros(e.time)),
+        envelope.map(|e| e.time),
         envelope.map(|e| e.traceparent.to_string()),
         envelope.map(|e| codec::body_kind(&e.body)),
         sending.map(|sending| sending.data.as_str()),
-    ])?;
+    ];
+    tx.run(INSERT_LETTER, values)?;
     let named = letter.id.parse::<EventId>().ok();
     for id in [named, envelope.map(|e| e.id)].into_iter().flatten() {
-        tx.conn
-            .prepare_cached(CLEAR)?
-            .execute(params![bytes(&id.0)])?;
+        tx.run(CLEAR, params![id])?;
     }
     Ok(())
 }
@@ -272,30 +236,32 @@ fn keep(tx: &mut Tx<'_>, letter: &DeadLetter, sending: Option<&EncodedRow>) -> R
 fn letters(conn: &Connection, world: &Slug, limit: u32) -> Result<Vec<DeadLetter>> {
     let list = "SELECT id, inbox, reason, at, headers, body FROM dead_letters
          WHERE world = (SELECT id FROM worlds WHERE name = ?1) ORDER BY at, rowid LIMIT ?2";
-    let mut list = conn.prepare_cached(list)?;
-    let rows = list.query_map(params![world.as_str(), limit], |row| {
-        let headers = serde_json::from_str(codec::text(row, 4)?)
-            .map_err(|error| Error::FromSqlConversionFailure(4, Type::Text, Box::new(error)))?;
+    conn.rows(list, params![world, limit], |row| {
         Ok(DeadLetter {
             id: row.get(0)?,
             world: world.clone(),
             inbox: row.get(1)?,
             reason: row.get(2)?,
             at: codec::time(row, 3)?,
-            headers,
+            headers: codec::json(row, 4)?,
             body: row.get(5)?,
         })
-    })?;
-    Ok(rows.collect::<rusqlite::Result<_>>()?)
+    })
 }
 
-fn take_letters(conn: &Connection, world: &Slug, ids: &str, replay: bool, now: i64) -> Result<u64> {
+fn take_letters(
+    conn: &Connection,
+    world: &Slug,
+    ids: &str,
+    replay: bool,
+    now: DateTime<Utc>,
+) -> Result<u64> {
     let Some(world) = find_world(conn, world.as_str())? else {
         return Ok(0);
     };
     if !replay {
         let drop = format!("DELETE FROM dead_letters WHERE {CHOSEN}");
-        return Ok(conn.prepare_cached(&drop)?.execute(params![world, ids])? as u64);
+        return Ok(conn.run(&drop, params![world, ids])? as u64);
     }
     let park = format!(
         "INSERT OR REPLACE INTO outbox (id, world, due_at, taken_at, inbox, conversation, \
@@ -304,8 +270,7 @@ fn take_letters(conn: &Connection, world: &Slug, ids: &str, replay: bool, now: i
              kind, data
          FROM dead_letters WHERE {CHOSEN} AND event IS NOT NULL ORDER BY at, rowid"
     );
-    conn.prepare_cached(&park)?
-        .execute(params![world, ids, now])?;
+    conn.run(&park, params![world, ids, now])?;
     let forget = format!("DELETE FROM dead_letters WHERE {CHOSEN} AND event IS NOT NULL");
-    Ok(conn.prepare_cached(&forget)?.execute(params![world, ids])? as u64)
+    Ok(conn.run(&forget, params![world, ids])? as u64)
 }

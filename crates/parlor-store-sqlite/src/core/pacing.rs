@@ -3,6 +3,7 @@
 use crate::codec;
 use crate::core::happenings::{INSERT_HAPPENING, PACED};
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -12,7 +13,7 @@ use parlor_model::Slug;
 use parlor_model::world::Pace;
 use parlor_ports::PortResult;
 use parlor_ports::pacing::Pacing;
-use rusqlite::{Row, params};
+use rusqlite::Row;
 use std::time::Duration;
 
 #[async_trait]
@@ -22,7 +23,7 @@ impl Pacing for SqliteStore {
             ephemeral.set_pace(world, pace);
             return Ok(());
         }
-        let (world, now) = (world.clone(), codec::micros(now));
+        let world = world.clone();
         let pace = codec::integer(pace.duration().as_micros());
         self.write("set a pace", move |tx| set_pace(tx, &world, pace, now))
             .await
@@ -34,18 +35,15 @@ impl Pacing for SqliteStore {
         }
         let world = world.clone();
         self.read("read a pace", move |conn| {
-            let found = conn.row(
-                "SELECT pace FROM worlds WHERE name = ?1",
-                params![world.as_str()],
-                |row| pace(row, 0),
-            )?;
+            let find = "SELECT pace FROM worlds WHERE name = ?1";
+            let found = conn.row(find, params![world], |row| pace(row, 0))?;
             Ok(found.flatten())
         })
         .await
     }
 }
 
-fn set_pace(tx: &mut Tx<'_>, world: &Slug, pace: i64, now: i64) -> Result<()> {
+fn set_pace(tx: &mut Tx<'_>, world: &Slug, pace: i64, now: DateTime<Utc>) -> Result<()> {
     let world = tx.world(world.as_str())?;
     let changed = tx.run(
         "UPDATE worlds SET pace = ?2 WHERE id = ?1 AND pace IS NOT ?2",

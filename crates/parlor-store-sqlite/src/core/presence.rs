@@ -1,15 +1,14 @@
 //! Status reports from roles: a handful of rows, each written once a second.
 
-use crate::codec::{self, bytes};
-use crate::fault::Result;
+use crate::codec::{self, first};
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
-use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
 use parlor_ports::presence::{DesiredState, FORGOTTEN_AFTER, Presence, RoleRecord, RoleReport};
-use rusqlite::{Connection, Row, params};
+use rusqlite::Row;
 use uuid::Uuid;
 
 const BEAT: &str = "INSERT INTO presence (id, report, began_at, seen_at) VALUES (?1, ?2, ?3, ?4)
@@ -20,15 +19,17 @@ const LOOK_AFTER: &str = "INSERT INTO presence (id, report, began_at, supervised
      VALUES (?1, ?2, ?3, ?4)
      ON CONFLICT (id) DO UPDATE SET supervised_at = excluded.supervised_at
      RETURNING stopped";
+const LIST: &str = "SELECT id, report, seen_at, ended, supervised_at, stopped FROM presence
+         ORDER BY began_at, id LIMIT ?1";
 
 #[async_trait]
 impl Presence for SqliteStore {
     async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()> {
-        let (json, began) = (encode(report), codec::micros(report.started_at));
+        let (json, began) = (encode(report), report.started_at);
         self.of_roles()
             .write("keep what a role tells", move |tx| {
-                forget(tx, now)?;
-                tx.run(BEAT, params![bytes(&id), json, began, codec::micros(now)])?;
+                tx.run(FORGET, params![now - FORGOTTEN_AFTER])?;
+                tx.run(BEAT, params![id, json, began, now])?;
                 Ok(())
             })
             .await
@@ -40,7 +41,7 @@ impl Presence for SqliteStore {
                 let alone = "DELETE FROM presence WHERE id = ?1 AND supervised_at IS NULL";
                 let supervised = "UPDATE presence SET ended = 1 WHERE id = ?1";
                 for sql in [alone, supervised] {
-                    tx.run(sql, params![bytes(&id)])?;
+                    tx.run(sql, params![id])?;
                 }
                 Ok(())
             })
@@ -54,18 +55,17 @@ impl Presence for SqliteStore {
     ) -> PortResult<Vec<DesiredState>> {
         let roles: Vec<_> = roles
             .iter()
-            .map(|(id, report)| (*id, encode(report), codec::micros(report.started_at)))
+            .map(|(id, report)| (*id, encode(report), report.started_at))
             .collect();
         self.of_roles()
             .write("look after roles", move |tx| {
-                forget(tx, now)?;
+                tx.run(FORGET, params![now - FORGOTTEN_AFTER])?;
                 let mut keep = tx.conn.prepare_cached(LOOK_AFTER)?;
-                let now = codec::micros(now);
                 roles
                     .iter()
                     .map(|(id, json, began)| {
-                        let values = params![bytes(id), json, began, now];
-                        let stopped = keep.query_row(values, |row| row.get(0))?;
+                        let values = params![id, json, began, now];
+                        let stopped = keep.query_row(values, first)?;
                         Ok(DesiredState::stopped_if(stopped))
                     })
                     .collect()
@@ -77,11 +77,8 @@ impl Presence for SqliteStore {
         let ids = ids.to_vec();
         self.of_roles()
             .write("forget roles", move |tx| {
-                let mut delete = tx
-                    .conn
-                    .prepare_cached("DELETE FROM presence WHERE id = ?1")?;
                 for id in &ids {
-                    delete.execute(params![bytes(id)])?;
+                    tx.run("DELETE FROM presence WHERE id = ?1", params![id])?;
                 }
                 Ok(())
             })
@@ -90,7 +87,9 @@ impl Presence for SqliteStore {
 
     async fn roles(&self, limit: u32) -> PortResult<Vec<RoleRecord>> {
         self.of_roles()
-            .read("list roles", move |conn| roles(conn, limit))
+            .read("list roles", move |conn| {
+                conn.rows(LIST, params![limit], record)
+            })
             .await
     }
 
@@ -99,26 +98,11 @@ impl Presence for SqliteStore {
             .write("keep what is wanted of a role", move |tx| {
                 let set = "UPDATE presence SET stopped = ?2 WHERE id = ?1 RETURNING 1";
                 let stopped = wanted == DesiredState::Stopped;
-                let known = tx.row(set, params![bytes(&id), stopped], |_| Ok(()))?;
+                let known = tx.row(set, params![id, stopped], |_| Ok(()))?;
                 Ok(known.is_some())
             })
             .await
     }
-}
-
-fn forget(tx: &Tx<'_>, now: DateTime<Utc>) -> Result<()> {
-    let before = codec::micros(now - FORGOTTEN_AFTER);
-    tx.run(FORGET, params![before])?;
-    Ok(())
-}
-
-fn roles(conn: &Connection, limit: u32) -> Result<Vec<RoleRecord>> {
-    conn.rows(
-        "SELECT id, report, seen_at, ended, supervised_at, stopped FROM presence
-         ORDER BY began_at, id LIMIT ?1",
-        params![limit],
-        record,
-    )
 }
 
 fn record(row: &Row<'_>) -> rusqlite::Result<RoleRecord> {

@@ -1,9 +1,10 @@
 //! Recall of older lines, for scenes and for searches.
 
-use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MessageContext, PLACE};
+use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, PLACE, first};
 use crate::core::library;
 use crate::core::words::{self, IndexBatch, Matcher, PART};
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::find_world;
@@ -19,7 +20,7 @@ use parlor_ports::page::{Cursor, Page};
 use parlor_ports::recall::{
     BEST_OF, Hits, LATELY, Recall, SearchRequest, SearchResult, Sort, best_page, newest_page,
 };
-use rusqlite::{Connection, params};
+use rusqlite::Connection;
 
 /// If at most this many lines contain a word, reading them all is faster than having the index also filter by mark.
 const FEW_LINES: u32 = 48;
@@ -113,7 +114,7 @@ pub(crate) fn remind(conn: &Connection, reminder: &Reminder) -> Result<Vec<Messa
 
 /// The half-open range of the log to search for a word that occurs in `lines` lines. Ends at `before` at the latest.
 fn stretch(conn: &Connection, lines: u64, before: i64) -> Result<(i64, i64)> {
-    let done: i64 = conn.one_row(words::DONE, [], |row| row.get(0))?;
+    let done: i64 = conn.one_row(words::DONE, [], first)?;
     let end = before.min(done.saturating_add(1));
     let from = if lines > COMMON_LINES {
         end.saturating_sub(PART).max(0)
@@ -203,15 +204,12 @@ fn found(conn: &Connection, page: Page<Message>) -> Result<Page<SearchResult>> {
 
 fn witnessed(conn: &Connection, world: &Slug, name: &str, limit: u32) -> Result<Vec<Message>> {
     let mut lately = conn.prepare_cached(&lately_query())?;
-    let mut rows = lately.query(params![world.as_str(), LATELY])?;
+    let mut rows = lately.query(params![world, LATELY])?;
     let mut witnessed = Vec::new();
     while witnessed.len() < usize::try_from(limit).unwrap_or(usize::MAX) {
         let Some(row) = rows.next()? else { break };
         if codec::holds(codec::text(row, MESSAGE_AUDIENCE)?, name) {
-            witnessed.push(codec::message(
-                row,
-                MessageContext::read(row, MESSAGE_COLUMNS)?,
-            )?);
+            witnessed.push(codec::placed_message(row)?);
         }
     }
     Ok(witnessed)

@@ -1,13 +1,13 @@
 //! The read side of the hot path: loads the scene for each event of a batch.
 
 use crate::codec::{
-    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_ID,
-    MessageContext, bytes,
+    self, CONVERSATION, CONVERSATION_COLUMNS, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_ID, MessageContext,
 };
 use crate::core::commit::{self, EncodedStep};
 use crate::core::pacing;
 use crate::core::recall;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use parlor_model::{Effects, Message};
@@ -15,7 +15,7 @@ use parlor_ports::PortResult;
 use parlor_ports::recall::reminder;
 use parlor_ports::recent_messages::{CachedScene, RecentMessages};
 use parlor_ports::store::{CommitOutcome, SceneRecord, SceneRequest, StepStore};
-use rusqlite::{CachedStatement, Connection, OptionalExtension, params};
+use rusqlite::{CachedStatement, Connection, OptionalExtension};
 use std::sync::Arc;
 
 /// One conversation, by id.
@@ -108,21 +108,21 @@ fn from_memory(
     remembered: CachedScene,
 ) -> Result<Option<SceneRecord>> {
     let mut conversation = remembered.conversation;
-    let found = state.query_row(params![bytes(&conversation.id.0)], |row| {
-        let closed = row.get::<_, i64>(0)? == codec::CLOSED;
+    let found = state.query_row(params![conversation.id], |row| {
+        let status = codec::variant(row, 0)?;
         let (exchanges, carried): (u32, u32) = (row.get(1)?, row.get(2)?);
         let messages = commit::position(exchanges, carried, row.get(3)?);
         let ended_at = codec::optional_time(row, 4)?;
         let state = (row.get(5)?, pacing::pace(row, 6)?);
-        Ok((closed, exchanges, messages, ended_at, state))
+        Ok((status, exchanges, messages, ended_at, state))
     });
-    let Some((closed, exchanges, messages, ended_at, (paused, pace))) = found.optional()? else {
+    let Some((status, exchanges, messages, ended_at, (paused, pace))) = found.optional()? else {
         return Ok(None);
     };
     if messages != remembered.position {
         return Ok(None);
     }
-    conversation.status = codec::status_of(closed);
+    conversation.status = status;
     conversation.exchanges = exchanges;
     conversation.ended_at = ended_at;
     Ok(Some(SceneRecord {
@@ -141,7 +141,7 @@ fn scene(
     recent: &RecentMessages,
     request: &SceneRequest,
 ) -> Result<Option<SceneRecord>> {
-    let found = conversation.query_row(params![bytes(&request.conversation.0)], |row| {
+    let found = conversation.query_row(params![request.conversation], |row| {
         let paused: bool = row.get(CONVERSATION_COLUMNS)?;
         let pace = pacing::pace(row, CONVERSATION_COLUMNS + 1)?;
         let state = (paused, pace);
@@ -169,7 +169,7 @@ fn scene(
 }
 
 /// The message that an event is about, and the memory up to it.
-type Heard = (Option<Arc<Message>>, Vec<Arc<Message>>);
+type MessageAndMemory = (Option<Arc<Message>>, Vec<Arc<Message>>);
 
 /// Scans back from the newest message to the requested one (if `to_message`), then continues until the memory is
 /// full. The requested message is nearly always among the newest few.
@@ -179,7 +179,7 @@ fn remember(
     place: MessageContext,
     request: &SceneRequest,
     to_message: bool,
-) -> Result<Heard> {
+) -> Result<MessageAndMemory> {
     let window = usize::try_from(request.window).unwrap_or(usize::MAX);
     let wanted = request.message.filter(|_| to_message);
     let (mut message, mut memory) = (None, Vec::new());

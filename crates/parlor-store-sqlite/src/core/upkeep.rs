@@ -1,11 +1,12 @@
 //! Maintenance operations for operators and the gateway.
 
-use crate::codec::{self, bytes};
+use crate::codec::{self, first};
 use crate::core::commit;
 use crate::core::happenings::{PAUSED, RESUMED};
 use crate::core::library;
 use crate::fault::Result;
 use crate::migrate;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -14,7 +15,6 @@ use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::store::{StoreIdentity, Upkeep};
-use rusqlite::params;
 
 /// How long an idempotency key is remembered.
 const KEY_LIFE: TimeDelta = TimeDelta::days(1);
@@ -64,7 +64,7 @@ impl Upkeep for SqliteStore {
     async fn ping(&self) -> PortResult<()> {
         self.read("ping", |conn| {
             // The schema version is in the file's first page, so reading it checks that the file is accessible.
-            conn.one_row("PRAGMA user_version", [], |row| row.get::<_, i64>(0))?;
+            conn.one_row("PRAGMA user_version", [], first::<i64>)?;
             Ok(())
         })
         .await
@@ -90,7 +90,6 @@ impl Upkeep for SqliteStore {
             return Ok(());
         }
         let world = world.clone();
-        let now = codec::micros(now);
         self.write("pause or resume", move |tx| {
             set_paused(tx, &world, paused, now)
         })
@@ -103,12 +102,8 @@ impl Upkeep for SqliteStore {
         }
         let world = world.clone();
         self.read("read whether a world is paused", move |conn| {
-            let paused = conn.row(
-                "SELECT paused FROM worlds WHERE name = ?1",
-                params![world.as_str()],
-                |row| row.get(0),
-            )?;
-            Ok(paused.unwrap_or(false))
+            let find = "SELECT paused FROM worlds WHERE name = ?1";
+            Ok(conn.row(find, params![world], first)?.unwrap_or(false))
         })
         .await
     }
@@ -120,20 +115,18 @@ impl Upkeep for SqliteStore {
         now: DateTime<Utc>,
     ) -> PortResult<String> {
         let (key, digest) = (key.to_owned(), digest.to_owned());
-        let forget_before = codec::micros(now - KEY_LIFE);
-        let now = codec::micros(now);
         let remember = move |tx: &mut Tx<'_>| {
             tx.run(
                 "DELETE FROM idempotency_keys WHERE at < ?1",
-                params![forget_before],
+                params![now - KEY_LIFE],
             )?;
             tx.run(
                 "INSERT INTO idempotency_keys (key, digest, at) VALUES (?1, ?2, ?3)
                  ON CONFLICT (key) DO NOTHING",
                 params![key, digest, now],
             )?;
-            let first = "SELECT digest FROM idempotency_keys WHERE key = ?1";
-            tx.one_row(first, params![key], |row| row.get(0))
+            let find = "SELECT digest FROM idempotency_keys WHERE key = ?1";
+            tx.one_row(find, params![key], first)
         };
         self.write("remember a key", remember).await
     }
@@ -150,7 +143,7 @@ fn close_conversation(
 ) -> Result<Option<Conversation>> {
     let found = tx.row(
         "SELECT seq, world, exchanges FROM conversations WHERE id = ?1 AND status = 0",
-        params![bytes(&id.0)],
+        params![id],
         |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
     )?;
     if let Some((seq, world, exchanges)) = found {
@@ -159,7 +152,7 @@ fn close_conversation(
     library::find(tx.conn, id)
 }
 
-fn set_paused(tx: &mut Tx<'_>, world: &Slug, paused: bool, now: i64) -> Result<()> {
+fn set_paused(tx: &mut Tx<'_>, world: &Slug, paused: bool, now: DateTime<Utc>) -> Result<()> {
     let world = tx.world(world.as_str())?;
     let changed = tx.run(
         "UPDATE worlds SET paused = ?2 WHERE id = ?1 AND paused <> ?2",
@@ -168,12 +161,6 @@ fn set_paused(tx: &mut Tx<'_>, world: &Slug, paused: bool, now: i64) -> Result<(
     if changed == 0 {
         return Ok(());
     }
-    commit::happen(
-        tx,
-        if paused { PAUSED } else { RESUMED },
-        world,
-        None,
-        0,
-        now,
-    )
+    let kind = if paused { PAUSED } else { RESUMED };
+    commit::happen(tx, kind, world, None, 0, now)
 }

@@ -2,6 +2,7 @@
 
 use crate::codec;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
@@ -12,7 +13,7 @@ use parlor_ports::PortResult;
 use parlor_ports::usage::{
     BudgetDay, DailyLimits, UsageAmount, UsageCorrection, UsageEntry, UsageStore, entries_of,
 };
-use rusqlite::{Connection, Error, params};
+use rusqlite::{Connection, Error};
 
 /// ?3 calls and ?4 tokens to reserve, ?5 and ?6 the limits.
 pub(crate) const RESERVE: &str = "INSERT INTO llm_budgets AS b (world, day, calls, tokens)
@@ -51,8 +52,7 @@ impl UsageStore for SqliteStore {
                 limits.calls_max.map_or(i64::MAX, codec::integer),
                 limits.tokens_max.map_or(i64::MAX, codec::integer),
             ];
-            let taken = tx.run(RESERVE, values)?;
-            Ok(taken > 0)
+            Ok(tx.run(RESERVE, values)? > 0)
         })
         .await
     }
@@ -124,7 +124,7 @@ fn add(tx: &mut Tx<'_>, entry: &UsageEntry) -> Result<()> {
             day,
             entry.model,
             counter,
-            codec::integer(value)
+            codec::integer(value),
         ])?;
     }
     Ok(())

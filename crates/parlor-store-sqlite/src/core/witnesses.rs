@@ -1,13 +1,13 @@
 //! Message audiences, and people's private conversations.
 
-use crate::codec::{self, bytes};
+use crate::codec;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use async_trait::async_trait;
 use parlor_model::{ConversationId, MessageId, Name, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::witnesses::{PrivateSearch, Witnesses};
-use rusqlite::params;
 use std::collections::HashMap;
 
 const AUDIENCES: &str = "SELECT id, audience FROM messages WHERE conversation = (SELECT seq FROM conversations WHERE id = ?1)";
@@ -23,7 +23,7 @@ impl Witnesses for SqliteStore {
         conversation: ConversationId,
     ) -> PortResult<HashMap<MessageId, Vec<Name>>> {
         self.read("read who heard what", move |conn| {
-            let found = conn.rows(AUDIENCES, [bytes(&conversation.0)], |row| {
+            let found = conn.rows(AUDIENCES, params![conversation], |row| {
                 Ok((MessageId(codec::uuid(row, 0)?), codec::names(row, 1)?))
             })?;
             Ok(found.into_iter().collect())
@@ -34,7 +34,7 @@ impl Witnesses for SqliteStore {
     async fn private_talks(&self, world: &Slug, limit: u32) -> PortResult<Vec<ConversationId>> {
         let world = world.clone();
         self.read("list people's talks", move |conn| {
-            conn.rows(TALKS, params![world.as_str(), limit], |row| {
+            conn.rows(TALKS, params![world, limit], |row| {
                 codec::uuid(row, 0).map(ConversationId)
             })
         })
@@ -44,13 +44,8 @@ impl Witnesses for SqliteStore {
     async fn note_private_search(&self, search: &PrivateSearch) -> PortResult<()> {
         let search = search.clone();
         self.write("note a search in people's talks", move |tx| {
-            let values = params![
-                codec::micros(search.at),
-                search.searcher,
-                search.world.as_str()
-            ];
-            tx.conn
-                .execute("INSERT INTO private_searches VALUES (?1, ?2, ?3)", values)?;
+            let values = params![search.at, search.searcher, search.world];
+            tx.run("INSERT INTO private_searches VALUES (?1, ?2, ?3)", values)?;
             Ok(())
         })
         .await

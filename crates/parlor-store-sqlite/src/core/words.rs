@@ -1,16 +1,15 @@
 //! The full-text index: filling it, off the hot path, and looking up lines in it.
 
-use crate::codec::{
-    self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_COLUMNS, MESSAGE_SEQ, MessageContext, PLACE,
-};
+use crate::codec::{self, MESSAGE, MESSAGE_AUDIENCE, MESSAGE_SEQ, PLACE, first};
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::Tx;
 use parlor_model::Message;
 use parlor_model::Name;
 use parlor_model::recall::{QueryWord, Volume};
 use parlor_model::words::{self, marks_of};
-use rusqlite::{Connection, OptionalExtension, Row, params};
+use rusqlite::{Connection, OptionalExtension, Row};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) const DONE: &str = "SELECT seq FROM words_done";
@@ -61,14 +60,14 @@ struct UnindexedLine {
 impl IndexBatch {
     /// Reads the next unindexed messages; `None` if there are none.
     pub(crate) fn read(conn: &Connection, limit: u32) -> Result<Option<Self>> {
-        let after = conn.one_row(DONE, [], |row| row.get(0))?;
+        let after = conn.one_row(DONE, [], first)?;
         let lines = conn.rows(UNINDEXED, params![after, limit], line)?;
         Ok((!lines.is_empty()).then_some(Self { after, lines }))
     }
 
     /// Indexes the batch, unless another process has done so meanwhile. Returns the number of lines indexed.
     pub(crate) fn write(&self, tx: &mut Tx<'_>) -> Result<u32> {
-        let done: i64 = tx.one_row(DONE, [], |row| row.get(0))?;
+        let done: i64 = tx.one_row(DONE, [], first)?;
         let Some(last) = self.lines.last().filter(|_| done == self.after) else {
             return Ok(0);
         };
@@ -116,8 +115,8 @@ fn line(row: &Row<'_>) -> rusqlite::Result<UnindexedLine> {
 
 /// The time of the oldest message that is not indexed, in microseconds.
 pub(crate) fn unindexed_since(conn: &Connection) -> Result<Option<i64>> {
-    let done: i64 = conn.one_row(DONE, [], |row| row.get(0))?;
-    conn.row(NEXT, params![done], |row| row.get(0))
+    let done: i64 = conn.one_row(DONE, [], first)?;
+    conn.row(NEXT, params![done], first)
 }
 
 /// For each word, the number of a world's lines that contain it.
@@ -127,7 +126,7 @@ pub(crate) fn counted(conn: &Connection, world: i64, words: &[String]) -> Result
         .iter()
         .map(|word| {
             let lines = counted
-                .query_row(params![world, word], |row| row.get::<_, i64>(0))
+                .query_row(params![world, word], first::<i64>)
                 .optional()?;
             Ok(QueryWord {
                 word: word.clone(),
@@ -177,7 +176,7 @@ impl Matcher {
             Ok(IndexHit {
                 seq: row.get(MESSAGE_SEQ)?,
                 audience: codec::names(row, MESSAGE_AUDIENCE)?,
-                message: codec::message(row, MessageContext::read(row, MESSAGE_COLUMNS)?)?,
+                message: codec::placed_message(row)?,
             })
         })
     }

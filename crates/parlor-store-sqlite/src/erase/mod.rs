@@ -8,10 +8,13 @@ mod page;
 mod sweep;
 
 use crate::checkpoints::checkpoint;
+use crate::codec::first;
 use crate::connect;
 use crate::fault::{Fault, Result};
+use crate::parameter::params;
+use crate::statements::Statements;
 use parking_lot::Mutex;
-use rusqlite::{Connection, params};
+use rusqlite::Connection;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::sync::{Arc, OnceLock};
@@ -114,9 +117,9 @@ impl EraseTask {
     fn run(mut self, asks: &Receiver<()>) {
         let (mut wait, mut rested) = (FIRST_LOOK, Instant::now());
         loop {
-            let told = asks.recv_timeout(wait);
-            self.is_asked |= told.is_ok();
-            let is_closed = told == Err(RecvTimeoutError::Disconnected);
+            let request = asks.recv_timeout(wait);
+            self.is_asked |= request.is_ok();
+            let is_closed = request == Err(RecvTimeoutError::Disconnected);
             if is_closed {
                 let ends = *self.ends.get_or_init(|| Instant::now() + END_WITHIN);
                 if !self.is_asked {
@@ -163,17 +166,11 @@ impl EraseTask {
     /// Carries out the requested erasures. Returns false if it must be retried.
     fn erase(&mut self) -> Result<bool> {
         let up_to = if self.is_asked { i64::MAX } else { self.others };
-        let asked: Option<i64> = self
-            .conn
-            .prepare_cached(ASKED)?
-            .query_row(params![up_to], |row| row.get(0))?;
+        let asked: Option<i64> = self.conn.one_row(ASKED, params![up_to], first)?;
         if !self.is_asked {
             // Requests that exist now and are still there at the next check were left behind.
-            self.others = self
-                .conn
-                .prepare_cached(ASKED)?
-                .query_row(params![i64::MAX], |row| row.get::<_, Option<i64>>(0))?
-                .unwrap_or_default();
+            let latest: Option<i64> = self.conn.one_row(ASKED, params![i64::MAX], first)?;
+            self.others = latest.unwrap_or_default();
         }
         let Some(asked) = asked else {
             return Ok(true);
@@ -191,7 +188,7 @@ impl EraseTask {
             return Ok(false);
         }
         let turn = self.turn.lock();
-        self.conn.prepare_cached(DONE)?.execute(params![asked])?;
+        self.conn.run(DONE, params![asked])?;
         drop(turn);
         (self.swept, self.waits) = (0, None);
         Ok(true)
@@ -204,8 +201,8 @@ impl EraseTask {
         if !sweep::is_possible(&self.conn) {
             return self.write_anew(bytes);
         }
-        let is_told = !self.is_asked && bytes >= LARGE_BYTES;
-        if is_told {
+        let is_logged = !self.is_asked && bytes >= LARGE_BYTES;
+        if is_logged {
             tracing::info!(%path, bytes, "sqlite: once, what earlier versions deleted is overwritten; \
                 the server can be used meanwhile");
         }
@@ -215,7 +212,7 @@ impl EraseTask {
             Some(ends) => self.is_asked && Instant::now() < *ends,
         };
         let is_done = PageSweep::new(&self.conn, &self.turn, &goes_on).run()?;
-        if is_told && is_done {
+        if is_logged && is_done {
             tracing::info!(%path, seconds = began.elapsed().as_secs(), "sqlite: that is done");
         }
         Ok(is_done)

@@ -9,8 +9,11 @@
 
 use super::Turn;
 use super::page::{self, TreePage};
+use crate::codec::first;
 use crate::fault::Result;
-use rusqlite::{Connection, OptionalExtension, params};
+use crate::parameter::params;
+use crate::statements::Statements;
+use rusqlite::Connection;
 use std::time::Instant;
 
 const READ: &str = "SELECT data FROM sqlite_dbpage WHERE pgno = ?1";
@@ -103,9 +106,7 @@ impl<'a> PageSweep<'a> {
     }
 
     fn roots(&self) -> Result<Vec<u32>> {
-        let mut roots = self.conn.prepare_cached(ROOTS)?;
-        let roots = roots.query_map([], |row| row.get(0))?;
-        let roots: Vec<u32> = roots.collect::<rusqlite::Result<_>>()?;
+        let roots = self.conn.rows(ROOTS, [], first)?;
         Ok([SCHEMA].into_iter().chain(roots).collect())
     }
 
@@ -178,7 +179,7 @@ impl<'a> PageSweep<'a> {
         let (Some(root), Some(last)) = (way.pages.first(), way.pages.last()) else {
             return Ok(None);
         };
-        if *root != SCHEMA && !self.conn.prepare_cached(IS_ROOT)?.exists(params![root])? {
+        if *root != SCHEMA && !self.conn.exists(IS_ROOT, params![root])? {
             return Ok(None);
         }
         for step in way.pages.windows(2) {
@@ -290,15 +291,12 @@ impl<'a> PageSweep<'a> {
     }
 
     fn read(&self, number: u32) -> Result<Option<Vec<u8>>> {
-        let mut read = self.conn.prepare_cached(READ)?;
-        let page = read.query_row(params![number], |row| row.get(0));
-        Ok(page.optional()?)
+        self.conn.row(READ, params![number], first)
     }
 
     fn write(&self, number: u32, data: &[u8], write: bool) -> Result<()> {
         if write {
-            let mut statement = self.conn.prepare_cached(WRITE)?;
-            statement.execute(params![number, data])?;
+            self.conn.run(WRITE, params![number, data])?;
         }
         Ok(())
     }

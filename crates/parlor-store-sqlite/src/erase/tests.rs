@@ -36,11 +36,7 @@ impl Book {
                  updated_at, lease_until) VALUES (?1, ?2, 'w', 'c', ?2, ?3, 0, 0, 0, 0, 0)",
             )?;
             for person in 0..PEOPLE {
-                session.execute(params![
-                    person as i64,
-                    owner(person).as_bytes(),
-                    name(person)
-                ])?;
+                session.execute(params![person as i64, owner(person), name(person)])?;
             }
             let mut line = tx.conn.prepare(
                 "INSERT INTO session_lines (session, ord, id, role, fallback, at, text) \

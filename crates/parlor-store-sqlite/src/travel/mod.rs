@@ -3,12 +3,13 @@
 mod past;
 mod relief;
 
-use crate::codec::{self, bytes};
+use crate::codec::{self, first};
 use crate::core::arrivals::{CROWD, current, insert, is_made, json, log};
 use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::core::pacing;
-use crate::fault::{Fault, Result};
+use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::{Tx, find_world};
@@ -20,7 +21,7 @@ use parlor_ports::page::{Cursor, Page};
 use parlor_ports::travel::{
     Journeys, Occupancy, PastRequest, PlaceRequest, RunFilter, TravelRun, Whereabouts, gather,
 };
-use rusqlite::{Connection, OptionalExtension, Row, params};
+use rusqlite::{Connection, OptionalExtension, Row};
 
 const PLACE_ALL: &str = "INSERT INTO whereabouts \
      (world, character, run, place, state, move, moves, tired, since) \
@@ -33,6 +34,8 @@ const ARRIVING: &str = "SELECT character, tired, since FROM whereabouts \
 /// Reads by primary key, so in name order. Numbering people within each place takes ten times as long.
 const CROWDS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts \
      WHERE world = ?1 AND run = ?2 ORDER BY character";
+const COUNTS: &str =
+    "SELECT made_by, count(*) FROM moves WHERE run = ?1 AND made_by > 0 GROUP BY made_by";
 const WHEREABOUTS: &str = "SELECT character, place, state, since, tired, moves FROM whereabouts";
 /// The columns that [`read_move`] reads.
 const MOVE: &str = "SELECT m.id, m.data, m.state, m.arrived_at";
@@ -65,17 +68,14 @@ impl Journeys for SqliteStore {
             let Some((id, number, at)) = current(conn, world)? else {
                 return Ok(None);
             };
-            let mut count = conn.prepare_cached(
-                "SELECT made_by, count(*) FROM moves WHERE run = ?1 AND made_by > 0 GROUP BY made_by",
-            )?;
-            let moves = count.query_map(params![bytes(&id.0)], |row| {
-                Ok((codec::read_moved_by(row, 0)?, unsigned(row, 1)?))
+            let moves = conn.rows(COUNTS, params![id], |row| {
+                Ok((codec::variant(row, 0)?, codec::number(row, 1)?))
             })?;
             Ok(Some(TravelRun {
                 id,
                 number: number.unsigned_abs(),
-                at: time(at)?,
-                moves: moves.collect::<rusqlite::Result<_>>()?,
+                at,
+                moves,
             }))
         })
         .await
@@ -85,7 +85,7 @@ impl Journeys for SqliteStore {
         let world = world.clone();
         self.read("look who is where", move |conn| {
             in_run(conn, &world, Vec::new, |conn, world, run| {
-                let people = conn.rows(CROWDS, params![world, bytes(&run.0)], whereabouts)?;
+                let people = conn.rows(CROWDS, params![world, run], whereabouts)?;
                 Ok(gather(people, named))
             })
         })
@@ -96,15 +96,10 @@ impl Journeys for SqliteStore {
         let (world, character) = (world.clone(), character.clone());
         let find = format!("{WHEREABOUTS} WHERE world = ?1 AND run = ?2 AND character = ?3");
         self.read("look where somebody is", move |conn| {
-            in_run(
-                conn,
-                &world,
-                || None,
-                |conn, world, run| {
-                    let asked = params![world, bytes(&run.0), character.as_str()];
-                    conn.row(&find, asked, whereabouts)
-                },
-            )
+            in_run(conn, &world, Option::default, |conn, world, run| {
+                let asked = params![world, run, character];
+                conn.row(&find, asked, whereabouts)
+            })
         })
         .await
     }
@@ -182,7 +177,7 @@ fn place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
     let mut record = PlaceRecord::default();
     let standing = conn.row(
         "SELECT id, paused, pace FROM worlds WHERE name = ?1",
-        params![request.world.as_str()],
+        params![request.world],
         |row| Ok((row.get::<_, i64>(0)?, row.get(1)?, pacing::pace(row, 2)?)),
     )?;
     let Some((world, paused, pace)) = standing else {
@@ -196,7 +191,7 @@ fn place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
     if let Some(id) = &request.arrival {
         let made = conn.row(
             "SELECT id, data, state, arrived_at FROM moves WHERE id = ?1",
-            params![bytes(&id.0)],
+            params![id],
             read_move,
         )?;
         record.arrival = made.as_ref().map(|made| made.state);
@@ -205,27 +200,24 @@ fn place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
         let coming = made.filter(|made| made.state == MoveState::Sent);
         let mut arriving = conn.prepare_cached(ARRIVING)?;
         for character in coming.iter().flat_map(|made| &made.characters) {
-            let asked = params![world, character.slug.as_str(), bytes(&id.0)];
+            let asked = params![world, character.slug, id];
             let found = arriving
                 .query_row(asked, |row| here(row, true))
                 .optional()?;
             record.here.extend(found);
         }
     }
-    let mut list = conn.prepare_cached(HERE)?;
-    let asked = params![world, request.place.as_str(), bytes(&run.0), HERE_MAX];
-    for found in list.query_map(asked, |row| here(row, false))? {
-        record.here.push(found?);
-    }
+
+    let asked = params![world, request.place, run, HERE_MAX];
+    let present = conn.rows(HERE, asked, |row| here(row, false))?;
+    record.here.extend(present);
     record
         .here
         .sort_by(|a, b| (a.since, &a.slug).cmp(&(b.since, &b.slug)));
     let mut crowd = conn.prepare_cached(CROWD)?;
     for place in &request.crowds {
-        let asked = params![world, place.as_str(), bytes(&run.0)];
-        record
-            .crowds
-            .push(crowd.query_row(asked, |row| row.get(0))?);
+        let asked = params![world, place, run];
+        record.crowds.push(crowd.query_row(asked, first)?);
     }
     Ok(record)
 }
@@ -244,7 +236,7 @@ fn read_move(row: &Row<'_>) -> rusqlite::Result<Move> {
     let made: Move = codec::json(row, 1)?;
     let arrived: Option<i64> = row.get(3)?;
     Ok(Move {
-        state: codec::read_move_state(row, 2)?,
+        state: codec::variant(row, 2)?,
         arrived_at: arrived.and_then(chrono::DateTime::from_timestamp_micros),
         ..made
     })
@@ -254,30 +246,21 @@ fn whereabouts(row: &Row<'_>) -> rusqlite::Result<Whereabouts> {
     Ok(Whereabouts {
         character: codec::slug(row, 0)?,
         place: codec::slug(row, 1)?,
-        state: codec::read_move_state(row, 2)?,
+        state: codec::variant(row, 2)?,
         since: codec::time(row, 3)?,
         tired: row.get(4)?,
-        moves: unsigned(row, 5)?,
+        moves: codec::number(row, 5)?,
     })
-}
-
-fn unsigned(row: &Row<'_>, column: usize) -> rusqlite::Result<u64> {
-    row.get::<_, i64>(column).map(i64::unsigned_abs)
-}
-
-fn time(micros: i64) -> Result<chrono::DateTime<chrono::Utc>> {
-    chrono::DateTime::from_timestamp_micros(micros)
-        .ok_or_else(|| Fault::Refused(format!("{micros} is no time")))
 }
 
 fn begin(tx: &mut Tx<'_>, run: &NewTravelRun, sends: &[EncodedRow]) -> Result<bool> {
     let world = tx.world(run.world.as_str())?;
-    let at = codec::micros(run.at);
+    let at = run.at;
     let number = current(tx.conn, world)?.map_or(1, |(_, number, _)| number + 1);
     let begun = tx.run(
         "INSERT INTO journey_runs (world, number, id, at) VALUES (?1, ?2, ?3, ?4)
          ON CONFLICT (id) DO NOTHING",
-        params![world, number, bytes(&run.id.0), at],
+        params![world, number, run.id, at],
     )?;
     if begun == 0 {
         return Ok(false);
@@ -285,14 +268,7 @@ fn begin(tx: &mut Tx<'_>, run: &NewTravelRun, sends: &[EncodedRow]) -> Result<bo
     // Characters who have left the cast no longer have a location.
     tx.run("DELETE FROM whereabouts WHERE world = ?1", params![world])?;
     for (character, place) in &run.cast {
-        let values = params![
-            world,
-            character.as_str(),
-            bytes(&run.id.0),
-            place.as_str(),
-            at
-        ];
-        tx.run(PLACE_ALL, values)?;
+        tx.run(PLACE_ALL, params![world, character, run.id, place, at])?;
     }
     for made in &run.starts {
         let json = json(made);

@@ -1,14 +1,14 @@
 //! Travel history: a character's journey, and the latest moves around a place.
 
 use super::{MOVE, read_move};
-use crate::codec::bytes;
 use crate::core::arrivals::current;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use parlor_model::{Move, RunId, Slug};
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::travel::{PastRequest, RunFilter, within_run};
-use rusqlite::{Connection, Row, params};
+use rusqlite::{Connection, Row};
 use std::collections::BTreeMap;
 
 /// How many of the latest moves are scanned for those of one place.
@@ -34,7 +34,7 @@ pub(super) fn journey(
             minor: row.get(0)?,
         })
     };
-    let asked = params![world, character.as_str(), after.major, after.minor, limit];
+    let asked = params![world, character, after.major, after.minor, limit];
     let rows = conn.rows(
         "SELECT t.nth, m.data, m.state, m.arrived_at, r.number FROM journey_runs AS r
          JOIN travellers AS t ON t.run = r.id AND t.character = ?2
@@ -55,7 +55,7 @@ pub(super) fn lately(conn: &Connection, run: RunId, request: &PastRequest) -> Re
         "{MOVE} FROM moves AS m WHERE m.seq > (SELECT max(seq) FROM moves) - ?2 AND +m.run = ?1
          ORDER BY m.seq DESC"
     ))?;
-    let moves = latest.query_map(params![bytes(&run.0), LOOKED_THROUGH], read_move)?;
+    let moves = latest.query_map(params![run, LOOKED_THROUGH], read_move)?;
     let left = |made: &Move| {
         let from = made.from.as_ref();
         from.is_some_and(|from| from.slug == request.place)
@@ -70,7 +70,7 @@ pub(super) fn lately(conn: &Connection, run: RunId, request: &PastRequest) -> Re
          WHERE t.run = ?1 AND t.character = ?2 ORDER BY t.nth DESC LIMIT ?3"
     ))?;
     for who in &request.people {
-        let asked = params![bytes(&run.0), who.as_str(), request.limit];
+        let asked = params![run, who, request.limit];
         for made in own.query_map(asked, read_move)? {
             add(made?);
         }

@@ -1,14 +1,14 @@
 //! Lets groups that are waiting for an unavailable place continue from elsewhere.
 
 use super::{MOVE, read_move};
-use crate::codec::{self, bytes};
 use crate::core::arrivals::{holds, insert, is_made, json, log};
 use crate::core::commit::send_one;
 use crate::core::outbox::EncodedRow;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::writer::Tx;
 use parlor_model::{EventId, Move, MovedBy, RunId, Slug};
-use rusqlite::{Connection, params};
+use rusqlite::Connection;
 use std::collections::BTreeMap;
 
 /// Moves in transit to these places whose groups have not continued from elsewhere, oldest first.
@@ -21,8 +21,7 @@ pub(super) fn waiting(
     let mut starts = conn.prepare_cached(&format!(
         "{MOVE} FROM moves AS m WHERE m.run = ?1 AND m.made_by = ?2 AND m.state = 0"
     ))?;
-    let start = codec::moved_by(MovedBy::Start);
-    for made in starts.query_map(params![bytes(&run.0), start], read_move)? {
+    for made in starts.query_map(params![run, MovedBy::Start], read_move)? {
         let made = made?;
         if places.contains(&made.to.slug) {
             found.insert((made.sent_at, made.id), made);
@@ -33,7 +32,7 @@ pub(super) fn waiting(
          WHERE world = ?1 AND place = ?2 AND state = 0 AND run = ?3)"
     ))?;
     for place in places {
-        for made in coming.query_map(params![world, place.as_str(), bytes(&run.0)], read_move)? {
+        for made in coming.query_map(params![world, place, run], read_move)? {
             let made = made?;
             found.insert((made.sent_at, made.id), made);
         }
@@ -60,7 +59,7 @@ pub(super) fn relieve(
     }
     let json = json(start);
     insert(tx, world, start, &json)?;
-    log(tx, world, codec::micros(start.sent_at), &json)?;
+    log(tx, world, start.sent_at, &json)?;
     send_one(tx, sending)?;
     Ok(true)
 }

@@ -3,6 +3,7 @@
 use super::rows;
 use crate::codec;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::Tx;
 use chrono::{DateTime, Utc};
@@ -12,7 +13,7 @@ use parlor_ports::accounts::{
     ENDED_FOR, EndedGrants, GRANTS_MAX, Grant, GrantFilter, GrantKind, KEY_SILENCE_MAX, KeyDigest,
     PUBLIC_KEYS_MAX, PublicKey, RotateResult,
 };
-use rusqlite::{Connection, Row, params};
+use rusqlite::{Connection, Row};
 use uuid::Uuid;
 
 const ADD: &str = "INSERT INTO grants (id, account, cookie, digest, created_at, expires_at, device)
@@ -46,19 +47,18 @@ pub(super) fn add(
     secret: [u8; 32],
     now: DateTime<Utc>,
 ) -> Result<bool> {
-    let who = grant.account.0.as_bytes();
     let values = params![
-        grant.id.as_bytes(),
-        who,
+        grant.id,
+        grant.account,
         grant.kind == GrantKind::Cookie,
         secret,
-        codec::micros(grant.created_at),
-        codec::micros(grant.expires_at),
+        grant.created_at,
+        grant.expires_at,
         grant.device,
     ];
     let added = tx.run(ADD, values)?;
     if added > 0 {
-        tx.run(PRUNE, params![who, codec::micros(now), GRANTS_MAX])?;
+        tx.run(PRUNE, params![grant.account, now, GRANTS_MAX])?;
         tx.run(FORGET_ENDED, params![ENDED_FOR.num_seconds()])?;
     }
     Ok(added > 0)
@@ -71,7 +71,6 @@ pub(super) fn rotate(
     new: [u8; 32],
     now: DateTime<Utc>,
 ) -> Result<RotateResult> {
-    let (id, now) = (id.as_bytes(), codec::micros(now));
     let whose = |row: &Row<'_>| codec::uuid(row, 0).map(AccountId);
     let rotated = tx.row(ROTATE, params![id, old, new, now], whose)?;
     if let Some(account) = rotated {
@@ -89,17 +88,17 @@ pub(super) fn find(
     id: Uuid,
     now: DateTime<Utc>,
 ) -> Result<Option<(Grant, KeyDigest, Account)>> {
-    conn.row(FIND, params![id.as_bytes(), codec::micros(now)], |row| {
+    conn.row(FIND, params![id, now], |row| {
         Ok((grant(row)?, KeyDigest(row.get(6)?), rows::account(row, 7)?))
     })
 }
 
 pub(super) fn list(conn: &Connection, id: AccountId) -> Result<Vec<Grant>> {
-    conn.rows(LIST, params![id.0.as_bytes(), GRANTS_MAX], grant)
+    conn.rows(LIST, params![id, GRANTS_MAX], grant)
 }
 
 pub(super) fn end(tx: &mut Tx<'_>, id: Uuid) -> Result<()> {
-    tx.run(END, params![id.as_bytes()])?;
+    tx.run(END, params![id])?;
     Ok(())
 }
 
@@ -108,29 +107,24 @@ pub(super) fn end_some(tx: &mut Tx<'_>, account: AccountId, which: GrantFilter) 
         GrantFilter::One(id) => (END_OWN, id),
         GrantFilter::Others(id) => (END_OTHERS, id),
     };
-    Ok(tx.run(end, params![account.0.as_bytes(), id.as_bytes()])? as u64)
+    Ok(tx.run(end, params![account, id])? as u64)
 }
 
 /// There is only one writer, so the rows become visible in `seq` order.
 pub(super) fn ended(conn: &Connection, after: u64) -> Result<EndedGrants> {
-    let mut list = conn.prepare_cached(ENDED)?;
-    let after = i64::try_from(after).unwrap_or(i64::MAX);
-    let found = list.query_map(params![after], |row| {
-        Ok((row.get::<_, i64>(0)?, codec::uuid(row, 1)?))
+    let after = codec::integer(after);
+    let found: Vec<(i64, Uuid)> = conn.rows(ENDED, params![after], |row| {
+        Ok((row.get(0)?, codec::uuid(row, 1)?))
     })?;
-    let (mut ids, mut last) = (Vec::new(), after);
-    for row in found {
-        let (seq, id) = row?;
-        ids.push(id);
-        last = seq;
-    }
-    let next = last.unsigned_abs();
-    Ok(EndedGrants { ids, next })
+    Ok(EndedGrants {
+        next: found.last().map_or(after, |(seq, _)| *seq).unsigned_abs(),
+        ids: found.into_iter().map(|(_, id)| id).collect(),
+    })
 }
 
 pub(super) fn publish(tx: &mut Tx<'_>, key: PublicKey, now: DateTime<Utc>) -> Result<()> {
-    tx.run(PUBLISH, params![key.0, codec::micros(now)])?;
-    tx.run(FORGET, params![codec::micros(now - KEY_SILENCE_MAX)])?;
+    tx.run(PUBLISH, params![key.0, now])?;
+    tx.run(FORGET, params![now - KEY_SILENCE_MAX])?;
     Ok(())
 }
 

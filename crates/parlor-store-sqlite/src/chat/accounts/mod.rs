@@ -5,9 +5,10 @@ mod rows;
 
 use crate::chat::catalogue;
 use crate::chat::sessions;
-use crate::codec;
+use crate::codec::{self, first};
 use crate::companions::runs;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
 use crate::writer::Tx;
@@ -20,7 +21,7 @@ use parlor_ports::accounts::{
     AccountStore, CreateResult, EndedGrants, Grant, GrantFilter, KeyDigest, NETWORKS_MAX,
     PasswordHash, Payment, PaymentResult, PublicKey, RotateResult,
 };
-use rusqlite::{Row, params};
+use rusqlite::Row;
 use uuid::Uuid;
 
 const CREATE: &str = "INSERT INTO accounts
@@ -70,18 +71,17 @@ impl AccountStore for SqliteStore {
         let (account, password) = (account.clone(), password.0.clone());
         self.write("make an account", move |tx| {
             let values = params![
-                account.id.0.as_bytes(),
-                account.username.as_str(),
+                account.id,
+                account.username,
                 account.username.folded(),
                 account.name,
                 account.role == AccountRole::Admin,
                 codec::integer(account.coins),
                 password,
-                codec::micros(account.created_at),
-                account.last_login_at.map(codec::micros),
+                account.created_at,
+                account.last_login_at,
             ];
-            let made = tx.run(CREATE, values)?;
-            Ok(if made > 0 {
+            Ok(if tx.run(CREATE, values)? > 0 {
                 CreateResult::Created
             } else {
                 CreateResult::Taken
@@ -124,11 +124,10 @@ impl AccountStore for SqliteStore {
     ) -> PortResult<()> {
         let network = network.map(|network| network.0);
         self.write("keep a signing in", move |tx| {
-            let (who, now) = (id.0.as_bytes(), codec::micros(now));
-            tx.run(SIGNED_IN, params![who, now])?;
+            tx.run(SIGNED_IN, params![id, now])?;
             if let Some(network) = network {
-                tx.run(KNOW_NETWORK, params![who, network, now])?;
-                tx.run(FORGET_NETWORKS, params![who, NETWORKS_MAX])?;
+                tx.run(KNOW_NETWORK, params![id, network, now])?;
+                tx.run(FORGET_NETWORKS, params![id, NETWORKS_MAX])?;
             }
             Ok(())
         })
@@ -146,15 +145,14 @@ impl AccountStore for SqliteStore {
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool> {
         let name = name.to_owned();
         self.write("set the name of an account", move |tx| {
-            Ok(tx.run(SET_NAME, params![id.0.as_bytes(), name])? > 0)
+            Ok(tx.run(SET_NAME, params![id, name])? > 0)
         })
         .await
     }
 
     async fn set_role(&self, id: AccountId, role: AccountRole) -> PortResult<bool> {
         self.write("set the role of an account", move |tx| {
-            let values = params![id.0.as_bytes(), role == AccountRole::Admin];
-            Ok(tx.run(SET_ROLE, values)? > 0)
+            Ok(tx.run(SET_ROLE, params![id, role == AccountRole::Admin])? > 0)
         })
         .await
     }
@@ -167,21 +165,20 @@ impl AccountStore for SqliteStore {
     ) -> PortResult<bool> {
         let password = password.0.clone();
         self.write("set a password", move |tx| {
-            let values = params![id.0.as_bytes(), keep.as_ref().map(Uuid::as_bytes)];
-            tx.run(END_OTHERS, values)?;
-            Ok(tx.run(SET_PASSWORD, params![id.0.as_bytes(), password])? > 0)
+            tx.run(END_OTHERS, params![id, keep])?;
+            Ok(tx.run(SET_PASSWORD, params![id, password])? > 0)
         })
         .await
     }
 
     async fn delete_account(&self, id: AccountId) -> PortResult<bool> {
         self.write("delete an account", move |tx| {
-            let deleted = tx.run(DELETE, params![id.0.as_bytes()])? > 0;
+            let deleted = tx.run(DELETE, params![id])? > 0;
             sessions::delete(tx, id.0, None)?;
             catalogue::remove_all_of(tx, id.0)?;
             runs::forget_owner(tx.conn, id.0)?;
             for belongings in DELETE_BELONGINGS {
-                tx.run(belongings, params![id.0.as_bytes()])?;
+                tx.run(belongings, params![id])?;
             }
             tx.erase();
             Ok(deleted)
@@ -203,7 +200,7 @@ impl AccountStore for SqliteStore {
 
     async fn payments(&self, id: AccountId, limit: u32) -> PortResult<Vec<Payment>> {
         self.read("list payments", move |conn| {
-            conn.rows(PAYMENTS, params![id.0.as_bytes(), limit], payment)
+            conn.rows(PAYMENTS, params![id, limit], payment)
         })
         .await
     }
@@ -281,20 +278,19 @@ fn pay(
     key: &str,
     now: DateTime<Utc>,
 ) -> Result<PaymentResult> {
-    let who = id.0.as_bytes();
-    let there_are = tx.row(COINS, params![who], |row| row.get::<_, i64>(0))?;
-    let Some(there_are) = there_are else {
+    let balance = tx.row(COINS, params![id], first::<i64>)?;
+    let Some(balance) = balance else {
         return Ok(PaymentResult::Nobody);
     };
-    if tx.exists(IS_PAID, params![who, key])? {
-        return Ok(PaymentResult::Before(there_are.unsigned_abs()));
+    if tx.exists(IS_PAID, params![id, key])? {
+        return Ok(PaymentResult::Before(balance.unsigned_abs()));
     }
-    let left = there_are.saturating_add(coins);
+    let left = balance.saturating_add(coins);
     if left < 0 {
-        return Ok(PaymentResult::TooFew(there_are.unsigned_abs()));
+        return Ok(PaymentResult::TooFew(balance.unsigned_abs()));
     }
-    tx.run(PAY, params![who, key, coins, codec::micros(now)])?;
-    tx.run(SET_COINS, params![who, left])?;
+    tx.run(PAY, params![id, key, coins, now])?;
+    tx.run(SET_COINS, params![id, left])?;
     Ok(PaymentResult::Now(left.unsigned_abs()))
 }
 

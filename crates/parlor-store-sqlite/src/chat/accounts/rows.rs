@@ -2,18 +2,18 @@
 
 use crate::codec;
 use crate::fault::Result;
+use crate::parameter::params;
 use crate::statements::Statements;
 use parlor_model::AccountId;
 use parlor_model::account::{Account, AccountRole, Username};
-use rusqlite::types::Type;
-use rusqlite::{Connection, Error, Row, params};
+use rusqlite::{Connection, Row};
 
 const FIND: &str = "SELECT id, username, name, admin, coins, created_at, last_login_at
      FROM accounts WHERE id = ?1";
 
 /// The account with this id.
 pub(super) fn find(conn: &Connection, id: AccountId) -> Result<Option<Account>> {
-    conn.row(FIND, params![id.0.as_bytes()], |row| account(row, 0))
+    conn.row(FIND, params![id], |row| account(row, 0))
 }
 
 /// Reads an account from the columns that begin at `at`.
@@ -21,9 +21,7 @@ pub(super) fn account(row: &Row<'_>, at: usize) -> rusqlite::Result<Account> {
     let username: String = row.get(at + 1)?;
     Ok(Account {
         id: AccountId(codec::uuid(row, at)?),
-        username: Username::new(username).map_err(|error| {
-            Error::FromSqlConversionFailure(at + 1, Type::Text, Box::new(error))
-        })?,
+        username: Username::new(username).map_err(|error| codec::unreadable(at + 1, error))?,
         name: row.get(at + 2)?,
         role: if row.get(at + 3)? {
             AccountRole::Admin
