@@ -64,7 +64,7 @@ pub enum CompletionError {
     #[error("there is no character '{0}/{1}'")]
     UnknownCharacter(Slug, Slug),
     /// Too many concurrent requests; worth retrying soon.
-    #[error("too many ask at the same time: try again in a moment")]
+    #[error("too many requests at the same time: try again in a moment")]
     Busy,
     /// The dialect could not produce a line.
     #[error("'{character}' finds no words: {cause}")]

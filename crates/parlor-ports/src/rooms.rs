@@ -154,14 +154,14 @@ pub enum RoomError {
     #[error("this invitation is not valid any more: ask the room's owner for a new one")]
     UnknownInvitation,
     /// The text does not identify one member of the room.
-    #[error("'{0}' is not one member of this room: name them by their seat")]
+    #[error("'{0}' does not identify one member of this room: name them by their seat")]
     UnknownMember(String),
     #[error("the world '{0}' has no rooms: its file can allow them with [mechanics.rooms]")]
     NoRooms(Slug),
-    #[error("only who made the room may do that")]
+    #[error("only the room's owner may do that")]
     NotOwner,
     #[error(
-        "only who said a line may change it; a character's, who was answered or who made the room"
+        "you may change only your own lines, and a character's if it answered you or you own the room"
     )]
     NotTheirLine,
     /// No seat is free; the sentence says why.

@@ -27,8 +27,8 @@ pub(crate) fn is_disconnect(error: &Error) -> bool {
 pub(crate) fn port_error(what: &str, error: &Error) -> PortError {
     // A certificate error arrives as a socket error.
     if matches!(error, Error::Tls(_)) || error.to_string().contains("invalid peer certificate") {
-        let mend = "where the server's certificate is of an authority of its own, as those of Amazon RDS and Google \
-                    Cloud SQL are, add &sslrootcert=FILE to the store's URL";
+        let mend = "if the server's certificate comes from a private authority, as with Amazon RDS and Google \
+                    Cloud SQL, add &sslrootcert=FILE to the store's URL";
         return PortError::terminal(what, format_args!("{error}: {mend}"));
     }
     if is_retryable(error) {

@@ -140,7 +140,7 @@ pub(crate) fn word<T: StoredEnum>(text: &str) -> Result<T, Error> {
 
 /// Something is in the tables that this program never writes.
 pub(crate) fn strange(what: &str, value: &str) -> Error {
-    Error::Decode(format!("'{value}' is no {what} that this program knows").into())
+    Error::Decode(format!("the database holds '{value}', which is not a valid {what}").into())
 }
 
 /// Formats `items` as a `text[]` literal. Arrays of arrays can't be passed as parameters, so a column of arrays is

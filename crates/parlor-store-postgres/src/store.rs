@@ -233,7 +233,7 @@ fn connect_options(url: &str, options: &PostgresOptions) -> PortResult<PgConnect
         return Err(PortError::terminal(
             WHAT,
             format_args!(
-                "'{schema}' is no schema name: use up to {SCHEMA_BYTES_MAX} lower-case letters, digits and underscores"
+                "'{schema}' is not a valid schema name: use up to {SCHEMA_BYTES_MAX} lower-case letters, digits and underscores"
             ),
         ));
     }

@@ -44,7 +44,7 @@ impl Checkpoints {
     pub(crate) fn end(self) {
         drop(self.committed);
         if self.thread.join().is_err() {
-            tracing::error!("sqlite: the thread that moves the log broke off");
+            tracing::error!("sqlite: the checkpoint thread panicked");
         }
     }
 }
@@ -52,7 +52,7 @@ impl Checkpoints {
 fn run(conn: &Connection, commits: &Receiver<()>) {
     while commits.recv().is_ok() {
         if let Err(error) = look(conn) {
-            tracing::warn!(%error, "sqlite: the log is not moved; the writer will do it");
+            tracing::warn!(%error, "sqlite: the background checkpoint failed; the writer will do it");
         }
     }
 }

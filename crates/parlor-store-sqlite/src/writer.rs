@@ -67,7 +67,9 @@ impl Tx<'_> {
             params![name],
         )?;
         let id = find_world(self.conn, name)?.ok_or_else(|| {
-            Fault::Refused(format!("world '{name}' is gone while it was written"))
+            Fault::Refused(format!(
+                "world '{name}' disappeared while it was being written"
+            ))
         })?;
         self.worlds.insert(name.to_owned(), id);
         Ok(id)

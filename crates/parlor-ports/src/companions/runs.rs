@@ -38,7 +38,7 @@ impl std::str::FromStr for RunStatus {
         match name {
             "running" => Ok(Self::Running),
             "done" => Ok(Self::Done),
-            other => Err(format!("'{other}' is no status of a run")),
+            other => Err(format!("'{other}' is not a run status")),
         }
     }
 }

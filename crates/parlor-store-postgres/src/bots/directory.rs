@@ -188,7 +188,9 @@ impl Directory for PostgresStore {
             Ok((Name::from(row.try_get::<&str, _>(0)?), talks))
         };
         let count = query!(BUSY_SQL, world);
-        let counted = self.rows("can't count who talks", count, busy).await?;
+        let counted = self
+            .rows("can't count each character's conversations", count, busy)
+            .await?;
         Ok(counted.into_iter().collect())
     }
 
@@ -200,7 +202,7 @@ impl Directory for PostgresStore {
     ) -> PortResult<Vec<ConversationId>> {
         let id = |row: &PgRow| first(row).map(ConversationId);
         let list = query!(SILENT_SQL, world, before, limit);
-        self.rows("can't look for silence", list, id).await
+        self.rows("can't list silent conversations", list, id).await
     }
 
     async fn record_in_flight(
@@ -210,12 +212,12 @@ impl Directory for PostgresStore {
         events: &[EventId],
     ) -> PortResult<()> {
         let note = query!(TAKE_IN_HAND_SQL, world, host, array(events));
-        self.execute("can't note what is in hand", note).await
+        self.execute("can't record messages in flight", note).await
     }
 
     async fn clear_in_flight(&self, events: &[EventId]) -> PortResult<()> {
         let note = query!("DELETE FROM in_hand WHERE event = ANY ($1)", array(events));
-        self.execute("can't note what is done", note).await
+        self.execute("can't clear messages in flight", note).await
     }
 
     async fn count_lost(&self, now: DateTime<Utc>) -> PortResult<Vec<(Slug, u64)>> {

@@ -226,12 +226,12 @@ impl Feeds for PostgresStore {
             })
         };
         let read = query!(STANDING_SQL, world, name);
-        self.one_row("can't read how somebody stands", read, counts)
+        self.one_row("can't count somebody's posts and followers", read, counts)
             .await
     }
 
     async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties> {
-        const WHAT: &str = "can't read whom somebody knows";
+        const WHAT: &str = "can't list somebody's follows and followers";
         self.with_connection(WHAT, |mut connection| async move {
             let follows = query!(KNOWN_SQL, world, name, limit);
             let followed_by = query!(FOLLOWED_BY_SQL, world, name, limit);

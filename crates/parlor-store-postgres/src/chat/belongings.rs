@@ -94,6 +94,6 @@ impl PostgresStore {
         read: impl Fn(&PgRow) -> Result<T, Error> + Send,
     ) -> PortResult<Vec<T>> {
         let list = query!(list, owner, time_of(from), from.minor, i64::from(limit) + 1);
-        self.rows("can't list what somebody has", list, read).await
+        self.rows("can't list somebody's data", list, read).await
     }
 }

@@ -121,7 +121,7 @@ impl Catalogue for PostgresStore {
         slug: &Slug,
         owner: Option<Uuid>,
     ) -> PortResult<bool> {
-        self.with_transaction("can't take out a character", |mut transaction| async move {
+        self.with_transaction("can't remove a character", |mut transaction| async move {
             advance(&mut transaction, world).await?;
             let remove = query!(REMOVE_SQL, world, slug, owner);
             let removed: i64 = first(&remove.fetch_one(transaction.patient()).await?)?;

@@ -65,7 +65,7 @@ impl Guests for PostgresStore {
             account.created_at,
             guests_max,
         );
-        self.changed("can't let a guest in", add).await
+        self.changed("can't add a guest", add).await
     }
 
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {

@@ -61,7 +61,7 @@ impl ApiKeys for PostgresStore {
 
     async fn use_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<()> {
         let note = query!(USE_SQL, prefix, now);
-        self.execute("can't keep the use of a key", note).await
+        self.execute("can't record the use of a key", note).await
     }
 }
 

@@ -39,7 +39,7 @@ impl SessionEdits for PostgresStore {
             })
         };
         let find = query!(STATE_SQL, id);
-        self.row("can't read how it stands with a session", find, state)
+        self.row("can't read the state of a session", find, state)
             .await
     }
 

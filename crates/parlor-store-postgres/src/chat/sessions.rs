@@ -162,7 +162,7 @@ impl Sessions for PostgresStore {
         lease_until: DateTime<Utc>,
     ) -> PortResult<Option<Session>> {
         let resume = query!(RESUME_SQL, id, owner, now, lease_until);
-        self.row("can't take up a session", resume, session).await
+        self.row("can't resume a session", resume, session).await
     }
 
     async fn renew_sessions(

@@ -55,8 +55,9 @@ impl Archive for PostgresStore {
     ) -> PortResult<Vec<ArchivedRow>> {
         const WHAT: &str = "can't read a month";
         let (conversation, position) = match after {
-            Some(place) => place_of(place)
-                .ok_or_else(|| PortError::terminal(WHAT, format_args!("'{place}' is no place")))?,
+            Some(place) => place_of(place).ok_or_else(|| {
+                PortError::terminal(WHAT, format_args!("'{place}' is not a valid cursor"))
+            })?,
             None => (Uuid::nil(), 0),
         };
         self.with_connection(WHAT, |mut connection| async move {
@@ -93,7 +94,7 @@ impl Archive for PostgresStore {
                 .as_object_mut()
                 .filter(|row| row.contains_key("position"))
             else {
-                let why = "a line is no message of a PostgreSQL store";
+                let why = "a line is not a message from a PostgreSQL store";
                 return Err(PortError::terminal(WHAT, why));
             };
             fields.insert("xact".to_owned(), serde_json::Value::Null);

@@ -68,7 +68,7 @@ impl Inspection for PostgresStore {
         id: MessageId,
         within: Option<ConversationId>,
     ) -> PortResult<Option<InspectionResult>> {
-        self.with_connection("can't look into a message", |mut connection| async move {
+        self.with_connection("can't inspect a message", |mut connection| async move {
             look_into(&mut connection, id, within).await
         })
         .await
@@ -77,7 +77,7 @@ impl Inspection for PostgresStore {
     async fn tally(&self, worlds: &[Slug]) -> PortResult<StoreCounts> {
         let find = query!(TALLY_SQL, array(worlds), COUNTED_MAX);
         let (active, all) = self
-            .one_row("can't count what there is", find, tuple)
+            .one_row("can't count conversations", find, tuple)
             .await?;
         let count = |n: i64| u32::try_from(n).unwrap_or(COUNTED_MAX);
         Ok(StoreCounts {

@@ -237,7 +237,7 @@ impl PostgresStore {
 
     /// Moves the rows of bundles whose process is gone into the outbox, still marked as taken.
     async fn unpack(&self, worlds: &[Slug], abandoned: AbandonedFilter) -> PortResult<()> {
-        const WHAT: &str = "can't unpack what another process had in hand";
+        const WHAT: &str = "can't unpack another process's outbox rows";
         self.with_transaction(WHAT, |mut transaction| async move {
             let list = query!(
                 ABANDONED_BUNDLES_SQL,

@@ -79,7 +79,7 @@ impl PostgresStore {
             return;
         }
         if let Err(error) = self.ensure_partitions(now).await {
-            tracing::warn!(%error, "messages go to the default partition until this is mended");
+            tracing::warn!(%error, "messages go to the default partition until this is fixed");
         }
     }
 

@@ -48,7 +48,7 @@ impl Presence for PostgresStore {
             now,
             now - FORGOTTEN_AFTER,
         );
-        self.execute("can't keep what a role tells", beat).await
+        self.execute("can't store a role's report", beat).await
     }
 
     async fn leave(&self, id: Uuid) -> PortResult<()> {
@@ -87,8 +87,7 @@ impl Presence for PostgresStore {
             id,
             wanted == DesiredState::Stopped,
         );
-        self.changed("can't keep what is wanted of a role", want)
-            .await
+        self.changed("can't set a role's desired state", want).await
     }
 }
 

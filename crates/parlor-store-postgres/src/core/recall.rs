@@ -60,7 +60,7 @@ impl Recall for PostgresStore {
 
     async fn unindexed_since(&self) -> PortResult<Option<DateTime<Utc>>> {
         let find = query!(words::UNINDEXED_SINCE_SQL);
-        self.row("can't look how far words are indexed", find, first)
+        self.row("can't read the progress of the word index", find, first)
             .await
     }
 
@@ -77,7 +77,7 @@ impl Recall for PostgresStore {
     }
 
     async fn remind(&self, reminder: &Reminder) -> PortResult<Vec<Message>> {
-        const WHAT: &str = "can't find what comes to mind";
+        const WHAT: &str = "can't recall earlier lines";
         self.with_connection(WHAT, |mut connection| async move {
             let found = remind(&mut connection, std::slice::from_ref(reminder)).await?;
             Ok(found.into_iter().next().unwrap_or_default())

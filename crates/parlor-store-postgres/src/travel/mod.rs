@@ -155,13 +155,13 @@ impl Journeys for PostgresStore {
 
     async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>> {
         let list = query!(CROWDS_SQL, world);
-        let people = self.rows("can't look who is where", list, whereabouts);
+        let people = self.rows("can't list who is where", list, whereabouts);
         Ok(gather(people.await?, named))
     }
 
     async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>> {
         let find = query!(WHERE_IS_SQL, world, character);
-        self.row("can't look where somebody is", find, whereabouts)
+        self.row("can't find where somebody is", find, whereabouts)
             .await
     }
 
@@ -180,7 +180,7 @@ impl Journeys for PostgresStore {
     }
 
     async fn lately(&self, request: &PastRequest) -> PortResult<Vec<Move>> {
-        const WHAT: &str = "can't look what happened lately";
+        const WHAT: &str = "can't list recent moves";
         self.with_connection(WHAT, |mut connection| async move {
             past::lately(&mut connection, request).await
         })

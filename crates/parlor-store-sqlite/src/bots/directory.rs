@@ -176,7 +176,7 @@ impl Directory for SqliteStore {
             return Ok(ephemeral.busy(world));
         }
         let world = world.clone();
-        self.read("count who talks", move |conn| {
+        self.read("count each character's conversations", move |conn| {
             let mut list = conn.prepare_cached(BUSY)?;
             let mut rows = list.query(params![world])?;
             let mut busy: HashMap<Name, u32> = HashMap::default();
@@ -200,7 +200,7 @@ impl Directory for SqliteStore {
             return Ok(ephemeral.silent(world, before, limit));
         }
         let world = world.clone();
-        self.read("look for silence", move |conn| {
+        self.read("list silent conversations", move |conn| {
             let values = params![world, before, limit];
             conn.rows(SILENT, values, |row| {
                 Ok(ConversationId(codec::uuid(row, 0)?))
@@ -216,7 +216,7 @@ impl Directory for SqliteStore {
         events: &[EventId],
     ) -> PortResult<()> {
         let (world, events) = (world.clone(), events.to_vec());
-        self.write("note what is in hand", move |tx| {
+        self.write("record messages in flight", move |tx| {
             let mut take = tx.conn.prepare_cached(TAKE_IN_HAND)?;
             for event in &events {
                 take.execute(params![event, world, host])?;
@@ -228,7 +228,7 @@ impl Directory for SqliteStore {
 
     async fn clear_in_flight(&self, events: &[EventId]) -> PortResult<()> {
         let events = events.to_vec();
-        self.write("note what is done", move |tx| {
+        self.write("clear messages in flight", move |tx| {
             let mut delete = tx.conn.prepare_cached(CLEAR_IN_HAND)?;
             for event in &events {
                 delete.execute(params![event])?;

@@ -229,7 +229,7 @@ impl Feeds for SqliteStore {
         let posts = self.ephemeral.as_ref();
         let posts = posts.map(|ephemeral| ephemeral.posts_count(world, name));
         let (world, name) = (world.clone(), name.clone());
-        self.read("read how somebody stands", move |conn| {
+        self.read("count somebody's posts and followers", move |conn| {
             let kept = standing(conn, &world, &name)?;
             Ok(FeedCounts {
                 posts: posts.unwrap_or(kept.posts),
@@ -241,7 +241,7 @@ impl Feeds for SqliteStore {
 
     async fn ties(&self, world: &Slug, name: &Slug, limit: u32) -> PortResult<Ties> {
         let (world, name) = (world.clone(), name.clone());
-        self.read("read whom somebody knows", move |conn| {
+        self.read("list somebody's follows and followers", move |conn| {
             let names = |sql: &str| -> Result<Vec<Slug>> {
                 conn.rows(sql, params![world, name, limit], |row| codec::slug(row, 0))
             };

@@ -90,7 +90,7 @@ impl SqliteStore {
         limit: u32,
         read: impl Fn(&Row<'_>) -> rusqlite::Result<T> + Send + 'static,
     ) -> PortResult<Vec<T>> {
-        self.read("list what somebody has", move |conn| {
+        self.read("list somebody's data", move |conn| {
             let limits = params![owner, from.major, from.minor, limit + 1];
             conn.rows(list, limits, &read)
         })

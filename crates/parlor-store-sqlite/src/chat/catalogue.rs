@@ -99,7 +99,7 @@ impl Catalogue for SqliteStore {
         owner: Option<Uuid>,
     ) -> PortResult<bool> {
         let (world, slug) = (world.clone(), slug.clone());
-        self.write("take out a character", move |tx| {
+        self.write("remove a character", move |tx| {
             remove(tx, &world, &slug, owner)
         })
         .await

@@ -55,7 +55,7 @@ impl Guests for SqliteStore {
 
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool> {
         let (id, username, at) = (account.id, account.username.folded(), account.created_at);
-        self.write("let a guest in", move |tx| {
+        self.write("add a guest", move |tx| {
             let has_room = tx.run(ADD_ACCOUNT, params![id, username, at, guests_max])? > 0;
             Ok(has_room && tx.run(ADD, params![id, at])? > 0)
         })

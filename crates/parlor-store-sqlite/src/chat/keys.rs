@@ -72,7 +72,7 @@ impl ApiKeys for SqliteStore {
 
     async fn use_key(&self, prefix: &str, now: DateTime<Utc>) -> PortResult<()> {
         let prefix = prefix.to_owned();
-        self.write("keep the use of a key", move |tx| {
+        self.write("record the use of a key", move |tx| {
             tx.run(USE, params![prefix, now])?;
             Ok(())
         })

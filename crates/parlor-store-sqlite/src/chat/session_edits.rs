@@ -25,7 +25,7 @@ const COUNT_CHANGE: &str = "UPDATE sessions
 #[async_trait]
 impl SessionEdits for SqliteStore {
     async fn session_state(&self, id: ConversationId) -> PortResult<Option<SessionState>> {
-        self.read("read how it stands with a session", move |conn| {
+        self.read("read the state of a session", move |conn| {
             conn.row(STATE, params![id], |row| {
                 Ok(SessionState {
                     lines: row.get(0)?,

@@ -127,7 +127,7 @@ impl Sessions for SqliteStore {
         now: DateTime<Utc>,
         lease_until: DateTime<Utc>,
     ) -> PortResult<Option<Session>> {
-        self.write("take up a session", move |tx| {
+        self.write("resume a session", move |tx| {
             tx.row(RESUME, params![id, owner, now, lease_until], session)
         })
         .await

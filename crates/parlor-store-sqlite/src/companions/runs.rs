@@ -347,7 +347,8 @@ fn one(conn: &Connection, id: Uuid) -> Result<Option<GenerationRun>> {
 }
 
 fn found(conn: &Connection, id: Uuid) -> Result<GenerationRun> {
-    one(conn, id)?.ok_or_else(|| Fault::Refused("the run is gone while it began".to_owned()))
+    one(conn, id)?
+        .ok_or_else(|| Fault::Refused("the run disappeared while it was starting".to_owned()))
 }
 
 fn read(row: &Row<'_>) -> rusqlite::Result<GenerationRun> {

@@ -59,9 +59,9 @@ impl Archive for SqliteStore {
     ) -> PortResult<Vec<ArchivedRow>> {
         const WHAT: &str = "read a month";
         let after: i64 = match after {
-            Some(place) => place
-                .parse()
-                .map_err(|_| PortError::terminal(WHAT, format_args!("'{place}' is no place")))?,
+            Some(place) => place.parse().map_err(|_| {
+                PortError::terminal(WHAT, format_args!("'{place}' is not a valid cursor"))
+            })?,
             None => 0,
         };
         let (from, to) = (month.begins(), month.ends());
@@ -121,8 +121,8 @@ fn put(tx: &mut Tx<'_>, rows: &[String]) -> Result<u64> {
         let there: Option<Option<bool>> = tx.row(THERE, params![row], first)?;
         if there.flatten() != Some(true) {
             return Err(Fault::Refused(
-                "a line is no message of this store: its conversation is not there, or its place is \
-                 another's"
+                "a line is not a message from this store: its conversation is missing, or another \
+                 message has its position"
                     .to_owned(),
             ));
         }

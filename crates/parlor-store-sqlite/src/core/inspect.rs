@@ -57,7 +57,7 @@ impl Inspection for SqliteStore {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.inspect(id, within));
         }
-        self.read("look into a message", move |conn| inspect(conn, id, within))
+        self.read("inspect a message", move |conn| inspect(conn, id, within))
             .await
     }
 
@@ -66,7 +66,7 @@ impl Inspection for SqliteStore {
             return Ok(ephemeral.tally(worlds));
         }
         let worlds = worlds.to_vec();
-        self.read("count what there is", move |conn| tally(conn, &worlds))
+        self.read("count conversations", move |conn| tally(conn, &worlds))
             .await
     }
 

@@ -166,7 +166,7 @@ impl OutboxStore for SqliteStore {
         }
         let (world, ids) = (world.clone(), json(ids.iter().map(String::as_str)));
         let take = move |tx: &mut Tx<'_>| take_letters(tx.conn, &world, &ids, replay, now);
-        self.write("take out dead letters", take).await
+        self.write("remove dead letters", take).await
     }
 }
 

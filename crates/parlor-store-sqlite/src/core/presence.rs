@@ -27,7 +27,7 @@ impl Presence for SqliteStore {
     async fn beat(&self, id: Uuid, report: &RoleReport, now: DateTime<Utc>) -> PortResult<()> {
         let (json, began) = (encode(report), report.started_at);
         self.of_roles()
-            .write("keep what a role tells", move |tx| {
+            .write("store a role's report", move |tx| {
                 tx.run(FORGET, params![now - FORGOTTEN_AFTER])?;
                 tx.run(BEAT, params![id, json, began, now])?;
                 Ok(())
@@ -95,7 +95,7 @@ impl Presence for SqliteStore {
 
     async fn want(&self, id: Uuid, wanted: DesiredState) -> PortResult<bool> {
         self.of_roles()
-            .write("keep what is wanted of a role", move |tx| {
+            .write("set a role's desired state", move |tx| {
                 let set = "UPDATE presence SET stopped = ?2 WHERE id = ?1 RETURNING 1";
                 let stopped = wanted == DesiredState::Stopped;
                 let known = tx.row(set, params![id, stopped], |_| Ok(()))?;

@@ -50,7 +50,10 @@ impl Recall for SqliteStore {
 
     async fn unindexed_since(&self) -> PortResult<Option<DateTime<Utc>>> {
         let micros = self
-            .read("look how far words are indexed", words::unindexed_since)
+            .read(
+                "read the progress of the word index",
+                words::unindexed_since,
+            )
             .await?;
         Ok(micros.and_then(DateTime::from_timestamp_micros))
     }
@@ -68,10 +71,8 @@ impl Recall for SqliteStore {
 
     async fn remind(&self, reminder: &Reminder) -> PortResult<Vec<Message>> {
         let reminder = reminder.clone();
-        self.read("find what comes to mind", move |conn| {
-            remind(conn, &reminder)
-        })
-        .await
+        self.read("recall earlier lines", move |conn| remind(conn, &reminder))
+            .await
     }
 
     async fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> PortResult<Vec<Message>> {

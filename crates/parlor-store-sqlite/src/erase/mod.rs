@@ -92,7 +92,7 @@ impl Eraser {
         self.ends.get_or_init(|| Instant::now() + END_WITHIN);
         drop(self.asked);
         if self.thread.join().is_err() {
-            tracing::error!("sqlite: the thread that erases broke off");
+            tracing::error!("sqlite: the eraser thread panicked");
         }
     }
 }
@@ -203,7 +203,7 @@ impl EraseTask {
         }
         let is_logged = !self.is_asked && bytes >= LARGE_BYTES;
         if is_logged {
-            tracing::info!(%path, bytes, "sqlite: once, what earlier versions deleted is overwritten; \
+            tracing::info!(%path, bytes, "sqlite: overwriting what earlier versions deleted, which is needed only once; \
                 the server can be used meanwhile");
         }
         let began = Instant::now();
@@ -213,7 +213,7 @@ impl EraseTask {
         };
         let is_done = PageSweep::new(&self.conn, &self.turn, &goes_on).run()?;
         if is_logged && is_done {
-            tracing::info!(%path, seconds = began.elapsed().as_secs(), "sqlite: that is done");
+            tracing::info!(%path, seconds = began.elapsed().as_secs(), "sqlite: finished overwriting");
         }
         Ok(is_done)
     }

@@ -74,8 +74,9 @@ fn send_rows(
     let mut piece = String::new();
     while let Some(row) = rows.next()? {
         for (at, (name, kind)) in table.columns.iter().enumerate() {
-            copy_text::write_field(&mut piece, row.get_ref(at)?, kind)
-                .ok_or_else(|| Fault::Refused(format!("a value of '{name}' is no {kind}")))?;
+            copy_text::write_field(&mut piece, row.get_ref(at)?, kind).ok_or_else(|| {
+                Fault::Refused(format!("a value of '{name}' is not a valid {kind}"))
+            })?;
             piece.push(if at + 1 == table.columns.len() {
                 '\n'
             } else {

@@ -78,7 +78,7 @@ fn read_script(conn: &Connection, script: impl BufRead) -> Result<()> {
     }
     match insert {
         Some(_) => Err(Fault::Refused(
-            "it breaks off in the middle of a table".to_owned(),
+            "it ends in the middle of a table".to_owned(),
         )),
         None => Ok(()),
     }
@@ -104,9 +104,9 @@ fn copy_head(line: &str) -> Option<(String, Vec<String>)> {
 fn check_version(conn: &Connection, known: i64) -> Result<()> {
     let why = match conn.query_row(VERSION, [], |row| row.get::<_, i64>(0)) {
         Ok(version) if version == known => return Ok(()),
-        Ok(version) if version > known => "a newer parlor has made it: use that one",
+        Ok(version) if version > known => "it was made by a newer parlor: use that one",
         Ok(_) => {
-            "an older parlor has made it: restore it into PostgreSQL, which brings it up to date, and back up again"
+            "it was made by an older parlor: restore it into PostgreSQL, which brings it up to date, and back up again"
         }
         Err(_) => "it holds no tables of Parlor's",
     };

@@ -83,7 +83,7 @@ impl Journeys for SqliteStore {
 
     async fn crowds(&self, world: &Slug, named: u32) -> PortResult<Vec<Occupancy>> {
         let world = world.clone();
-        self.read("look who is where", move |conn| {
+        self.read("list who is where", move |conn| {
             in_run(conn, &world, Vec::new, |conn, world, run| {
                 let people = conn.rows(CROWDS, params![world, run], whereabouts)?;
                 Ok(gather(people, named))
@@ -95,7 +95,7 @@ impl Journeys for SqliteStore {
     async fn where_is(&self, world: &Slug, character: &Slug) -> PortResult<Option<Whereabouts>> {
         let (world, character) = (world.clone(), character.clone());
         let find = format!("{WHEREABOUTS} WHERE world = ?1 AND run = ?2 AND character = ?3");
-        self.read("look where somebody is", move |conn| {
+        self.read("find where somebody is", move |conn| {
             in_run(conn, &world, Option::default, |conn, world, run| {
                 let asked = params![world, run, character];
                 conn.row(&find, asked, whereabouts)
@@ -123,7 +123,7 @@ impl Journeys for SqliteStore {
 
     async fn lately(&self, request: &PastRequest) -> PortResult<Vec<Move>> {
         let request = request.clone();
-        self.read("look what happened lately", move |conn| {
+        self.read("list recent moves", move |conn| {
             in_run(conn, &request.world, Vec::new, |conn, _, run| {
                 past::lately(conn, run, &request)
             })

@@ -143,7 +143,7 @@ impl AccountStore for PostgresStore {
         network: Option<&KeyDigest>,
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        self.with_connection("can't keep a signing in", |mut connection| async move {
+        self.with_connection("can't record a sign-in", |mut connection| async move {
             connection.run(query!(SIGNED_IN_SQL, id, now)).await?;
             if let Some(network) = network {
                 let know = query!(KNOW_NETWORK_SQL, id, network, now);

@@ -123,7 +123,7 @@ impl AccountStore for SqliteStore {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         let network = network.map(|network| network.0);
-        self.write("keep a signing in", move |tx| {
+        self.write("record a sign-in", move |tx| {
             tx.run(SIGNED_IN, params![id, now])?;
             if let Some(network) = network {
                 tx.run(KNOW_NETWORK, params![id, network, now])?;
