@@ -5,6 +5,7 @@
 //! recalls of lines it said, heard or overheard. There is no queue: if every slot is taken, the caller gets a busy
 //! error.
 
+use crate::step::speak::unknown_dialect;
 use crate::step::{StepRunner, WorldRuntime};
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -92,9 +93,8 @@ impl CompletionService {
             || CompletionError::UnknownCharacter(asked.world.clone(), asked.character.clone());
         let runtime = self.runner.runtime(&asked.world).ok_or_else(unknown)?;
         let me = runtime.engine.world().character(&asked.character).cloned();
-        Ok(self
-            .prepare_for(runtime, &me.ok_or_else(unknown)?, asked)
-            .await?)
+        let me = me.ok_or_else(unknown)?;
+        Ok(self.prepare_for(runtime, &me, asked).await?)
     }
 
     /// The same, for a character whose name may differ from the one in the world.
@@ -230,12 +230,8 @@ async fn speak(
     pieces: Option<mpsc::Sender<String>>,
 ) -> Result<Utterance, PortError> {
     let name = &prompt.speaker.dialect;
-    let Some(dialect) = runtime.dialects.get(name) else {
-        return Err(PortError::terminal(
-            "dialect",
-            format!("'{name}' is not there"),
-        ));
-    };
+    let dialect = runtime.dialects.get(name);
+    let dialect = dialect.ok_or_else(|| unknown_dialect(name))?;
     match pieces {
         Some(pieces) => dialect.speak_in_pieces(prompt, &pieces).await,
         None => dialect.speak(prompt).await,
@@ -455,7 +451,7 @@ impl<'a> CompletionContext<'a> {
 
 /// The same id for every request of one chat, so that a card's per-conversation picks stay stable.
 fn conversation_id(asked: &CompletionRequest, person: &str) -> ConversationId {
-    let (world, character): (&Slug, &Slug) = (&asked.world, &asked.character);
+    let (world, character) = (&asked.world, &asked.character);
     let first = asked.lines.first().map_or("", |line| line.text.as_str());
     ConversationId::derive(
         Uuid::nil(),

@@ -101,16 +101,9 @@ impl StepRunner {
         let mut batch = Vec::with_capacity(prepared.len() + 1);
         let mut ends = Vec::with_capacity(prepared.len());
         let first = prepared.first().map(|first| first.trace);
-        for PreparedStep {
-            effects,
-            becomes,
-            world,
-            spans,
-            ..
-        } in prepared
-        {
-            batch.push(effects);
-            ends.push((becomes, world, spans));
+        for step in prepared {
+            batch.push(step.effects);
+            ends.push((step.becomes, step.world, step.spans));
         }
         let begun = trace::tracer().map(|_| (self.clock.now(), Instant::now()));
         let outcomes = self.write(&mut batch, first).await;
@@ -222,14 +215,8 @@ fn step_of(effects: Effects, becomes: PendingResult, outcome: &CommitOutcome) ->
         (CommitOutcome::Stale, _) => StepResult::Nothing,
         (CommitOutcome::Applied, PendingResult::Parked) => StepResult::Parked,
         (CommitOutcome::Applied, PendingResult::Waits(row)) => StepResult::Waits(row),
-        (
-            CommitOutcome::Applied,
-            PendingResult::Step | PendingResult::Arrived(_) | PendingResult::Decided(_),
-        ) if effects.messages.is_empty() && effects.sends.is_empty() => StepResult::Nothing,
-        (
-            CommitOutcome::Applied,
-            PendingResult::Step | PendingResult::Arrived(_) | PendingResult::Decided(_),
-        ) => StepResult::Done(effects.sends),
+        _ if effects.messages.is_empty() && effects.sends.is_empty() => StepResult::Nothing,
+        _ => StepResult::Done(effects.sends),
     }
 }
 

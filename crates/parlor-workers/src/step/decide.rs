@@ -3,8 +3,8 @@
 use super::spans::StepSpans;
 use super::timing::BatchTimer;
 use super::{
-    DecidedStep, DeferredStep, DeferredWork, Progress, StepResult, StepRunner, SuppliedWords,
-    refuse, speak,
+    DecidedStep, DeferredWork, Progress, StepResult, StepRunner, SuppliedWords, defer, refuse,
+    speak,
 };
 use parlor_engine::{Decision, Scene};
 use parlor_model::Envelope;
@@ -97,9 +97,7 @@ impl StepRunner {
             timer,
         };
         if is_slow {
-            return Break(Progress::Slow(Box::new(DeferredStep(DeferredWork::Lines(
-                lines,
-            )))));
+            return Break(defer(DeferredWork::Lines(lines)));
         }
         Continue(lines)
     }

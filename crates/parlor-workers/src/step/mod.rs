@@ -218,6 +218,11 @@ enum Progress {
     Slow(Box<DeferredStep>),
 }
 
+/// Leaves the slow part of a step to the caller.
+fn defer(work: DeferredWork) -> Progress {
+    Progress::Slow(Box::new(DeferredStep(work)))
+}
+
 /// Ends the step of an event that can never be handled.
 fn refuse(reason: String) -> Progress {
     Progress::Over(StepResult::Refused(reason))
@@ -237,17 +242,11 @@ impl StepRunner {
             .iter()
             .map(|runtime| runtime.engine.world().clone())
             .collect();
+        let names = worlds.iter().map(|world| world.name.clone());
+        let running = runtimes.into_iter().map(RunningWorld::new).map(RwLock::new);
         Self {
+            runtimes: names.zip(running).collect(),
             worlds: worlds.into(),
-            runtimes: runtimes
-                .into_iter()
-                .map(|p| {
-                    (
-                        p.engine.world().name.clone(),
-                        RwLock::new(RunningWorld::new(p)),
-                    )
-                })
-                .collect(),
             decision_models: OnceLock::new(),
             reservations: reservations::Reservations::default(),
             leaving: reservations::Reservations::default(),
@@ -390,8 +389,7 @@ impl StepRunner {
     /// Runs a batch of events through the step and returns their results in order. Waits for the store as long as it
     /// takes, so an outage never loses an event.
     pub async fn perform(&self, events: &[Arc<Envelope>]) -> Vec<StepResult> {
-        let mut steps = Vec::new();
-        steps.resize_with(events.len(), || StepResult::Nothing);
+        let mut steps = vec![StepResult::Nothing; events.len()];
         let mut taken: Vec<_> = self.take(events, 1).await.into_iter().enumerate().collect();
         while !taken.is_empty() {
             let (mut places, mut slow) = (Vec::new(), Vec::new());
@@ -492,12 +490,11 @@ impl StepRunner {
         let record = records.into_iter().next().flatten();
         let given = Some(SuppliedWords { text, last });
         let mut decided = DecidedBatch::with_capacity(1);
-        decided.push(
-            match self.decide(event, record, &batch_timer, given).await {
-                Continue(lines) => Progress::Commit(self.settle(self.find_words(lines).await)),
-                Break(over) => over,
-            },
-        );
+        let progress = match self.decide(event, record, &batch_timer, given).await {
+            Continue(lines) => Progress::Commit(self.settle(self.find_words(lines).await)),
+            Break(over) => over,
+        };
+        decided.push(progress);
         match self.commit(decided).await.pop() {
             Some(BatchItem::Over(step)) => step,
             Some(BatchItem::Slow(_)) | None => StepResult::Nothing,

@@ -5,6 +5,7 @@ use parlor_engine::{Engine, Scene};
 use parlor_model::{Effects, Envelope, OutboxRow};
 use parlor_ports::{PortError, metric};
 use std::sync::Arc;
+use std::time::Duration;
 
 impl StepRunner {
     /// A step that only clears the event's outbox row.
@@ -24,12 +25,7 @@ impl StepRunner {
 
     /// Puts the event back into the outbox; a relay finds it there once the world resumes.
     pub(crate) fn park(&self, delivered: &Arc<Envelope>, inbox: String) -> PreparedStep {
-        let row = OutboxRow {
-            inbox,
-            envelope: Arc::new(delivered.again(delivered.tries())),
-            due_at: self.clock.now(),
-            parked: true,
-        };
+        let row = self.parked_row(delivered, inbox, delivered.tries(), Duration::ZERO);
         self.put_back(delivered, row, PendingResult::Parked)
     }
 
@@ -53,13 +49,8 @@ impl StepRunner {
             tracing::debug!(character = %scene.me.slug, %event, %conversation, %trace_id, tries,
                 %error, "still no words found");
         }
-        let row = OutboxRow {
-            inbox: engine.world().inbox_in(&scene.conversation, &scene.me),
-            envelope: Arc::new(delivered.again(tries.saturating_add(1))),
-            due_at: self.clock.now() + wait,
-            parked: true,
-        };
-        self.put_back(delivered, row.clone(), PendingResult::Waits(row))
+        let inbox = engine.world().inbox_in(&scene.conversation, &scene.me);
+        self.retry_later(delivered, inbox, tries.saturating_add(1), wait)
     }
 
     /// Puts a session's event back into the outbox, to retry when words may be available.
@@ -80,13 +71,34 @@ impl StepRunner {
             let character = &delivered.recipient;
             tracing::warn!(%character, %event, %error, "no words found yet; the line waits");
         }
-        let row = OutboxRow {
+        self.retry_later(delivered, inbox, tries.saturating_add(1), wait)
+    }
+
+    /// Puts the event back into the outbox, to be redelivered after `wait` with `tries` failed attempts.
+    pub(super) fn retry_later(
+        &self,
+        delivered: &Arc<Envelope>,
+        inbox: String,
+        tries: u32,
+        wait: Duration,
+    ) -> PreparedStep {
+        let row = self.parked_row(delivered, inbox, tries, wait);
+        self.put_back(delivered, row.clone(), PendingResult::Waits(row))
+    }
+
+    fn parked_row(
+        &self,
+        delivered: &Arc<Envelope>,
+        inbox: String,
+        tries: u32,
+        wait: Duration,
+    ) -> OutboxRow {
+        OutboxRow {
             inbox,
-            envelope: Arc::new(delivered.again(tries.saturating_add(1))),
+            envelope: Arc::new(delivered.again(tries)),
             due_at: self.clock.now() + wait,
             parked: true,
-        };
-        self.put_back(delivered, row.clone(), PendingResult::Waits(row))
+        }
     }
 
     /// A step that only sends `row`.
@@ -94,7 +106,7 @@ impl StepRunner {
         self.put_back(delivered, row, PendingResult::Step)
     }
 
-    pub(super) fn put_back(
+    fn put_back(
         &self,
         delivered: &Envelope,
         row: OutboxRow,

@@ -31,30 +31,24 @@ impl StepRunner {
 
     /// Turns a spoken plan into effects. If no words were available, the event is retried later.
     pub(super) fn settle(&self, step: SpokenStep) -> PreparedStep {
-        let SpokenStep {
-            lines,
-            spoken,
-            latency,
-            spans,
-        } = step;
         let DecidedStep {
             delivered,
             running,
             scene,
             plan,
             ..
-        } = lines;
+        } = step.lines;
         let engine = &running.runtime.engine;
-        let spoken = match spoken {
+        let spoken = match step.spoken {
             Ok(spoken) => spoken,
             Err(error) => {
                 let waits = self.wait(engine, &delivered, &scene, &error);
-                return waits.tracked(spans);
+                return waits.tracked(step.spans);
             }
         };
         let mut effects = engine.settle(&scene, plan, spoken, self.clock.now());
         for said in &mut effects.messages {
-            said.latency = Some(latency);
+            said.latency = Some(step.latency);
         }
         if self.clears_own_row {
             effects.clears.push(delivered.id);
@@ -64,7 +58,7 @@ impl StepRunner {
             becomes: PendingResult::Step,
             world: Some(engine.world().clone()),
             trace: delivered.traceparent.trace,
-            spans,
+            spans: step.spans,
         }
     }
 }

@@ -23,7 +23,7 @@ const WAIT_LONGEST: Duration = Duration::from_secs(60);
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
 
 /// What a character says when both its dialect and its fallback failed, so that the conversation continues.
-const SPEECHLESS: &str = "…";
+pub(crate) const SPEECHLESS: &str = "…";
 
 /// True when one of the plan's lines needs a dialect that is slow.
 pub(crate) fn is_slow(dialects: &Dialects, plan: &Plan) -> bool {
@@ -103,9 +103,7 @@ impl LineSpans {
             .with("parlor.character", prompt.speaker.slug.as_str())
             .with("parlor.dialect", prompt.speaker.dialect.as_str());
         match &spoken {
-            Ok(said) => {
-                span = span.with("parlor.fallback", said.fallback);
-            }
+            Ok(said) => span = span.with("parlor.fallback", said.fallback),
             Err(error) => span = span.failed_with(error),
         }
         self.spans.lock().push(span);
@@ -128,10 +126,7 @@ async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Sp
     let dialect = &prompt.speaker.dialect;
     let spoken = match running.runtime.dialects.get(dialect) {
         Some(dialect) => dialect.speak(prompt).await,
-        None => Err(PortError::terminal(
-            "dialect",
-            format!("'{dialect}' is not there"),
-        )),
+        None => Err(unknown_dialect(dialect)),
     };
     running.meters.count(dialect, &spoken, started.elapsed());
     match spoken {
@@ -150,6 +145,10 @@ async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Sp
             })
         }
     }
+}
+
+pub(crate) fn unknown_dialect(name: &str) -> PortError {
+    PortError::terminal("dialect", format!("'{name}' is not there"))
 }
 
 /// Counts the lines of each dialect of a world. The metric handles are looked up once: under load a lookup would
@@ -221,10 +220,7 @@ pub(crate) fn wait(
         .roll(&format!("wait {tries}"))
         .unit();
     let own = ceiling / 2 + (ceiling / 2).mul_f64(share);
-    match retry_after {
-        Some(retry_after) => retry_after.min(RETRY_AFTER_MAX) + own,
-        None => own,
-    }
+    retry_after.unwrap_or_default().min(RETRY_AFTER_MAX) + own
 }
 
 #[cfg(test)]

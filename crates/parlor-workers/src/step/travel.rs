@@ -5,17 +5,15 @@ use super::place_cache::{Arrival, CachedPlace};
 use super::reservations::{PlaceKey, Reservation};
 use super::spans::StepSpans;
 use super::{
-    BatchItem, DeferredStep, DeferredWork, PendingResult, PreparedStep, Progress, RunningWorld,
-    StepResult, StepRunner, refuse,
+    BatchItem, DeferredWork, PendingResult, PreparedStep, Progress, RunningWorld, StepResult,
+    StepRunner, defer, refuse,
 };
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, Departure, Onward, Stop, TravelChoice, TravelQuestion};
 use parlor_model::travel::PlaceRecord;
 use parlor_model::world::{Pace, Place};
-use parlor_model::{
-    Dice, Effects, Envelope, EventId, Incident, Move, MovedBy, OutboxRow, Prompt, World,
-};
+use parlor_model::{Dice, Effects, Envelope, EventId, Incident, Move, MovedBy, Prompt, World};
 use parlor_ports::decision::{DecisionModel, DecisionRequest};
 use parlor_ports::dialect::Dialect;
 use parlor_ports::metric;
@@ -223,12 +221,8 @@ impl StepRunner {
         let is_enough = looks == 1 && self.decision_model(&place_key.0).is_none();
         if let Some(incoming) = is_enough.then(from_moves).flatten() {
             if !cached.is_known(now) {
-                let record = self
-                    .places(place_key, &[None])
-                    .await
-                    .pop()
-                    .unwrap_or_default();
-                cached.see(place_key, record, &self.leaving, now);
+                let record = self.places(place_key, &[None]).await.pop();
+                cached.see(place_key, record.unwrap_or_default(), &self.leaving, now);
             }
             if cached.is_known(now) {
                 return (incoming, false);
@@ -330,27 +324,29 @@ impl StepRunner {
                 record: &free,
                 ..stop
             };
-            return Progress::Slow(Box::new(DeferredStep(DeferredWork::Arrival(
-                PendingDecision {
-                    arrival: ArrivalStep {
-                        _offer: Some(Arc::new(offer)),
-                        ..arrival
-                    },
-                    asked: travel::question_of(&stop, travel),
-                    past: PastRequest {
-                        world: world.name.clone(),
-                        place: place.slug.clone(),
-                        people: free.here.iter().map(|here| here.slug.clone()).collect(),
-                        limit: world.memory.window.min(REMEMBERED_MAX),
-                    },
-                    decision_model: decision_model.clone(),
+            let pending = PendingDecision {
+                arrival: ArrivalStep {
+                    _offer: Some(Arc::new(offer)),
+                    ..arrival
                 },
-            ))));
+                asked: travel::question_of(&stop, travel),
+                past: PastRequest {
+                    world: world.name.clone(),
+                    place: place.slug.clone(),
+                    people: free.here.iter().map(|here| here.slug.clone()).collect(),
+                    limit: world.memory.window.min(REMEMBERED_MAX),
+                },
+                decision_model: decision_model.clone(),
+            };
+            return defer(DeferredWork::Arrival(pending));
         }
-        let onward = match departure {
-            None => None,
-            Some(departure) => {
-                Some(onward(&running, &stop, travel, chosen, departure, &mut arrival).await)
+        let onward = match (departure, chosen) {
+            (None, _) => None,
+            // The model's choice wins over the rules, if any of it still applies.
+            (Some(_), Some((departure, incident))) => Some((departure, incident, MovedBy::Model)),
+            (Some(departure), None) => {
+                let incident = narrate(&running, &stop, travel, &departure, &mut arrival).await;
+                Some((departure, incident, MovedBy::Script))
             }
         };
         let pace = record.pace.map_or(engine.pace(), Pace::duration);
@@ -414,9 +410,6 @@ impl StepRunner {
         prepared: Vec<PreparedStep>,
         is_last: bool,
     ) -> Vec<Option<StepResult>> {
-        if prepared.is_empty() {
-            return Vec::new();
-        }
         let arrivals: Vec<Option<ArrivalStep>> = prepared
             .iter()
             .map(|step| match &step.becomes {
@@ -463,31 +456,10 @@ impl StepRunner {
         wait: Duration,
     ) -> PreparedStep {
         let delivered = &arrival.delivered;
-        let row = OutboxRow {
-            inbox: world.inbox_of_place(place),
-            envelope: Arc::new(delivered.again(delivered.tries())),
-            due_at: self.clock.now() + wait,
-            parked: true,
-        };
-        let prepared = self.put_back(delivered, row.clone(), PendingResult::Waits(row));
+        let inbox = world.inbox_of_place(place);
+        let prepared = self.retry_later(delivered, inbox, delivered.tries(), wait);
         prepared.tracked(arrival.spans)
     }
-}
-
-/// Who leaves and what happens: the model's choice if any of it still applies, otherwise the rules'.
-async fn onward(
-    running: &RunningWorld,
-    stop: &Stop<'_>,
-    travel: &Travel,
-    chosen: Option<(Departure, Incident)>,
-    departure: Departure,
-    arrival: &mut ArrivalStep,
-) -> (Departure, Incident, MovedBy) {
-    if let Some((departure, incident)) = chosen {
-        return (departure, incident, MovedBy::Model);
-    }
-    let incident = narrate(running, stop, travel, &departure, arrival).await;
-    (departure, incident, MovedBy::Script)
 }
 
 /// What happens, in the words of the place's dialect.

@@ -8,6 +8,7 @@ use crate::chat::completion::{CompletionService, PreparedAnswer, chat_model};
 use crate::chat::parts::ChatParts;
 use crate::step::PreparedStep;
 use crate::step::spans::StepSpans;
+use crate::step::speak::SPEECHLESS;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
     AnswerState, AnswerTask, ChatTask, Envelope, EventBody, EventId, MessageId, OutboxRow, Purpose,
@@ -21,9 +22,6 @@ use parlor_ports::dialect::Utterance;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::{Mutex, Semaphore};
-
-/// What a character says when both its dialect and its fallback fail, so that the chat continues.
-const SPEECHLESS: &str = "…";
 
 /// How long the pause state is cached, so that the store is not asked for every line under load.
 const PAUSE_KNOWN_FOR: Duration = Duration::from_millis(50);
