@@ -85,16 +85,14 @@ impl Relay {
             shared: shared.clone(),
             later: sender,
         };
-        (
-            Self {
-                shared,
-                later,
-                options,
-                started,
-                searched: DateTime::UNIX_EPOCH,
-            },
-            handle,
-        )
+        let relay = Self {
+            shared,
+            later,
+            options,
+            started,
+            searched: DateTime::UNIX_EPOCH,
+        };
+        (relay, handle)
     }
 
     /// Runs until cancelled. Rows still waiting in memory are also in the table, for the next relay.
@@ -237,9 +235,7 @@ impl RelayHandle {
             let _ = self.later.send(later).await;
         }
     }
-}
 
-impl RelayHandle {
     /// Runs `write` and sends the rows if it wrote them, even if the caller is cancelled first: with a non-durable
     /// bus, a row that is on disk but unsent would wait for the next start. Returns true if the rows were written;
     /// does not wait for the bus.

@@ -6,7 +6,7 @@ use super::pace::{APART, GATHER};
 use super::parts::ChatParts;
 use super::writer::{keep, pass_on};
 use crate::step::spans::{CommitTiming, StepSpans};
-use crate::worker::character::{Concurrency, Lane};
+use crate::worker::character::{Concurrency, Lane, envelope_of};
 use futures::FutureExt;
 use parlor_model::{AnswerTask, ConversationId, EventBody, LineEdit, Slug, SpeakerRole};
 use parlor_ports::bus::{Bus, Delivery, SubscribeOptions, Subscription, Verdict};
@@ -268,17 +268,7 @@ async fn tell(parts: ChatParts, mut untold: mpsc::Receiver<Stored>) {
 
 /// Extracts a delivery's line, and its task if it rewrites an existing line. Otherwise returns the reason.
 fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerTask>), String> {
-    let envelope = delivery
-        .content
-        .as_ref()
-        .map_err(|foreign| foreign.reason.clone())?;
-    if envelope.world != *world {
-        return Err(format!(
-            "it belongs to the world '{}', not '{world}'",
-            envelope.world
-        ));
-    }
-    let event = envelope.event();
+    let event = envelope_of(world, delivery)?.event();
     match &event.body {
         EventBody::Answered(answer) => Ok((
             NewLine {

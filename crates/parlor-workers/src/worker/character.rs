@@ -5,7 +5,7 @@ use crate::relay::RelayHandle;
 use crate::step::{BatchItem, DeferredStep, PreparedStep, StepResult, StepRunner};
 use crate::worker::slow::SlowPath;
 use parlor_model::world::InboxKind;
-use parlor_model::{Envelope, EventId, World};
+use parlor_model::{Envelope, EventId, Slug, World};
 use parlor_ports::bus::{Bus, Delivery, Settler, SubscribeOptions, Subscription, Verdict};
 use parlor_ports::{PortError, PortResult, metric};
 use std::sync::Arc;
@@ -175,16 +175,13 @@ impl CharacterRole {
             None => self.subscribe().await?,
         };
         let (handling, load, slow_max) = (self.options.handling, self.load(), self.slow_max());
-        let lane = Lane::new(
-            self.options.world.clone(),
-            self.runner,
-            self.relay,
-            subscription.settler(),
-        );
         let lane = Lane {
+            world: self.options.world.clone(),
+            runner: self.runner,
+            relay: self.relay,
+            settler: subscription.settler(),
             handling,
             chain: load.chain,
-            ..lane
         };
         let batch_max = load.batch_max.max(1);
         let (slow, spoken) = SlowPath::new(lane.runner.clone(), slow_max.into(), batch_max);
@@ -438,18 +435,24 @@ fn is_for_nobody(world: &World, delivery: &Delivery) -> bool {
     })
 }
 
+/// The envelope in a delivery, or the reason it is not an event of this world.
+pub(crate) fn envelope_of<'a>(
+    world: &Slug,
+    delivery: &'a Delivery,
+) -> Result<&'a Arc<Envelope>, String> {
+    match &delivery.content {
+        Ok(envelope) if envelope.world == *world => Ok(envelope),
+        Ok(envelope) => Err(format!(
+            "it belongs to the world '{}', not '{world}'",
+            envelope.world
+        )),
+        Err(foreign) => Err(foreign.reason.clone()),
+    }
+}
+
 /// The event in a delivery, or the reason it is invalid for this inbox.
 fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String> {
-    let envelope = delivery
-        .content
-        .as_ref()
-        .map_err(|foreign| foreign.reason.clone())?;
-    if envelope.world != world.name {
-        return Err(format!(
-            "it belongs to the world '{}', not '{}'",
-            envelope.world, world.name
-        ));
-    }
+    let envelope = envelope_of(&world.name, delivery)?;
     if envelope.arriving().is_some() {
         return arrival_of(world, delivery, envelope);
     }

@@ -20,12 +20,27 @@ const GRACE: Duration = Duration::from_secs(3);
 
 /// Starts slow lines. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct SlowPath {
+pub(crate) struct SlowPath<Queue = mpsc::Sender<(Delivery, PreparedStep)>> {
     runner: Arc<StepRunner>,
     speaking: Arc<Semaphore>,
-    spoken: mpsc::Sender<(Delivery, PreparedStep)>,
+    spoken: Queue,
     tasks: TaskTracker,
     give_up: CancellationToken,
+}
+
+/// A weak handle to the path, held by the writer so that it does not keep itself alive.
+pub(crate) type WeakSlowPath = SlowPath<mpsc::WeakSender<(Delivery, PreparedStep)>>;
+
+impl<Queue> SlowPath<Queue> {
+    fn with_queue<Other>(&self, spoken: Other) -> SlowPath<Other> {
+        SlowPath {
+            runner: self.runner.clone(),
+            speaking: self.speaking.clone(),
+            spoken,
+            tasks: self.tasks.clone(),
+            give_up: self.give_up.clone(),
+        }
+    }
 }
 
 impl SlowPath {
@@ -49,13 +64,7 @@ impl SlowPath {
 
     /// A handle that does not keep the queue of spoken steps open.
     pub(crate) fn downgrade(&self) -> WeakSlowPath {
-        WeakSlowPath {
-            runner: self.runner.clone(),
-            speaking: self.speaking.clone(),
-            spoken: self.spoken.downgrade(),
-            tasks: self.tasks.clone(),
-            give_up: self.give_up.clone(),
-        }
+        self.with_queue(self.spoken.downgrade())
     }
 
     /// Speaks a line on its own task, then has it written and its delivery settled.
@@ -99,28 +108,13 @@ impl SlowPath {
     }
 }
 
-/// A weak handle to the path, held by the writer so that it does not keep itself alive.
-pub(crate) struct WeakSlowPath {
-    runner: Arc<StepRunner>,
-    speaking: Arc<Semaphore>,
-    spoken: mpsc::WeakSender<(Delivery, PreparedStep)>,
-    tasks: TaskTracker,
-    give_up: CancellationToken,
-}
-
 impl WeakSlowPath {
     /// The path, or `None` once it is shutting down.
     pub(crate) fn upgrade(&self) -> Option<SlowPath> {
         if self.tasks.is_closed() {
             return None;
         }
-        Some(SlowPath {
-            runner: self.runner.clone(),
-            speaking: self.speaking.clone(),
-            spoken: self.spoken.upgrade()?,
-            tasks: self.tasks.clone(),
-            give_up: self.give_up.clone(),
-        })
+        Some(self.with_queue(self.spoken.upgrade()?))
     }
 }
 
