@@ -12,7 +12,8 @@ use crate::ids::Ids;
 use crate::limits::{ChatLimits, RequestLimits};
 use crate::problem::Problem;
 use axum::Router;
-use axum::extract::ws::{WebSocket, WebSocketUpgrade};
+use axum::extract::ws::rejection::WebSocketUpgradeRejection;
+use axum::extract::ws::{Utf8Bytes, WebSocket, WebSocketUpgrade};
 use axum::extract::{FromRef, State};
 use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
@@ -50,41 +51,33 @@ pub struct ChatEndpoint {
 }
 
 impl FromRef<ChatEndpoint> for RequestLimits {
-    fn from_ref(chat_endpoint: &ChatEndpoint) -> Self {
+    fn from_ref(endpoint: &ChatEndpoint) -> Self {
         Self {
-            body_bytes_max: handshake::frame_bytes_max(chat_endpoint.text_bytes_max),
+            body_bytes_max: handshake::frame_bytes_max(endpoint.text_bytes_max),
             ..Self::default()
         }
     }
 }
 
 impl FromRef<ChatEndpoint> for Auth {
-    fn from_ref(chat_endpoint: &ChatEndpoint) -> Self {
-        chat_endpoint.auth.clone()
+    fn from_ref(endpoint: &ChatEndpoint) -> Self {
+        endpoint.auth.clone()
     }
 }
 
 /// `GET /ws/{character}`, without the gateway's middleware.
-pub(crate) fn router(chat_endpoint: ChatEndpoint) -> Router {
-    Router::new()
-        .route(ROUTE, get(enter))
-        .with_state(chat_endpoint)
+pub(crate) fn router(endpoint: ChatEndpoint) -> Router {
+    Router::new().route(ROUTE, get(enter)).with_state(endpoint)
 }
 
 /// The query parameters.
 #[derive(Debug, Default, Deserialize)]
 struct ChatQuery {
-    #[serde(default)]
     token: Option<String>,
-    #[serde(default)]
     session: Option<String>,
-    #[serde(default)]
     after: Option<String>,
-    #[serde(default)]
     stream: Option<String>,
-    #[serde(default)]
     world: Option<String>,
-    #[serde(default)]
     frames: Option<u32>,
 }
 
@@ -95,32 +88,23 @@ impl ChatQuery {
 }
 
 async fn enter(
-    State(chat_endpoint): State<ChatEndpoint>,
+    State(endpoint): State<ChatEndpoint>,
     Path(character): Path<String>,
     Query(asked): Query<ChatQuery>,
     method: Method,
     headers: HeaderMap,
-    upgrade: Result<WebSocketUpgrade, axum::extract::ws::rejection::WebSocketUpgradeRejection>,
+    upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Response {
     let Ok(upgrade) = upgrade else {
         return Problem::websocket_required().into_response();
     };
-    let person = handshake::person(
-        &chat_endpoint.auth,
-        ROUTE,
-        (&method, &headers),
-        asked.token.as_deref(),
-    )
-    .await;
-    let upgrade = handshake::bounded(upgrade, chat_endpoint.text_bytes_max);
+    let token = asked.token.as_deref();
+    let person = handshake::person(&endpoint.auth, ROUTE, (&method, &headers), token).await;
+    let upgrade = handshake::bounded(upgrade, endpoint.text_bytes_max);
     upgrade.on_upgrade(move |socket| async move {
         match person {
-            Ok(person) => {
-                chat_endpoint
-                    .welcome(socket, person, &character, asked)
-                    .await
-            }
-            Err(end) => close(socket, end, chat_endpoint.limits.send_time_max).await,
+            Ok(person) => endpoint.welcome(socket, person, &character, asked).await,
+            Err(end) => close(socket, end, endpoint.limits.send_time_max).await,
         }
     })
 }
@@ -137,41 +121,40 @@ impl ChatEndpoint {
             let (joined, greeting) = joining.await?;
             Ok((viewer, visitor, joined, greeting))
         };
-        match joined.await {
-            Ok((viewer, visitor, joined, greeting)) => {
-                let world = self.worlds.get(&joined.session.world);
-                let (worlds, session) = (self.worlds, joined.session.clone());
-                // If the character has left the cast, the chat service reports that itself.
-                let may_meet = move || {
-                    let world = worlds.get(&session.world);
-                    world.is_none_or(|world| {
-                        let me = world.character(&session.character);
-                        me.is_none_or(|me| viewer.may_see(me))
-                    })
-                };
-                let session = joined.session.id;
-                if access_log::may_log() {
-                    let character = &joined.session.character;
-                    tracing::info!(%session, character.slug = %character, "somebody sits down");
-                }
-                let line = Connection {
-                    chat: self.chat,
-                    visitor,
-                    signed_in,
-                    may_meet: Box::new(may_meet),
-                    limits: self.limits,
-                    text_bytes_max: self.text_bytes_max,
-                    ids: self.ids,
-                    crisis: world.and_then(|world| world.crisis.clone()),
-                    has_commands: asked.has_commands(),
-                    shutdown: self.shutdown,
-                };
-                line.serve(socket, joined, greeting).await;
-                if access_log::may_log() {
-                    tracing::info!(%session, "somebody has left");
-                }
-            }
-            Err(end) => close(socket, end, send_time_max).await,
+        let (viewer, visitor, joined, greeting) = match joined.await {
+            Ok(joined) => joined,
+            Err(end) => return close(socket, end, send_time_max).await,
+        };
+        let world = self.worlds.get(&joined.session.world);
+        let (worlds, session) = (self.worlds, joined.session.clone());
+        // If the character has left the cast, the chat service reports that itself.
+        let may_meet = move || {
+            let world = worlds.get(&session.world);
+            world.is_none_or(|world| {
+                let me = world.character(&session.character);
+                me.is_none_or(|me| viewer.may_see(me))
+            })
+        };
+        let session = joined.session.id;
+        if access_log::may_log() {
+            let character = &joined.session.character;
+            tracing::info!(%session, character.slug = %character, "somebody sits down");
+        }
+        let line = Connection {
+            chat: self.chat,
+            visitor,
+            signed_in,
+            may_meet: Box::new(may_meet),
+            limits: self.limits,
+            text_bytes_max: self.text_bytes_max,
+            ids: self.ids,
+            crisis: world.and_then(|world| world.crisis.clone()),
+            has_commands: asked.has_commands(),
+            shutdown: self.shutdown,
+        };
+        line.serve(socket, joined, greeting).await;
+        if access_log::may_log() {
+            tracing::info!(%session, "somebody has left");
         }
     }
 
@@ -205,7 +188,7 @@ impl ChatEndpoint {
         visitor: Visitor,
         character: &str,
         asked: &ChatQuery,
-    ) -> Result<(JoinResult, axum::extract::ws::Utf8Bytes), CloseReason> {
+    ) -> Result<(JoinResult, Utf8Bytes), CloseReason> {
         let found = self
             .partner(viewer, asked.world.as_deref(), character)
             .await;

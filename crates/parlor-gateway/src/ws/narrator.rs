@@ -33,15 +33,10 @@ impl Narrator {
 
     /// The frames for an update; there may be none.
     pub(crate) fn frames(&mut self, update: &SessionUpdate) -> Vec<Utf8Bytes> {
-        let session_id = self.session;
+        let (session_id, crisis) = (self.session, self.crisis.as_deref());
         let (frame, help) = match update {
             SessionUpdate::Line(line) => {
-                let help = help(
-                    self.crisis.as_deref(),
-                    &mut self.help_shown,
-                    session_id,
-                    line,
-                );
+                let help = help(crisis, &mut self.help_shown, session_id, line);
                 (ServerFrame::line(session_id, line), help)
             }
             SessionUpdate::Typing => (ServerFrame::Typing { session_id }, None),
@@ -55,12 +50,9 @@ impl Narrator {
             ),
             SessionUpdate::Notice(notice) if self.has_notices => {
                 let help = match notice {
-                    SessionNotice::Changed(line) => help(
-                        self.crisis.as_deref(),
-                        &mut HelpShown::default(),
-                        session_id,
-                        line,
-                    ),
+                    SessionNotice::Changed(line) => {
+                        help(crisis, &mut HelpShown::default(), session_id, line)
+                    }
                     _ => None,
                 };
                 (ServerFrame::notice(session_id, notice), help)

@@ -119,7 +119,7 @@ impl EphemeralStore {
         limit: u32,
     ) -> Page<Post> {
         let state = self.state.lock();
-        let limit = usize::try_from(limit).unwrap_or(usize::MAX);
+        let limit = limit as usize;
         let (before, one_more) = (place(after), limit.saturating_add(1));
         let Some(world) = state.find_world(world) else {
             return state.page_of_posts(Vec::new(), limit);
@@ -162,9 +162,7 @@ impl EphemeralStore {
         };
         let posts = state.board.posts.values().rev().filter(wanted);
         let words = posts.map(|post| (post.author.clone(), post.said.message.text.clone()));
-        words
-            .take(usize::try_from(limit).unwrap_or(usize::MAX))
-            .collect()
+        words.take(limit as usize).collect()
     }
 
     /// See [`parlor_ports::feeds::Feeds::like_post`].

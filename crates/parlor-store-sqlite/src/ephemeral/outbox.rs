@@ -94,8 +94,7 @@ impl EphemeralStore {
         limit: u32,
     ) -> Vec<OutboxRow> {
         let mut state = self.state.lock();
-        let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-        let due = state.due(worlds, now, abandoned, limit);
+        let due = state.due(worlds, now, abandoned, limit as usize);
         state.outbox.take(due, now)
     }
 
@@ -132,7 +131,7 @@ impl EphemeralStore {
         let letters = state.outbox.letters.iter().map(|(letter, _)| letter);
         let mut own: Vec<_> = letters.filter(|l| l.world == *world).cloned().collect();
         own.sort_by_key(|letter| letter.at);
-        own.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+        own.truncate(limit as usize);
         own
     }
 

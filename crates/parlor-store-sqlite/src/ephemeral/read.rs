@@ -42,7 +42,7 @@ impl EphemeralStore {
         limit: u32,
     ) -> Page<Conversation> {
         let state = self.state.lock();
-        let limit = usize::try_from(limit).unwrap_or(usize::MAX);
+        let limit = limit as usize;
         let mut page = Page {
             items: Vec::new(),
             next: None,
@@ -96,17 +96,14 @@ impl EphemeralStore {
         let state = self.state.lock();
         let lately = state.lately(world, u64::MAX).take(LATELY as usize);
         let heard = lately.filter(|said| said.audience.iter().any(|ear| ear == name));
-        let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-        heard
-            .take(limit)
-            .map(|said| (*said.message).clone())
-            .collect()
+        let heard = heard.take(limit as usize);
+        heard.map(|said| (*said.message).clone()).collect()
     }
 
     pub(crate) fn changes(&self, after: Cursor, limit: u32) -> Vec<Change> {
         let state = self.state.lock();
         let entries = state.log.after(u64::try_from(after.major).unwrap_or(0));
-        let limit = usize::try_from(limit).unwrap_or(usize::MAX);
+        let limit = limit as usize;
         entries.take(limit).map(|entry| state.told(entry)).collect()
     }
 
@@ -152,11 +149,8 @@ impl EphemeralStore {
             talk.conversation.created_at < before
                 && latest.is_none_or(|said| said.message.created_at < before)
         });
-        let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-        silent
-            .take(limit)
-            .map(|talk| talk.conversation.id)
-            .collect()
+        let ids = silent.map(|talk| talk.conversation.id);
+        ids.take(limit as usize).collect()
     }
 
     /// See [`parlor_ports::inspect::Inspection::inspect`].
@@ -240,7 +234,7 @@ impl EphemeralState {
         let seen = about.map_or(lines.len(), |place| place + 1);
         let heard = lines.range(..seen).rev();
         let heard = heard.filter(|said| said.audience.contains(&request.viewer));
-        let window = usize::try_from(request.window).unwrap_or(usize::MAX);
+        let window = request.window as usize;
         let mut memory: Vec<_> = heard.take(window).cloned().collect();
         memory.reverse();
         Some(Glimpse {
@@ -312,27 +306,19 @@ impl LogEntry {
 }
 
 fn wanted(conversation: &Conversation, filter: &ConversationFilter) -> bool {
-    let is = |wanted: &Option<Slug>| wanted.as_ref().is_none_or(|w| *w == conversation.world);
-    is(&filter.world)
-        && filter
-            .status
-            .is_none_or(|status| status == conversation.status)
+    let (world, among) = (filter.world.as_ref(), filter.among.as_ref());
+    let (status, parent) = (filter.status, filter.parent);
+    let participant = filter.participant.as_ref();
+    world.is_none_or(|world| *world == conversation.world)
+        && status.is_none_or(|status| status == conversation.status)
         && filter.kind.is_none_or(|kind| kind == conversation.kind)
-        && filter
-            .parent
-            .is_none_or(|parent| Some(parent) == conversation.parent_id)
-        && filter
-            .among
-            .as_ref()
-            .is_none_or(|among| among.contains(&conversation.world))
-        && filter
-            .participant
-            .as_ref()
-            .is_none_or(|name| conversation.has(name))
+        && parent.is_none_or(|parent| Some(parent) == conversation.parent_id)
+        && among.is_none_or(|among| among.contains(&conversation.world))
+        && participant.is_none_or(|name| conversation.has(name))
 }
 
 fn page<'a>(lines: impl Iterator<Item = &'a SharedLine>, limit: u32) -> Page<Message> {
-    let limit = usize::try_from(limit).unwrap_or(usize::MAX);
+    let limit = limit as usize;
     let mut lines = lines.peekable();
     let (mut items, mut last) = (Vec::new(), 0);
     while items.len() < limit

@@ -83,11 +83,8 @@ impl DispatcherRole {
         );
         let (stored, untold) = mpsc::channel(UNTOLD_MAX);
         let telling = tokio::spawn(tell(self.parts.clone(), untold));
-        let checking = check_ins::watch(
-            self.parts.clone(),
-            self.options.world.clone(),
-            cancel.clone(),
-        );
+        let (parts, name) = (self.parts.clone(), self.options.world.clone());
+        let checking = check_ins::watch(parts, name, cancel.clone());
         let _checking = AbortOnDropHandle::new(tokio::spawn(checking));
         let mut close = tokio::time::interval(CLOSE_EVERY);
         close.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -133,12 +130,8 @@ impl DispatcherRole {
             AnswerTask::Continue { .. } => LineEdit::Extend(new.text.clone()),
             _ => LineEdit::Add(new.text.clone()),
         };
-        let before = self
-            .parts
-            .runner
-            .store()
-            .session_line(new.session, new.id)
-            .await?;
+        let store = self.parts.runner.store();
+        let before = store.session_line(new.session, new.id).await?;
         if let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
             && let Some(line) = before.edited(&edit)
         {

@@ -19,23 +19,16 @@ pub(crate) async fn admit(
         let account = store.account(guest).await?;
         return account.map(drop).ok_or(ChatError::NoAccount);
     }
-    if !runner
-        .worlds()
-        .get(world)
-        .is_some_and(|world| world.visiting.guests)
-    {
+    let world = runner.worlds().get(world);
+    if !world.is_some_and(|world| world.visiting.guests) {
         return Err(ChatError::AccountRequired);
     }
-    match spending {
-        Some(spending)
-            if !store
-                .spend_as_guest(guest, spending, runner.clock().now())
-                .await? =>
-        {
-            Err(ChatError::GuestLinesSpent)
-        }
-        _ => Ok(()),
-    }
+    let Some(spending) = spending else {
+        return Ok(());
+    };
+    let now = runner.clock().now();
+    let is_allowed = store.spend_as_guest(guest, spending, now).await?;
+    is_allowed.then_some(()).ok_or(ChatError::GuestLinesSpent)
 }
 
 /// Resending a line costs nothing; the same id in another conversation counts as a new line.

@@ -9,6 +9,7 @@ use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{Courier, SessionNotice, SessionPush, SessionSlot, SessionUpdate};
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use uuid::Uuid;
@@ -22,7 +23,7 @@ const EARLY_MAX: usize = 16;
 #[derive(Default)]
 pub struct Hub {
     sessions: Mutex<HashMap<ConversationId, OpenSession>>,
-    last_number: std::sync::atomic::AtomicU64,
+    last_number: AtomicU64,
 }
 
 /// A session that somebody is in.
@@ -63,9 +64,7 @@ impl Hub {
     ) -> (SessionSlot, mpsc::Receiver<SessionUpdate>, bool) {
         let (session, known) = (Arc::new(session.clone()), session.lines);
         let (sender, told) = mpsc::channel(UNREAD_MAX);
-        let number = self
-            .last_number
-            .fetch_add(1, std::sync::atomic::Ordering::Relaxed);
+        let number = self.last_number.fetch_add(1, Ordering::Relaxed);
         if waits {
             let notice = status(AnswerState::Writing);
             sender.try_send(notice).expect("it is new, and has room");
@@ -137,13 +136,9 @@ impl Hub {
     pub fn seats(&self, account: Uuid) -> (usize, usize) {
         let sessions = self.sessions.lock();
         sessions.values().fold((0, 0), |(all, theirs), held| {
-            let seats = held.seats.len();
-            let own = if held.session.owner == account {
-                seats
-            } else {
-                0
-            };
-            (all + seats, theirs + own)
+            let count = held.seats.len();
+            let is_theirs = held.session.owner == account;
+            (all + count, theirs + if is_theirs { count } else { 0 })
         })
     }
 
@@ -211,11 +206,8 @@ impl Hub {
     ) -> Vec<(ConversationId, MessageId, u32)> {
         let (now, mut rewriting) = (Instant::now(), Vec::new());
         for (id, held) in self.sessions.lock().iter_mut() {
-            if held
-                .quiet_since
-                .take_if(|since| now - *since >= slow_after)
-                .is_some()
-            {
+            let is_slow = |since: &mut Instant| now - *since >= slow_after;
+            if held.quiet_since.take_if(is_slow).is_some() {
                 held.tell_all(&status(AnswerState::Slow), |_| true);
             }
             rewriting.extend(held.rewriting.map(|(line, revision)| (*id, line, revision)));

@@ -98,30 +98,17 @@ impl ResponderWorker {
             self.parts.relay.clone(),
             subscription.settler(),
         );
-        let (spoken, written) = mpsc::channel(load.batch_max.max(1));
-        let tells = self
-            .bus
-            .capabilities()
-            .durable
-            .then(|| mpsc::channel(load.batch_max.max(1)));
-        let (told, publisher) = match tells {
-            Some((told, untold)) => {
-                let publish = publish(
-                    lane.clone(),
-                    self.parts.clone(),
-                    untold,
-                    spoken.clone(),
-                    load.batch_max.max(1),
-                );
-                (Some(told), Some(tokio::spawn(publish)))
-            }
-            None => (None, None),
+        let batch_max = load.batch_max.max(1);
+        let (spoken, written) = mpsc::channel(batch_max);
+        let start_publisher = || {
+            let (to_publish, answers) = mpsc::channel(batch_max);
+            let (lane, parts) = (lane.clone(), self.parts.clone());
+            let publish = publish(lane, parts, answers, spoken.clone(), batch_max);
+            (to_publish, tokio::spawn(publish))
         };
-        let writer = tokio::spawn(lane.clone().write_spoken(
-            written,
-            load.batch_max.max(1),
-            |_, _| {},
-        ));
+        let is_durable = self.bus.capabilities().durable;
+        let (to_publish, publisher) = is_durable.then(start_publisher).unzip();
+        let writer = tokio::spawn(lane.clone().write_spoken(written, batch_max, |_, _| {}));
         let responder = Arc::new(Responder {
             world: self.options.world,
             completion: CompletionService::new(self.parts.runner.clone(), usize::MAX),
@@ -147,7 +134,7 @@ impl ResponderWorker {
             tokio::select! {
                 () = cancel.cancelled() => break Ok(()),
                 Some(done) = turns.thinking.join_next_with_id() => turns.next(done).await,
-                deliveries = subscription.next(load.batch_max.max(1)) => match deliveries {
+                deliveries = subscription.next(batch_max) => match deliveries {
                     Ok(deliveries) => turns.take(deliveries).await,
                     Err(_) if cancel.is_cancelled() => break Ok(()),
                     Err(error) => break Err(error),

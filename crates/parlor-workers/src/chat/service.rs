@@ -391,11 +391,8 @@ impl Chat for ChatService {
     async fn step_out(&self, seat: SessionSlot) {
         if self.parts.hub.leave(seat) {
             // Otherwise this process counts as a holder until its lease expires.
-            let _ = self
-                .parts
-                .cache
-                .release(&self.parts.here, seat.session)
-                .await;
+            let release = self.parts.cache.release(&self.parts.here, seat.session);
+            let _ = release.await;
         }
     }
 

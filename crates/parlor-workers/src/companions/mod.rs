@@ -199,14 +199,10 @@ impl Producer {
             version: companions[*place].version,
             difficulty,
         };
-        let talk = match &turn.talk {
-            Ok(_) => Some(self.talk(household, dice, turn)),
-            Err(reason) => {
-                skip(tally, *reason);
-                None
-            }
-        };
-        let talk = talk.flatten();
+        if let Err(reason) = &turn.talk {
+            skip(tally, *reason);
+        }
+        let talk = self.talk(household, dice, turn);
         if let Some(talk) = &talk {
             tally.conversations += 1;
             tally.messages += talk.lines.len() as u64;

@@ -66,7 +66,7 @@ impl Responder {
             Ok(None) => return write_it(runner.done_with(delivered)),
             Err(error) => {
                 let state = state_of(&error);
-                if !history.is_rewritten()
+                if !history.is_rewritten
                     && let Some(wait) = self.despair(delivery, delivered, &error)
                 {
                     self.tell_status(said, state, false).await;
@@ -81,7 +81,7 @@ impl Responder {
             }
         };
         // A line is better left as it is than rewritten by a fallback.
-        let is_void = answer.fallback && history.is_rewritten();
+        let is_void = answer.fallback && history.is_rewritten;
         if let Some(state) = answer
             .trouble
             .or(is_void.then_some(AnswerState::Unavailable))

@@ -31,7 +31,7 @@ pub(super) struct SessionHistory {
     /// The id of the line being written.
     pub(super) answer: MessageId,
     /// True if the line already exists and is being regenerated or continued.
-    rewritten: bool,
+    pub(super) is_rewritten: bool,
     /// How many lines the session had.
     pub(super) seen: u32,
     /// Present if a model answers.
@@ -61,11 +61,6 @@ impl SessionHistory {
             .await
     }
 
-    /// True if the line already exists.
-    pub(super) fn is_rewritten(&self) -> bool {
-        self.rewritten
-    }
-
     fn new(mut lines: Vec<SessionLine>, answer: MessageId, seen: u32) -> Self {
         let is_whole = lines.first().is_none_or(|line| line.order == 1);
         lines.retain(|line| !line.changes.deleted);
@@ -73,7 +68,7 @@ impl SessionHistory {
             lines,
             is_whole,
             answer,
-            rewritten: false,
+            is_rewritten: false,
             seen,
             session: None,
         }
@@ -97,13 +92,8 @@ impl SessionHistory {
         {
             return Ok(Some(Self::new(lines, answer, order)));
         }
-        if parts
-            .runner
-            .store()
-            .session_line(session, answer)
-            .await?
-            .is_some()
-        {
+        let store = parts.runner.store();
+        if store.session_line(session, answer).await?.is_some() {
             return Ok(None);
         }
         let lines = stored(parts, session, order.saturating_sub(window), order).await?;
@@ -145,11 +135,8 @@ impl SessionHistory {
         revision: u32,
         window: Option<u32>,
     ) -> PortResult<Option<Self>> {
-        let line = parts
-            .runner
-            .store()
-            .session_line(said.session_id, said.message_id)
-            .await?;
+        let store = parts.runner.store();
+        let line = store.session_line(said.session_id, said.message_id).await?;
         let Some(line) = line.filter(|line| line.changes.revision == revision) else {
             return Ok(None);
         };
@@ -157,7 +144,7 @@ impl SessionHistory {
         let through = line.order - u32::from(!continues);
         let lines = read(parts, said.session_id, state, through, window).await?;
         Ok(Some(Self {
-            rewritten: true,
+            is_rewritten: true,
             ..Self::new(lines, line.id, state.lines)
         }))
     }
@@ -224,18 +211,13 @@ async fn stored(
     after: u32,
     through: u32,
 ) -> PortResult<Vec<SessionLine>> {
-    let lines = parts
-        .runner
-        .store()
-        .session_lines(session, after, through - after)
-        .await?;
+    let store = parts.runner.store();
+    let lines = store.session_lines(session, after, through - after).await?;
     // Cache them for the next line. An unavailable cache logs its own error.
     let latest = lines[lines.len().saturating_sub(LINES_MAX as usize)..].to_vec();
     if !latest.is_empty() {
-        let _ = parts
-            .cache
-            .add_lines(&BTreeMap::from([(session, latest)]))
-            .await;
+        let latest = BTreeMap::from([(session, latest)]);
+        let _ = parts.cache.add_lines(&latest).await;
     }
     Ok(lines)
 }

@@ -72,7 +72,7 @@ impl<'a> Writing<'a> {
                 let found = self.parts.cache.holders(&[session]).await;
                 holders = Some(found.unwrap_or_default().pop().unwrap_or_default());
             }
-            let push = if self.history.is_rewritten() {
+            let push = if self.history.is_rewritten {
                 SessionPush::Notice(session, SessionNotice::RewritePiece { line, text })
             } else {
                 SessionPush::Piece(session, line, text)
@@ -115,15 +115,11 @@ impl<'a> Writing<'a> {
     async fn is_overtaken(&self, lines: u32) -> bool {
         let is_unseen = || self.shown.lock().is_empty();
         let (session, seen) = (self.said.session_id, self.history.seen);
-        if self.history.is_rewritten() || lines <= seen || !is_unseen() {
+        if self.history.is_rewritten || lines <= seen || !is_unseen() {
             return false;
         }
-        let new = self
-            .parts
-            .runner
-            .store()
-            .session_lines(session, seen, lines - seen)
-            .await;
+        let store = self.parts.runner.store();
+        let new = store.session_lines(session, seen, lines - seen).await;
         new.iter()
             .flatten()
             .any(|line| line.role == SpeakerRole::User)

@@ -36,14 +36,8 @@ impl ChatService {
         }
         if visitor.is_guest() && !matches!(command, SessionCommand::Stop | SessionCommand::Edit(..))
         {
-            let spending = Some(GuestSpending::Answer);
-            guests::admit(
-                &self.parts.runner,
-                visitor.account,
-                &session.world,
-                spending,
-            )
-            .await?;
+            let (runner, spending) = (&self.parts.runner, Some(GuestSpending::Answer));
+            guests::admit(runner, visitor.account, &session.world, spending).await?;
         }
         match command {
             SessionCommand::Regenerate(line) => {
