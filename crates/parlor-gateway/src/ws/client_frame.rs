@@ -5,7 +5,6 @@ use parlor_model::{LineEdit, MessageId};
 use parlor_ports::chat::SessionCommand;
 use serde_json::{Map, Value};
 
-/// A frame that a person sends.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum ClientFrame {
     /// A line. If it has an id, resending it is harmless.

@@ -15,7 +15,6 @@ use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// What a connection needs.
 pub(crate) struct Connection {
     pub(crate) chat: Arc<dyn Chat>,
     pub(crate) visitor: Visitor,

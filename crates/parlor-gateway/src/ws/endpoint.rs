@@ -29,20 +29,16 @@ use tokio_util::sync::CancellationToken;
 
 const ROUTE: &str = "/ws/{character}";
 
-/// What the endpoint needs.
 #[derive(Clone)]
 pub struct ChatEndpoint {
     /// The worlds whose characters people talk with.
     pub worlds: Worlds,
-    /// The chat service.
     pub chat: Arc<dyn Chat>,
     /// Identifies the caller.
     pub auth: Auth,
-    /// The source of the current time.
     pub clock: Arc<dyn Clock>,
     /// Ids of sessions and lines.
     pub ids: Ids,
-    /// Limits on connections.
     pub limits: ChatLimits,
     /// Longest text of a line, in bytes.
     pub text_bytes_max: usize,
@@ -70,7 +66,6 @@ pub(crate) fn router(endpoint: ChatEndpoint) -> Router {
     Router::new().route(ROUTE, get(enter)).with_state(endpoint)
 }
 
-/// The query parameters.
 #[derive(Debug, Default, Deserialize)]
 struct ChatQuery {
     token: Option<String>,

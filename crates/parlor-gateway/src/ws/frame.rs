@@ -11,7 +11,6 @@ use serde::Serialize;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// A frame that the server sends.
 #[derive(Debug, Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub(crate) enum ServerFrame<'a> {
@@ -83,7 +82,6 @@ pub(crate) enum ServerFrame<'a> {
     },
 }
 
-/// A line.
 #[derive(Debug, Serialize)]
 pub(crate) struct LineFrame<'a> {
     role: SpeakerRole,
@@ -151,7 +149,6 @@ impl<'a> ServerFrame<'a> {
         }
     }
 
-    /// The frame for a line.
     pub(crate) fn line(session_id: ConversationId, line: &'a SessionLine) -> Self {
         let said = LineFrame::of(session_id, line);
         match line.role {
@@ -160,7 +157,6 @@ impl<'a> ServerFrame<'a> {
         }
     }
 
-    /// The frame for a notice.
     pub(crate) fn notice(session_id: ConversationId, notice: &'a SessionNotice) -> Self {
         match notice {
             SessionNotice::Changed(line) => Self::Changed(LineFrame::of(session_id, line)),
@@ -220,7 +216,6 @@ impl<'a> ServerFrame<'a> {
         }
     }
 
-    /// Serializes the frame.
     pub(crate) fn text(&self) -> Utf8Bytes {
         let json = serde_json::to_string(self);
         json.expect("a frame has only texts and numbers").into()

@@ -14,7 +14,6 @@ use std::sync::Arc;
 /// Maximum number of posts kept; the oldest are dropped.
 const POSTS_MAX: usize = 100_000;
 
-/// A post.
 struct EphemeralPost {
     said: Arc<SharedLine>,
     world: WorldId,

@@ -17,7 +17,6 @@ pub(super) struct LogEntry {
     pub(super) what: LogEvent,
 }
 
-/// What happened.
 pub(super) enum LogEvent {
     Said(Arc<SharedLine>),
     Other(Box<Happening>),

@@ -35,7 +35,6 @@ pub(super) struct SharedLine {
     pub(super) latency: Option<LatencyBreakdown>,
 }
 
-/// A conversation.
 pub(super) struct EphemeralConversation {
     pub(super) conversation: Arc<Conversation>,
     pub(super) lines: VecDeque<Arc<SharedLine>>,

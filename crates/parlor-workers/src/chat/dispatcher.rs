@@ -27,15 +27,11 @@ const CLOSE_MAX: u32 = 1_000;
 /// Maximum number of stored batches waiting to be delivered to session holders.
 const UNTOLD_MAX: usize = 64;
 
-/// What a dispatcher needs.
 pub struct DispatcherOptions {
-    /// The world.
     pub world: Slug,
-    /// Concurrency limits.
     pub load: Concurrency,
 }
 
-/// The service.
 pub struct DispatcherRole {
     options: DispatcherOptions,
     parts: ChatParts,
@@ -45,7 +41,6 @@ pub struct DispatcherRole {
 type Stored = BTreeMap<ConversationId, Vec<parlor_model::SessionLine>>;
 
 impl DispatcherRole {
-    /// A dispatcher for the answers of the world's characters.
     #[must_use]
     pub fn new(options: DispatcherOptions, parts: ChatParts, bus: Arc<dyn Bus>) -> Self {
         Self {

@@ -322,7 +322,6 @@ impl OpenSession {
 pub struct LocalCourier {
     /// This process.
     pub here: SessionHolder,
-    /// Its hub.
     pub hub: Arc<Hub>,
     /// The courier for other processes; `None` if there are none.
     pub others: Option<Arc<dyn Courier>>,

@@ -16,7 +16,6 @@ const ADVANCES: u64 = 16;
 /// The window in which lines are counted.
 const WINDOW: Duration = Duration::from_secs(60);
 
-/// Counts people's lines.
 pub(crate) struct LineQuota {
     cache: Arc<dyn Cache>,
     per_minute_max: u64,

@@ -37,22 +37,17 @@ const AGAIN_AFTER: Duration = Duration::from_millis(100);
 /// How long an answer in progress may take to finish after the role is asked to stop.
 const GRACE: Duration = Duration::from_secs(3);
 
-/// What a responder needs.
 pub struct ResponderOptions {
-    /// The world.
     pub world: Slug,
-    /// Concurrency limits.
     pub load: Concurrency,
 }
 
-/// The service.
 pub struct ResponderWorker {
     options: ResponderOptions,
     parts: ChatParts,
     bus: Arc<dyn Bus>,
 }
 
-/// The outcome of handling a delivery.
 enum ResponseOutcome {
     /// Send this answer to the dispatcher.
     Tell(OutboxRow),
@@ -63,7 +58,6 @@ enum ResponseOutcome {
 }
 
 impl ResponderWorker {
-    /// A responder for the world's characters.
     #[must_use]
     pub fn new(options: ResponderOptions, parts: ChatParts, bus: Arc<dyn Bus>) -> Self {
         Self {

@@ -70,7 +70,6 @@ impl Default for ChatOptions {
     }
 }
 
-/// The service.
 pub struct ChatService {
     parts: ChatParts,
     quota: LineQuota,

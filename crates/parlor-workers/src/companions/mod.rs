@@ -119,13 +119,11 @@ impl Producer {
         self
     }
 
-    /// The world.
     #[must_use]
     pub fn world(&self) -> &Arc<World> {
         &self.world
     }
 
-    /// The rules.
     #[must_use]
     pub fn generator(&self) -> &Generator {
         &self.generator

@@ -26,21 +26,16 @@ const RUNS_AT_ONCE: usize = 20;
 /// How long a process stays the leader unless it renews its lease.
 const LEASE: TimeDelta = TimeDelta::seconds(15);
 
-/// What the service needs.
 pub struct ScheduleOptions {
     /// When runs begin. With `None`, only the topics are maintained.
     pub schedule: Option<Schedule>,
-    /// The seed of the dice.
     pub seed: u64,
     /// This process.
     pub holder: Uuid,
-    /// The source of topics, if there is one.
     pub source: Option<Arc<dyn TopicSource>>,
-    /// Settings for processing runs.
     pub work: GenerationOptions,
 }
 
-/// The service.
 pub struct ScheduleRole {
     options: ScheduleOptions,
     producer: Arc<Producer>,
@@ -49,7 +44,6 @@ pub struct ScheduleRole {
 }
 
 impl ScheduleRole {
-    /// For a world with companions.
     #[must_use]
     pub fn new(
         options: ScheduleOptions,

@@ -16,7 +16,6 @@ const RETRY_SOURCE: TimeDelta = TimeDelta::minutes(15);
 /// After this long the pool is reread even if it has not been refreshed.
 const KEPT_FOR: TimeDelta = TimeDelta::hours(6);
 
-/// Where topics come from.
 #[async_trait]
 pub trait TopicSource: Send + Sync {
     /// Fetches the current topics.

@@ -21,7 +21,6 @@ impl LocalCast {
         self.0.write().entry(world.clone()).or_default().whole_cast = true;
     }
 
-    /// Adds these characters.
     pub fn add(&self, world: &Slug, characters: &[Slug]) {
         let mut worlds = self.0.write();
         let named = &mut worlds.entry(world.clone()).or_default().named;

@@ -58,9 +58,7 @@ pub type Dialects = foldhash::HashMap<String, Arc<dyn Dialect>>;
 
 /// The rules and dialects of a world.
 pub struct WorldRuntime {
-    /// Its rules.
     pub engine: Engine,
-    /// Its dialects.
     pub dialects: Dialects,
 }
 
@@ -266,7 +264,6 @@ impl StepRunner {
         }
     }
 
-    /// The worlds that run here.
     #[must_use]
     pub fn worlds(&self) -> &Worlds {
         &self.worlds
@@ -313,19 +310,16 @@ impl StepRunner {
         self.down.read().get(world).cloned().unwrap_or_default()
     }
 
-    /// The store.
     #[must_use]
     pub fn store(&self) -> &Arc<dyn Store> {
         &self.store
     }
 
-    /// The clock.
     #[must_use]
     pub fn clock(&self) -> &Arc<dyn Clock> {
         &self.clock
     }
 
-    /// This process's traffic counters.
     #[must_use]
     pub fn traffic(&self) -> &Traffic {
         &self.traffic

@@ -45,7 +45,6 @@ impl Reservations {
         (free, Reservation { all, people })
     }
 
-    /// Reserves these characters.
     pub(super) fn take<'a>(
         &self,
         (world, place): &PlaceKey,

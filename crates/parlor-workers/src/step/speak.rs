@@ -76,7 +76,6 @@ impl LineSpans {
         }
     }
 
-    /// The collected spans.
     pub(crate) fn spans(self) -> Vec<Span> {
         self.spans.into_inner()
     }

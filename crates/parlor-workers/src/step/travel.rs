@@ -80,7 +80,6 @@ impl ArrivalStep {
         StepSpans::during(&mut self.spans, &self.delivered, name, work).await
     }
 
-    /// Where it arrives.
     fn place_key(&self) -> PlaceKey {
         (self.event.world.clone(), self.event.recipient.clone())
     }
@@ -366,7 +365,6 @@ impl StepRunner {
         })
     }
 
-    /// Asks a model.
     pub(super) async fn ask_model(&self, pending: PendingDecision) -> ArrivalStep {
         let PendingDecision {
             mut arrival,

@@ -21,11 +21,9 @@ pub enum CastFilter {
     Newcomers,
 }
 
-/// What a cast role needs.
 pub struct CastOptions {
     /// The world, which the runner must have.
     pub world: Slug,
-    /// Which members of the world's cast to act for.
     pub whom: CastFilter,
     /// The concurrency limits for each group of characters that joined together.
     pub load: Concurrency,
@@ -41,7 +39,6 @@ pub struct CastRole {
 }
 
 impl CastRole {
-    /// A role that acts on `runner`.
     #[must_use]
     pub fn new(
         options: CastOptions,

@@ -71,30 +71,22 @@ pub enum AckMode {
     OnReceipt(Uuid),
 }
 
-/// How messages are handled.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Handling {
-    /// When messages are acknowledged.
     pub ack: AckMode,
     /// The minimum time that each message takes; if set, messages are handled one at a time.
     pub effort: Duration,
 }
 
-/// What a character role needs.
 pub struct CharacterOptions {
-    /// The world.
     pub world: Arc<World>,
-    /// The inboxes to act for.
     pub inboxes: Vec<String>,
     /// Name of the consumer.
     pub group: String,
-    /// Concurrency limits.
     pub load: Concurrency,
-    /// How messages are handled.
     pub handling: Handling,
 }
 
-/// The service.
 pub struct CharacterRole {
     options: CharacterOptions,
     runner: Arc<StepRunner>,
@@ -117,7 +109,6 @@ pub(crate) struct Lane {
 }
 
 impl CharacterRole {
-    /// A role that acts on `runner`.
     #[must_use]
     pub fn new(
         options: CharacterOptions,

@@ -26,7 +26,6 @@ use tokio::sync::{Mutex, Semaphore};
 /// How long the pause state is cached, so that the store is not asked for every line under load.
 const PAUSE_KNOWN_FOR: Duration = Duration::from_millis(50);
 
-/// Generates answers.
 pub(super) struct Responder {
     pub(super) world: Slug,
     pub(super) parts: ChatParts,

@@ -148,7 +148,6 @@ fn lacking(
     is_due.then(|| new.map(|(_, line)| line.clone()).collect())
 }
 
-/// Who talks.
 struct SpeakerPair {
     character: Name,
     person: Name,
