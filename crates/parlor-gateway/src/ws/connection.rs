@@ -32,15 +32,15 @@ pub(crate) struct Connection {
 }
 
 /// A socket, and a record of what has been sent on it.
-struct SessionWire {
+struct SessionSocket {
     socket: TimedSocket,
     narrator: Narrator,
     /// The order of the latest line that was sent.
     last: u32,
 }
 
-impl SessionWire {
-    async fn tell(&mut self, update: &SessionUpdate) -> Result<(), Ending> {
+impl SessionSocket {
+    async fn send_update(&mut self, update: &SessionUpdate) -> Result<(), Ending> {
         match update {
             SessionUpdate::Line(line) => self.last = self.last.max(line.order),
             SessionUpdate::Gone => return Err(Some(CloseReason::GONE)),
@@ -56,86 +56,91 @@ impl SessionWire {
 impl Connection {
     /// Serves a connection until either side ends it.
     pub(crate) async fn serve(self, socket: WebSocket, joined: JoinResult, greeting: Utf8Bytes) {
-        let seat = joined.seat;
-        let mut wire = SessionWire {
+        let slot = joined.seat;
+        let mut client = SessionSocket {
             socket: TimedSocket::new(socket, self.limits),
-            narrator: Narrator::new(seat.session, self.crisis.clone(), self.has_commands),
+            narrator: Narrator::new(slot.session, self.crisis.clone(), self.has_commands),
             last: joined.session.lines,
         };
-        let ended = self.talk(&mut wire, joined, greeting).await;
-        self.chat.leave(seat).await;
-        wire.socket.end(ended).await;
+        let ended = self.run(&mut client, joined, greeting).await;
+        self.chat.leave(slot).await;
+        client.socket.end(ended).await;
     }
 
     /// Runs until there is a reason to close the connection.
-    async fn talk(
+    async fn run(
         &self,
-        wire: &mut SessionWire,
+        client: &mut SessionSocket,
         joined: JoinResult,
         greeting: Utf8Bytes,
     ) -> Result<(), Ending> {
-        wire.socket.send(greeting).await?;
+        client.socket.send(greeting).await?;
         for line in joined.missed {
-            wire.tell(&SessionUpdate::Line(line)).await?;
+            client.send_update(&SessionUpdate::Line(line)).await?;
         }
-        let mut told = joined.told;
+        let mut updates = joined.told;
         let signed_out = self.signed_in.ended();
         tokio::pin!(signed_out);
         loop {
             tokio::select! {
                 () = self.shutdown.cancelled() => return Err(Some(CloseReason::LEAVING)),
                 () = &mut signed_out => return Err(Some(CloseReason::SIGNED_OUT)),
-                news = told.recv() => {
-                    wire.tell(&news.ok_or(CloseReason::SLOW)?).await?;
-                    while let Ok(news) = told.try_recv() {
-                        wire.tell(&news).await?;
+                update = updates.recv() => {
+                    client.send_update(&update.ok_or(CloseReason::SLOW)?).await?;
+                    while let Ok(update) = updates.try_recv() {
+                        client.send_update(&update).await?;
                     }
                 }
-                incoming = wire.socket.next() => match incoming? {
-                    Incoming::Text(text) => self.take(wire, joined.seat, &text).await?,
-                    Incoming::PingDue => wire.socket.ping().await?,
+                incoming = client.socket.next() => match incoming? {
+                    Incoming::Text(text) => self.handle_frame(client, joined.seat, &text).await?,
+                    Incoming::PingDue => client.socket.ping().await?,
                 },
             }
         }
     }
 
-    async fn take(
+    async fn handle_frame(
         &self,
-        wire: &mut SessionWire,
-        seat: SessionSlot,
+        client: &mut SessionSocket,
+        slot: SessionSlot,
         text: &str,
     ) -> Result<(), Ending> {
         let frame = match read(text, self.text_bytes_max, self.has_commands) {
             Ok(_) if !(self.may_meet)() => return Err(Some(CloseReason::UNKNOWN)),
             Ok(frame) => frame,
-            Err(mistake) => return wire.socket.refuse(ServerFrame::from(mistake).text()).await,
+            Err(mistake) => {
+                return client
+                    .socket
+                    .refuse(ServerFrame::from(mistake).text())
+                    .await;
+            }
         };
-        wire.socket.understood();
+        client.socket.understood();
         let answer = match frame {
             ClientFrame::Line { content, id } => {
                 let id = id.unwrap_or_else(|| MessageId((self.ids)()));
-                answer(seat.session, self.say(seat, id, content).await, wire.last)
+                answer(slot.session, self.say(slot, id, content).await, client.last)
             }
             ClientFrame::Command(command) => self
-                .command(seat.session, command)
+                .command(slot.session, command)
                 .await
                 .map(|frame| frame.text()),
         };
         match answer {
-            Some(frame) => wire.socket.send(frame).await,
+            Some(frame) => client.socket.send(frame).await,
             None => Ok(()),
         }
     }
 
     async fn say(
         &self,
-        seat: SessionSlot,
+        slot: SessionSlot,
         id: MessageId,
         text: String,
     ) -> Result<SessionLine, ChatError> {
-        let said = self.chat.say(seat, &self.visitor, id, text).await;
+        let said = self.chat.say(slot, &self.visitor, id, text).await;
         if let Err(ChatError::Port(error)) = &said {
-            tracing::warn!(%error, session = %seat.session, "a line could not be kept");
+            tracing::warn!(%error, session = %slot.session, "a line could not be kept");
         }
         said
     }

@@ -63,7 +63,9 @@ impl FromRef<ChatEndpoint> for Auth {
 
 /// `GET /ws/{character}`, without the gateway's middleware.
 pub(crate) fn router(endpoint: ChatEndpoint) -> Router {
-    Router::new().route(ROUTE, get(enter)).with_state(endpoint)
+    Router::new()
+        .route(ROUTE, get(upgrade_connection))
+        .with_state(endpoint)
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -82,10 +84,10 @@ impl ChatQuery {
     }
 }
 
-async fn enter(
+async fn upgrade_connection(
     State(endpoint): State<ChatEndpoint>,
     Path(character): Path<String>,
-    Query(asked): Query<ChatQuery>,
+    Query(query): Query<ChatQuery>,
     method: Method,
     headers: HeaderMap,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
@@ -93,26 +95,26 @@ async fn enter(
     let Ok(upgrade) = upgrade else {
         return Problem::websocket_required().into_response();
     };
-    let token = asked.token.as_deref();
+    let token = query.token.as_deref();
     let person = handshake::person(&endpoint.auth, ROUTE, (&method, &headers), token).await;
     let upgrade = handshake::bounded(upgrade, endpoint.text_bytes_max);
     upgrade.on_upgrade(move |socket| async move {
         match person {
-            Ok(person) => endpoint.welcome(socket, person, &character, asked).await,
+            Ok(person) => endpoint.serve(socket, person, &character, query).await,
             Err(end) => close(socket, end, endpoint.limits.send_time_max).await,
         }
     })
 }
 
 impl ChatEndpoint {
-    async fn welcome(self, socket: WebSocket, person: Person, character: &str, asked: ChatQuery) {
+    async fn serve(self, socket: WebSocket, person: Person, character: &str, query: ChatQuery) {
         let send_time_max = self.limits.send_time_max;
         let signed_in = self.auth.ended.watch(person.sign_in);
         let joined = async {
             let visitor = self.visitor(&person).await;
             let visitor = visitor.map_err(|error| CloseReason::of(&error))?;
             let viewer = Viewer::from(person);
-            let joining = self.join(&viewer, visitor.clone(), character, &asked);
+            let joining = self.join(&viewer, visitor.clone(), character, &query);
             let (joined, greeting) = joining.await?;
             Ok((viewer, visitor, joined, greeting))
         };
@@ -135,7 +137,7 @@ impl ChatEndpoint {
             let character = &joined.session.character;
             tracing::info!(%session, character.slug = %character, "somebody sits down");
         }
-        let line = Connection {
+        let connection = Connection {
             chat: self.chat,
             visitor,
             signed_in,
@@ -144,10 +146,10 @@ impl ChatEndpoint {
             text_bytes_max: self.text_bytes_max,
             ids: self.ids,
             crisis: world.and_then(|world| world.crisis.clone()),
-            has_commands: asked.has_commands(),
+            has_commands: query.has_commands(),
             shutdown: self.shutdown,
         };
-        line.serve(socket, joined, greeting).await;
+        connection.serve(socket, joined, greeting).await;
         if access_log::may_log() {
             tracing::info!(%session, "somebody has left");
         }
@@ -182,26 +184,26 @@ impl ChatEndpoint {
         viewer: &Viewer,
         visitor: Visitor,
         character: &str,
-        asked: &ChatQuery,
+        query: &ChatQuery,
     ) -> Result<(JoinResult, Utf8Bytes), CloseReason> {
         let found = self
-            .partner(viewer, asked.world.as_deref(), character)
+            .partner(viewer, query.world.as_deref(), character)
             .await;
-        let gone = if asked.session.is_some() {
+        let gone = if query.session.is_some() {
             CloseReason::LEFT
         } else {
             CloseReason::UNKNOWN
         };
         let (world, me) = found.ok_or(gone)?;
-        let wish = match &asked.session {
+        let wish = match &query.session {
             None => SessionChoice::New(ConversationId((self.ids)())),
             Some(session) => SessionChoice::Resume {
                 session: session.parse().map_err(|_| CloseReason::UNKNOWN)?,
-                after: asked.after.as_deref().and_then(|id| id.parse().ok()),
+                after: query.after.as_deref().and_then(|id| id.parse().ok()),
             },
         };
         let resumed = matches!(wish, SessionChoice::Resume { .. });
-        let first_words = asked
+        let first_words = query
             .has_commands()
             .then(|| first_words(&me, &visitor))
             .flatten();
@@ -210,7 +212,7 @@ impl ChatEndpoint {
             world: world.name.clone(),
             character: me.slug.clone(),
             wish,
-            pieces: matches!(asked.stream.as_deref(), Some("1" | "true")),
+            pieces: matches!(query.stream.as_deref(), Some("1" | "true")),
         };
         let joined = self.chat.join(join).await.map_err(|error| match error {
             ChatError::UnknownCharacter(_)

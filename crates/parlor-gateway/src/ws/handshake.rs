@@ -11,15 +11,15 @@ const PROTOCOL_TOKEN: &str = "bearer.";
 /// The protocol that a client offers besides its token, because browsers require the server to pick one.
 const PROTOCOL: &str = "parlor.chat";
 /// The most bytes that one byte of text can take when escaped.
-const ESCAPED: usize = 6;
+const ESCAPED_BYTES_MAX: usize = 6;
 /// The allowance for the JSON around the text in a frame.
-const AROUND: usize = 1_024;
+const JSON_OVERHEAD_BYTES: usize = 1_024;
 /// The size of a connection's read buffer, in bytes.
 const READ_BUFFER: usize = 2_048;
 
 /// The maximum frame size, in bytes, for a text of up to `text_bytes_max`.
 pub(crate) fn frame_bytes_max(text_bytes_max: usize) -> usize {
-    text_bytes_max * ESCAPED + AROUND
+    text_bytes_max * ESCAPED_BYTES_MAX + JSON_OVERHEAD_BYTES
 }
 
 pub(crate) fn bounded(upgrade: WebSocketUpgrade, text_bytes_max: usize) -> WebSocketUpgrade {

@@ -26,9 +26,9 @@ const PATH: &str = "/ws/{character}";
 /// Bytes forwarded at a time, in each direction.
 const CHUNK: usize = 2_048;
 /// How long to wait for the peer to close after it was asked to.
-const GOODBYE: Duration = Duration::from_secs(2);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The request headers that are forwarded in addition to the usual ones.
-const ASKED: [HeaderName; 6] = [
+const REQUEST_HEADERS: [HeaderName; 6] = [
     header::CONNECTION,
     header::UPGRADE,
     header::SEC_WEBSOCKET_KEY,
@@ -37,7 +37,7 @@ const ASKED: [HeaderName; 6] = [
     header::SEC_WEBSOCKET_EXTENSIONS,
 ];
 /// The headers that are passed back from an upgrade response.
-const ANSWERED: [HeaderName; 5] = [
+const RESPONSE_HEADERS: [HeaderName; 5] = [
     header::CONNECTION,
     header::UPGRADE,
     header::SEC_WEBSOCKET_ACCEPT,
@@ -84,42 +84,42 @@ impl WebSocketProxy {
 
     pub(crate) fn router(self, limits: RequestLimits) -> Router {
         Router::new()
-            .route(PATH, any(enter))
+            .route(PATH, any(proxy_connection))
             .with_state((self, limits))
     }
 }
 
-async fn enter(
-    State((tunnel, limits)): State<(WebSocketProxy, RequestLimits)>,
+async fn proxy_connection(
+    State((proxy, limits)): State<(WebSocketProxy, RequestLimits)>,
     mut request: Request,
 ) -> Result<Response, Problem> {
-    let Some(here) = request.extensions_mut().remove::<OnUpgrade>() else {
+    let Some(client) = request.extensions_mut().remove::<OnUpgrade>() else {
         // Not an upgrade request: let the `chat-ws` answer that it needs a WebSocket.
-        let answer = tunnel.forward.ask(request, HeaderMap::new()).await?;
+        let answer = proxy.forward.ask(request, HeaderMap::new()).await?;
         return Ok(hand_back(answer));
     };
-    let more = copied(request.headers(), &ASKED);
-    let answer = tunnel.forward.ask(request, more).await?;
+    let more = copied(request.headers(), &REQUEST_HEADERS);
+    let answer = proxy.forward.ask(request, more).await?;
     if answer.status() != StatusCode::SWITCHING_PROTOCOLS {
         return Ok(hand_back(answer));
     }
     let mut response = Response::default();
     *response.status_mut() = answer.status();
-    *response.headers_mut() = copied(answer.headers(), &ANSWERED);
-    let there = answer.upgrade().await.map_err(|error| {
+    *response.headers_mut() = copied(answer.headers(), &RESPONSE_HEADERS);
+    let upstream = answer.upgrade().await.map_err(|error| {
         tracing::warn!(error = %error.without_url(), "a chat-ws opened no connection");
         Problem::internal()
     })?;
     if access_log::may_log() {
         tracing::info!("a talk is handed on to chat-ws");
     }
-    let patience = WriteTimeout {
+    let write_timeout = WriteTimeout {
         send_time_max: limits.chat.send_time_max,
-        shutdown: tunnel.shutdown.clone(),
+        shutdown: proxy.shutdown.clone(),
     };
-    tunnel.open.spawn(async move {
-        if let Ok(here) = here.await {
-            pump(TokioIo::new(here), there, &patience).await;
+    proxy.open.spawn(async move {
+        if let Ok(client) = client.await {
+            pump(TokioIo::new(client), upstream, &write_timeout).await;
         }
     });
     Ok(response)
@@ -137,7 +137,7 @@ impl WriteTimeout {
         let over = async {
             let leaving = timeout(self.send_time_max, self.shutdown.cancelled()).await;
             if leaving.is_ok() {
-                sleep(GOODBYE).await;
+                sleep(CLOSE_TIMEOUT).await;
             }
         };
         tokio::select! {
@@ -150,45 +150,45 @@ impl WriteTimeout {
 
 /// Forwards bytes in both directions until one side disconnects or the gateway shuts down.
 async fn pump(
-    here: impl AsyncRead + AsyncWrite,
-    there: impl AsyncRead + AsyncWrite,
-    patience: &WriteTimeout,
+    client: impl AsyncRead + AsyncWrite,
+    upstream: impl AsyncRead + AsyncWrite,
+    write_timeout: &WriteTimeout,
 ) {
-    let (from_here, to_here) = tokio::io::split(here);
-    let (from_there, mut to_there) = tokio::io::split(there);
+    let (from_client, to_client) = tokio::io::split(client);
+    let (from_upstream, mut to_upstream) = tokio::io::split(upstream);
     let up = async {
-        let mut from_here = BufReader::with_capacity(CHUNK, from_here);
+        let mut from_client = BufReader::with_capacity(CHUNK, from_client);
         // On EOF or error alike the client is gone, and the `chat-ws` must be told.
-        let _ = tokio::io::copy_buf(&mut from_here, &mut to_there).await;
-        let _ = to_there.shutdown().await;
+        let _ = tokio::io::copy_buf(&mut from_client, &mut to_upstream).await;
+        let _ = to_upstream.shutdown().await;
     };
-    let down = down(from_there, to_here, patience);
+    let down = down(from_upstream, to_client, write_timeout);
     tokio::pin!(up, down);
-    let mut is_here = true;
+    let mut is_connected = true;
     loop {
         tokio::select! {
-            () = &mut up, if is_here => is_here = false,
+            () = &mut up, if is_connected => is_connected = false,
             // Errors don't matter: an unreachable client needs nothing more.
             _ = &mut down => break,
         }
     }
-    if is_here {
+    if is_connected {
         // Keep reading from the client: closing the connection first could discard our last frame.
-        let _ = timeout(GOODBYE, up).await;
+        let _ = timeout(CLOSE_TIMEOUT, up).await;
     }
 }
 
 async fn down(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,
-    patience: &WriteTimeout,
+    write_timeout: &WriteTimeout,
 ) -> io::Result<()> {
     let mut buffer = [0; CHUNK];
     let mut frames = FrameBoundaries::default();
     let end = loop {
         let read = tokio::select! {
             biased;
-            () = patience.shutdown.cancelled(), if frames.is_between() => break CloseReason::LEAVING,
+            () = write_timeout.shutdown.cancelled(), if frames.is_between() => break CloseReason::LEAVING,
             read = from.read(&mut buffer) => read,
         };
         match read {
@@ -199,7 +199,7 @@ async fn down(
                     to.write_all(&buffer[..read]).await?;
                     to.flush().await
                 };
-                patience.wait_for(sending).await?;
+                write_timeout.wait_for(sending).await?;
             }
         }
     };
@@ -209,7 +209,7 @@ async fn down(
         }
         to.shutdown().await
     };
-    patience.wait_for(ending).await
+    write_timeout.wait_for(ending).await
 }
 
 /// A frame that closes a connection (RFC 6455, 5.5.1).
@@ -242,10 +242,10 @@ impl FrameBoundaries {
     fn pass(&mut self, mut bytes: &[u8]) {
         while let Some((first, more)) = bytes.split_first() {
             if self.rest > 0 {
-                let here = usize::try_from(self.rest).unwrap_or(usize::MAX);
-                let here = here.min(bytes.len());
-                self.rest -= here as u64;
-                bytes = &bytes[here..];
+                let skipped = usize::try_from(self.rest).unwrap_or(usize::MAX);
+                let skipped = skipped.min(bytes.len());
+                self.rest -= skipped as u64;
+                bytes = &bytes[skipped..];
                 continue;
             }
             self.head[self.have] = *first;
@@ -333,7 +333,7 @@ mod tests {
         assert!(frames.is_between());
     }
 
-    fn patience(send_time_max: Duration) -> WriteTimeout {
+    fn write_timeout(send_time_max: Duration) -> WriteTimeout {
         WriteTimeout {
             send_time_max,
             shutdown: CancellationToken::new(),
@@ -343,15 +343,15 @@ mod tests {
     #[tokio::test]
     async fn who_reads_nothing_keeps_a_connection_for_a_while_only() {
         for (send_time_max, leaves) in [(50, false), (60_000, true)] {
-            let (mut person, here) = duplex(4);
-            let (there, mut server) = duplex(1 << 20);
-            let patience = patience(Duration::from_millis(send_time_max));
+            let (mut person, client) = duplex(4);
+            let (upstream, mut server) = duplex(1 << 20);
+            let write_timeout = write_timeout(Duration::from_millis(send_time_max));
             person.shutdown().await.unwrap();
             server.write_all(&frame(100)).await.unwrap();
             if leaves {
-                patience.shutdown.cancel();
+                write_timeout.shutdown.cancel();
             }
-            let pumping = pump(here, there, &patience);
+            let pumping = pump(client, upstream, &write_timeout);
             let ended = timeout(Duration::from_secs(20), pumping).await;
             ended.expect("the connection ends");
         }
@@ -359,15 +359,15 @@ mod tests {
 
     #[tokio::test]
     async fn who_leaves_waits_for_the_end_of_a_frame_and_says_so() {
-        let (mut person, here) = duplex(1 << 20);
-        let (there, mut server) = duplex(1 << 20);
-        let patience = patience(Duration::from_secs(20));
-        let shutdown = patience.shutdown.clone();
+        let (mut person, client) = duplex(1 << 20);
+        let (upstream, mut server) = duplex(1 << 20);
+        let write_timeout = write_timeout(Duration::from_secs(20));
+        let shutdown = write_timeout.shutdown.clone();
         let whole = frame(10);
         server.write_all(&whole[..4]).await.unwrap();
-        let pumping = tokio::spawn(async move { pump(here, there, &patience).await });
-        let mut told = [0; 4];
-        person.read_exact(&mut told).await.unwrap();
+        let pumping = tokio::spawn(async move { pump(client, upstream, &write_timeout).await });
+        let mut received = [0; 4];
+        person.read_exact(&mut received).await.unwrap();
         person.write_all(b"said").await.unwrap();
         let mut heard = [0; 4];
         server.read_exact(&mut heard).await.unwrap();
@@ -391,15 +391,15 @@ mod tests {
             // In the middle of a frame there is nothing that could be said.
             (vec![0x81, 5, b'h'], vec![0x81, 5, b'h']),
         ] {
-            let (mut person, here) = duplex(1 << 20);
-            let (there, mut server) = duplex(1 << 20);
+            let (mut person, client) = duplex(1 << 20);
+            let (upstream, mut server) = duplex(1 << 20);
             server.write_all(&said).await.unwrap();
             drop(server);
-            let patience = patience(Duration::from_secs(20));
-            let pumping = tokio::spawn(async move { pump(here, there, &patience).await });
-            let mut told = Vec::new();
-            person.read_to_end(&mut told).await.unwrap();
-            assert_eq!(told, expected);
+            let write_timeout = write_timeout(Duration::from_secs(20));
+            let pumping = tokio::spawn(async move { pump(client, upstream, &write_timeout).await });
+            let mut received = Vec::new();
+            person.read_to_end(&mut received).await.unwrap();
+            assert_eq!(received, expected);
             drop(person);
             pumping.await.unwrap();
         }

@@ -10,7 +10,7 @@ use std::time::Duration;
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
 
 /// This many consecutive malformed frames close a connection.
-const WRONG_MAX: u32 = 20;
+const MALFORMED_MAX: u32 = 20;
 
 /// Why a connection ends; `None` if the client is gone.
 pub(crate) type Ending = Option<CloseReason>;
@@ -32,7 +32,7 @@ impl CloseReason {
 
     pub(crate) const LEAVING: Self = Self(1001, "the server shuts down: connect again");
     const BINARY: Self = Self(1003, "frames are JSON texts");
-    const WRONG: Self = Self(1008, "too many frames that can't be read");
+    const MALFORMED: Self = Self(1008, "too many frames that can't be read");
     const TOO_BIG: Self = Self(1009, "the frame is too large");
     pub(crate) const INTERNAL: Self = Self(1011, "the server made a mistake");
     pub(crate) const LATER: Self = Self(1013, "try again in a moment");
@@ -70,9 +70,9 @@ pub(crate) struct TimedSocket {
     socket: WebSocket,
     limits: ChatLimits,
     ping: Interval,
-    heard_at: Instant,
-    said_at: Instant,
-    wrong: u32,
+    received_at: Instant,
+    active_at: Instant,
+    malformed: u32,
 }
 
 /// An event on the socket that the caller must handle.
@@ -91,9 +91,9 @@ impl TimedSocket {
             socket,
             limits,
             ping,
-            heard_at: now,
-            said_at: now,
-            wrong: 0,
+            received_at: now,
+            active_at: now,
+            malformed: 0,
         }
     }
 
@@ -104,10 +104,10 @@ impl TimedSocket {
                 message = self.socket.recv() => message,
                 _ = self.ping.tick() => return Ok(Incoming::PingDue),
             };
-            self.heard_at = Instant::now();
+            self.received_at = Instant::now();
             match message {
                 None | Some(Ok(Message::Close(_))) => return Err(None),
-                Some(Err(error)) => return Err(broken(&error)),
+                Some(Err(error)) => return Err(close_reason_for(&error)),
                 Some(Ok(Message::Binary(_))) => return Err(Some(CloseReason::BINARY)),
                 Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}
                 Some(Ok(Message::Text(text))) => {
@@ -120,14 +120,14 @@ impl TimedSocket {
 
     /// Resets the idle timer.
     pub(crate) fn keep_open(&mut self) {
-        self.said_at = Instant::now();
+        self.active_at = Instant::now();
     }
 
     pub(crate) async fn ping(&mut self) -> Result<(), Ending> {
-        if self.heard_at.elapsed() > self.limits.silence_max {
+        if self.received_at.elapsed() > self.limits.silence_max {
             return Err(None);
         }
-        if self.said_at.elapsed() > self.limits.idle_max {
+        if self.active_at.elapsed() > self.limits.idle_max {
             return Err(Some(CloseReason::IDLE));
         }
         self.send_message(Message::Ping(bytes::Bytes::new())).await
@@ -135,15 +135,15 @@ impl TimedSocket {
 
     /// Records that the last frame was valid.
     pub(crate) fn understood(&mut self) {
-        self.wrong = 0;
+        self.malformed = 0;
     }
 
     /// Sends the error for a malformed frame.
     pub(crate) async fn refuse(&mut self, frame: Utf8Bytes) -> Result<(), Ending> {
-        self.wrong += 1;
+        self.malformed += 1;
         self.send(frame).await?;
-        if self.wrong >= WRONG_MAX {
-            return Err(Some(CloseReason::WRONG));
+        if self.malformed >= MALFORMED_MAX {
+            return Err(Some(CloseReason::MALFORMED));
         }
         Ok(())
     }
@@ -184,7 +184,7 @@ pub(crate) async fn close(mut socket: WebSocket, end: CloseReason, send_time_max
 }
 
 /// The close reason for a broken connection, if one can be sent.
-fn broken(error: &axum::Error) -> Option<CloseReason> {
+fn close_reason_for(error: &axum::Error) -> Option<CloseReason> {
     let text = error.to_string().to_lowercase();
     let is_too_big =
         text.contains("too long") || text.contains("too large") || text.contains("space limit");

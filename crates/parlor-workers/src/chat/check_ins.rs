@@ -3,7 +3,7 @@
 //! The task goes to the outbox before the check-in is rescheduled, and its line's id is derived from the due time.
 //! So there is exactly one line, even if a process is killed in between or several poll at once.
 
-use super::events::Asking;
+use super::events::AnswerRequest;
 use super::parts::ChatParts;
 use chrono::{DateTime, Utc};
 use parlor_model::check_in::LATE_MAX;
@@ -17,7 +17,7 @@ use parlor_ports::sessions::SessionFilter;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const POLL_EVERY: Duration = Duration::from_secs(2);
 /// Maximum number of check-ins handled per poll.
 const AT_ONCE: u32 = 200;
 /// How many of the latest sessions are considered when choosing one.
@@ -27,18 +27,18 @@ const UNANSWERED_MAX: u32 = 4;
 
 /// Runs a world's check-ins until cancelled.
 pub(super) async fn watch(parts: ChatParts, world: Slug, cancel: CancellationToken) {
-    let looking = async {
+    let polling = async {
         loop {
-            tokio::time::sleep(LOOK_EVERY).await;
-            if let Err(error) = look(&parts, &world).await {
+            tokio::time::sleep(POLL_EVERY).await;
+            if let Err(error) = poll(&parts, &world).await {
                 tracing::warn!(%error, world.name = %world, "check-ins wait");
             }
         }
     };
-    cancel.run_until_cancelled(looking).await;
+    cancel.run_until_cancelled(polling).await;
 }
 
-async fn look(parts: &ChatParts, world: &Slug) -> PortResult<()> {
+async fn poll(parts: &ChatParts, world: &Slug) -> PortResult<()> {
     let (store, now) = (parts.runner.store(), parts.runner.clock().now());
     for mut due in store.due_check_ins(world, now, AT_ONCE).await? {
         let due_at = due.due_at;
@@ -82,7 +82,7 @@ async fn ask(parts: &ChatParts, due: &KeptCheckIn, now: DateTime<Utc>) -> PortRe
         return Ok(false);
     }
     let name = account.called();
-    let asking = Asking {
+    let request = AnswerRequest {
         world: &world,
         me,
         session: session.id,
@@ -93,7 +93,7 @@ async fn ask(parts: &ChatParts, due: &KeptCheckIn, now: DateTime<Utc>) -> PortRe
         EventId::derive(line.0, "wrote"),
         AnswerTask::CheckIn { reason },
     );
-    parts.ask(&asking, id, line, task).await.map(|()| true)
+    parts.ask(&request, id, line, task).await.map(|()| true)
 }
 
 /// The session that the person is in, or else the one in which they talked last.

@@ -4,7 +4,7 @@
 use super::check_ins;
 use super::pace::{APART, GATHER};
 use super::parts::ChatParts;
-use super::writer::{keep, pass_on};
+use super::writer::{cache_lines, push_to_holders};
 use crate::step::spans::{CommitTiming, StepSpans};
 use crate::worker::character::{Concurrency, Lane, envelope_of};
 use futures::FutureExt;
@@ -25,7 +25,7 @@ const CLOSE_EVERY: Duration = Duration::from_secs(5);
 /// Maximum number of sessions closed at a time.
 const CLOSE_MAX: u32 = 1_000;
 /// Maximum number of stored batches waiting to be delivered to session holders.
-const UNTOLD_MAX: usize = 64;
+const PENDING_BATCHES_MAX: usize = 64;
 
 pub struct DispatcherOptions {
     pub world: Slug,
@@ -38,7 +38,7 @@ pub struct DispatcherRole {
     bus: Arc<dyn Bus>,
 }
 
-type Stored = BTreeMap<ConversationId, Vec<parlor_model::SessionLine>>;
+type LinesBySession = BTreeMap<ConversationId, Vec<parlor_model::SessionLine>>;
 
 impl DispatcherRole {
     #[must_use]
@@ -76,8 +76,8 @@ impl DispatcherRole {
             self.parts.relay.clone(),
             subscription.settler(),
         );
-        let (stored, untold) = mpsc::channel(UNTOLD_MAX);
-        let telling = tokio::spawn(tell(self.parts.clone(), untold));
+        let (stored, pending) = mpsc::channel(PENDING_BATCHES_MAX);
+        let notifier = tokio::spawn(notify(self.parts.clone(), pending));
         let (parts, name) = (self.parts.clone(), self.options.world.clone());
         let checking = check_ins::watch(parts, name, cancel.clone());
         let _checking = AbortOnDropHandle::new(tokio::spawn(checking));
@@ -103,7 +103,7 @@ impl DispatcherRole {
             }
         };
         drop(stored);
-        if let Err(error) = telling.await {
+        if let Err(error) = notifier.await {
             tracing::error!(%error, "who should have heard of answers finds them in the store");
         }
         ended
@@ -142,7 +142,7 @@ impl DispatcherRole {
         &self,
         lane: &Lane,
         deliveries: Vec<Delivery>,
-        stored: &mpsc::Sender<Stored>,
+        stored: &mpsc::Sender<LinesBySession>,
     ) {
         metrics::counter!(metric::DELIVERIES).increment(deliveries.len() as u64);
         let runner = &self.parts.runner;
@@ -177,29 +177,29 @@ impl DispatcherRole {
             .retry_forever("append", || store.append_lines(lines.clone()))
             .await;
         let took = started.elapsed();
-        tell_traces(&ends, &CommitTiming { began, took });
+        record_spans(&ends, &CommitTiming { began, took });
         if runner.outbox_is_the_durability() {
             runner.sent(rows);
         }
         ends.extend(rewritten);
         lane.end([], ends).await;
-        let mut told = Stored::new();
-        let mut said = 0;
+        let mut by_session = LinesBySession::new();
+        let mut added = 0;
         for ((session, character), appended) in sessions.into_iter().zip(characters).zip(appended) {
             if let AppendResult::Added(line, _) = &appended {
-                said += 1;
+                added += 1;
                 let activity = runner.activity();
                 activity.session_line(session, &character, line, "an answer is kept");
             }
             // Include lines that were already stored: the process that stored them may not have delivered them.
             if let Some(line) = appended.line() {
-                told.entry(session).or_default().push(line.clone());
+                by_session.entry(session).or_default().push(line.clone());
             }
         }
-        runner.traffic().stored(&self.options.world, said);
-        if !told.is_empty() {
+        runner.traffic().stored(&self.options.world, added);
+        if !by_session.is_empty() {
             // Storing never waits for delivery: a holder that misses lines finds them in the store.
-            let _ = stored.try_send(told);
+            let _ = stored.try_send(by_session);
         }
     }
 }
@@ -228,29 +228,29 @@ async fn gather(
 }
 
 /// Records in each answer's trace that it was stored.
-fn tell_traces(ends: &[(Delivery, Verdict)], written: &CommitTiming) {
+fn record_spans(ends: &[(Delivery, Verdict)], written: &CommitTiming) {
     if trace::tracer().is_none() {
         return;
     }
     for (delivery, verdict) in ends {
         if let (Ok(answer), Verdict::Ack) = (&delivery.content, verdict)
-            && let Some(track) = StepSpans::begin(answer, || delivery.inbox.clone(), written.began)
+            && let Some(spans) = StepSpans::begin(answer, || delivery.inbox.clone(), written.began)
         {
-            track.stored(written);
+            spans.stored(written);
         }
     }
 }
 
 /// Delivers stored lines to session holders, merging the batches that have queued up meanwhile.
-async fn tell(parts: ChatParts, mut untold: mpsc::Receiver<Stored>) {
-    let mut batches = Vec::with_capacity(UNTOLD_MAX);
-    while untold.recv_many(&mut batches, UNTOLD_MAX).await > 0 {
-        let mut lines = Stored::new();
+async fn notify(parts: ChatParts, mut pending: mpsc::Receiver<LinesBySession>) {
+    let mut batches = Vec::with_capacity(PENDING_BATCHES_MAX);
+    while pending.recv_many(&mut batches, PENDING_BATCHES_MAX).await > 0 {
+        let mut lines = LinesBySession::new();
         for (session, more) in batches.drain(..).flatten() {
             lines.entry(session).or_default().extend(more);
         }
-        let holders = keep(&parts, &lines).await;
-        pass_on(&parts, lines, holders).await;
+        let holders = cache_lines(&parts, &lines).await;
+        push_to_holders(&parts, lines, holders).await;
     }
 }
 

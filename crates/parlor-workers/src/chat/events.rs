@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Identifies a request to a character: which character, which session, and which person.
-pub(super) struct Asking<'a> {
+pub(super) struct AnswerRequest<'a> {
     pub(super) world: &'a World,
     pub(super) me: &'a Character,
     pub(super) session: ConversationId,
@@ -24,7 +24,7 @@ pub(super) struct Asking<'a> {
     pub(super) name: Option<&'a str>,
 }
 
-impl Asking<'_> {
+impl AnswerRequest<'_> {
     /// The event that delivers a line to the character, or gives it a task about one.
     pub(super) fn row(
         &self,
@@ -65,13 +65,13 @@ impl ChatParts {
     /// Gives a character a task about a line; it is on disk when this returns.
     pub(super) async fn ask(
         &self,
-        asking: &Asking<'_>,
+        request: &AnswerRequest<'_>,
         id: EventId,
         line: MessageId,
         task: AnswerTask,
     ) -> PortResult<()> {
         let now = self.runner.clock().now();
-        let sends = vec![asking.row(id, (line, String::new()), Some(task), now)];
+        let sends = vec![request.row(id, (line, String::new()), Some(task), now)];
         let effects = Effects {
             sends: sends.clone(),
             ..Effects::none(id)
@@ -84,7 +84,7 @@ impl ChatParts {
     /// Notifies everybody in a session, in any process. Anybody who isn't reached finds what matters in the store.
     pub(super) async fn notify(&self, session: ConversationId, notice: SessionNotice) {
         let push = SessionPush::Notice(session, notice);
-        self.hub.tell(&push);
+        self.hub.publish(&push);
         let holders = self.cache.holders(&[session]).await.unwrap_or_default();
         for holder in holders.iter().flatten() {
             if holder.instance != self.here.instance {

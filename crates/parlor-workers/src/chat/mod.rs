@@ -1,25 +1,23 @@
-//! People talk with characters. What is written goes round:
+//! People talk with characters. A line and its answer take this route:
 //!
 //! ```text
-//! person ─▶ room ─▶ store, outbox ─▶ inbox of the characters ─▶ mind ─▶ outbox
-//!             ▲                                                            │
+//! person ─▶ service ─▶ store, outbox ─▶ inbox of the characters ─▶ responder
+//!             ▲                                                        │
 //!             └── hub ◀── courier ◀── dispatcher, store ◀── inbox of answers
 //! ```
 //!
-//! - The [`service`] takes lines from people (`chat-ws`): a line is stored together with the event that
-//!   tells of it, then everybody in the session hears it.
-//! - The [`responder`] finds the character's answer, by the character's dialect, and commits the event that
-//!   tells of the answer.
-//! - The [`dispatcher`] stores answers and hands them to the processes that hold the session.
-//! - The [`hub`] knows who of this process is in which session, and tells each of them every line once
-//!   and in order. What did not reach it, it fetches from the store.
+//! - The [`service`] (role `chat-ws`) stores a person's line together with the event that announces it, then sends
+//!   the line to everybody in the session.
+//! - The [`responder`] (role `mind`) generates the answer with the character's dialect and sends it as an event.
+//! - The [`dispatcher`] stores answers and pushes them to the processes that hold the session.
+//! - The [`hub`] tracks which of this process's clients are in which session, and sends each of them every line once
+//!   and in order. Lines that it missed are read from the store.
 //!
-//! A line that is written anew or further, and a check-in, go the same way round, as an event with a task
+//! Regenerating or continuing a line, and check-ins, take the same route as an event with a task
 //! ([`parlor_model::AnswerTask`]).
 //!
-//! Every arrow may deliver twice; the id of an answer is derived from the line that it answers, so it
-//! is stored once. The store is the truth: the cache, the courier and the registry of holders only
-//! make it quick.
+//! Every arrow may deliver twice; an answer's id is derived from the line that it answers, so it is stored once. The
+//! store is the source of truth: the cache, the courier and the registry of holders only speed things up.
 
 mod check_ins;
 pub mod completion;

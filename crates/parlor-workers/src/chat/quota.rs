@@ -12,7 +12,7 @@ use uuid::Uuid;
 /// Once this many accounts have reserved lines, expired allowances are dropped.
 const ALLOWANCES_MAX: usize = 10_000;
 /// A person who uses their whole quota causes at least this many requests to the cache.
-const ADVANCES: u64 = 16;
+const RESERVATIONS: u64 = 16;
 /// The window in which lines are counted.
 const WINDOW: Duration = Duration::from_secs(60);
 
@@ -37,7 +37,7 @@ impl LineQuota {
             return Ok(());
         }
         let most = self.per_minute_max;
-        let some = (most / ADVANCES).max(1);
+        let some = (most / RESERVATIONS).max(1);
         let key = format!("lines:{account}");
         let Ok(count) = self.cache.count(&key, some, WINDOW).await else {
             // Without a cache, each process counts on its own.
@@ -70,8 +70,8 @@ impl Allowances {
     /// Uses one of this account's reserved lines, if there is one.
     fn take(&mut self, account: Uuid) -> bool {
         match self.0.get_mut(&account) {
-            Some(theirs) if theirs.left > 0 && theirs.until > Instant::now() => {
-                theirs.left -= 1;
+            Some(allowance) if allowance.left > 0 && allowance.until > Instant::now() => {
+                allowance.left -= 1;
                 true
             }
             _ => false,
@@ -79,28 +79,32 @@ impl Allowances {
     }
 
     fn give(&mut self, account: Uuid, lines: u64, ends_in: Duration) {
-        let now = self.tidy();
+        let now = self.drop_expired();
         if lines > 0 {
-            let theirs = self.0.entry(account).or_insert(Allowance {
+            let allowance = self.0.entry(account).or_insert(Allowance {
                 left: 0,
                 until: now,
                 is_all: false,
             });
             // Add to what is left: several requests may have reserved lines at once.
-            theirs.left = if theirs.until > now { theirs.left } else { 0 } + lines;
-            theirs.until = now + ends_in;
-            theirs.is_all = false;
+            allowance.left = if allowance.until > now {
+                allowance.left
+            } else {
+                0
+            } + lines;
+            allowance.until = now + ends_in;
+            allowance.is_all = false;
         }
     }
 
     /// Grants a whole window's lines when there is no shared count, or returns the time until the next window.
     fn give_all(&mut self, account: Uuid, lines: u64) -> Result<(), Duration> {
-        let now = self.tidy();
-        if let Some(theirs) = self.0.get(&account)
-            && theirs.is_all
-            && theirs.until > now
+        let now = self.drop_expired();
+        if let Some(allowance) = self.0.get(&account)
+            && allowance.is_all
+            && allowance.until > now
         {
-            return Err(theirs.until - now);
+            return Err(allowance.until - now);
         }
         let all = Allowance {
             left: lines,
@@ -112,12 +116,13 @@ impl Allowances {
     }
 
     /// Drops expired allowances once there are many.
-    fn tidy(&mut self) -> Instant {
+    fn drop_expired(&mut self) -> Instant {
         let now = Instant::now();
         if self.0.len() >= ALLOWANCES_MAX {
-            let counts =
-                |theirs: &Allowance| theirs.until > now && (theirs.left > 0 || theirs.is_all);
-            self.0.retain(|_, theirs| counts(theirs));
+            let counts = |allowance: &Allowance| {
+                allowance.until > now && (allowance.left > 0 || allowance.is_all)
+            };
+            self.0.retain(|_, allowance| counts(allowance));
         }
         now
     }

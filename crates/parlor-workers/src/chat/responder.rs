@@ -15,7 +15,7 @@ mod memory;
 mod writing;
 
 use self::answer::Responder;
-use self::memory::Rememberer;
+use self::memory::MemoryService;
 use super::pace::{APART, GATHER};
 use super::parts::ChatParts;
 use crate::chat::completion::CompletionService;
@@ -33,7 +33,7 @@ use tokio::task::{Id, JoinError, JoinSet};
 use tokio_util::sync::CancellationToken;
 
 /// The delay before retrying an answer that the bus did not accept.
-const AGAIN_AFTER: Duration = Duration::from_millis(100);
+const RETRY_AFTER: Duration = Duration::from_millis(100);
 /// How long an answer in progress may take to finish after the role is asked to stop.
 const GRACE: Duration = Duration::from_secs(3);
 
@@ -50,9 +50,9 @@ pub struct ResponderWorker {
 
 enum ResponseOutcome {
     /// Send this answer to the dispatcher.
-    Tell(OutboxRow),
+    Publish(OutboxRow),
     /// Commit this step.
-    Write(Box<PreparedStep>),
+    Commit(Box<PreparedStep>),
     /// There is nothing to do.
     Over(Verdict),
 }
@@ -93,49 +93,49 @@ impl ResponderWorker {
             subscription.settler(),
         );
         let batch_max = load.batch_max.max(1);
-        let (spoken, written) = mpsc::channel(batch_max);
+        let (to_commit, uncommitted) = mpsc::channel(batch_max);
         let start_publisher = || {
             let (to_publish, answers) = mpsc::channel(batch_max);
             let (lane, parts) = (lane.clone(), self.parts.clone());
-            let publish = publish(lane, parts, answers, spoken.clone(), batch_max);
+            let publish = publish(lane, parts, answers, to_commit.clone(), batch_max);
             (to_publish, tokio::spawn(publish))
         };
         let is_durable = self.bus.capabilities().durable;
         let (to_publish, publisher) = is_durable.then(start_publisher).unzip();
-        let writer = tokio::spawn(lane.clone().write_spoken(written, batch_max, |_, _| {}));
+        let writer = tokio::spawn(lane.clone().write_spoken(uncommitted, batch_max, |_, _| {}));
         let responder = Arc::new(Responder {
             world: self.options.world,
             completion: CompletionService::new(self.parts.runner.clone(), usize::MAX),
             speaking: Semaphore::new(at_once),
             paused: Mutex::default(),
-            memory: Arc::new(Rememberer::new(self.parts.runner.store().clone())),
+            memory: Arc::new(MemoryService::new(self.parts.runner.store().clone())),
             parts: self.parts,
         });
-        let mut turns = SessionQueue {
+        let mut queue = SessionQueue {
             responder,
             lane,
-            spoken,
-            told,
+            to_commit,
+            to_publish,
             busy: HashMap::new(),
-            thinking: JoinSet::new(),
-            taken: HashMap::new(),
+            tasks: JoinSet::new(),
+            in_flight: HashMap::new(),
         };
         let ended = loop {
-            if turns.is_unheard() {
+            if queue.is_output_closed() {
                 let why = "who writes or publishes them has ended";
                 break Err(PortError::terminal("answers go nowhere", why));
             }
             tokio::select! {
                 () = cancel.cancelled() => break Ok(()),
-                Some(done) = turns.thinking.join_next_with_id() => turns.next(done).await,
+                Some(done) = queue.tasks.join_next_with_id() => queue.next(done).await,
                 deliveries = subscription.next(batch_max) => match deliveries {
-                    Ok(deliveries) => turns.take(deliveries).await,
+                    Ok(deliveries) => queue.take(deliveries).await,
                     Err(_) if cancel.is_cancelled() => break Ok(()),
                     Err(error) => break Err(error),
                 },
             }
         };
-        turns.end().await;
+        queue.end().await;
         if let Some(Err(error)) = OptionFuture::from(publisher).await {
             tracing::error!(%error, "the publisher of answers ended; the lines come again");
         }
@@ -157,14 +157,14 @@ fn inboxes_of(world: &World) -> Vec<String> {
 struct SessionQueue {
     responder: Arc<Responder>,
     lane: Lane,
-    spoken: mpsc::Sender<(Delivery, PreparedStep)>,
+    to_commit: mpsc::Sender<(Delivery, PreparedStep)>,
     /// The channel for answers that are published without being stored.
-    told: Option<mpsc::Sender<(Delivery, OutboxRow)>>,
+    to_publish: Option<mpsc::Sender<PendingAnswer>>,
     /// Sessions in which a line is being answered, each with the lines queued behind it.
     busy: HashMap<ConversationId, VecDeque<Delivery>>,
-    thinking: JoinSet<()>,
+    tasks: JoinSet<()>,
     /// The session and line that each task is answering.
-    taken: HashMap<Id, (ConversationId, Delivery)>,
+    in_flight: HashMap<Id, (ConversationId, Delivery)>,
 }
 
 impl SessionQueue {
@@ -190,35 +190,39 @@ impl SessionQueue {
     fn start(&mut self, session: ConversationId, delivery: Delivery) {
         self.busy.entry(session).or_default();
         let (responder, lane) = (self.responder.clone(), self.lane.clone());
-        let (spoken, told) = (self.spoken.clone(), self.told.clone());
-        let taken = delivery.clone();
-        let task = self.thinking.spawn(async move {
+        let (to_commit, to_publish) = (self.to_commit.clone(), self.to_publish.clone());
+        let in_flight = delivery.clone();
+        let task = self.tasks.spawn(async move {
             match responder.respond(&delivery).await {
                 // The writer and the publisher outlive the last sender.
-                ResponseOutcome::Tell(row) => match (told, &delivery.content) {
-                    (Some(told), _) => drop(told.send((delivery, row)).await),
+                ResponseOutcome::Publish(row) => match (to_publish, &delivery.content) {
+                    (Some(to_publish), _) => drop(to_publish.send((delivery, row)).await),
                     (None, Ok(delivered)) => {
-                        let settled = lane.runner.done_with_send(delivered, row);
-                        drop(spoken.send((delivery, settled)).await);
+                        let step = lane.runner.done_with_send(delivered, row);
+                        drop(to_commit.send((delivery, step)).await);
                     }
                     (None, Err(_)) => lane.end([], vec![(delivery, Verdict::Release)]).await,
                 },
-                ResponseOutcome::Write(settled) => drop(spoken.send((delivery, *settled)).await),
+                ResponseOutcome::Commit(step) => drop(to_commit.send((delivery, *step)).await),
                 ResponseOutcome::Over(verdict) => lane.end([], vec![(delivery, verdict)]).await,
             }
         });
-        self.taken.insert(task.id(), (session, taken));
+        self.in_flight.insert(task.id(), (session, in_flight));
     }
 
     /// True if the writer or the publisher has stopped accepting answers.
-    fn is_unheard(&self) -> bool {
-        self.spoken.is_closed() || self.told.as_ref().is_some_and(mpsc::Sender::is_closed)
+    fn is_output_closed(&self) -> bool {
+        self.to_commit.is_closed()
+            || self
+                .to_publish
+                .as_ref()
+                .is_some_and(mpsc::Sender::is_closed)
     }
 
     /// Handles a finished answer and starts on the next line of its session.
     async fn next(&mut self, done: Result<(Id, ()), JoinError>) {
         let task = done.as_ref().map_or_else(JoinError::id, |(task, ())| *task);
-        let Some((session, delivery)) = self.taken.remove(&task) else {
+        let Some((session, delivery)) = self.in_flight.remove(&task) else {
             return;
         };
         if let Err(error) = done {
@@ -236,15 +240,15 @@ impl SessionQueue {
 
     /// Gives answers in progress a moment to finish.
     async fn end(mut self) {
-        let all = async { while self.thinking.join_next().await.is_some() {} };
+        let all = async { while self.tasks.join_next().await.is_some() {} };
         if tokio::time::timeout(GRACE, all).await.is_err() {
-            self.thinking.shutdown().await;
+            self.tasks.shutdown().await;
         }
     }
 }
 
 /// An answer, and the line that it answers.
-type Untold = (Delivery, OutboxRow);
+type PendingAnswer = (Delivery, OutboxRow);
 
 /// Publishes waiting answers in batches, keeping each session's order: an answer that the bus can't accept yet is
 /// retried before any later one of its session. An answer that is permanently refused goes through the outbox. Lines
@@ -252,11 +256,11 @@ type Untold = (Delivery, OutboxRow);
 async fn publish(
     lane: Lane,
     parts: ChatParts,
-    mut answers: mpsc::Receiver<Untold>,
-    spoken: mpsc::Sender<(Delivery, PreparedStep)>,
+    mut answers: mpsc::Receiver<PendingAnswer>,
+    to_commit: mpsc::Sender<(Delivery, PreparedStep)>,
     batch_max: usize,
 ) {
-    let mut waiting: VecDeque<Untold> = VecDeque::new();
+    let mut waiting: VecDeque<PendingAnswer> = VecDeque::new();
     let mut more = Vec::with_capacity(batch_max);
     let mut not_before = Instant::now();
     loop {
@@ -276,16 +280,16 @@ async fn publish(
         waiting.extend(more.drain(..));
         let batch = one_of_each_session(&mut waiting, batch_max);
         let rows = batch.iter().map(|(_, row)| row.clone()).collect();
-        let taken = parts.relay.send_unwritten(rows).await;
+        let results = parts.relay.send_unwritten(rows).await;
         let mut ends = Vec::with_capacity(batch.len());
         let mut refused = Vec::new();
-        for ((delivery, row), taken) in batch.into_iter().zip(taken) {
-            match (&delivery.content, taken) {
+        for ((delivery, row), result) in batch.into_iter().zip(results) {
+            match (&delivery.content, result) {
                 (Ok(_), Err(error)) if error.is_retryable() => refused.push((delivery, row)),
                 (Ok(delivered), Err(_)) => {
-                    let settled = parts.runner.done_with_send(delivered, row);
+                    let step = parts.runner.done_with_send(delivered, row);
                     // The writer outlives the last sender.
-                    let _ = spoken.send((delivery, settled)).await;
+                    let _ = to_commit.send((delivery, step)).await;
                 }
                 _ => ends.push((delivery, Verdict::Ack)),
             }
@@ -295,17 +299,17 @@ async fn publish(
             if answers.is_closed() && answers.is_empty() {
                 return;
             }
-            for untold in refused.into_iter().rev() {
-                waiting.push_front(untold);
+            for answer in refused.into_iter().rev() {
+                waiting.push_front(answer);
             }
-            tokio::time::sleep(AGAIN_AFTER).await;
+            tokio::time::sleep(RETRY_AFTER).await;
         }
     }
 }
 
 /// Takes the first waiting answers, at most one per session, since answers published together may be refused
 /// individually.
-fn one_of_each_session(waiting: &mut VecDeque<Untold>, most: usize) -> Vec<Untold> {
+fn one_of_each_session(waiting: &mut VecDeque<PendingAnswer>, most: usize) -> Vec<PendingAnswer> {
     let (mut batch, mut left) = (Vec::new(), VecDeque::new());
     let mut sessions = HashSet::new();
     for answer in waiting.drain(..) {
@@ -334,6 +338,6 @@ fn session_of(delivery: &Delivery) -> Result<ConversationId, String> {
     }
 }
 
-fn write_it(settled: PreparedStep) -> ResponseOutcome {
-    ResponseOutcome::Write(Box::new(settled))
+fn commit_step(step: PreparedStep) -> ResponseOutcome {
+    ResponseOutcome::Commit(Box::new(step))
 }

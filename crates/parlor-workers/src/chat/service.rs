@@ -2,7 +2,7 @@
 
 mod commands;
 
-use super::events::Asking;
+use super::events::AnswerRequest;
 use super::guests;
 use super::parts::ChatParts;
 use super::quota::LineQuota;
@@ -39,7 +39,7 @@ const RENEW_TURNS: u32 = 30;
 /// Maximum number of leases written at once.
 const RENEW_MAX: usize = 200;
 /// How often to check whether a client missed a line.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const CATCH_UP_EVERY: Duration = Duration::from_millis(500);
 /// An answer that has not arrived after this long may have been missed.
 const PATIENCE: Duration = Duration::from_secs(1);
 /// After this long without progress, clients are told that the answer is slow.
@@ -84,14 +84,14 @@ impl ChatService {
         parts: ChatParts,
         options: ChatOptions,
     ) -> (Arc<Self>, impl Future<Output = PortResult<()>>) {
-        let (teller, writer) = MessageWriter::new(parts.clone());
-        let room = Self {
+        let (writer_task, writer) = MessageWriter::new(parts.clone());
+        let service = Self {
             quota: LineQuota::new(parts.cache.clone(), options.lines_per_minute_max),
             parts,
             options,
             writer,
         };
-        (Arc::new(room), teller.run())
+        (Arc::new(service), writer_task.run())
     }
 
     /// Renews this process's sessions and sends clients what they missed, until cancelled.
@@ -99,13 +99,13 @@ impl ChatService {
         let mut turns = (0..RENEW_TURNS).cycle();
         let mut renew = tokio::time::interval(RENEW_EVERY / RENEW_TURNS);
         renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut look = tokio::time::interval(LOOK_EVERY);
-        look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut catch_up = tokio::time::interval(CATCH_UP_EVERY);
+        catch_up.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             tokio::select! {
                 () = cancel.cancelled() => return,
                 _ = renew.tick() => self.renew(turns.next().unwrap_or_default()).await,
-                _ = look.tick() => self.catch_up().await,
+                _ = catch_up.tick() => self.catch_up().await,
             }
         }
     }
@@ -122,43 +122,45 @@ impl ChatService {
 
     /// Renews the leases of the sessions whose turn it is.
     async fn renew(&self, turn: u32) {
-        let mut held = self.parts.hub.held();
+        let mut held = self.parts.hub.session_ids();
         held.retain(|id| id.0.as_u128() % u128::from(RENEW_TURNS) == u128::from(turn));
-        for some in held.chunks(RENEW_MAX) {
-            match self.store().renew_sessions(some, self.lease_until()).await {
+        for chunk in held.chunks(RENEW_MAX) {
+            match self.store().renew_sessions(chunk, self.lease_until()).await {
                 Ok(counts) => {
-                    self.parts.hub.counted(&counts);
-                    self.show_out(some, &counts);
+                    self.parts.hub.update_line_counts(&counts);
+                    self.drop_deleted(chunk, &counts);
                 }
                 Err(error) => tracing::warn!(%error, "sessions can't be renewed yet"),
             }
             // An unavailable cache logs its own error.
-            let _ = self.parts.cache.hold(&self.parts.here, some, LEASE).await;
+            let _ = self.parts.cache.hold(&self.parts.here, chunk, LEASE).await;
         }
     }
 
     /// Drops the clients of sessions that were deleted.
-    fn show_out(&self, asked: &[ConversationId], found: &[(ConversationId, u32)]) {
+    fn drop_deleted(&self, asked: &[ConversationId], found: &[(ConversationId, u32)]) {
         let found: HashSet<_> = found.iter().map(|(id, _)| id).collect();
         for id in asked.iter().filter(|id| !found.contains(id)) {
-            self.parts.hub.tell(&SessionPush::Gone(*id));
+            self.parts.hub.publish(&SessionPush::Gone(*id));
         }
     }
 
     async fn catch_up(&self) {
-        for (session, line, revision) in self.parts.hub.look_at_waits(SLOW_AFTER) {
+        for (session, line, revision) in self.parts.hub.check_waits(SLOW_AFTER) {
             if let Ok(Some(line)) = self.store().session_line(session, line).await
                 && line.changes.revision > revision
             {
                 let changed = SessionNotice::Changed(line);
-                self.parts.hub.tell(&SessionPush::Notice(session, changed));
+                self.parts
+                    .hub
+                    .publish(&SessionPush::Notice(session, changed));
             }
         }
-        for some in self.parts.hub.behind(PATIENCE).chunks(CALL_MAX) {
-            match self.store().lines_since(some).await {
+        for chunk in self.parts.hub.behind(PATIENCE).chunks(CALL_MAX) {
+            match self.store().lines_since(chunk).await {
                 Ok(lines) => {
                     for (session, line) in lines {
-                        self.parts.hub.tell(&SessionPush::Line(session, line));
+                        self.parts.hub.publish(&SessionPush::Line(session, line));
                     }
                 }
                 Err(error) => {
@@ -175,7 +177,7 @@ impl ChatService {
         address: Slug,
         id: ConversationId,
     ) -> Result<Session, ChatError> {
-        let watch = RootSpan::begin(&self.parts.runner);
+        let span = RootSpan::begin(&self.parts.runner);
         let now = self.parts.runner.clock().now();
         let session = Session {
             id,
@@ -193,7 +195,7 @@ impl ChatService {
         };
         let begun = self.store().begin_session(&session, self.lease_until());
         if begun.await? {
-            watch.started("start session", &session.world, id.0, &[]);
+            span.started("start session", &session.world, id.0, &[]);
             Ok(session)
         } else {
             Err(ChatError::NoAccount)
@@ -255,8 +257,8 @@ impl ChatService {
         line: &NewLine,
     ) -> Option<OutboxRow> {
         let id = EventId::derive(line.id.0, "wrote");
-        let asking = asking(world, session, visitor)?;
-        Some(asking.row(id, (line.id, line.text.clone()), None, line.at))
+        let request = answer_request(world, session, visitor)?;
+        Some(request.row(id, (line.id, line.text.clone()), None, line.at))
     }
 
     /// Counts it if this line causes the person to be shown crisis help.
@@ -272,7 +274,7 @@ impl ChatService {
     }
 
     /// Notifies everybody in these sessions, in any process, that the sessions were deleted.
-    async fn clear(&self, gone: &[ConversationId]) {
+    async fn announce_deleted(&self, gone: &[ConversationId]) {
         let holders = self.parts.cache.holders(gone).await.unwrap_or_default();
         for (id, holders) in gone.iter().zip(holders) {
             for holder in holders {
@@ -282,7 +284,7 @@ impl ChatService {
             }
         }
         for id in gone {
-            self.parts.hub.tell(&SessionPush::Gone(*id));
+            self.parts.hub.publish(&SessionPush::Gone(*id));
         }
         let _ = self.parts.cache.forget(gone).await;
     }
@@ -291,7 +293,7 @@ impl ChatService {
 #[async_trait]
 impl Chat for ChatService {
     async fn join(&self, join: JoinRequest) -> Result<JoinResult, ChatError> {
-        let (all, theirs) = self.parts.hub.seats(join.visitor.account);
+        let (all, theirs) = self.parts.hub.connections(join.visitor.account);
         if all >= self.options.seats_max {
             return Err(ChatError::Full("too many people are here: try again soon"));
         }
@@ -313,7 +315,7 @@ impl Chat for ChatService {
             }
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,
         };
-        let (seat, told, is_first) = self.parts.hub.sit(&session, waits, join.pieces);
+        let (seat, told, is_first) = self.parts.hub.subscribe(&session, waits, join.pieces);
         if is_first {
             // If this fails, answers come through the store until the lease is next renewed.
             let held = [session.id];
@@ -329,17 +331,17 @@ impl Chat for ChatService {
 
     async fn say(
         &self,
-        seat: SessionSlot,
+        slot: SessionSlot,
         visitor: &Visitor,
         id: MessageId,
         text: String,
     ) -> Result<SessionLine, ChatError> {
-        let unknown = || ChatError::UnknownSession(seat.session);
-        if !self.parts.hub.has(seat) {
+        let unknown = || ChatError::UnknownSession(slot.session);
+        if !self.parts.hub.is_subscribed(slot) {
             return Err(unknown());
         }
         self.quota.take(visitor.account).await?;
-        let session = self.parts.hub.session(seat).ok_or_else(unknown)?;
+        let session = self.parts.hub.session(slot).ok_or_else(unknown)?;
         let world = self.parts.runner.worlds().get(&session.world);
         let world = world.ok_or_else(unknown)?;
         let mut line = NewLine {
@@ -360,12 +362,12 @@ impl Chat for ChatService {
             let spending = Some(guests::line(session.id, id));
             guests::admit(&self.parts.runner, visitor.account, &world.name, spending).await?;
         }
-        let watch = RootSpan::begin(&self.parts.runner);
-        let is_traced = watch.wants(session.id.0);
-        let told = is_traced.then(|| line.tell.clone()).flatten();
+        let span = RootSpan::begin(&self.parts.runner);
+        let is_traced = span.wants(session.id.0);
+        let traced_event = is_traced.then(|| line.tell.clone()).flatten();
         let said = self.writer.write(line).await?.ok_or_else(unknown)?;
-        if let Some(event) = told {
-            watch.said(session.id, id, &world.name, event);
+        if let Some(event) = traced_event {
+            span.said(session.id, id, &world.name, event);
         }
         self.count_help(&world, session.id, &said).await;
         let activity = self.parts.runner.activity();
@@ -373,24 +375,24 @@ impl Chat for ChatService {
         Ok(said)
     }
 
-    async fn leave(&self, seat: SessionSlot) {
-        if !self.parts.hub.leave(seat) {
+    async fn leave(&self, slot: SessionSlot) {
+        if !self.parts.hub.unsubscribe(slot) {
             return;
         }
-        let others = self.parts.cache.release(&self.parts.here, seat.session);
+        let others = self.parts.cache.release(&self.parts.here, slot.session);
         // If the other holders are unknown, the session ends when its lease expires.
         if others.await == Ok(0) {
             let now = self.parts.runner.clock().now();
-            if let Err(error) = self.store().close_session(seat.session, now).await {
+            if let Err(error) = self.store().close_session(slot.session, now).await {
                 tracing::debug!(%error, "a session could not be closed; its lease ends it");
             }
         }
     }
 
-    async fn step_out(&self, seat: SessionSlot) {
-        if self.parts.hub.leave(seat) {
+    async fn step_out(&self, slot: SessionSlot) {
+        if self.parts.hub.unsubscribe(slot) {
             // Otherwise this process counts as a holder until its lease expires.
-            let release = self.parts.cache.release(&self.parts.here, seat.session);
+            let release = self.parts.cache.release(&self.parts.here, slot.session);
             let _ = release.await;
         }
     }
@@ -402,7 +404,7 @@ impl Chat for ChatService {
         id: Uuid,
         command: SessionCommand,
     ) -> Result<CommandResult, ChatError> {
-        self.carry_out(visitor, session, id, command).await
+        self.run_command(visitor, session, id, command).await
     }
 
     async fn count_line(&self, account: Uuid) -> Result<(), ChatError> {
@@ -420,23 +422,27 @@ impl Chat for ChatService {
     async fn delete(&self, account: Uuid, session: ConversationId) -> PortResult<bool> {
         let deleted = self.store().delete_session(session, account).await?;
         if deleted {
-            self.clear(&[session]).await;
+            self.announce_deleted(&[session]).await;
         }
         Ok(deleted)
     }
 
     async fn delete_all(&self, account: Uuid) -> PortResult<u32> {
         let gone = self.store().delete_sessions_of(account).await?;
-        for some in gone.chunks(CALL_MAX) {
-            self.clear(some).await;
+        for chunk in gone.chunks(CALL_MAX) {
+            self.announce_deleted(chunk).await;
         }
         Ok(u32::try_from(gone.len()).unwrap_or(u32::MAX))
     }
 }
 
 /// The character that a person is asking in a session; `None` if they can no longer talk with it.
-fn asking<'a>(world: &'a World, session: &Session, visitor: &'a Visitor) -> Option<Asking<'a>> {
-    Some(Asking {
+fn answer_request<'a>(
+    world: &'a World,
+    session: &Session,
+    visitor: &'a Visitor,
+) -> Option<AnswerRequest<'a>> {
+    Some(AnswerRequest {
         world,
         me: partner(world, &session.character, session.owner)?,
         session: session.id,

@@ -21,25 +21,25 @@ use uuid::Uuid;
 const WAITING_MAX: usize = 1_024;
 /// Minimum time between the starts of two transactions. A transaction with three lines costs PostgreSQL little more
 /// than one with a single line, and under load the CPU is what people wait for.
-const WRITES_APART: Duration = Duration::from_millis(2);
+const WRITE_INTERVAL: Duration = Duration::from_millis(2);
 /// Most concurrent transactions. One that waits long for the disk or the CPU does not hold up the next speaker, and
 /// the database can confirm several commits at once.
 const WRITING_MAX: usize = 3;
 /// Minimum time between the starts of two rounds of notifications. A durable broker needs the disk for each round,
 /// and so do the lines of people who are waiting for their echo.
-const TELLINGS_APART: Duration = Duration::from_millis(16);
+const NOTIFY_INTERVAL: Duration = Duration::from_millis(16);
 /// Lines written in one transaction.
 const BATCH_MAX: usize = 256;
 /// Most written batches waiting for their notifications to be sent.
-const UNTOLD_MAX: usize = 32;
+const PENDING_BATCHES_MAX: usize = 32;
 /// How long an unavailable store is retried before the person gets an error.
-const STORE_AWAY_MAX: Duration = Duration::from_secs(3);
+const STORE_OUTAGE_MAX: Duration = Duration::from_secs(3);
 /// Limits on batches waiting to be sent to the responder, and on lines retried while the bus is unavailable. The
 /// excess waits in the outbox.
 const UNSENT_MAX: usize = 1_024;
-const AGAIN_MAX: usize = 10_000;
+const RETRY_ROWS_MAX: usize = 10_000;
 /// Delay before retrying lines that the bus did not accept.
-const AGAIN_AFTER: Duration = Duration::from_millis(100);
+const RETRY_AFTER: Duration = Duration::from_millis(100);
 
 type WriteReply = oneshot::Sender<PortResult<Option<SessionLine>>>;
 
@@ -75,20 +75,20 @@ impl MessageWriter {
     /// # Errors
     /// Fails if the task that sends notifications has died.
     pub(super) async fn run(mut self) -> PortResult<()> {
-        let (written, untold) = mpsc::channel(UNTOLD_MAX);
-        let telling = tokio::spawn(tell(self.parts.clone(), untold));
-        let (writing, places) = (TaskTracker::new(), Arc::new(Semaphore::new(WRITING_MAX)));
+        let (written, pending) = mpsc::channel(PENDING_BATCHES_MAX);
+        let notifier = tokio::spawn(notify(self.parts.clone(), pending));
+        let (writing, permits) = (TaskTracker::new(), Arc::new(Semaphore::new(WRITING_MAX)));
         let mut not_before = Instant::now();
         while !written.is_closed() {
             sleep_until(not_before).await;
-            let Ok(place) = places.clone().acquire_owned().await else {
+            let Ok(permit) = permits.clone().acquire_owned().await else {
                 break;
             };
             let mut batch = Vec::new();
             if self.waiting.recv_many(&mut batch, BATCH_MAX).await == 0 {
                 break;
             }
-            not_before = Instant::now() + WRITES_APART;
+            not_before = Instant::now() + WRITE_INTERVAL;
             let (parts, written) = (self.parts.clone(), written.clone());
             writing.spawn(async move {
                 let appended = write(&parts, batch).await;
@@ -96,14 +96,14 @@ impl MessageWriter {
                     // Fails if the notification task has ended, in which case the service ends too.
                     let _ = written.send(appended).await;
                 }
-                drop(place);
+                drop(permit);
             });
         }
         writing.close();
         writing.wait().await;
         drop(written);
-        let told = telling.await.flatten();
-        told.map_err(|error| PortError::terminal("nobody is told of lines any more", error))
+        let ended = notifier.await.flatten();
+        ended.map_err(|error| PortError::terminal("nobody is told of lines any more", error))
     }
 }
 
@@ -129,7 +129,9 @@ async fn write(
         let _ = reply.send(Ok(appended.line().cloned()));
         if let Some(line) = appended.line() {
             // Listeners that already have the line don't get it again.
-            parts.hub.tell(&SessionPush::Line(*session, line.clone()));
+            parts
+                .hub
+                .publish(&SessionPush::Line(*session, line.clone()));
         }
         if let AppendResult::Added(..) = appended {
             parts.hub.typing(*session);
@@ -147,18 +149,18 @@ async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<Append
         Err(error) => error,
     };
     let mut backoff = Backoff::new(Uuid::nil());
-    while error.is_retryable() && began.elapsed() < STORE_AWAY_MAX {
+    while error.is_retryable() && began.elapsed() < STORE_OUTAGE_MAX {
         backoff.wait("append").await;
         match store.append_lines(lines.clone()).await {
             Ok(appended) => {
-                let unheard = |(new, appended): (&NewLine, _)| match appended {
+                let as_added = |(new, appended): (&NewLine, _)| match appended {
                     AppendResult::Known(line) => {
                         let row = new.told(line.order);
                         AppendResult::Added(line, row)
                     }
                     other => other,
                 };
-                return Ok(lines.iter().zip(appended).map(unheard).collect());
+                return Ok(lines.iter().zip(appended).map(as_added).collect());
             }
             Err(again) => error = again,
         }
@@ -168,20 +170,20 @@ async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<Append
 
 /// Updates the cache, then notifies the responder and the other processes that hold the sessions. Everything written
 /// in the meantime is sent together: a broker accepts many lines about as fast as one.
-async fn tell(
+async fn notify(
     parts: ChatParts,
-    mut untold: mpsc::Receiver<Vec<(ConversationId, AppendResult)>>,
+    mut pending: mpsc::Receiver<Vec<(ConversationId, AppendResult)>>,
 ) -> Result<(), JoinError> {
     let (written, unsent) = mpsc::channel(UNSENT_MAX);
     let sending = tokio::spawn(send(parts.clone(), unsent));
-    let mut batches = Vec::with_capacity(UNTOLD_MAX);
+    let mut batches = Vec::with_capacity(PENDING_BATCHES_MAX);
     let mut not_before = Instant::now();
     while !written.is_closed() {
         sleep_until(not_before).await;
-        if untold.recv_many(&mut batches, UNTOLD_MAX).await == 0 {
+        if pending.recv_many(&mut batches, PENDING_BATCHES_MAX).await == 0 {
             break;
         }
-        not_before = Instant::now() + TELLINGS_APART;
+        not_before = Instant::now() + NOTIFY_INTERVAL;
         let mut rows = Vec::new();
         let mut lines: BTreeMap<ConversationId, Vec<SessionLine>> = BTreeMap::new();
         for (session, appended) in batches.drain(..).flatten() {
@@ -190,13 +192,16 @@ async fn tell(
                 lines.entry(session).or_default().push(line);
             }
         }
-        let holders = keep(&parts, &lines).await;
+        let holders = cache_lines(&parts, &lines).await;
         if parts.runner.outbox_is_the_durability() {
-            tokio::join!(parts.relay.send(rows), pass_on(&parts, lines, holders));
+            tokio::join!(
+                parts.relay.send(rows),
+                push_to_holders(&parts, lines, holders)
+            );
         } else {
             // People's lines never wait for an unavailable bus: rows that don't fit here are still in the outbox.
             let _ = written.try_send(rows);
-            pass_on(&parts, lines, holders).await;
+            push_to_holders(&parts, lines, holders).await;
         }
     }
     drop(written);
@@ -214,7 +219,7 @@ async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
             };
             rows = written;
         }
-        while rows.len() < AGAIN_MAX
+        while rows.len() < RETRY_ROWS_MAX
             && let Ok(written) = unsent.try_recv()
         {
             rows.extend(written);
@@ -239,14 +244,14 @@ async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
             if unsent.is_closed() {
                 return;
             }
-            sleep(AGAIN_AFTER).await;
+            sleep(RETRY_AFTER).await;
         }
     }
 }
 
 /// Adds lines to the cache and concurrently asks it which processes hold each session, so both answers cost one
 /// wake-up. Without a cache the responder reads the store, as does any process that is not notified.
-pub(super) async fn keep(
+pub(super) async fn cache_lines(
     parts: &ChatParts,
     lines: &BTreeMap<ConversationId, Vec<SessionLine>>,
 ) -> Vec<Vec<SessionHolder>> {
@@ -257,7 +262,7 @@ pub(super) async fn keep(
 
 /// Pushes lines to every process that has someone in their session. `holders` lists the processes of each session,
 /// in the order of `lines`.
-pub(super) async fn pass_on(
+pub(super) async fn push_to_holders(
     parts: &ChatParts,
     lines: BTreeMap<ConversationId, Vec<SessionLine>>,
     holders: Vec<Vec<SessionHolder>>,
@@ -273,10 +278,10 @@ pub(super) async fn pass_on(
             );
         }
     }
-    let handing = push.into_iter().map(|(holder, push)| async move {
+    let pushes = push.into_iter().map(|(holder, push)| async move {
         if let Err(error) = parts.courier.hand(&holder, push).await {
             tracing::debug!(%error, address = %holder.address, "a process was not told of lines");
         }
     });
-    join_all(handing).await;
+    join_all(pushes).await;
 }

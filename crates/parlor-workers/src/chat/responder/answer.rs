@@ -1,9 +1,9 @@
 //! Generates a character's answer to one line, or carries out another task about it.
 
-use super::history::{SessionHistory, known, person_of};
-use super::memory::Rememberer;
-use super::writing::{Interruption, Writing};
-use super::{ResponseOutcome, write_it};
+use super::history::{SessionHistory, known_lines, person_of};
+use super::memory::MemoryService;
+use super::writing::{AnswerStream, Interruption};
+use super::{ResponseOutcome, commit_step};
 use crate::chat::completion::{CompletionService, PreparedAnswer, chat_model};
 use crate::chat::parts::ChatParts;
 use crate::step::PreparedStep;
@@ -24,13 +24,13 @@ use std::time::{Duration, Instant};
 use tokio::sync::{Mutex, Semaphore};
 
 /// How long the pause state is cached, so that the store is not asked for every line under load.
-const PAUSE_KNOWN_FOR: Duration = Duration::from_millis(50);
+const PAUSE_CACHED_FOR: Duration = Duration::from_millis(50);
 
 pub(super) struct Responder {
     pub(super) world: Slug,
     pub(super) parts: ChatParts,
     pub(super) completion: CompletionService,
-    pub(super) memory: Arc<Rememberer>,
+    pub(super) memory: Arc<MemoryService>,
     pub(super) speaking: Semaphore,
     /// The pause state last read from the store, and when it was read.
     pub(super) paused: Mutex<Option<(bool, Instant)>>,
@@ -48,28 +48,28 @@ impl Responder {
         };
         let runner = &self.parts.runner;
         let inbox = || delivery.inbox.clone();
-        let mut track = StepSpans::begin(delivered, inbox, runner.clock().now());
+        let mut spans = StepSpans::begin(delivered, inbox, runner.clock().now());
         let world = match self.world_with(&event).await {
             Ok(world) if !self.is_paused(&world).await => world,
-            _ if self.is_deleted(said).await => return write_it(runner.done_with(delivered)),
-            Ok(_) => return write_it(runner.park(delivered, delivery.inbox.clone())),
+            _ if self.is_deleted(said).await => return commit_step(runner.done_with(delivered)),
+            Ok(_) => return commit_step(runner.park(delivered, delivery.inbox.clone())),
             Err(reason) => return ResponseOutcome::Over(Verdict::DeadLetter(reason)),
         };
         let history = SessionHistory::load(&self.parts, &world, said, self.has_model(&event));
-        let Some(history) = StepSpans::during(&mut track, delivered, "load", history).await else {
-            return write_it(runner.done_with(delivered));
+        let Some(history) = StepSpans::during(&mut spans, delivered, "load", history).await else {
+            return commit_step(runner.done_with(delivered));
         };
         let (answer, asked) = (self.answer(&world, &event, said, &history), Instant::now());
-        let answer = match StepSpans::during(&mut track, delivered, "speak", answer).await {
+        let answer = match StepSpans::during(&mut spans, delivered, "speak", answer).await {
             Ok(Some(answer)) => answer,
-            Ok(None) => return write_it(runner.done_with(delivered)),
+            Ok(None) => return commit_step(runner.done_with(delivered)),
             Err(error) => {
                 let state = state_of(&error);
                 if !history.is_rewritten
-                    && let Some(wait) = self.despair(delivery, delivered, &error)
+                    && let Some(wait) = self.retry_step(delivery, delivered, &error)
                 {
-                    self.tell_status(said, state, false).await;
-                    return write_it(wait.tracked(track));
+                    self.notify_status(said, state, false).await;
+                    return commit_step(wait.tracked(spans));
                 }
                 tracing::warn!(character = %event.recipient, %error, "no words found");
                 Utterance {
@@ -85,18 +85,18 @@ impl Responder {
             .trouble
             .or(is_void.then_some(AnswerState::Unavailable))
         {
-            self.tell_status(said, state, is_void).await;
+            self.notify_status(said, state, is_void).await;
         }
         if is_void {
-            return write_it(runner.done_with(delivered));
+            return commit_step(runner.done_with(delivered));
         }
         let (activity, took) = (runner.activity(), asked.elapsed());
         activity.answer_found(said.session_id, &event.recipient, answer.fallback, took);
-        let row = self.tell(&world, &event, said, (history.answer, answer));
-        if let Some(track) = track {
-            track.answered(&row);
+        let row = self.answer_row(&world, &event, said, (history.answer, answer));
+        if let Some(spans) = spans {
+            spans.answered(&row);
         }
-        ResponseOutcome::Tell(row)
+        ResponseOutcome::Publish(row)
     }
 
     /// The character's answer; `None` if it is no longer wanted.
@@ -114,14 +114,14 @@ impl Responder {
         };
         let recalling = self
             .memory
-            .bring_to_mind(world, session, history, &mut prepared);
+            .add_to_prompt(world, session, history, &mut prepared);
         let unsummarized = recalling.await?;
-        let writing = Writing::new(&self.parts, said, history);
+        let writing = AnswerStream::new(&self.parts, said, history);
         let answer = match writing.write(&prepared).await {
             Ok(answer) => answer?,
             Err(Interruption::Stopped(Some(seen))) => return Ok(Some(Utterance::new(seen))),
             Err(Interruption::Stopped(None)) => {
-                self.tell_status(said, AnswerState::Stopped, true).await;
+                self.notify_status(said, AnswerState::Stopped, true).await;
                 return Ok(None);
             }
             Err(Interruption::Unwanted) => return Ok(None),
@@ -146,7 +146,7 @@ impl Responder {
             world: event.world.clone(),
             character: event.recipient.clone(),
             person: person_of(said).map(str::to_owned),
-            lines: known(me, person_of(said), history),
+            lines: known_lines(me, person_of(said), history),
             note: None,
             seed: None,
             payer: history.session.as_ref().map(|session| session.owner),
@@ -182,7 +182,7 @@ impl Responder {
             })
     }
 
-    async fn tell_status(&self, said: &SessionEvent, state: AnswerState, is_over: bool) {
+    async fn notify_status(&self, said: &SessionEvent, state: AnswerState, is_over: bool) {
         let status = SessionNotice::Status { state, is_over };
         self.parts.notify(said.session_id, status).await;
     }
@@ -197,9 +197,9 @@ impl Responder {
 
     async fn is_paused(&self, world: &World) -> bool {
         // One task asks the store; the others wait for its result.
-        let mut known = self.paused.lock().await;
-        if let Some((paused, at)) = *known
-            && at.elapsed() < PAUSE_KNOWN_FOR
+        let mut cached = self.paused.lock().await;
+        if let Some((paused, at)) = *cached
+            && at.elapsed() < PAUSE_CACHED_FOR
         {
             return paused;
         }
@@ -208,7 +208,7 @@ impl Responder {
         let paused = runner
             .retry_forever("paused", || store.is_paused(&world.name))
             .await;
-        *known = Some((paused, asked));
+        *cached = Some((paused, asked));
         paused
     }
 
@@ -235,7 +235,7 @@ impl Responder {
     }
 
     /// The step that defers a line whose answer failed; `None` if the line gets a wordless answer instead.
-    fn despair(
+    fn retry_step(
         &self,
         delivery: &Delivery,
         delivered: &Arc<Envelope>,
@@ -252,7 +252,7 @@ impl Responder {
     }
 
     /// The event that carries an answer.
-    fn tell(
+    fn answer_row(
         &self,
         world: &World,
         event: &Envelope,

@@ -96,7 +96,7 @@ impl SessionHistory {
         if store.session_line(session, answer).await?.is_some() {
             return Ok(None);
         }
-        let lines = stored(parts, session, order.saturating_sub(window), order).await?;
+        let lines = read_stored(parts, session, order.saturating_sub(window), order).await?;
         Ok(ends_with_it(&lines).then(|| Self::new(lines, answer, order)))
     }
 
@@ -113,8 +113,8 @@ impl SessionHistory {
             return Ok(None);
         };
         let history = match said.task.as_ref().and_then(AnswerTask::rewrites) {
-            Some(revision) => Self::of_rewriting(parts, said, state, revision, window).await?,
-            None => Self::of_answering(parts, said, state, window).await?,
+            Some(revision) => Self::for_rewrite(parts, said, state, revision, window).await?,
+            None => Self::for_answer(parts, said, state, window).await?,
         };
         if history.is_some() && state.has_stopped(said) {
             let (state, is_over) = (AnswerState::Stopped, true);
@@ -128,7 +128,7 @@ impl SessionHistory {
     }
 
     /// The history for regenerating or continuing one of the character's lines.
-    async fn of_rewriting(
+    async fn for_rewrite(
         parts: &ChatParts,
         said: &SessionEvent,
         state: SessionState,
@@ -150,7 +150,7 @@ impl SessionHistory {
     }
 
     /// The history for adding a new line.
-    async fn of_answering(
+    async fn for_answer(
         parts: &ChatParts,
         said: &SessionEvent,
         state: SessionState,
@@ -202,10 +202,10 @@ async fn read(
     {
         return Ok(lines);
     }
-    stored(parts, session, after, through).await
+    read_stored(parts, session, after, through).await
 }
 
-async fn stored(
+async fn read_stored(
     parts: &ChatParts,
     session: ConversationId,
     after: u32,
@@ -229,7 +229,7 @@ pub(super) fn person_of(said: &SessionEvent) -> Option<&str> {
 
 /// The lines of a session as the character knows them. The card's greeting comes before the first line, since people
 /// see it there and answer it.
-pub(super) fn known(
+pub(super) fn known_lines(
     me: Option<&Character>,
     person: Option<&str>,
     history: &SessionHistory,
@@ -282,7 +282,7 @@ mod tests {
         let card = Arc::new(Card::from_json(card).unwrap());
         let marla = card.character(card.slug());
         let said = |person, order| {
-            let lines = known(Some(&marla), person, &history(order));
+            let lines = known_lines(Some(&marla), person, &history(order));
             lines.into_iter().map(|line| line.text).collect::<Vec<_>>()
         };
         assert_eq!(
@@ -291,6 +291,6 @@ mod tests {
         );
         assert_eq!(said(None, 1)[0], "Tea?");
         assert_eq!(said(Some("Ann"), 9), ["Thank you for the tea."]);
-        assert_eq!(known(None, None, &history(1)).len(), 1);
+        assert_eq!(known_lines(None, None, &history(1)).len(), 1);
     }
 }

@@ -25,7 +25,7 @@ const UNSUMMARIZED_ELSEWHERE_MAX: usize = 4;
 const UNPINNED_LINES: u32 = 6;
 
 /// Recalls memories, and keeps summaries up to date.
-pub(super) struct Rememberer {
+pub(super) struct MemoryService {
     store: Arc<dyn Store>,
     /// The acquaintances whose summaries this process is renewing.
     renewing: Mutex<HashSet<Acquaintance>>,
@@ -38,14 +38,14 @@ pub(super) struct Unsummarized {
     lines: Vec<SessionLine>,
 }
 
-impl Rememberer {
+impl MemoryService {
     pub(super) fn new(store: Arc<dyn Store>) -> Self {
         let renewing = Mutex::default();
         Self { store, renewing }
     }
 
     /// Adds memories to a prompt. Returns the lines that the summary lacks, if it is due for renewal.
-    pub(super) async fn bring_to_mind(
+    pub(super) async fn add_to_prompt(
         &self,
         world: &World,
         session: &Session,

@@ -15,7 +15,7 @@ use tokio::sync::mpsc;
 /// Most pieces of a line waiting to be shown.
 const PIECES_MAX: usize = 64;
 /// How often the store is polled for the person's actions, which may happen in any process.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_EVERY: Duration = Duration::from_millis(250);
 
 /// Why a model's answer was cut short.
 pub(super) enum Interruption {
@@ -26,14 +26,14 @@ pub(super) enum Interruption {
 }
 
 /// One line that is being written.
-pub(super) struct Writing<'a> {
+pub(super) struct AnswerStream<'a> {
     parts: &'a ChatParts,
     said: &'a SessionEvent,
     history: &'a SessionHistory,
     shown: Mutex<String>,
 }
 
-impl<'a> Writing<'a> {
+impl<'a> AnswerStream<'a> {
     pub(super) fn new(
         parts: &'a ChatParts,
         said: &'a SessionEvent,
@@ -87,7 +87,7 @@ impl<'a> Writing<'a> {
     async fn interruption(&self) -> Interruption {
         let store = self.parts.runner.store();
         loop {
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_EVERY).await;
             match store.session_state(self.said.session_id).await {
                 Ok(None) => return Interruption::Unwanted,
                 Ok(Some(state)) if state.has_stopped(self.said) => {

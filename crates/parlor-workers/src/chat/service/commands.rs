@@ -1,6 +1,6 @@
 //! What a person does in a session besides saying lines.
 
-use super::{ChatService, asking, guests};
+use super::{ChatService, answer_request, guests};
 use parlor_model::{
     AnswerState, AnswerTask, ConversationId, ConversationStatus, EventId, LineEdit, MessageId,
     Session, SessionLine, SpeakerRole,
@@ -21,7 +21,7 @@ const BRANCHED_MAX: u32 = 5_000;
 const ANSWER_WITHIN: u32 = 200;
 
 impl ChatService {
-    pub(super) async fn carry_out(
+    pub(super) async fn run_command(
         &self,
         visitor: &Visitor,
         session: ConversationId,
@@ -41,18 +41,19 @@ impl ChatService {
         }
         match command {
             SessionCommand::Regenerate(line) => {
-                let line = self.to_be_answered_anew(session.id, line).await?;
-                self.ask_about(&session, visitor, id, line, false).await
+                let line = self.line_to_regenerate(session.id, line).await?;
+                self.request_answer(&session, visitor, id, line, false)
+                    .await
             }
             SessionCommand::Continue(line) => {
                 let line = self.line(session.id, line).await?;
-                can_go_on(&line).map_err(ChatError::Impossible)?;
-                self.ask_about(&session, visitor, id, line, true).await
+                check_continuable(&line).map_err(ChatError::Impossible)?;
+                self.request_answer(&session, visitor, id, line, true).await
             }
             SessionCommand::Edit(line, edit) => self.edit(&session, line, &edit).await,
             SessionCommand::Stop => {
                 self.store().stop_session(session.id).await?;
-                self.tell_status(session.id, AnswerState::Stopped).await;
+                self.notify_status(session.id, AnswerState::Stopped).await;
                 Ok(CommandResult::Stopped)
             }
             SessionCommand::Branch(line) => self.branch(session, visitor, id, line).await,
@@ -65,14 +66,14 @@ impl ChatService {
             .ok_or(ChatError::UnknownLine(id))
     }
 
-    async fn tell_status(&self, session: ConversationId, state: AnswerState) {
+    async fn notify_status(&self, session: ConversationId, state: AnswerState) {
         let is_over = false;
         let status = SessionNotice::Status { state, is_over };
         self.parts.notify(session, status).await;
     }
 
     /// The character's line to regenerate: this one, or the next after it. If there is none, the person's last line.
-    async fn to_be_answered_anew(
+    async fn line_to_regenerate(
         &self,
         session: ConversationId,
         id: MessageId,
@@ -101,7 +102,7 @@ impl ChatService {
     }
 
     /// Has the character answer a person's line, or regenerate or continue one of its own.
-    async fn ask_about(
+    async fn request_answer(
         &self,
         session: &Session,
         visitor: &Visitor,
@@ -110,18 +111,18 @@ impl ChatService {
         continues: bool,
     ) -> Result<CommandResult, ChatError> {
         let world = self.parts.runner.worlds().get(&session.world);
-        let asking = world
+        let request = world
             .as_ref()
-            .and_then(|world| asking(world, session, visitor));
-        let asking = asking.ok_or(ChatError::CharacterLeft)?;
+            .and_then(|world| answer_request(world, session, visitor));
+        let request = request.ok_or(ChatError::CharacterLeft)?;
         let state = self.store().session_state(session.id).await?;
         let stops = state.ok_or(ChatError::UnknownSession(session.id))?.stops;
         let revision = line.changes.revision;
         // Notify the session first: a scripted answer would otherwise arrive before the notice.
         if line.role == SpeakerRole::User {
-            self.tell_status(session.id, AnswerState::Writing).await;
+            self.notify_status(session.id, AnswerState::Writing).await;
             let task = AnswerTask::Retry { stops };
-            self.parts.ask(&asking, EventId(id), line.id, task).await?;
+            self.parts.ask(&request, EventId(id), line.id, task).await?;
             return Ok(CommandResult::Answering(line));
         }
         let notice = SessionNotice::Rewriting {
@@ -135,7 +136,7 @@ impl ChatService {
         } else {
             AnswerTask::Regenerate { revision, stops }
         };
-        self.parts.ask(&asking, EventId(id), line.id, task).await?;
+        self.parts.ask(&request, EventId(id), line.id, task).await?;
         Ok(CommandResult::Rewriting(line))
     }
 
@@ -204,7 +205,7 @@ impl ChatService {
         session.lines = u32::try_from(copied.len()).unwrap_or(u32::MAX);
         if last.role == SpeakerRole::User {
             let event = EventId::derive(id, "branched").0;
-            self.ask_about(&session, visitor, event, last, false)
+            self.request_answer(&session, visitor, event, last, false)
                 .await?;
         }
         Ok(CommandResult::Branched(session))
@@ -212,7 +213,7 @@ impl ChatService {
 }
 
 /// Why a line can't be continued, if it can't.
-fn can_go_on(line: &SessionLine) -> Result<(), &'static str> {
+fn check_continuable(line: &SessionLine) -> Result<(), &'static str> {
     if line.role == SpeakerRole::User {
         Err("only a line of the character's can be continued")
     } else if line.fallback {
