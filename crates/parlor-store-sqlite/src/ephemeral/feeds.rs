@@ -1,6 +1,6 @@
 //! The latest public posts. Follows are stored in the database.
 
-use super::read::{cursor, place};
+use super::read::{cursor, position};
 use super::talks::SharedLine;
 use super::{EphemeralState, EphemeralStore, WorldId};
 use chrono::{DateTime, Utc};
@@ -43,7 +43,7 @@ impl EphemeralPosts {
         self.posts.get_mut(self.by_id.get(&id)?)
     }
 
-    fn pin(&mut self, new: EphemeralPost) {
+    fn add_post(&mut self, new: EphemeralPost) {
         match (new.kind, new.about.and_then(|about| self.get_mut(about))) {
             (PostKind::Reply, Some(about)) => about.replies += 1,
             (PostKind::Repost, Some(about)) => about.reposts += 1,
@@ -86,7 +86,7 @@ impl EphemeralStore {
     pub(crate) fn put_post(&self, post: NewPost) -> PostResult {
         let now = self.clock.now();
         self.change(|state| {
-            if state.board.by_id.contains_key(&post.message.id) {
+            if state.feeds.by_id.contains_key(&post.message.id) {
                 return PostResult::Before;
             }
             let feed = state.talks.get(post.feed.id).map(|talk| &talk.conversation);
@@ -96,7 +96,7 @@ impl EphemeralStore {
             for step in post.effects(feed.map(|feed| feed.exchanges)) {
                 state.write(&step, now);
             }
-            state.pin(post);
+            state.add_post(post);
             state.talks.make_room();
             PostResult::Now
         })
@@ -104,8 +104,8 @@ impl EphemeralStore {
 
     pub(crate) fn find_post(&self, world: &Slug, id: MessageId) -> Option<Post> {
         let state = self.state.lock();
-        let pinned = state.board.get(id)?;
-        (state.find_world(world) == Some(pinned.world)).then(|| state.post(pinned))
+        let stored = state.feeds.get(id)?;
+        (state.find_world(world) == Some(stored.world)).then(|| state.post(stored))
     }
 
     /// See [`parlor_ports::feeds::Feeds::posts`]. `followed` lists the authors that the timeline's owner follows.
@@ -119,16 +119,16 @@ impl EphemeralStore {
     ) -> Page<Post> {
         let state = self.state.lock();
         let limit = limit as usize;
-        let (before, one_more) = (place(after), limit.saturating_add(1));
+        let (before, one_more) = (position(after), limit.saturating_add(1));
         let Some(world) = state.find_world(world) else {
             return state.page_of_posts(Vec::new(), limit);
         };
-        let board = &state.board;
-        let all = board.posts.range(..before).rev();
+        let feeds = &state.feeds;
+        let all = feeds.posts.range(..before).rev();
         let all = all.filter(|(_, post)| post.world == world);
-        let places = match which {
+        let positions = match which {
             PostFilter::All => all.map(|(seq, _)| *seq).take(one_more).collect(),
-            PostFilter::Of(author) => board.by(world, author, before).take(one_more).collect(),
+            PostFilter::Of(author) => feeds.by(world, author, before).take(one_more).collect(),
             PostFilter::RepliesTo(id) => {
                 let replies = all.filter(|(_, post)| {
                     post.kind == PostKind::Reply && post.about.as_ref() == Some(id)
@@ -136,13 +136,13 @@ impl EphemeralStore {
                 replies.map(|(seq, _)| *seq).take(one_more).collect()
             }
             PostFilter::FollowedBy(_) => {
-                let latest = |author| board.by(world, author, before).take(one_more);
+                let latest = |author| feeds.by(world, author, before).take(one_more);
                 let mut latest: Vec<_> = followed.iter().flat_map(latest).collect();
                 latest.sort_unstable_by(|a, b| b.cmp(a));
                 latest
             }
         };
-        state.page_of_posts(places, limit)
+        state.page_of_posts(positions, limit)
     }
 
     /// See [`parlor_ports::feeds::Feeds::posted_words`].
@@ -159,7 +159,7 @@ impl EphemeralStore {
             let at = post.said.message.created_at;
             Some(post.world) == world && post.kind != PostKind::Repost && from <= at && at < until
         };
-        let posts = state.board.posts.values().rev().filter(wanted);
+        let posts = state.feeds.posts.values().rev().filter(wanted);
         let words = posts.map(|post| (post.author.clone(), post.said.message.text.clone()));
         words.take(limit as usize).collect()
     }
@@ -168,7 +168,7 @@ impl EphemeralStore {
     pub(crate) fn like_post(&self, world: &Slug, who: &Slug, post: MessageId) -> bool {
         let mut state = self.state.lock();
         let world = state.find_world(world);
-        let liked = state.board.get_mut(post);
+        let liked = state.feeds.get_mut(post);
         let liked = liked.filter(|post| Some(post.world) == world);
         liked.is_some_and(|post| post.likes.insert(who.clone()))
     }
@@ -177,14 +177,14 @@ impl EphemeralStore {
     pub(crate) fn posts_count(&self, world: &Slug, author: &Slug) -> u32 {
         let state = self.state.lock();
         let world = state.find_world(world);
-        let own = world.and_then(|world| state.board.by_author.get(&(world, author.clone())));
+        let own = world.and_then(|world| state.feeds.by_author.get(&(world, author.clone())));
         own.map_or(0, |own| number(own.len()))
     }
 }
 
 impl EphemeralState {
     /// Remembers a post whose message was just written.
-    fn pin(&mut self, post: NewPost) {
+    fn add_post(&mut self, post: NewPost) {
         let Some(talk) = self.talks.get(post.feed.id) else {
             return;
         };
@@ -192,7 +192,7 @@ impl EphemeralState {
             return;
         };
         let world = talk.world;
-        self.board.pin(EphemeralPost {
+        self.feeds.add_post(EphemeralPost {
             said,
             world,
             author: post.author,
@@ -205,28 +205,28 @@ impl EphemeralState {
     }
 
     /// A page of the posts at the first `limit` positions, with a cursor if there are more.
-    fn page_of_posts(&self, places: Vec<u64>, limit: usize) -> Page<Post> {
-        let shown = places.get(..limit).unwrap_or(&places);
-        let more = places.len() > shown.len();
-        let posts = shown.iter().filter_map(|seq| self.board.posts.get(seq));
+    fn page_of_posts(&self, positions: Vec<u64>, limit: usize) -> Page<Post> {
+        let shown = positions.get(..limit).unwrap_or(&positions);
+        let more = positions.len() > shown.len();
+        let posts = shown.iter().filter_map(|seq| self.feeds.posts.get(seq));
         Page {
-            items: posts.map(|pinned| self.post(pinned)).collect(),
+            items: posts.map(|stored| self.post(stored)).collect(),
             next: shown.last().filter(|_| more).map(|last| cursor(*last)),
         }
     }
 
     /// A repost shows the counts of the original.
-    fn post(&self, pinned: &EphemeralPost) -> Post {
-        let original = match (pinned.kind, pinned.about) {
-            (PostKind::Repost, Some(original)) => self.board.get(original),
+    fn post(&self, stored: &EphemeralPost) -> Post {
+        let original = match (stored.kind, stored.about) {
+            (PostKind::Repost, Some(original)) => self.feeds.get(original),
             _ => None,
         };
-        let counted = original.unwrap_or(pinned);
+        let counted = original.unwrap_or(stored);
         Post {
-            author: pinned.author.clone(),
-            message: pinned.said.message.clone(),
-            kind: pinned.kind,
-            about: pinned.about,
+            author: stored.author.clone(),
+            message: stored.said.message.clone(),
+            kind: stored.kind,
+            about: stored.about,
             likes: number(counted.likes.len()),
             replies: counted.replies,
             reposts: counted.reposts,

@@ -48,7 +48,7 @@ struct EphemeralState {
     talks: EphemeralConversations,
     log: ChangeLog,
     outbox: Outbox,
-    board: EphemeralPosts,
+    feeds: EphemeralPosts,
 }
 
 impl EphemeralStore {
@@ -189,12 +189,12 @@ impl EphemeralState {
         }
         for new in &step.messages {
             let id = new.message.conversation_id;
-            let fate = match step.guard {
+            let placement = match step.guard {
                 Guard::Advance { conversation, .. } if conversation == id => LinePlacement::Next,
                 Guard::Aside { conversation, .. } if conversation == id => LinePlacement::Numbered,
                 _ => LinePlacement::Once,
             };
-            if let Some((world, said)) = self.talks.say(new, fate, self.log.next()) {
+            if let Some((world, said)) = self.talks.say(new, placement, self.log.next()) {
                 self.log.said(world, said);
             }
         }

@@ -176,14 +176,14 @@ impl EphemeralState {
         abandoned: Option<AbandonedFilter>,
         limit: usize,
     ) -> Vec<EventId> {
-        let standing = |id: &EventId| {
+        let settings = |id: &EventId| {
             let row = self.outbox.rows.get(id)?;
             self.worlds.get(row.world)
         };
         let parked = self.outbox.parked.iter();
         let mut due: Vec<_> = parked
             .take_while(|((due_at, _), _)| *due_at <= now)
-            .filter(|(_, id)| standing(id).is_some_and(|w| !w.paused && worlds.contains(&w.name)))
+            .filter(|(_, id)| settings(id).is_some_and(|w| !w.paused && worlds.contains(&w.name)))
             .take(limit)
             .copied()
             .collect();

@@ -21,13 +21,13 @@ use std::sync::Arc;
 
 impl EphemeralStore {
     pub(crate) fn scenes(&self, requests: &[SceneRequest]) -> Vec<Option<SceneRecord>> {
-        let glimpses: Vec<_> = {
+        let refs: Vec<_> = {
             let state = self.state.lock();
-            requests.iter().map(|one| state.glimpse(one)).collect()
+            requests.iter().map(|one| state.scene_refs(one)).collect()
         };
         // Copying the text is the slowest part, and needs no lock.
-        let glimpses = glimpses.into_iter();
-        glimpses.map(|one| one.map(Glimpse::record)).collect()
+        let refs = refs.into_iter();
+        refs.map(|one| one.map(SceneRefs::record)).collect()
     }
 
     pub(crate) fn conversation(&self, id: ConversationId) -> Option<Conversation> {
@@ -53,7 +53,7 @@ impl EphemeralStore {
             .participant
             .as_ref()
             .map(|_| CONVERSATIONS_SEARCHED as usize);
-        for (n, talk) in state.talks.before(place(after)).rev().enumerate() {
+        for (n, talk) in state.talks.before(position(after)).rev().enumerate() {
             let full = page.items.len() == limit;
             if Some(n) == searched || (full && wanted(&talk.conversation, filter)) {
                 page.next = (limit > 0).then_some(cursor(last));
@@ -77,7 +77,7 @@ impl EphemeralStore {
         let Some(talk) = state.talks.get(conversation) else {
             return page(std::iter::empty(), limit);
         };
-        let start = talk.place(after);
+        let start = talk.position(after);
         page(talk.said().filter(|said| said.seq > start), limit)
     }
 
@@ -88,14 +88,14 @@ impl EphemeralStore {
         limit: u32,
     ) -> Page<Message> {
         let state = self.state.lock();
-        page(state.lately(world, place(after)), limit)
+        page(state.lately(world, position(after)), limit)
     }
 
     /// See [`parlor_ports::recall::Recall::witnessed`].
     pub(crate) fn witnessed(&self, world: &Slug, name: &str, limit: u32) -> Vec<Message> {
         let state = self.state.lock();
         let lately = state.lately(world, u64::MAX).take(LATELY as usize);
-        let heard = lately.filter(|said| said.audience.iter().any(|ear| ear == name));
+        let heard = lately.filter(|said| said.audience.iter().any(|listener| listener == name));
         let heard = heard.take(limit as usize);
         heard.map(|said| (*said.message).clone()).collect()
     }
@@ -104,7 +104,10 @@ impl EphemeralStore {
         let state = self.state.lock();
         let entries = state.log.after(u64::try_from(after.major).unwrap_or(0));
         let limit = limit as usize;
-        entries.take(limit).map(|entry| state.told(entry)).collect()
+        entries
+            .take(limit)
+            .map(|entry| state.change_of(entry))
+            .collect()
     }
 
     pub(crate) fn latest_change(&self) -> Cursor {
@@ -201,7 +204,7 @@ impl EphemeralStore {
 }
 
 /// The shared references that a scene is built from.
-struct Glimpse {
+struct SceneRefs {
     conversation: Arc<Conversation>,
     about: Option<Arc<SharedLine>>,
     memory: Vec<Arc<SharedLine>>,
@@ -209,7 +212,7 @@ struct Glimpse {
     pace: Option<Pace>,
 }
 
-impl Glimpse {
+impl SceneRefs {
     fn record(self) -> SceneRecord {
         let message = |said: &Arc<SharedLine>| Arc::clone(&said.message);
         SceneRecord {
@@ -224,25 +227,25 @@ impl Glimpse {
 }
 
 impl EphemeralState {
-    fn glimpse(&self, request: &SceneRequest) -> Option<Glimpse> {
+    fn scene_refs(&self, request: &SceneRequest) -> Option<SceneRefs> {
         let talk = self.talks.get(request.conversation)?;
-        let standing = &self.worlds[talk.world];
+        let settings = &self.worlds[talk.world];
         let lines = &talk.lines;
         let about = request
             .message
             .and_then(|id| lines.iter().rposition(|l| l.message.id == id));
-        let seen = about.map_or(lines.len(), |place| place + 1);
+        let seen = about.map_or(lines.len(), |position| position + 1);
         let heard = lines.range(..seen).rev();
         let heard = heard.filter(|said| said.audience.contains(&request.viewer));
         let window = request.window as usize;
         let mut memory: Vec<_> = heard.take(window).cloned().collect();
         memory.reverse();
-        Some(Glimpse {
+        Some(SceneRefs {
             conversation: talk.conversation.clone(),
-            about: about.and_then(|place| lines.get(place).cloned()),
+            about: about.and_then(|position| lines.get(position).cloned()),
             memory,
-            paused: standing.paused,
-            pace: standing.pace,
+            paused: settings.paused,
+            pace: settings.pace,
         })
     }
 
@@ -266,7 +269,7 @@ impl EphemeralState {
             .filter_map(LogEntry::said)
     }
 
-    fn told(&self, entry: &LogEntry) -> Change {
+    fn change_of(&self, entry: &LogEntry) -> Change {
         Change {
             cursor: cursor(entry.seq),
             world: self.worlds[entry.world].name.clone(),
@@ -280,7 +283,7 @@ impl EphemeralState {
 
 impl EphemeralConversation {
     /// The position to continue after.
-    fn place(&self, after: MessageCursor) -> u64 {
+    fn position(&self, after: MessageCursor) -> u64 {
         let latest = |wanted: &dyn Fn(&Message) -> bool| {
             let found = self.lines.iter().rev().find(|said| wanted(&said.message));
             found.map_or(0, |said| said.seq)
@@ -340,6 +343,6 @@ pub(super) fn cursor(seq: u64) -> Cursor {
 }
 
 /// The start position of a newest-first list; without a cursor, the very end.
-pub(super) fn place(after: Option<Cursor>) -> u64 {
+pub(super) fn position(after: Option<Cursor>) -> u64 {
     after.map_or(u64::MAX, |cursor| u64::try_from(cursor.major).unwrap_or(0))
 }

@@ -129,19 +129,19 @@ impl EphemeralConversations {
     pub(super) fn say(
         &mut self,
         new: &NewMessage,
-        fate: LinePlacement,
+        placement: LinePlacement,
         seq: u64,
     ) -> Option<(WorldId, Arc<SharedLine>)> {
         let mut message = Arc::clone(&new.message);
         let share = LINES_SHARED / self.by_id.len().max(1);
         let lines_max = share.clamp(*LINES_EACH.start(), *LINES_EACH.end());
         let talk = self.by_id.get_mut(&message.conversation_id)?;
-        if fate == LinePlacement::Once
+        if placement == LinePlacement::Once
             && talk.lines.iter().any(|said| said.message.id == message.id)
         {
             return None;
         }
-        if fate == LinePlacement::Numbered {
+        if placement == LinePlacement::Numbered {
             talk.asides += 1;
             Arc::make_mut(&mut message).order = talk.asides;
         }

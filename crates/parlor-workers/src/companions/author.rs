@@ -49,7 +49,7 @@ impl Producer {
         }
         let households = parts.iter_mut().flat_map(|part| &mut part.households);
         let talks = households.filter_map(|household| household.talk.as_mut());
-        let calls = talks.filter_map(|talk| Some(self.written(self.author_of(talk)?, talk)));
+        let calls = talks.filter_map(|talk| Some(self.rewrite(self.author_of(talk)?, talk)));
         let calls: Vec<_> = calls.collect();
         let mut written = futures::stream::iter(calls).buffer_unordered(AT_ONCE);
         let (mut failed, mut reason) = (0_u32, String::new());
@@ -77,7 +77,7 @@ impl Producer {
             .map(AsRef::as_ref)
     }
 
-    async fn written(
+    async fn rewrite(
         &self,
         author: &Arc<dyn DecisionModel>,
         talk: &mut BulkTalk,

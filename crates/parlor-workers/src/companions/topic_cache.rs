@@ -55,7 +55,7 @@ impl Producer {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         let world = &self.world().name;
-        match self.push(store, source, now).await? {
+        match self.fetch_if_due(store, source, now).await? {
             None => {}
             Some(Ok(topics)) => {
                 let days = self.generator().rules().pool.expire_days;
@@ -83,16 +83,16 @@ impl Producer {
     ) -> PortResult<Vec<Topic>> {
         let mut topics = store.pooled_topics(&self.world().name, now).await?;
         if let Some(source) = source
-            && let Some(Ok(push)) = self.push(store, source, now).await?
+            && let Some(Ok(fetched)) = self.fetch_if_due(store, source, now).await?
         {
-            topics.retain(|topic| !push.iter().any(|new| new.text == topic.text));
-            topics.extend(push);
+            topics.retain(|topic| !fetched.iter().any(|new| new.text == topic.text));
+            topics.extend(fetched);
         }
         Ok(in_order(topics))
     }
 
     /// Fetches the source's topics if a refresh is due.
-    async fn push(
+    async fn fetch_if_due(
         &self,
         store: &dyn Store,
         source: &dyn TopicSource,
@@ -140,15 +140,15 @@ impl Producer {
     pub async fn pooled(&self, store: &dyn Store, at: DateTime<Utc>) -> PortResult<Vec<Topic>> {
         let world = &self.world().name;
         let refreshed_at = store.pool_state(world).await?.refreshed_at;
-        let mut kept = self.pooled.read.lock().await;
-        let fresh = kept
-            .as_ref()
-            .filter(|kept| kept.refreshed_at == refreshed_at && (at - kept.at).abs() < KEPT_FOR);
-        if let Some(kept) = fresh {
-            return Ok(kept.topics.clone());
+        let mut cached = self.pooled.read.lock().await;
+        let fresh = cached.as_ref().filter(|cached| {
+            cached.refreshed_at == refreshed_at && (at - cached.at).abs() < KEPT_FOR
+        });
+        if let Some(cached) = fresh {
+            return Ok(cached.topics.clone());
         }
         let topics = in_order(store.pooled_topics(world, at).await?);
-        *kept = Some(CachedTopics {
+        *cached = Some(CachedTopics {
             at,
             refreshed_at,
             topics: topics.clone(),

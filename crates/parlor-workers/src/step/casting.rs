@@ -63,7 +63,7 @@ impl StepRunner {
     /// they left; this catches those opened at the same moment.
     pub(crate) async fn end_unheard(&self, events: &[Arc<Envelope>]) {
         let now = self.clock.now();
-        for event in events.iter().filter(|event| is_of_talk(&event.body)) {
+        for event in events.iter().filter(|event| expects_answer(&event.body)) {
             let closed = self.store.close_conversation(event.conversation, now).await;
             if let Err(error) = closed {
                 tracing::debug!(%error, "a conversation will end by its silence");
@@ -73,11 +73,15 @@ impl StepRunner {
 
     /// Refreshes the cast if a batch's conversations include characters that joined their world since the last
     /// refresh.
-    pub(super) async fn meet(&self, events: &[Arc<Envelope>], records: &[Option<SceneRecord>]) {
+    pub(super) async fn refresh_casts(
+        &self,
+        events: &[Arc<Envelope>],
+        records: &[Option<SceneRecord>],
+    ) {
         if self.casting.get().is_none() {
             return;
         }
-        let mut strange = BTreeSet::new();
+        let mut outdated = BTreeSet::new();
         for (event, record) in events.iter().zip(records) {
             let Some(world) = self.worlds.get(&event.world) else {
                 continue;
@@ -91,21 +95,21 @@ impl StepRunner {
                         .all(|name| world.named(name).is_some())
             });
             if !is_known {
-                strange.insert(event.world.clone());
+                outdated.insert(event.world.clone());
             }
         }
-        for world in &strange {
+        for world in &outdated {
             self.know_newcomers(world).await;
         }
     }
 }
 
 /// Whether someone is waiting for an answer to the event. Nobody is for an overheard line or a feed post.
-fn is_of_talk(body: &EventBody) -> bool {
+fn expects_answer(body: &EventBody) -> bool {
     match body {
         EventBody::Opening(_) => true,
         EventBody::Said(message) => message.conversation_kind != ConversationKind::Feed,
-        EventBody::Again(again) => is_of_talk(&again.body),
+        EventBody::Again(again) => expects_answer(&again.body),
         EventBody::Overheard(_)
         | EventBody::Arrival(_)
         | EventBody::Wrote(_)

@@ -18,7 +18,7 @@ pub(super) struct DecidedBatch {
     taken: Vec<BatchItem>,
     /// The steps that need to be written, and their indexes in the batch.
     prepared: Vec<PreparedStep>,
-    places: Vec<usize>,
+    indexes: Vec<usize>,
 }
 
 impl DecidedBatch {
@@ -26,7 +26,7 @@ impl DecidedBatch {
         Self {
             taken: Vec::with_capacity(events),
             prepared: Vec::with_capacity(events),
-            places: Vec::with_capacity(events),
+            indexes: Vec::with_capacity(events),
         }
     }
 
@@ -36,7 +36,7 @@ impl DecidedBatch {
             Progress::Slow(deferred) => BatchItem::Slow(deferred),
             Progress::Commit(step) => {
                 self.prepared.push(step);
-                self.places.push(self.taken.len());
+                self.indexes.push(self.taken.len());
                 BatchItem::Over(StepResult::Nothing)
             }
         };
@@ -50,10 +50,10 @@ impl DecidedBatch {
 
     /// Adds a step of a chain: the first one as the next event's, the others to the same event.
     pub(super) fn add(&mut self, step: PreparedStep) {
-        match self.places.last() {
-            Some(&place) if step.effects.follows => {
+        match self.indexes.last() {
+            Some(&index) if step.effects.follows => {
                 self.prepared.push(step);
-                self.places.push(place);
+                self.indexes.push(index);
             }
             _ => self.push(Progress::Commit(step)),
         }
@@ -64,10 +64,10 @@ impl StepRunner {
     /// Writes spoken steps and returns their results in order, waiting for the store as long as it takes. An arrival
     /// that a model decided too late for any of its choice to apply is returned as slow again.
     pub async fn write_spoken(&self, mut prepared: Vec<PreparedStep>) -> Vec<BatchItem> {
-        let mut places = Vec::new();
+        let mut indexes = Vec::new();
         for (n, step) in prepared.iter().enumerate() {
             if matches!(step.becomes, PendingResult::Decided(_)) {
-                places.push(n);
+                indexes.push(n);
             }
         }
         let decided =
@@ -83,7 +83,7 @@ impl StepRunner {
         let mut steps: Vec<_> = written.collect();
         if !arrivals.is_empty() {
             let received = self.receive(arrivals).await;
-            for (n, step) in places.into_iter().zip(received) {
+            for (n, step) in indexes.into_iter().zip(received) {
                 steps.insert(n.min(steps.len()), step);
             }
         }
@@ -138,8 +138,8 @@ impl StepRunner {
     pub(super) async fn commit_so_far(&self, decided: &mut DecidedBatch) {
         let prepared = std::mem::take(&mut decided.prepared);
         let written = self.write_spoken(prepared).await;
-        for (place, written) in decided.places.drain(..).zip(written) {
-            match (decided.taken.get_mut(place), written) {
+        for (index, written) in decided.indexes.drain(..).zip(written) {
+            match (decided.taken.get_mut(index), written) {
                 // The later steps of a chain add what they send to the first one's.
                 (Some(BatchItem::Over(StepResult::Done(rows))), written) => {
                     if let BatchItem::Over(StepResult::Done(more)) = written {

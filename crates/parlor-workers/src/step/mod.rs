@@ -51,7 +51,7 @@ use uuid::Uuid;
 
 /// How many events of a batch are decided, then spoken, then settled together, so that each phase's code and data
 /// stay in the CPU's cache.
-const ABREAST: usize = 16;
+const CHUNK_EVENTS: usize = 16;
 
 /// The dialects of a world, by their names in the world file.
 pub type Dialects = foldhash::HashMap<String, Arc<dyn Dialect>>;
@@ -422,7 +422,7 @@ impl StepRunner {
             heard = self.take_lines(&lines, chain).await;
         }
         let mut heard = heard.into_iter();
-        measured(&arrivals, started);
+        record_batch_metrics(&arrivals, started);
         let next = |event| {
             let taken = if is_arrival(event) {
                 received.next()
@@ -438,7 +438,7 @@ impl StepRunner {
         let started = Instant::now();
         let received_at = self.clock.now();
         let records = self.scenes(events).await;
-        self.meet(events, &records).await;
+        self.refresh_casts(events, &records).await;
         let loaded = started.elapsed();
         exemplar::of(first(events), || {
             metrics::histogram!(metric::LOAD_SECONDS).record(loaded);
@@ -447,8 +447,11 @@ impl StepRunner {
         let chain = self.chain_length(events.len(), chain);
         let mut decided = DecidedBatch::with_capacity(events.len());
         let mut records = records.into_iter();
-        let (mut next, mut spoken) = (Vec::with_capacity(ABREAST), Vec::with_capacity(ABREAST));
-        for some in events.chunks(ABREAST) {
+        let (mut next, mut spoken) = (
+            Vec::with_capacity(CHUNK_EVENTS),
+            Vec::with_capacity(CHUNK_EVENTS),
+        );
+        for some in events.chunks(CHUNK_EVENTS) {
             // Sequential is fine: no dialect waits here, because slow ones are left to the caller.
             for (event, record) in some.iter().zip(&mut records) {
                 next.push(self.decide(event, record, &batch_timer, None).await);
@@ -468,7 +471,7 @@ impl StepRunner {
         }
         let taken = self.commit(decided).await;
         self.record_refusal_spans(events, &taken, received_at);
-        measured(events, started);
+        record_batch_metrics(events, started);
         taken
     }
 
@@ -479,7 +482,7 @@ impl StepRunner {
         let received_at = self.clock.now();
         let events = std::slice::from_ref(event);
         let records = self.scenes(events).await;
-        self.meet(events, &records).await;
+        self.refresh_casts(events, &records).await;
         let batch_timer = BatchTimer::new(received_at, started.elapsed());
         let record = records.into_iter().next().flatten();
         let given = Some(SuppliedWords { text, last });
@@ -571,7 +574,7 @@ fn first(events: &[Arc<Envelope>]) -> Option<Uuid> {
 }
 
 /// Records the metrics of a finished batch.
-fn measured(events: &[Arc<Envelope>], started: Instant) {
+fn record_batch_metrics(events: &[Arc<Envelope>], started: Instant) {
     let took = started.elapsed();
     exemplar::of(first(events), || {
         metrics::histogram!(metric::BATCH_SIZE).record(count_f64(events.len()));

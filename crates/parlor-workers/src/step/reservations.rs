@@ -8,19 +8,19 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 /// World, place, character.
-type Offered = (Slug, Slug, Slug);
+type CharacterKey = (Slug, Slug, Slug);
 
 /// A world and one of its places.
 pub(super) type PlaceKey = (Slug, Slug);
 
 /// All reserved characters.
 #[derive(Clone, Default)]
-pub(super) struct Reservations(Arc<Mutex<HashSet<Offered>>>);
+pub(super) struct Reservations(Arc<Mutex<HashSet<CharacterKey>>>);
 
 /// Keeps characters reserved until it is dropped.
 pub(super) struct Reservation {
     all: Reservations,
-    people: Vec<Offered>,
+    people: Vec<CharacterKey>,
 }
 
 impl Reservations {
@@ -31,13 +31,13 @@ impl Reservations {
         place: &Slug,
         record: &PlaceRecord,
     ) -> (PlaceRecord, Reservation) {
-        let mut offered = self.0.lock();
+        let mut reserved = self.0.lock();
         let key = |here: &Occupant| (world.clone(), place.clone(), here.slug.clone());
         let mut free = record.clone();
-        free.here.retain(|here| !offered.contains(&key(here)));
+        free.here.retain(|here| !reserved.contains(&key(here)));
         let people: Vec<_> = free.here.iter().map(key).collect();
-        offered.extend(people.iter().cloned());
-        drop(offered);
+        reserved.extend(people.iter().cloned());
+        drop(reserved);
         if free.here.is_empty() {
             free.here.clone_from(&record.here);
         }
@@ -76,9 +76,9 @@ impl Reservations {
 
 impl Drop for Reservation {
     fn drop(&mut self) {
-        let mut offered = self.all.0.lock();
+        let mut reserved = self.all.0.lock();
         for person in &self.people {
-            offered.remove(person);
+            reserved.remove(person);
         }
     }
 }

@@ -23,7 +23,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// Most reloads of a place after losing a race; after that the arrival waits.
-const LOOKS_MAX: u32 = 8;
+const ATTEMPTS_MAX: u32 = 8;
 /// How long the arrival then waits.
 const BUSY_WAIT: Duration = Duration::from_millis(50);
 /// Most times a model is asked about an arrival: everyone it chooses may have left while it was thinking.
@@ -124,10 +124,10 @@ impl StepRunner {
         mut open: Vec<(usize, ArrivalStep)>,
         taken: &mut [Option<BatchItem>],
     ) {
-        let mut looks = 0;
+        let mut attempts = 0;
         while !open.is_empty() {
-            looks += 1;
-            let ends = self.look(place_key, &open, looks).await;
+            attempts += 1;
+            let ends = self.attempt(place_key, &open, attempts).await;
             let mut next = Vec::new();
             for ((n, arrival), end) in open.into_iter().zip(ends) {
                 match (end, taken.get_mut(n)) {
@@ -142,18 +142,18 @@ impl StepRunner {
 
     /// One attempt: loads the place, decides, and commits once. Returns `None` for an arrival that must be retried,
     /// because it lost a race or the cached place was not enough.
-    async fn look(
+    async fn attempt(
         &self,
         place_key: &PlaceKey,
         arrivals: &[(usize, ArrivalStep)],
-        looks: u32,
+        attempts: u32,
     ) -> Vec<Option<BatchItem>> {
         let world = self.worlds.get(&place_key.0);
         let places = world.as_ref().map_or(&[][..], |world| &world.places);
         let (began, started) = (self.clock.now(), Instant::now());
         let mut cached = self.place_cache.enter(place_key).await;
         let (incoming, is_sure) = self
-            .load_place(&mut cached, place_key, arrivals, looks)
+            .load_place(&mut cached, place_key, arrivals, attempts)
             .await;
         let took = started.elapsed();
         let mut taken: Vec<Option<BatchItem>> = Vec::with_capacity(arrivals.len());
@@ -187,7 +187,7 @@ impl StepRunner {
         }
         let stay = cached.leave();
         drop(cached);
-        let written = self.write_moves(prepared, looks > LOOKS_MAX).await;
+        let written = self.write_moves(prepared, attempts > ATTEMPTS_MAX).await;
         let mut cached = self.place_cache.enter(place_key).await;
         if written.iter().all(Option::is_some) {
             cached.welcome(stay);
@@ -210,14 +210,14 @@ impl StepRunner {
         cached: &mut CachedPlace,
         place_key: &PlaceKey,
         arrivals: &[(usize, ArrivalStep)],
-        looks: u32,
+        attempts: u32,
     ) -> (Vec<Arrival>, bool) {
         let now = self.clock.now();
         let from_moves = || -> Option<Vec<Arrival>> {
             let made = arrivals.iter().map(|(_, arrival)| arrival.made());
             made.map(|made| Arrival::from_move(made?)).collect()
         };
-        let is_enough = looks == 1 && self.decision_model(&place_key.0).is_none();
+        let is_enough = attempts == 1 && self.decision_model(&place_key.0).is_none();
         if let Some(incoming) = is_enough.then(from_moves).flatten() {
             if !cached.is_known(now) {
                 let record = self.places(place_key, &[None]).await.pop();
@@ -307,7 +307,7 @@ impl StepRunner {
             Onward::Wait => {
                 let is_busy = self.leaving.any_of(&arrival.place_key());
                 let wait = if is_busy { BUSY_WAIT } else { NOBODY_WAIT };
-                return Progress::Commit(self.wait_there(world, place, arrival, wait));
+                return Progress::Commit(self.retry_arrival(world, place, arrival, wait));
             }
             Onward::Send(departure) => Some(departure),
         };
@@ -421,14 +421,14 @@ impl StepRunner {
             written.push(match (outcome, arrival) {
                 (CommitOutcome::Applied, _) | (CommitOutcome::Stale, None) => Some(step),
                 (CommitOutcome::Stale, Some(_)) if !is_last => None,
-                (CommitOutcome::Stale, Some(arrival)) => Some(self.come_again(arrival).await),
+                (CommitOutcome::Stale, Some(arrival)) => Some(self.requeue_arrival(arrival).await),
             });
         }
         written
     }
 
     /// Puts an arrival back into the outbox for a moment.
-    async fn come_again(&self, arrival: ArrivalStep) -> StepResult {
+    async fn requeue_arrival(&self, arrival: ArrivalStep) -> StepResult {
         let delivered = &arrival.delivered;
         let world = self.worlds.get(&delivered.world);
         let place = world
@@ -437,7 +437,7 @@ impl StepRunner {
         let (Some(world), Some(place)) = (world, place) else {
             return StepResult::Nothing;
         };
-        let prepared = self.wait_there(&world, &place, arrival, BUSY_WAIT);
+        let prepared = self.retry_arrival(&world, &place, arrival, BUSY_WAIT);
         let steps = self.write_guarded(vec![prepared]).await;
         steps
             .into_iter()
@@ -446,7 +446,7 @@ impl StepRunner {
     }
 
     /// Puts an arrival back into the outbox, to be redelivered after `wait`.
-    fn wait_there(
+    fn retry_arrival(
         &self,
         world: &World,
         place: &Place,

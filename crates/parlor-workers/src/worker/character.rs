@@ -183,7 +183,7 @@ impl CharacterRole {
             }
         };
         let writer = tokio::spawn(lane.clone().write_spoken(spoken, batch_max, again));
-        let _given_up_with_this = slow.guard();
+        let _abandon_on_drop = slow.guard();
         let ended = consume(&mut *subscription, load, lane, &slow, &cancel).await;
         slow.end().await;
         if let Err(error) = writer.await {
@@ -370,12 +370,12 @@ impl Lane {
         let now = || self.runner.worlds().get(&self.world.name);
         let world = now().unwrap_or_else(|| self.world.clone());
         let mut envelopes = deliveries.iter().filter_map(|d| d.content.as_ref().ok());
-        let is_strange = |envelope: &Arc<Envelope>| {
+        let is_unknown = |envelope: &Arc<Envelope>| {
             envelope.world == world.name
                 && envelope.arriving().is_none()
                 && world.character(&envelope.recipient).is_none()
         };
-        if !envelopes.any(is_strange) {
+        if !envelopes.any(is_unknown) {
             return world;
         }
         self.runner.know_newcomers(&world.name).await;
