@@ -171,7 +171,10 @@ impl Relay {
                 Ok(rows) if rows.is_empty() => return,
                 Ok(rows) => {
                     metrics::counter!(metric::RELAYED).increment(rows.len() as u64);
-                    tracing::info!(messages = rows.len(), "sends what waited in the outbox");
+                    tracing::info!(
+                        messages = rows.len(),
+                        "sending messages that waited in the outbox"
+                    );
                     self.shared.publish(rows).await;
                 }
                 Err(error) => {

@@ -135,7 +135,7 @@ impl ChatEndpoint {
         let session = joined.session.id;
         if access_log::may_log() {
             let character = &joined.session.character;
-            tracing::info!(%session, character.slug = %character, "somebody sits down");
+            tracing::info!(%session, character.slug = %character, "a client joined a session");
         }
         let connection = Connection {
             chat: self.chat,
@@ -151,7 +151,7 @@ impl ChatEndpoint {
         };
         connection.serve(socket, joined, greeting).await;
         if access_log::may_log() {
-            tracing::info!(%session, "somebody has left");
+            tracing::info!(%session, "a client left a session");
         }
     }
 

@@ -123,7 +123,7 @@ pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
         }
         AnswerState::Unavailable => "The model can't be reached. Try again in a moment.",
         AnswerState::OutOfBudget => {
-            "The budget for the model is spent. Try again tomorrow, or ask who runs this server."
+            "The budget for the model is spent. Try again tomorrow, or ask whoever runs this server."
         }
     }
 }

@@ -111,7 +111,7 @@ async fn proxy_connection(
         Problem::internal()
     })?;
     if access_log::may_log() {
-        tracing::info!("a talk is handed on to chat-ws");
+        tracing::info!("proxying a connection to chat-ws");
     }
     let write_timeout = WriteTimeout {
         send_time_max: limits.chat.send_time_max,

@@ -57,7 +57,7 @@ impl CloseReason {
 
     /// The close reason for a port error that kept somebody from connecting.
     pub(crate) fn of(error: &PortError) -> Self {
-        tracing::warn!(%error, "somebody could not come in");
+        tracing::warn!(%error, "can't accept a connection");
         if error.is_retryable() {
             Self::LATER
         } else {

@@ -31,7 +31,7 @@ pub(super) async fn watch(parts: ChatParts, world: Slug, cancel: CancellationTok
         loop {
             tokio::time::sleep(POLL_EVERY).await;
             if let Err(error) = poll(&parts, &world).await {
-                tracing::warn!(%error, world.name = %world, "check-ins wait");
+                tracing::warn!(%error, world.name = %world, "check-ins failed, trying again");
             }
         }
     };

@@ -104,7 +104,7 @@ impl DispatcherRole {
         };
         drop(stored);
         if let Err(error) = notifier.await {
-            tracing::error!(%error, "who should have heard of answers finds them in the store");
+            tracing::error!(%error, "the notifier failed; clients will get their answers from the store");
         }
         ended
     }
@@ -114,7 +114,7 @@ impl DispatcherRole {
         let store = self.parts.runner.store();
         match store.close_ended_sessions(now, CLOSE_MAX).await {
             Ok(0) => {}
-            Ok(sessions) => tracing::info!(sessions, "closed: nobody held them any more"),
+            Ok(sessions) => tracing::info!(sessions, "closed sessions whose lease expired"),
             Err(error) => tracing::warn!(%error, "sessions can't be closed yet"),
         }
     }
@@ -272,7 +272,7 @@ fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerT
             answer.task.clone().filter(|task| task.rewrites().is_some()),
         )),
         _ => Err(format!(
-            "it is a '{}', and answers are taken here",
+            "it is a '{}', but this inbox only takes answers",
             event.kind()
         )),
     }

@@ -122,8 +122,8 @@ impl ResponderWorker {
         };
         let ended = loop {
             if queue.is_output_closed() {
-                let why = "who writes or publishes them has ended";
-                break Err(PortError::terminal("answers go nowhere", why));
+                let why = "their writer or publisher has stopped";
+                break Err(PortError::terminal("can't deliver answers", why));
             }
             tokio::select! {
                 () = cancel.cancelled() => break Ok(()),
@@ -137,10 +137,10 @@ impl ResponderWorker {
         };
         queue.end().await;
         if let Some(Err(error)) = OptionFuture::from(publisher).await {
-            tracing::error!(%error, "the publisher of answers ended; the lines come again");
+            tracing::error!(%error, "the publisher of answers failed; the lines will be redelivered");
         }
         if let Err(error) = writer.await {
-            tracing::error!(%error, "the writer of answers ended; the lines come again");
+            tracing::error!(%error, "the writer of answers failed; the lines will be redelivered");
         }
         ended
     }

@@ -50,7 +50,12 @@ pub(super) struct WriterHandle(mpsc::Sender<(NewLine, WriteReply)>);
 impl WriterHandle {
     /// Writes a line; it is on disk when this returns. Returns `None` if its session is gone.
     pub(super) async fn write(&self, line: NewLine) -> PortResult<Option<SessionLine>> {
-        let ended = || PortError::retryable("a line can't be written", "the room is closing");
+        let ended = || {
+            PortError::retryable(
+                "a line can't be written",
+                "the chat service is shutting down",
+            )
+        };
         let (reply, answer) = oneshot::channel();
         let sent = self.0.send((line, reply)).await;
         sent.map_err(|_| ended())?;
@@ -103,7 +108,7 @@ impl MessageWriter {
         writing.wait().await;
         drop(written);
         let ended = notifier.await.flatten();
-        ended.map_err(|error| PortError::terminal("nobody is told of lines any more", error))
+        ended.map_err(|error| PortError::terminal("can't announce new lines", error))
     }
 }
 
@@ -240,7 +245,7 @@ async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
         });
         parts.runner.sent(sent);
         if let Some(error) = refused {
-            tracing::warn!(lines = rows.len(), %error, "not sent to the mind yet; they are in the outbox");
+            tracing::warn!(lines = rows.len(), %error, "lines not sent to the responder yet; they are in the outbox");
             if unsent.is_closed() {
                 return;
             }
@@ -280,7 +285,7 @@ pub(super) async fn push_to_holders(
     }
     let pushes = push.into_iter().map(|(holder, push)| async move {
         if let Err(error) = parts.courier.hand(&holder, push).await {
-            tracing::debug!(%error, address = %holder.address, "a process was not told of lines");
+            tracing::debug!(%error, address = %holder.address, "can't push lines to a process");
         }
     });
     join_all(pushes).await;

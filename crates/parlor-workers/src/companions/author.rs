@@ -61,7 +61,7 @@ impl Producer {
         }
         if failed > 0 {
             tracing::warn!(world = %self.world.name, conversations = failed, %reason,
-                "conversations are said as they were drafted");
+                "the model failed; conversations keep their drafts");
         }
     }
 

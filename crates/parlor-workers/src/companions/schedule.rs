@@ -77,7 +77,7 @@ impl ScheduleRole {
             match outcome {
                 Ok(()) => looked_at = now,
                 Err(error) => {
-                    tracing::warn!(world = %self.world(), %error, "no run was begun or gone on with");
+                    tracing::warn!(world = %self.world(), %error, "can't begin or resume a run");
                 }
             }
             tokio::select! {

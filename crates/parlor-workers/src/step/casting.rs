@@ -66,7 +66,7 @@ impl StepRunner {
         for event in events.iter().filter(|event| expects_answer(&event.body)) {
             let closed = self.store.close_conversation(event.conversation, now).await;
             if let Err(error) = closed {
-                tracing::debug!(%error, "a conversation will end by its silence");
+                tracing::debug!(%error, "can't close a conversation; it will time out");
             }
         }
     }

@@ -187,7 +187,7 @@ impl CharacterRole {
         let ended = consume(&mut *subscription, load, lane, &slow, &cancel).await;
         slow.end().await;
         if let Err(error) = writer.await {
-            tracing::error!(%error, "the writer of slow lines ended; they come again");
+            tracing::error!(%error, "the writer of slow lines failed; they will be redelivered");
         }
         ended
     }
@@ -361,7 +361,7 @@ impl Lane {
         self.runner.sent(ids);
         let done = deliveries.iter().map(|d| (d.clone(), Verdict::Ack));
         if let Err(error) = self.settler.settle(done.collect()).await {
-            tracing::warn!(%error, "some deliveries could not be ended and come again");
+            tracing::warn!(%error, "some deliveries could not be settled and will be redelivered");
         }
     }
 
@@ -401,7 +401,7 @@ impl Lane {
             AckMode::AfterCommit => Vec::new(),
         };
         if let Err(error) = self.settler.settle(ends).await {
-            tracing::warn!(%error, "some deliveries could not be ended and come again");
+            tracing::warn!(%error, "some deliveries could not be settled and will be redelivered");
         }
         if !in_flight.is_empty()
             && let Err(error) = self.runner.store().clear_in_flight(&in_flight).await

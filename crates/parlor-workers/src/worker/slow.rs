@@ -101,7 +101,7 @@ impl SlowPath {
             .is_err()
         {
             let lines = self.tasks.len();
-            tracing::info!(lines, "slow lines given up; they come again");
+            tracing::info!(lines, "abandoned slow lines; they will be redelivered");
             self.give_up.cancel();
             self.tasks.wait().await;
         }

@@ -43,7 +43,7 @@ impl Responder {
         };
         let event = delivered.event();
         let EventBody::Wrote(said) = &event.body else {
-            let reason = "an answer is not answered".to_owned();
+            let reason = "it is an answer, but this inbox only takes people's lines".to_owned();
             return ResponseOutcome::Over(Verdict::DeadLetter(reason));
         };
         let runner = &self.parts.runner;

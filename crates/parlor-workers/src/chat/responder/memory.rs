@@ -193,7 +193,7 @@ async fn recall(world: &World, past: Vec<SessionLine>, prompt: &mut Prompt) -> P
         tokio::task::spawn_blocking(move || choose(&past, &said, &speakers, crisis.as_deref()));
     let chosen = choosing.await;
     let (mut recalled, told) =
-        chosen.map_err(|error| PortError::terminal("nothing comes to mind", error))?;
+        chosen.map_err(|error| PortError::terminal("can't recall past lines", error))?;
     recalled.append(&mut prompt.recalled);
     prompt.recalled = recalled;
     prompt.chat.get_or_insert_default().told = told;

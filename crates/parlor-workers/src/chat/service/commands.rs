@@ -160,7 +160,7 @@ impl ChatService {
                 return Ok(CommandResult::Changed(line));
             }
         }
-        Err(PortError::retryable("a line can't be changed", "it changes all the time").into())
+        Err(PortError::retryable("a line can't be changed", "other edits keep changing it").into())
     }
 
     /// Begins a session with another's lines up to this one. If that line is the person's, it is answered there.
@@ -219,7 +219,7 @@ fn check_continuable(line: &SessionLine) -> Result<(), &'static str> {
     } else if line.fallback {
         Err("a stand-in spoke this line: have it answered anew")
     } else if line.text.len() >= CONTINUED_BYTES_MAX {
-        Err("this line is as long as one can be: say something, and the character goes on")
+        Err("this line is at the maximum length: say something, and the character goes on")
     } else {
         Ok(())
     }
