@@ -2,6 +2,8 @@
 
 use super::copy::Copy;
 use crate::connection::within;
+use crate::parameter::{array, bind, query};
+use crate::row::json_text;
 use crate::store::PostgresStore;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::{MessageId, PastTalk, Tie};
@@ -96,7 +98,7 @@ impl PostgresStore {
             .iter()
             .map(|batch| i64::from(batch.number))
             .collect();
-        let find_left = sqlx::query_scalar(LEFT_SQL).bind(run.id).bind(&numbers);
+        let find_left = bind!(sqlx::query_scalar(LEFT_SQL), run.id, array(&numbers));
         let written = self.with_transaction(WHAT, |mut transaction| async move {
             let left: Vec<i64> = find_left.fetch_all(&mut *transaction).await?;
             batches.retain(|batch| left.contains(&i64::from(batch.number)));
@@ -107,7 +109,7 @@ impl PostgresStore {
         if let Some(written) = written.await? {
             return Ok(BulkOutcome::Applied(written));
         }
-        let release = sqlx::query(RELEASE_SQL).bind(run.id).bind(&numbers);
+        let release = query!(RELEASE_SQL, run.id, array(&numbers));
         self.execute(WHAT, release).await?;
         Ok(BulkOutcome::Stale)
     }
@@ -120,16 +122,16 @@ async fn write(
     batches: &[BatchResult],
 ) -> Result<bool, Error> {
     let people: Vec<&HouseholdResult> = batches.iter().flat_map(|b| &b.households).collect();
-    let seen = change(connection, run, &people).await?
-        && leave(connection, run, &people).await?
-        && ties(connection, run, &people).await?
-        && here(connection, run, &people).await?;
-    if !seen {
+    let is_current = update_companions(connection, run, &people).await?
+        && move_runaways(connection, run, &people).await?
+        && update_ties(connection, run, &people).await?
+        && owners_exist(connection, run, &people).await?;
+    if !is_current {
         return Ok(false);
     }
-    said(connection, run, &people).await?;
-    notices(connection, run, &people).await?;
-    coins(connection, run, &people).await?;
+    copy_talks(connection, run, &people).await?;
+    insert_notices(connection, run, &people).await?;
+    pay_coins(connection, run, &people).await?;
     let tallies: Vec<String> = batches
         .iter()
         .map(|batch| serde_json::to_string(&batch.tally).unwrap_or_default())
@@ -138,16 +140,12 @@ async fn write(
         .iter()
         .map(|batch| i64::from(batch.number))
         .collect();
-    sqlx::query(DONE_SQL)
-        .bind(run.id)
-        .bind(numbers)
-        .bind(tallies)
-        .execute(connection)
-        .await?;
+    let statement = query!(DONE_SQL, run.id, array(numbers), array(tallies));
+    statement.execute(connection).await?;
     Ok(true)
 }
 
-async fn change(
+async fn update_companions(
     connection: &mut PgConnection,
     run: &GenerationRun,
     people: &[&HouseholdResult],
@@ -176,7 +174,7 @@ async fn change(
     Ok(done.rows_affected() == changes.len() as u64)
 }
 
-async fn leave(
+async fn move_runaways(
     connection: &mut PgConnection,
     run: &GenerationRun,
     people: &[&HouseholdResult],
@@ -202,7 +200,7 @@ async fn leave(
     Ok(done.rows_affected() == runaways.len() as u64)
 }
 
-async fn ties(
+async fn update_ties(
     connection: &mut PgConnection,
     run: &GenerationRun,
     people: &[&HouseholdResult],
@@ -231,7 +229,7 @@ fn remembers(person: &HouseholdResult) -> bool {
 
 /// Whether the owners whose households were not updated still exist. Rows written for a deleted owner would stay
 /// forever.
-async fn here(
+async fn owners_exist(
     connection: &mut PgConnection,
     run: &GenerationRun,
     people: &[&HouseholdResult],
@@ -243,15 +241,12 @@ async fn here(
     if owners.is_empty() {
         return Ok(true);
     }
-    let found = sqlx::query(HERE_SQL)
-        .bind(run.world.as_str())
-        .bind(&owners)
-        .fetch_all(connection)
-        .await?;
+    let find = query!(HERE_SQL, &run.world, array(&owners));
+    let found = find.fetch_all(connection).await?;
     Ok(found.len() == owners.len())
 }
 
-async fn said(
+async fn copy_talks(
     connection: &mut PgConnection,
     run: &GenerationRun,
     people: &[&HouseholdResult],
@@ -343,7 +338,7 @@ fn add_conversation(
     rows.text(&serde_json::to_string(&talk.details).unwrap_or_default());
 }
 
-async fn notices(
+async fn insert_notices(
     connection: &mut PgConnection,
     run: &GenerationRun,
     people: &[&HouseholdResult],
@@ -357,41 +352,22 @@ async fn notices(
     if all().next().is_none() {
         return Ok(());
     }
-    sqlx::query(NOTIFY_SQL)
-        .bind(run.world.as_str())
-        .bind(all().map(|(_, notice)| notice.id).collect::<Vec<_>>())
-        .bind(all().map(|(owner, _)| owner).collect::<Vec<_>>())
-        .bind(
-            all()
-                .map(|(_, notice)| notice.kind.as_str())
-                .collect::<Vec<_>>(),
-        )
-        .bind(
-            all()
-                .map(|(_, notice)| notice.text.as_str())
-                .collect::<Vec<_>>(),
-        )
-        .bind(
-            all()
-                .map(|(_, notice)| notice.companion)
-                .collect::<Vec<_>>(),
-        )
-        .bind(
-            all()
-                .map(|(_, notice)| i64::from(notice.coins))
-                .collect::<Vec<_>>(),
-        )
-        .bind(
-            all()
-                .map(|(_, notice)| notice.created_at)
-                .collect::<Vec<_>>(),
-        )
-        .execute(connection)
-        .await?;
+    let statement = query!(
+        NOTIFY_SQL,
+        &run.world,
+        array(all().map(|(_, notice)| notice.id)),
+        array(all().map(|(owner, _)| owner)),
+        array(all().map(|(_, notice)| notice.kind.as_str())),
+        array(all().map(|(_, notice)| notice.text.as_str())),
+        array(all().map(|(_, notice)| notice.companion)),
+        array(all().map(|(_, notice)| notice.coins)),
+        array(all().map(|(_, notice)| notice.created_at))
+    );
+    statement.execute(connection).await?;
     Ok(())
 }
 
-async fn coins(
+async fn pay_coins(
     connection: &mut PgConnection,
     run: &GenerationRun,
     people: &[&HouseholdResult],
@@ -405,20 +381,13 @@ async fn coins(
     if found().next().is_none() {
         return Ok(());
     }
-    sqlx::query(COINS_SQL)
-        .bind(found().map(|(owner, _)| owner).collect::<Vec<_>>())
-        .bind(
-            found()
-                .map(|(_, talk)| i64::from(talk.details.coins))
-                .collect::<Vec<_>>(),
-        )
-        .bind(
-            found()
-                .map(|(_, talk)| format!("found {}", talk.id))
-                .collect::<Vec<_>>(),
-        )
-        .bind(run.at)
-        .execute(connection)
-        .await?;
+    let statement = query!(
+        COINS_SQL,
+        array(found().map(|(owner, _)| owner)),
+        array(found().map(|(_, talk)| talk.details.coins)),
+        array(found().map(|(_, talk)| format!("found {}", talk.id))),
+        run.at
+    );
+    statement.execute(connection).await?;
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 use super::rows::{companion, companion_columns};
 use crate::connection::TimedConnection;
+use crate::parameter::{array, query};
 use parlor_model::{AccountId, Household, PastTalk, Slug, Tie};
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
@@ -32,21 +33,13 @@ pub(super) async fn households(
     ranges: &[(Uuid, Uuid)],
 ) -> Result<Vec<Household>, Error> {
     let (first, last): (Vec<Uuid>, Vec<Uuid>) = ranges.iter().copied().unzip();
-    let rows = sqlx::query(HOUSEHOLDS_SQL)
-        .bind(world.as_str())
-        .bind(&first)
-        .bind(&last)
-        .fetch_all(&mut *connection)
-        .await?;
+    let find = query!(HOUSEHOLDS_SQL, world, array(&first), array(&last));
+    let rows = find.fetch_all(&mut *connection).await?;
     let households: Result<Vec<Household>, Error> = rows.iter().map(household).collect();
     let mut households = households?;
     households.sort_unstable_by_key(|household| household.owner.0);
-    let rows = sqlx::query(COMPANIONS_SQL)
-        .bind(world.as_str())
-        .bind(&first)
-        .bind(&last)
-        .fetch_all(connection)
-        .await?;
+    let find = query!(COMPANIONS_SQL, world, array(&first), array(&last));
+    let rows = find.fetch_all(connection).await?;
     let mut place = 0;
     for row in &rows {
         let owner = AccountId(row.try_get(0)?);

@@ -2,9 +2,10 @@
 
 use super::copy::Copy;
 use super::households::households;
-use super::rows::{companion, companion_columns, named, slug};
+use super::rows::{companion, companion_columns, named};
 use crate::connection::TimedConnection;
-use crate::row::count;
+use crate::parameter::{array, bind, query};
+use crate::row::{count, first, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -160,12 +161,8 @@ impl Companions for PostgresStore {
     ) -> PortResult<Vec<Household>> {
         const WHAT: &str = "can't list people with companions";
         self.with_connection(WHAT, |mut connection| async move {
-            let owners: Vec<Uuid> = sqlx::query_scalar(AFTER_SQL)
-                .bind(world.as_str())
-                .bind(after.map(|owner| owner.0))
-                .bind(i64::from(limit))
-                .fetch_all(&mut *connection)
-                .await?;
+            let find = bind!(sqlx::query_scalar(AFTER_SQL), world, after, limit);
+            let owners: Vec<Uuid> = find.fetch_all(&mut *connection).await?;
             let (Some(first), Some(last)) = (owners.first(), owners.last()) else {
                 return Ok(Vec::new());
             };
@@ -180,10 +177,7 @@ impl Companions for PostgresStore {
         owner: AccountId,
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        let note = sqlx::query(SEEN_SQL)
-            .bind(world.as_str())
-            .bind(owner.0)
-            .bind(now);
+        let note = query!(SEEN_SQL, world, owner, now);
         self.execute("can't note that somebody is here", note).await
     }
 
@@ -195,12 +189,7 @@ impl Companions for PostgresStore {
         until: Option<DateTime<Utc>>,
         now: DateTime<Utc>,
     ) -> PortResult<Option<Companion>> {
-        let meditate = sqlx::query(MEDITATE_SQL)
-            .bind(world.as_str())
-            .bind(owner.0)
-            .bind(id)
-            .bind(until)
-            .bind(now);
+        let meditate = query!(MEDITATE_SQL, world, owner, id, until, now);
         self.row("can't let a companion meditate", meditate, |row| {
             companion(row, 0)
         })
@@ -252,7 +241,7 @@ impl Companions for PostgresStore {
     }
 
     async fn runaways(&self, world: &Slug, owner: AccountId) -> PortResult<Vec<RunawayRecord>> {
-        let list = sqlx::query(RUNAWAYS_SQL).bind(world.as_str()).bind(owner.0);
+        let list = query!(RUNAWAYS_SQL, world, owner);
         self.rows("can't list runaways", list, runaway).await
     }
 
@@ -283,11 +272,13 @@ impl Companions for PostgresStore {
         limit: u32,
     ) -> PortResult<Page<Notice>> {
         let from = after.unwrap_or(Cursor::NEWEST);
-        let list = sqlx::query(NOTICES_SQL)
-            .bind(owner.0)
-            .bind(super::talks::time_of(from))
-            .bind(from.minor)
-            .bind(i64::from(limit) + 1);
+        let list = query!(
+            NOTICES_SQL,
+            owner,
+            super::talks::time_of(from),
+            from.minor,
+            i64::from(limit) + 1
+        );
         let notices = self.rows("can't list notifications", list, notice).await?;
         Ok(Page::of_times(notices, limit, from, |n| n.created_at))
     }
@@ -345,25 +336,16 @@ async fn numbers(
     owner: AccountId,
     now: DateTime<Utc>,
 ) -> Result<Option<Vec<(i16, bool)>>, Error> {
-    sqlx::query(HOUSEHOLD_SQL)
-        .bind(world.as_str())
-        .bind(owner.0)
-        .bind(now)
-        .execute(&mut *connection)
-        .await?;
-    let locked: Option<bool> = sqlx::query_scalar(LOCK_SQL)
-        .bind(world.as_str())
-        .bind(owner.0)
-        .fetch_optional(&mut *connection)
+    let statement = query!(HOUSEHOLD_SQL, world, owner, now);
+    connection.run(statement).await?;
+    let locked: Option<bool> = connection
+        .row(query!(LOCK_SQL, world, owner), first)
         .await?;
     if locked.is_none() {
         return Ok(None);
     }
-    let taken = sqlx::query_as(NUMBERS_SQL)
-        .bind(world.as_str())
-        .bind(owner.0)
-        .fetch_all(connection)
-        .await?;
+    let find = bind!(sqlx::query_as(NUMBERS_SQL), world, owner);
+    let taken = find.fetch_all(connection).await?;
     Ok(Some(taken))
 }
 
@@ -374,25 +356,14 @@ async fn choose_team(
     owner: AccountId,
     members: &[Uuid],
 ) -> Result<bool, Error> {
-    let theirs: Vec<Uuid> = sqlx::query_scalar(THEIRS_SQL)
-        .bind(world.as_str())
-        .bind(owner.0)
-        .fetch_all(&mut *connection)
-        .await?;
+    let find = bind!(sqlx::query_scalar(THEIRS_SQL), world, owner);
+    let theirs: Vec<Uuid> = find.fetch_all(&mut *connection).await?;
     if !members.iter().all(|member| theirs.contains(member)) {
         return Ok(false);
     }
-    sqlx::query(TEAM_SQL)
-        .bind(world.as_str())
-        .bind(owner.0)
-        .bind(members)
-        .execute(&mut *connection)
-        .await?;
-    sqlx::query(NO_PLACE_SQL)
-        .bind(world.as_str())
-        .bind(owner.0)
-        .execute(connection)
-        .await?;
+    let statement = query!(TEAM_SQL, world, owner, array(members));
+    connection.run(statement).await?;
+    connection.run(query!(NO_PLACE_SQL, world, owner)).await?;
     Ok(true)
 }
 
@@ -429,17 +400,15 @@ async fn seed(
     now: DateTime<Utc>,
 ) -> Result<(), Error> {
     let ids: Vec<Uuid> = people.iter().map(|(owner, _)| owner.0).collect();
-    sqlx::query(SEED_ACCOUNTS_SQL)
-        .bind(&ids)
-        .bind(now)
-        .execute(&mut *connection)
-        .await?;
-    let new: Vec<Uuid> = sqlx::query_scalar(SEED_HOUSEHOLDS_SQL)
-        .bind(world.as_str())
-        .bind(&ids)
-        .bind(now)
-        .fetch_all(&mut *connection)
-        .await?;
+    let insert = query!(SEED_ACCOUNTS_SQL, array(&ids), now);
+    insert.execute(&mut *connection).await?;
+    let insert = bind!(
+        sqlx::query_scalar(SEED_HOUSEHOLDS_SQL),
+        world,
+        array(&ids),
+        now
+    );
+    let new: Vec<Uuid> = insert.fetch_all(&mut *connection).await?;
     let new: std::collections::HashSet<Uuid> = new.into_iter().collect();
     let mut rows = Copy::new();
     for (owner, companions) in people.iter().filter(|(owner, _)| new.contains(&owner.0)) {
@@ -455,24 +424,20 @@ async fn try_to_win_back(
     attempt: &Attempt,
 ) -> Result<AttemptOutcome, Error> {
     // Lock the account's row first, so that one person's attempts run one at a time.
-    let coins: Option<i64> = sqlx::query_scalar(COINS_SQL)
-        .bind(attempt.owner.0)
-        .fetch_optional(&mut *connection)
-        .await?;
-    let known: Option<Json<AttemptMade>> = sqlx::query_scalar(KEY_SQL)
-        .bind(attempt.owner.0)
-        .bind(&attempt.key)
-        .fetch_optional(&mut *connection)
-        .await?;
+    let find = query!(COINS_SQL, attempt.owner);
+    let coins: Option<i64> = connection.row(find, first).await?;
+    let find = query!(KEY_SQL, attempt.owner, &attempt.key);
+    let known: Option<Json<AttemptMade>> = connection.row(find, first).await?;
     if let Some(Json(made)) = known {
         return Ok(AttemptOutcome::Made(made));
     }
-    let attempts: Option<i64> = sqlx::query_scalar(RUNAWAY_SQL)
-        .bind(attempt.world.as_str())
-        .bind(attempt.owner.0)
-        .bind(attempt.companion)
-        .fetch_optional(&mut *connection)
-        .await?;
+    let find = query!(
+        RUNAWAY_SQL,
+        &attempt.world,
+        attempt.owner,
+        attempt.companion
+    );
+    let attempts: Option<i64> = connection.row(find, first).await?;
     let (Some(coins), Some(attempts)) = (coins, attempts) else {
         return Ok(AttemptOutcome::Unknown);
     };
@@ -485,13 +450,14 @@ async fn try_to_win_back(
     }
     make(connection, attempt, price).await?;
     let made = attempt.made((coins - price).unsigned_abs());
-    sqlx::query(MADE_SQL)
-        .bind(attempt.owner.0)
-        .bind(&attempt.key)
-        .bind(Json(&made))
-        .bind(attempt.at)
-        .execute(connection)
-        .await?;
+    let statement = query!(
+        MADE_SQL,
+        attempt.owner,
+        &attempt.key,
+        Json(&made),
+        attempt.at
+    );
+    connection.run(statement).await?;
     Ok(AttemptOutcome::Made(made))
 }
 
@@ -500,35 +466,31 @@ async fn make(
     attempt: &Attempt,
     price: i64,
 ) -> Result<(), Error> {
-    sqlx::query(PAY_SQL)
-        .bind(attempt.owner.0)
-        .bind(attempt.payment_key())
-        .bind(price)
-        .bind(attempt.at)
-        .execute(&mut *connection)
-        .await?;
+    let statement = query!(
+        PAY_SQL,
+        attempt.owner,
+        attempt.payment_key(),
+        price,
+        attempt.at
+    );
+    connection.run(statement).await?;
     if !attempt.succeeds {
-        sqlx::query(HARDER_SQL)
-            .bind(attempt.companion)
-            .bind(attempt.difficulty.as_str())
-            .execute(connection)
-            .await?;
+        let statement = query!(HARDER_SQL, attempt.companion, attempt.difficulty.as_str());
+        connection.run(statement).await?;
         return Ok(());
     }
-    sqlx::query(RETURN_SQL)
-        .bind(attempt.companion)
-        .bind(attempt.at)
-        .execute(&mut *connection)
-        .await?;
-    sqlx::query(NOTICE_SQL)
-        .bind(attempt.notice_id())
-        .bind(attempt.owner.0)
-        .bind(attempt.world.as_str())
-        .bind(&attempt.text)
-        .bind(attempt.companion)
-        .bind(attempt.at)
-        .execute(connection)
-        .await?;
+    let statement = query!(RETURN_SQL, attempt.companion, attempt.at);
+    connection.run(statement).await?;
+    let statement = query!(
+        NOTICE_SQL,
+        attempt.notice_id(),
+        attempt.owner,
+        &attempt.world,
+        &attempt.text,
+        attempt.companion,
+        attempt.at
+    );
+    connection.run(statement).await?;
     Ok(())
 }
 

@@ -1,5 +1,6 @@
 //! The pool of topics.
 
+use crate::parameter::{array, query};
 use crate::store::PostgresStore;
 use chrono::{DateTime, Utc};
 use parlor_model::Slug;
@@ -58,10 +59,7 @@ impl PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<Vec<Topic>> {
         let topic = |row: &PgRow| Ok(row.try_get::<Json<Topic>, _>(0)?.0);
-        let list = sqlx::query(READ_SQL)
-            .bind(world.as_str())
-            .bind(now)
-            .bind(TOPICS_MAX);
+        let list = query!(READ_SQL, world, now, TOPICS_MAX);
         self.rows("can't read the pool of topics", list, topic)
             .await
     }
@@ -74,7 +72,7 @@ impl PostgresStore {
                 error: row.try_get(2)?,
             })
         };
-        let find = sqlx::query(STATE_SQL).bind(world.as_str());
+        let find = query!(STATE_SQL, world);
         let found = self.row("can't look at the source of topics", find, state);
         Ok(found.await?.unwrap_or_default())
     }
@@ -89,24 +87,10 @@ impl PostgresStore {
         const WHAT: &str = "can't refresh the pool of topics";
         self.with_transaction(WHAT, |mut transaction| async move {
             let (texts, whole) = columns(topics);
-            sqlx::query(EXPIRE_SQL)
-                .bind(world.as_str())
-                .bind(now)
-                .execute(&mut *transaction)
-                .await?;
-            sqlx::query(ADD_SQL)
-                .bind(world.as_str())
-                .bind(texts)
-                .bind(whole)
-                .bind(now)
-                .bind(expires_at)
-                .execute(&mut *transaction)
-                .await?;
-            sqlx::query(DONE_SQL)
-                .bind(world.as_str())
-                .bind(now)
-                .execute(&mut *transaction)
-                .await?;
+            transaction.run(query!(EXPIRE_SQL, world, now)).await?;
+            let statement = query!(ADD_SQL, world, array(texts), array(whole), now, expires_at);
+            transaction.run(statement).await?;
+            transaction.run(query!(DONE_SQL, world, now)).await?;
             transaction.commit().await
         })
         .await
@@ -119,11 +103,7 @@ impl PostgresStore {
         now: DateTime<Utc>,
     ) -> PortResult<()> {
         let (texts, whole) = columns(topics);
-        let publish = sqlx::query(PUBLISH_SQL)
-            .bind(world.as_str())
-            .bind(texts)
-            .bind(whole)
-            .bind(now);
+        let publish = query!(PUBLISH_SQL, world, array(texts), array(whole), now);
         self.execute("can't show a world's topics", publish).await
     }
 
@@ -133,10 +113,7 @@ impl PostgresStore {
         reason: &str,
         now: DateTime<Utc>,
     ) -> PortResult<()> {
-        let note = sqlx::query(FAILED_SQL)
-            .bind(world.as_str())
-            .bind(now)
-            .bind(reason);
+        let note = query!(FAILED_SQL, world, now, reason);
         self.execute("can't note that the pool was not refreshed", note)
             .await
     }

@@ -1,7 +1,7 @@
 //! Rows to model types and back.
 
-use crate::row::strange;
-use parlor_model::{Companion, Slug};
+use crate::row::{count, slug, strange};
+use parlor_model::Companion;
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use std::str::FromStr;
@@ -22,7 +22,7 @@ pub(super) fn companion(row: &PgRow, at: usize) -> Result<Companion, Error> {
         name: row.try_get(at + 2)?,
         number: small(row.try_get(at + 3)?)?,
         mood: named(row.try_get(at + 4)?)?,
-        unhappy_count: crate::row::count(row.try_get(at + 5)?)?,
+        unhappy_count: count(row.try_get(at + 5)?)?,
         activity: named(row.try_get(at + 6)?)?,
         busy_until: row.try_get(at + 7)?,
         team_slot: row
@@ -36,10 +36,6 @@ pub(super) fn companion(row: &PgRow, at: usize) -> Result<Companion, Error> {
 /// Parses a value that is stored by its name.
 pub(super) fn named<T: FromStr>(name: &str) -> Result<T, Error> {
     name.parse().map_err(|_| strange("name", name))
-}
-
-pub(super) fn slug(text: &str) -> Result<Slug, Error> {
-    crate::row::slug(text)
 }
 
 pub(super) fn small(number: i16) -> Result<u8, Error> {

@@ -3,7 +3,8 @@
 use super::households::households;
 use super::rows::named;
 use crate::connection::TimedConnection;
-use crate::row::{count, first};
+use crate::parameter::{bind, query};
+use crate::row::{count, first, slug};
 use crate::store::PostgresStore;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -111,11 +112,8 @@ impl Generation for PostgresStore {
     async fn runs(&self, world: &Slug, limit: u32) -> PortResult<Vec<GenerationRun>> {
         const WHAT: &str = "can't list runs";
         self.with_connection(WHAT, |mut connection| async move {
-            let rows = sqlx::query(RUNS_SQL)
-                .bind(world.as_str())
-                .bind(i64::from(limit))
-                .fetch_all(&mut *connection)
-                .await?;
+            let find = query!(RUNS_SQL, world, limit);
+            let rows = find.fetch_all(&mut *connection).await?;
             let mut runs = Vec::with_capacity(rows.len());
             for row in &rows {
                 runs.push(read(&mut connection, row).await?);
@@ -128,10 +126,8 @@ impl Generation for PostgresStore {
     async fn unfinished_run(&self, world: &Slug) -> PortResult<Option<GenerationRun>> {
         const WHAT: &str = "can't look for an unfinished run";
         self.with_connection(WHAT, |mut connection| async move {
-            let row = sqlx::query(UNFINISHED_SQL)
-                .bind(world.as_str())
-                .fetch_optional(&mut *connection)
-                .await?;
+            let find = query!(UNFINISHED_SQL, world);
+            let row = find.fetch_optional(&mut *connection).await?;
             match row {
                 Some(row) => read(&mut connection, &row).await.map(Some),
                 None => Ok(None),
@@ -149,13 +145,8 @@ impl Generation for PostgresStore {
     ) -> PortResult<Vec<ClaimedBatch>> {
         const WHAT: &str = "can't claim a batch";
         self.with_connection(WHAT, |mut connection| async move {
-            let mut claimed: Vec<(i64, Uuid, Uuid)> = sqlx::query_as(CLAIM_SQL)
-                .bind(run.id)
-                .bind(now)
-                .bind(until)
-                .bind(i64::from(limit))
-                .fetch_all(&mut *connection)
-                .await?;
+            let find = bind!(sqlx::query_as(CLAIM_SQL), run.id, now, until, limit);
+            let mut claimed: Vec<(i64, Uuid, Uuid)> = find.fetch_all(&mut *connection).await?;
             claimed.sort_unstable_by_key(|(number, ..)| *number);
             let ranges: Vec<(Uuid, Uuid)> =
                 claimed.iter().map(|(_, from, to)| (*from, *to)).collect();
@@ -185,11 +176,7 @@ impl Generation for PostgresStore {
     async fn finish_run(&self, run: Uuid, now: DateTime<Utc>) -> PortResult<Option<GenerationRun>> {
         const WHAT: &str = "can't finish a run";
         self.with_connection(WHAT, |mut connection| async move {
-            sqlx::query(FINISH_SQL)
-                .bind(run)
-                .bind(now)
-                .execute(&mut *connection)
-                .await?;
+            connection.run(query!(FINISH_SQL, run, now)).await?;
             one(&mut connection, run).await
         })
         .await
@@ -233,29 +220,18 @@ impl Generation for PostgresStore {
         now: DateTime<Utc>,
         until: DateTime<Utc>,
     ) -> PortResult<bool> {
-        let take = sqlx::query(LEASE_SQL)
-            .bind(name)
-            .bind(holder)
-            .bind(now)
-            .bind(until);
-        Ok(self
-            .row("can't take a lease", take, first::<bool>)
-            .await?
-            .is_some())
+        let take = query!(LEASE_SQL, name, holder, now, until);
+        let taken = self.row("can't take a lease", take, first::<bool>);
+        Ok(taken.await?.is_some())
     }
 }
 
 async fn begin(connection: &mut TimedConnection, run: &NewCompanionRun) -> Result<Uuid, Error> {
     let world = run.world.as_str();
-    sqlx::query(LOCK_SQL)
-        .bind(world)
-        .execute(&mut *connection)
-        .await?;
+    connection.run(query!(LOCK_SQL, world)).await?;
     if let Some(due_at) = run.due_at {
-        let known: Option<Uuid> = sqlx::query_scalar(DUE_SQL)
-            .bind(world)
-            .bind(due_at)
-            .fetch_optional(&mut *connection)
+        let known: Option<Uuid> = connection
+            .row(query!(DUE_SQL, world, due_at), first)
             .await?;
         if let Some(id) = known {
             return Ok(id);
@@ -266,47 +242,34 @@ async fn begin(connection: &mut TimedConnection, run: &NewCompanionRun) -> Resul
         .accounts_max
         .map(|most| i64::try_from(most).unwrap_or(i64::MAX));
     if run.unless_running {
-        let running: Option<Uuid> = sqlx::query_scalar(RUNNING_SQL)
-            .bind(world)
-            .bind(most)
-            .bind(only)
-            .fetch_optional(&mut *connection)
-            .await?;
+        let find = query!(RUNNING_SQL, world, most, only);
+        let running: Option<Uuid> = connection.row(find, first).await?;
         if let Some(id) = running {
             return Ok(id);
         }
     }
-    let ordinal: i64 = sqlx::query_scalar(ORDINAL_SQL)
-        .bind(world)
-        .fetch_one(&mut *connection)
+    let ordinal: i64 = connection
+        .one_row(query!(ORDINAL_SQL, world), first)
         .await?;
     let id = run.id(ordinal.unsigned_abs());
-    sqlx::query(BEGIN_SQL)
-        .bind(id)
-        .bind(world)
-        .bind(ordinal)
-        .bind(run.seed.cast_signed())
-        .bind(run.at)
-        .bind(run.due_at)
-        .bind(run.percent)
-        .execute(&mut *connection)
-        .await?;
-    sqlx::query(CUT_SQL)
-        .bind(id)
-        .bind(world)
-        .bind(i64::from(run.batch.max(1)))
-        .bind(most)
-        .bind(only)
-        .execute(connection.patient())
-        .await?;
+    let statement = query!(
+        BEGIN_SQL,
+        id,
+        world,
+        ordinal,
+        run.seed.cast_signed(),
+        run.at,
+        run.due_at,
+        run.percent
+    );
+    connection.run(statement).await?;
+    let statement = query!(CUT_SQL, id, world, i64::from(run.batch.max(1)), most, only);
+    statement.execute(connection.patient()).await?;
     Ok(id)
 }
 
 async fn one(connection: &mut TimedConnection, id: Uuid) -> Result<Option<GenerationRun>, Error> {
-    let row = sqlx::query(RUN_SQL)
-        .bind(id)
-        .fetch_optional(&mut *connection)
-        .await?;
+    let row = query!(RUN_SQL, id).fetch_optional(&mut *connection).await?;
     match row {
         Some(row) => read(connection, &row).await.map(Some),
         None => Ok(None),
@@ -315,10 +278,8 @@ async fn one(connection: &mut TimedConnection, id: Uuid) -> Result<Option<Genera
 
 async fn read(connection: &mut TimedConnection, row: &PgRow) -> Result<GenerationRun, Error> {
     let id: Uuid = row.try_get(0)?;
-    let parts: Vec<(Option<Json<RunTotals>>, i64)> = sqlx::query_as(TALLIES_SQL)
-        .bind(id)
-        .fetch_all(connection)
-        .await?;
+    let find = bind!(sqlx::query_as(TALLIES_SQL), id);
+    let parts: Vec<(Option<Json<RunTotals>>, i64)> = find.fetch_all(connection).await?;
     let mut tally = RunTotals::default();
     for (part, tries) in parts {
         tally.errors += (tries - 1).max(0).unsigned_abs();
@@ -328,7 +289,7 @@ async fn read(connection: &mut TimedConnection, row: &PgRow) -> Result<Generatio
     }
     Ok(GenerationRun {
         id,
-        world: super::rows::slug(row.try_get(1)?)?,
+        world: slug(row.try_get(1)?)?,
         ordinal: row.try_get::<i64, _>(2)?.unsigned_abs(),
         seed: row.try_get::<i64, _>(3)?.cast_unsigned(),
         at: row.try_get(4)?,

@@ -1,9 +1,10 @@
 //! Conversations as their owner sees them.
 
-use super::rows::{named, slug};
+use super::rows::named;
 use crate::connection::TimedConnection;
+use crate::parameter::{array, query};
 use crate::row::{
-    CONVERSATION_COLUMNS, conversation, conversation_columns, first, message, message_columns,
+    CONVERSATION_COLUMNS, conversation, conversation_columns, first, message, message_columns, slug,
 };
 use crate::store::PostgresStore;
 use chrono::{DateTime, Datelike, Utc};
@@ -75,14 +76,15 @@ impl PostgresStore {
                 major: i64::MAX,
                 minor: i64::MAX,
             });
-            let mut rows = sqlx::query(TALKS_SQL)
-                .bind(owner.0)
-                .bind(world.as_str())
-                .bind(time_of(last))
-                .bind(last.minor)
-                .bind(i64::from(limit) + 1)
-                .fetch_all(&mut *connection)
-                .await?;
+            let find = query!(
+                TALKS_SQL,
+                owner,
+                world,
+                time_of(last),
+                last.minor,
+                i64::from(limit) + 1
+            );
+            let mut rows = find.fetch_all(&mut *connection).await?;
             let more = rows.len() > limit as usize;
             rows.truncate(limit as usize);
             Ok(Page {
@@ -99,11 +101,8 @@ impl PostgresStore {
         id: ConversationId,
     ) -> PortResult<Option<TalkRecord>> {
         self.with_connection("can't read a conversation", |mut connection| async move {
-            let rows = sqlx::query(TALK_SQL)
-                .bind(id.0)
-                .bind(owner.0)
-                .fetch_all(&mut *connection)
-                .await?;
+            let find = query!(TALK_SQL, id, owner);
+            let rows = find.fetch_all(&mut *connection).await?;
             Ok(records(&mut connection, &rows).await?.pop())
         })
         .await
@@ -115,16 +114,13 @@ impl PostgresStore {
         id: ConversationId,
         now: DateTime<Utc>,
     ) -> PortResult<bool> {
-        let mark = sqlx::query(READ_SQL).bind(id.0).bind(owner.0).bind(now);
+        let mark = query!(READ_SQL, id, owner, now);
         self.changed("can't mark a conversation as read", mark)
             .await
     }
 
     pub(super) async fn count_unread(&self, world: &Slug, owner: AccountId) -> PortResult<u32> {
-        let count = sqlx::query(UNREAD_SQL)
-            .bind(owner.0)
-            .bind(world.as_str())
-            .bind(i64::from(UNREAD_MAX));
+        let count = query!(UNREAD_SQL, owner, world, UNREAD_MAX);
         let count = self.one_row("can't count unread conversations", count, first::<i64>);
         Ok(u32::try_from(count.await?).unwrap_or(UNREAD_MAX))
     }
@@ -142,10 +138,7 @@ impl PostgresStore {
                 mood: named(row.try_get(2)?)?,
             })
         };
-        let list = sqlx::query(MOODS_SQL)
-            .bind(owner.0)
-            .bind(world.as_str())
-            .bind(since);
+        let list = query!(MOODS_SQL, owner, world, since);
         self.rows("can't list moods", list, point).await
     }
 }
@@ -194,21 +187,15 @@ async fn records(
         return Ok(records);
     };
     let places: HashMap<Uuid, usize> = ids.iter().copied().zip(0..).collect();
-    let participants = sqlx::query(PARTICIPANTS_SQL)
-        .bind(&ids)
-        .fetch_all(&mut *connection)
-        .await?;
+    let find = query!(PARTICIPANTS_SQL, array(&ids));
+    let participants = find.fetch_all(&mut *connection).await?;
     for row in &participants {
         if let Some(place) = places.get(&row.try_get(0)?) {
             records[*place].participants.push(participant(row)?);
         }
     }
-    let lines = sqlx::query(LINES_SQL)
-        .bind(&ids)
-        .bind(from)
-        .bind(to)
-        .fetch_all(&mut *connection)
-        .await?;
+    let find = query!(LINES_SQL, array(&ids), from, to);
+    let lines = find.fetch_all(&mut *connection).await?;
     for row in &lines {
         let line = message(row, 0)?;
         if let Some(place) = places.get(&line.conversation_id.0) {
