@@ -1,8 +1,8 @@
 //! One connection, from the first frame to the last.
 
 use super::client_frame::{ClientFrame, read};
+use super::encoder::FrameEncoder;
 use super::frame::ServerFrame;
-use super::narrator::Narrator;
 use super::socket::{CloseReason, Ending, Incoming, TimedSocket};
 use crate::auth::SignInWatch;
 use crate::limits::ChatLimits;
@@ -34,7 +34,7 @@ pub(crate) struct Connection {
 /// A socket, and a record of what has been sent on it.
 struct SessionSocket {
     socket: TimedSocket,
-    narrator: Narrator,
+    encoder: FrameEncoder,
     /// The order of the latest line that was sent.
     last: u32,
 }
@@ -46,7 +46,7 @@ impl SessionSocket {
             SessionUpdate::Gone => return Err(Some(CloseReason::GONE)),
             _ => {}
         }
-        for frame in self.narrator.frames(update) {
+        for frame in self.encoder.frames(update) {
             self.socket.send(frame).await?;
         }
         Ok(())
@@ -59,7 +59,7 @@ impl Connection {
         let slot = joined.seat;
         let mut client = SessionSocket {
             socket: TimedSocket::new(socket, self.limits),
-            narrator: Narrator::new(slot.session, self.crisis.clone(), self.has_commands),
+            encoder: FrameEncoder::new(slot.session, self.crisis.clone(), self.has_commands),
             last: joined.session.lines,
         };
         let ended = self.run(&mut client, joined, greeting).await;

@@ -4,10 +4,10 @@
 
 pub(crate) mod client_frame;
 mod connection;
+pub(crate) mod encoder;
 pub(crate) mod endpoint;
 pub(crate) mod frame;
 pub(crate) mod handshake;
-pub(crate) mod narrator;
 pub(crate) mod proxy;
 pub(crate) mod socket;
 

@@ -3,7 +3,7 @@
 use super::awaited::AwaitedAnswer;
 use super::seat::Seat;
 use crate::api::events::{EVENT_STREAM, EVENT_STREAM_HEADERS};
-use crate::ws::narrator::Narrator;
+use crate::ws::encoder::FrameEncoder;
 use axum::body::Body;
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
@@ -28,7 +28,7 @@ pub(super) fn is_wanted(field: Option<bool>, headers: &HeaderMap) -> bool {
 
 struct SessionStream {
     seat: Seat,
-    narrator: Narrator,
+    encoder: FrameEncoder,
     /// The stream ends once this answer is complete.
     awaited: Option<AwaitedAnswer>,
     heard_at: Instant,
@@ -39,7 +39,7 @@ pub(super) fn respond(mut seat: Seat, awaited: Option<AwaitedAnswer>) -> Respons
     let session = &seat.joined.session;
     let world = seat.chat.worlds.get(&session.world);
     let crisis = world.and_then(|world| world.crisis.clone());
-    let mut narrator = Narrator::new(session.id, crisis, true);
+    let mut encoder = FrameEncoder::new(session.id, crisis, true);
     let mut known = std::mem::take(&mut seat.joined.missed);
     if let Some(awaited) = &awaited
         && awaited.line.role == SpeakerRole::User
@@ -50,11 +50,11 @@ pub(super) fn respond(mut seat: Seat, awaited: Option<AwaitedAnswer>) -> Respons
     }
     let known = known
         .into_iter()
-        .map(|line| events(&mut narrator, &SessionUpdate::Line(line)));
+        .map(|line| events(&mut encoder, &SessionUpdate::Line(line)));
     let first = format!("{COMMENT}{}", known.collect::<String>());
     let live = SessionStream {
         seat,
-        narrator,
+        encoder,
         awaited,
         heard_at: Instant::now(),
     };
@@ -79,16 +79,16 @@ impl SessionStream {
         if let Some(awaited) = &mut self.awaited {
             awaited.hear(&update);
         }
-        Some(events(&mut self.narrator, &update))
+        Some(events(&mut self.encoder, &update))
     }
 }
 
 /// One event per frame. A line's event carries the line's id, which a client uses to resume.
-fn events(narrator: &mut Narrator, update: &SessionUpdate) -> String {
+fn events(encoder: &mut FrameEncoder, update: &SessionUpdate) -> String {
     let id = match update {
         SessionUpdate::Line(line) => format!("id: {}\n", line.id),
         _ => String::new(),
     };
-    let frames = narrator.frames(update).into_iter();
+    let frames = encoder.frames(update).into_iter();
     frames.fold(id, |text, frame| text + "data: " + frame.as_str() + "\n\n")
 }

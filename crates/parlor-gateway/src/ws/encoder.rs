@@ -8,7 +8,7 @@ use parlor_ports::chat::{SessionNotice, SessionUpdate};
 use std::sync::Arc;
 
 /// Tracks which frames one client understands, and where it was shown help.
-pub(crate) struct Narrator {
+pub(crate) struct FrameEncoder {
     session: ConversationId,
     crisis: Option<Arc<CrisisHelp>>,
     help_shown: HelpShown,
@@ -16,7 +16,7 @@ pub(crate) struct Narrator {
     has_notices: bool,
 }
 
-impl Narrator {
+impl FrameEncoder {
     pub(crate) fn new(
         session: ConversationId,
         crisis: Option<Arc<CrisisHelp>>,
