@@ -132,14 +132,8 @@ async fn write(
     copy_talks(connection, run, &people).await?;
     insert_notices(connection, run, &people).await?;
     pay_coins(connection, run, &people).await?;
-    let tallies: Vec<String> = batches
-        .iter()
-        .map(|batch| serde_json::to_string(&batch.tally).unwrap_or_default())
-        .collect();
-    let numbers: Vec<i64> = batches
-        .iter()
-        .map(|batch| i64::from(batch.number))
-        .collect();
+    let tallies = batches.iter().map(|batch| json_text(&batch.tally));
+    let numbers = batches.iter().map(|batch| batch.number);
     let statement = query!(DONE_SQL, run.id, array(numbers), array(tallies));
     statement.execute(connection).await?;
     Ok(true)

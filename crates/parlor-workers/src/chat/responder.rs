@@ -212,11 +212,8 @@ impl SessionQueue {
 
     /// True if the writer or the publisher has stopped accepting answers.
     fn is_output_closed(&self) -> bool {
-        self.to_commit.is_closed()
-            || self
-                .to_publish
-                .as_ref()
-                .is_some_and(mpsc::Sender::is_closed)
+        let to_publish = self.to_publish.as_ref();
+        self.to_commit.is_closed() || to_publish.is_some_and(mpsc::Sender::is_closed)
     }
 
     /// Handles a finished answer and starts on the next line of its session.

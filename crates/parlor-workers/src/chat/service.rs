@@ -150,10 +150,8 @@ impl ChatService {
             if let Ok(Some(line)) = self.store().session_line(session, line).await
                 && line.changes.revision > revision
             {
-                let changed = SessionNotice::Changed(line);
-                self.parts
-                    .hub
-                    .publish(&SessionPush::Notice(session, changed));
+                let changed = SessionPush::Notice(session, SessionNotice::Changed(line));
+                self.parts.hub.publish(&changed);
             }
         }
         for chunk in self.parts.hub.behind(PATIENCE).chunks(CALL_MAX) {

@@ -50,12 +50,7 @@ pub(super) struct WriterHandle(mpsc::Sender<(NewLine, WriteReply)>);
 impl WriterHandle {
     /// Writes a line; it is on disk when this returns. Returns `None` if its session is gone.
     pub(super) async fn write(&self, line: NewLine) -> PortResult<Option<SessionLine>> {
-        let ended = || {
-            PortError::retryable(
-                "a line can't be written",
-                "the chat service is shutting down",
-            )
-        };
+        let ended = || PortError::retryable("a line can't be written", "the chat is shutting down");
         let (reply, answer) = oneshot::channel();
         let sent = self.0.send((line, reply)).await;
         sent.map_err(|_| ended())?;
@@ -134,9 +129,8 @@ async fn write(
         let _ = reply.send(Ok(appended.line().cloned()));
         if let Some(line) = appended.line() {
             // Listeners that already have the line don't get it again.
-            parts
-                .hub
-                .publish(&SessionPush::Line(*session, line.clone()));
+            let push = SessionPush::Line(*session, line.clone());
+            parts.hub.publish(&push);
         }
         if let AppendResult::Added(..) = appended {
             parts.hub.typing(*session);
