@@ -159,7 +159,7 @@ struct SessionQueue {
     lane: Lane,
     to_commit: mpsc::Sender<(Delivery, PreparedStep)>,
     /// The channel for answers that are published without being stored.
-    to_publish: Option<mpsc::Sender<PendingAnswer>>,
+    to_publish: Option<mpsc::Sender<UnpublishedAnswer>>,
     /// Sessions in which a line is being answered, each with the lines queued behind it.
     busy: HashMap<ConversationId, VecDeque<Delivery>>,
     tasks: JoinSet<()>,
@@ -245,7 +245,7 @@ impl SessionQueue {
 }
 
 /// An answer, and the line that it answers.
-type PendingAnswer = (Delivery, OutboxRow);
+type UnpublishedAnswer = (Delivery, OutboxRow);
 
 /// Publishes waiting answers in batches, keeping each session's order: an answer that the bus can't accept yet is
 /// retried before any later one of its session. An answer that is permanently refused goes through the outbox. Lines
@@ -253,11 +253,11 @@ type PendingAnswer = (Delivery, OutboxRow);
 async fn publish(
     lane: Lane,
     parts: ChatParts,
-    mut answers: mpsc::Receiver<PendingAnswer>,
+    mut answers: mpsc::Receiver<UnpublishedAnswer>,
     to_commit: mpsc::Sender<(Delivery, PreparedStep)>,
     batch_max: usize,
 ) {
-    let mut waiting: VecDeque<PendingAnswer> = VecDeque::new();
+    let mut waiting: VecDeque<UnpublishedAnswer> = VecDeque::new();
     let mut more = Vec::with_capacity(batch_max);
     let mut not_before = Instant::now();
     loop {
@@ -306,7 +306,10 @@ async fn publish(
 
 /// Takes the first waiting answers, at most one per session, since answers published together may be refused
 /// individually.
-fn one_of_each_session(waiting: &mut VecDeque<PendingAnswer>, most: usize) -> Vec<PendingAnswer> {
+fn one_of_each_session(
+    waiting: &mut VecDeque<UnpublishedAnswer>,
+    most: usize,
+) -> Vec<UnpublishedAnswer> {
     let (mut batch, mut left) = (Vec::new(), VecDeque::new());
     let mut sessions = HashSet::new();
     for answer in waiting.drain(..) {

@@ -2,7 +2,7 @@
 
 use super::history::{SessionHistory, known_lines, person_of};
 use super::memory::MemoryService;
-use super::writing::{AnswerStream, Interruption};
+use super::writing::{AnswerStreamer, Interruption};
 use super::{ResponseOutcome, commit_step};
 use crate::chat::completion::{CompletionService, PreparedAnswer, chat_model};
 use crate::chat::parts::ChatParts;
@@ -116,7 +116,7 @@ impl Responder {
             .memory
             .add_to_prompt(world, session, history, &mut prepared);
         let unsummarized = recalling.await?;
-        let writing = AnswerStream::new(&self.parts, said, history);
+        let writing = AnswerStreamer::new(&self.parts, said, history);
         let answer = match writing.write(&prepared).await {
             Ok(answer) => answer?,
             Err(Interruption::Stopped(Some(seen))) => return Ok(Some(Utterance::new(seen))),

@@ -26,14 +26,14 @@ pub(super) enum Interruption {
 }
 
 /// One line that is being written.
-pub(super) struct AnswerStream<'a> {
+pub(super) struct AnswerStreamer<'a> {
     parts: &'a ChatParts,
     said: &'a SessionEvent,
     history: &'a SessionHistory,
     shown: Mutex<String>,
 }
 
-impl<'a> AnswerStream<'a> {
+impl<'a> AnswerStreamer<'a> {
     pub(super) fn new(
         parts: &'a ChatParts,
         said: &'a SessionEvent,
