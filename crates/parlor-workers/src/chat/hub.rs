@@ -129,11 +129,8 @@ impl Hub {
     pub(super) fn is_subscribed(&self, slot: SessionSlot) -> bool {
         let sessions = self.sessions.lock();
         let open = sessions.get(&slot.session);
-        open.is_some_and(|open| {
-            open.subscribers
-                .iter()
-                .any(|client| client.number == slot.number)
-        })
+        let is_this = |client: &Subscriber| client.number == slot.number;
+        open.is_some_and(|open| open.subscribers.iter().any(is_this))
     }
 
     /// How many clients are connected: in total, and for this account.
@@ -302,9 +299,8 @@ impl OpenSession {
             };
             self.quiet_since = self.unanswered_since;
         }
-        self.is_behind = self
-            .last_sent_to_all()
-            .is_some_and(|sent| sent < self.lines);
+        let sent = self.last_sent_to_all();
+        self.is_behind = sent.is_some_and(|sent| sent < self.lines);
     }
 
     /// Sends a line to the clients for which it is the next one.

@@ -87,11 +87,10 @@ impl Allowances {
                 is_all: false,
             });
             // Add to what is left: several requests may have reserved lines at once.
-            allowance.left = if allowance.until > now {
-                allowance.left
-            } else {
-                0
-            } + lines;
+            if allowance.until <= now {
+                allowance.left = 0;
+            }
+            allowance.left += lines;
             allowance.until = now + ends_in;
             allowance.is_all = false;
         }
@@ -119,10 +118,8 @@ impl Allowances {
     fn drop_expired(&mut self) -> Instant {
         let now = Instant::now();
         if self.0.len() >= ALLOWANCES_MAX {
-            let counts = |allowance: &Allowance| {
-                allowance.until > now && (allowance.left > 0 || allowance.is_all)
-            };
-            self.0.retain(|_, allowance| counts(allowance));
+            let counts = |one: &Allowance| one.until > now && (one.left > 0 || one.is_all);
+            self.0.retain(|_, one| counts(one));
         }
         now
     }

@@ -447,10 +447,8 @@ impl StepRunner {
         let chain = self.chain_length(events.len(), chain);
         let mut decided = DecidedBatch::with_capacity(events.len());
         let mut records = records.into_iter();
-        let (mut next, mut spoken) = (
-            Vec::with_capacity(CHUNK_EVENTS),
-            Vec::with_capacity(CHUNK_EVENTS),
-        );
+        let mut next = Vec::with_capacity(CHUNK_EVENTS);
+        let mut spoken = Vec::with_capacity(CHUNK_EVENTS);
         for some in events.chunks(CHUNK_EVENTS) {
             // Sequential is fine: no dialect waits here, because slow ones are left to the caller.
             for (event, record) in some.iter().zip(&mut records) {
