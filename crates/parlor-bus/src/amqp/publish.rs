@@ -51,15 +51,17 @@ pub(super) enum PublishResult {
 
 /// [`parlor_ports::bus::Bus::publish`].
 pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
-    let routes: Vec<(usize, Arc<QueueRoute>)> = {
+    let mut results: Vec<PortResult<()>> = vec![Ok(()); batch.len()];
+    let mut routes = Vec::with_capacity(batch.len());
+    {
         let topologies = core.topologies.lock();
-        let route = |at: usize| Some((at, topologies.route(&batch[at].inbox)?));
-        (0..batch.len()).filter_map(route).collect()
-    };
-    let mut results: Vec<PortResult<()>> = batch
-        .iter()
-        .map(|out| Err(undeclared(&out.inbox)))
-        .collect();
+        for (at, out) in batch.iter().enumerate() {
+            match topologies.route(&out.inbox) {
+                Some(route) => routes.push((at, route)),
+                None => results[at] = Err(undeclared(&out.inbox)),
+            }
+        }
+    }
     if routes.is_empty() {
         return results;
     }
