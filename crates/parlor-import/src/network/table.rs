@@ -54,7 +54,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
             .map_err(wrong)?;
         graph.follow(follower, followed, place).map_err(wrong)?;
         let is_mutual = |column| cell(column).eq_ignore_ascii_case("undirected");
-        if plan.kind.is_some_and(is_mutual) {
+        if plan.kind.is_some_and(is_mutual) && follower != followed {
             graph.follow(followed, follower, place).map_err(wrong)?;
         }
     }

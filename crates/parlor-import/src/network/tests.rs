@@ -107,6 +107,15 @@ fn what_was_read_is_said_in_a_line() {
 }
 
 #[test]
+fn an_undirected_self_follow_counts_once() {
+    let list = parse("Source,Target,Type,Id\nann,bo,Undirected,0\nbo,bo,Undirected,1\n");
+    assert_eq!(
+        list.notes,
+        ["somebody follows themselves (1, the first in line 3): left out"]
+    );
+}
+
+#[test]
 fn who_follows_themselves_is_left_out_with_a_note() {
     let list = parse("source,target\nann,bo\nbo,cy\ncy,cy\ncy,ann\nann,bo\n");
     assert_eq!(pairs(&list), [("ann", "bo"), ("bo", "cy"), ("cy", "ann")]);
