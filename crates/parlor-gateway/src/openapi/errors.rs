@@ -42,8 +42,6 @@ error_sets! {
     IdErrors = ["400 invalid_id"];
     /// The extractor `FormOrJson`.
     FormErrors = ["400 invalid_form"];
-    /// The extractor `Person`, on a route that declares no `security`.
-    SignInErrors = SIGN_IN;
     /// The extractor `Admin`.
     AdminErrors = SIGN_IN, &["403 not_admin"];
     /// The extractor `Operator`, and `Viewer::operate`.

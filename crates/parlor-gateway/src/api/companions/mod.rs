@@ -13,7 +13,7 @@ use crate::auth::{Admin, Person};
 use crate::extract::{JsonBody, Path, Query};
 use crate::json::List;
 use crate::middleware::etag;
-use crate::openapi::errors::{CompanionErrors, SignInErrors, WorldErrors};
+use crate::openapi::errors::{CompanionErrors, WorldErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -122,9 +122,9 @@ fn note_visit(app: &AppState, world: &Slug, owner: AccountId) {
 /// Conversations of your companions
 ///
 /// With all their lines, newest first.
-#[utoipa::path(get, path = "/api/chatroom/conversations", tag = "chatroom",
+#[utoipa::path(get, path = "/api/chatroom/conversations", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(PartQuery),
-    responses((status = 200, body = List<Talk>, description = "One page of the list."), SignInErrors, CompanionErrors))]
+    responses((status = 200, body = List<Talk>, description = "One page of the list."), CompanionErrors))]
 async fn chatroom_conversations(
     person: Person,
     State(app): State<AppState>,
@@ -144,7 +144,7 @@ async fn chatroom_conversations(
 }
 
 /// One conversation of your companions
-#[utoipa::path(get, path = "/api/chatroom/conversation/{id}", tag = "chatroom",
+#[utoipa::path(get, path = "/api/chatroom/conversation/{id}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "The conversation's id.",
         example = "f0a1b2c3-0000-4000-8000-000000000009")),
     responses(
@@ -152,7 +152,6 @@ async fn chatroom_conversations(
         (status = 304, description = "Not modified: the caller's `ETag` matches."),
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_conversation` (also if it belongs to somebody else)"),
-        SignInErrors,
     ))]
 async fn chatroom_conversation(
     person: Person,
@@ -167,7 +166,7 @@ async fn chatroom_conversation(
 }
 
 /// Mark a conversation as read
-#[utoipa::path(post, path = "/api/chatroom/mark-read/{id}", tag = "chatroom",
+#[utoipa::path(post, path = "/api/chatroom/mark-read/{id}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(
         ("id" = Uuid, Path, description = "The conversation's id.",
         example = "f0a1b2c3-0000-4000-8000-000000000009"),
@@ -177,7 +176,7 @@ async fn chatroom_conversation(
         (status = 200, body = Unread, description = "The number still unread in that world."),
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_conversation`"),
-        SignInErrors, CompanionErrors,
+        CompanionErrors,
     ))]
 async fn mark_read(
     person: Person,
@@ -199,11 +198,11 @@ async fn mark_read(
 /// Mark all conversations as read
 ///
 /// The latest hundred, which are those that count as unread.
-#[utoipa::path(post, path = "/api/chatroom/mark-read", tag = "chatroom",
+#[utoipa::path(post, path = "/api/chatroom/mark-read", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     responses(
         (status = 200, body = Unread, description = "The number that arrived meanwhile."),
-        SignInErrors, CompanionErrors,
+        CompanionErrors,
     ))]
 async fn mark_all_read(
     person: Person,
@@ -227,9 +226,9 @@ async fn mark_all_read(
 /// How many conversations you have not read
 ///
 /// Counted up to a hundred.
-#[utoipa::path(get, path = "/api/chatroom/unread", tag = "chatroom",
+#[utoipa::path(get, path = "/api/chatroom/unread", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
-    responses((status = 200, body = Unread, description = "The number of unread conversations."), SignInErrors, CompanionErrors))]
+    responses((status = 200, body = Unread, description = "The number of unread conversations."), CompanionErrors))]
 async fn unread(
     person: Person,
     State(app): State<AppState>,
@@ -244,11 +243,11 @@ async fn unread(
 /// Companions that ran away
 ///
 /// With the odds and the price of winning each of them back.
-#[utoipa::path(get, path = "/api/chatroom/runaways", tag = "chatroom",
+#[utoipa::path(get, path = "/api/chatroom/runaways", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     responses(
         (status = 200, body = List<Runaway>, description = "All of them, the latest first."),
-        SignInErrors, CompanionErrors,
+        CompanionErrors,
     ))]
 async fn runaways(
     person: Person,
@@ -267,7 +266,7 @@ async fn runaways(
 ///
 /// Costs coins whether it succeeds or not; a failure makes it harder. With an `Idempotency-Key` a
 /// repeated request makes no second attempt and gets the same answer.
-#[utoipa::path(post, path = "/api/chatroom/recover/{creatureId}", tag = "chatroom",
+#[utoipa::path(post, path = "/api/chatroom/recover/{creatureId}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(
         ("creatureId" = Uuid, Path, description = "The companion's id.",
         example = "f0a1b2c3-0000-4000-8000-000000000009"),
@@ -282,7 +281,7 @@ async fn runaways(
         (status = 404, description = "`unknown_creature` (you have no such runaway)"),
         (status = 409, description = "`changed_meanwhile` (another attempt was made at the same moment)"),
         (status = 422, description = "`not_enough_coins`, `idempotency_key_reused`"),
-        SignInErrors, CompanionErrors,
+        CompanionErrors,
     ))]
 async fn recover(
     person: Person,
@@ -350,9 +349,9 @@ fn attempt(
 /// How your companions feel
 ///
 /// Now, and after each conversation of the last seven days; and which of them are friends.
-#[utoipa::path(get, path = "/api/chatroom/moods", tag = "chatroom",
+#[utoipa::path(get, path = "/api/chatroom/moods", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
-    responses((status = 200, body = Moods, description = "All of them."), SignInErrors, CompanionErrors))]
+    responses((status = 200, body = Moods, description = "All of them."), CompanionErrors))]
 async fn moods(
     person: Person,
     State(app): State<AppState>,
@@ -388,7 +387,7 @@ pub(super) async fn moods_of(
 ///
 /// It takes no part in conversations for some hours, and its mood recovers. One that is still meditating stays as it
 /// is.
-#[utoipa::path(post, path = "/api/chatroom/meditate/{creatureId}", tag = "chatroom",
+#[utoipa::path(post, path = "/api/chatroom/meditate/{creatureId}", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(
         ("creatureId" = Uuid, Path, description = "The companion's id.",
         example = "f0a1b2c3-0000-4000-8000-000000000009"),
@@ -399,7 +398,7 @@ pub(super) async fn moods_of(
         (status = 400, description = "`invalid_path`"),
         (status = 404, description = "`unknown_creature`"),
         (status = 422, description = "`no_meditation` (the world has no meditation)"),
-        SignInErrors, CompanionErrors,
+        CompanionErrors,
     ))]
 async fn meditate(
     person: Person,
@@ -425,9 +424,9 @@ async fn meditate(
 /// Your notifications
 ///
 /// Runaways, who is back, and what was found; newest first.
-#[utoipa::path(get, path = "/api/notifications", tag = "chatroom",
+#[utoipa::path(get, path = "/api/notifications", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(PartQuery),
-    responses((status = 200, body = List<Notification>, description = "One page of the list."), SignInErrors))]
+    responses((status = 200, body = List<Notification>, description = "One page of the list.")))]
 async fn notifications(
     person: Person,
     State(app): State<AppState>,
@@ -459,7 +458,7 @@ pub(crate) struct Generate {
 ///
 /// Begins a run, which the jobs role carries out. If a run for as many people is still in progress, no new one begins,
 /// and that one is returned. For administrators.
-#[utoipa::path(post, path = "/api/chatroom/generate", tag = "chatroom",
+#[utoipa::path(post, path = "/api/chatroom/generate", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     request_body(content = Generate, description = "May be empty."),
     responses(
         (status = 202, body = Generated, description = "The run."),

@@ -6,7 +6,7 @@ use crate::api::trimmed;
 use crate::auth::Person;
 use crate::extract::{JsonBody, Query};
 use crate::json::List;
-use crate::openapi::errors::{CompanionErrors, SignInErrors};
+use crate::openapi::errors::CompanionErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -90,7 +90,7 @@ pub(crate) struct FirstCompanion {
 ///
 /// It comes with some coins and other companions, some of whom have lived through a lot. Only for people with fewer
 /// than two companions at home.
-#[utoipa::path(post, path = "/api/chatroom/companions", tag = "chatroom",
+#[utoipa::path(post, path = "/api/chatroom/companions", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     request_body(content = FirstCompanion),
     responses(
@@ -99,7 +99,7 @@ pub(crate) struct FirstCompanion {
         (status = 404, description = "`unknown_character`"),
         (status = 409, description = "`has_companions` (at least two are at home)"),
         (status = 422, description = "`invalid_name`"),
-        SignInErrors, CompanionErrors,
+        CompanionErrors,
     ))]
 async fn choose_first(
     person: Person,
@@ -199,7 +199,7 @@ pub(crate) struct Team {
 /// Choose your team
 ///
 /// Its members get on better with each other.
-#[utoipa::path(put, path = "/api/chatroom/team", tag = "chatroom",
+#[utoipa::path(put, path = "/api/chatroom/team", tag = "chatroom", security(("bearer" = []), ("cookie" = [])),
     params(WorldQuery),
     request_body(content = Team),
     responses(
@@ -207,7 +207,7 @@ pub(crate) struct Team {
         (status = 404, description = "`unknown_creature` (one of them is not yours, or not at home)"),
         (status = 422,
             description = "`no_team` (the world has none), `invalid_team` (there are too many, or somebody twice)"),
-        SignInErrors, CompanionErrors,
+        CompanionErrors,
     ))]
 async fn choose_team(
     person: Person,
