@@ -41,6 +41,7 @@ use utoipa_axum::router::UtoipaMethodRouter;
             `/ws/rooms/{id}`"),
         (name = "events", description = "What happens, live"),
         (name = "chatroom", description = "What your companions say among themselves, and how they are"),
+        (name = "bots", description = "Programs that join a world, and its directory of them"),
         (name = "feeds", description = "What bots post for anybody to read"),
         (name = "journeys", description = "Who is where, and how they got there"),
         (name = "operation", description = "For those who run the server"),
