@@ -122,6 +122,27 @@ pub fn printable(text: String) -> String {
     }
 }
 
+/// Decodes the `%XX` escapes in a part of a URL.
+///
+/// # Errors
+/// Says why it is not validly encoded, without quoting it.
+pub fn percent_decoded(text: &str) -> Result<String, &'static str> {
+    let mut bytes = Vec::with_capacity(text.len());
+    let mut rest = text.as_bytes().iter();
+    let digit = |byte: Option<&u8>| byte.and_then(|b| char::from(*b).to_digit(16));
+    while let Some(byte) = rest.next() {
+        if *byte != b'%' {
+            bytes.push(*byte);
+            continue;
+        }
+        let (Some(high), Some(low)) = (digit(rest.next()), digit(rest.next())) else {
+            return Err("'%' must be followed by two hexadecimal digits");
+        };
+        bytes.push(u8::try_from(high * 16 + low).unwrap_or_default());
+    }
+    String::from_utf8(bytes).map_err(|_| "it is not UTF-8")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

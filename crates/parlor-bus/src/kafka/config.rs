@@ -190,20 +190,7 @@ impl KafkaSettings {
 }
 
 fn decoded(text: &str) -> PortResult<String> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.as_bytes().iter();
-    let digit = |byte: Option<&u8>| byte.and_then(|b| char::from(*b).to_digit(16));
-    while let Some(byte) = rest.next() {
-        if *byte != b'%' {
-            bytes.push(*byte);
-            continue;
-        }
-        let (Some(high), Some(low)) = (digit(rest.next()), digit(rest.next())) else {
-            return Err(refused("'%' must be followed by two hexadecimal digits"));
-        };
-        bytes.push(u8::try_from(high * 16 + low).unwrap_or_default());
-    }
-    String::from_utf8(bytes).map_err(|_| refused("it is not UTF-8"))
+    parlor_model::text::percent_decoded(text).map_err(refused)
 }
 
 /// True for settings that librdkafka only supports when built with OpenSSL.

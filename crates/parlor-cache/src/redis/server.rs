@@ -1,6 +1,7 @@
 //! Parsing a Redis address and connecting, with or without TLS. The server reports if it is a cluster.
 
 use super::PREFIX;
+use parlor_model::text::percent_decoded;
 use parlor_ports::cache::CALL_TIME_MAX;
 use parlor_ports::{PortError, PortResult};
 use redis::aio::{ConnectionLike, MultiplexedConnection};
@@ -30,11 +31,11 @@ impl RedisAddress {
     /// Parses an address. Also returns the key prefix.
     pub(super) fn parse(url: &str) -> PortResult<(Self, String)> {
         let (start, query) = url.split_once('?').unwrap_or((url, ""));
-        let (mut prefix, mut authorities, mut rest) = (PREFIX, None, Vec::new());
+        let (mut prefix, mut authorities, mut rest) = (PREFIX.to_owned(), None, Vec::new());
         for pair in query.split('&').filter(|pair| !pair.is_empty()) {
             match pair.split_once('=') {
-                Some(("prefix", name)) if !name.is_empty() => prefix = name,
-                Some(("sslrootcert", file)) => authorities = Some(file),
+                Some(("prefix", name)) if !name.is_empty() => prefix = decoded(name),
+                Some(("sslrootcert", file)) => authorities = Some(decoded(file)),
                 _ => rest.push(pair),
             }
         }
@@ -48,7 +49,7 @@ impl RedisAddress {
             let mend = "use redis://user:password@host:6379/0, or rediss://.. with TLS";
             PortError::terminal("cache", format!("the address can't be understood: {mend}"))
         })?;
-        let certificates = authorities.map(certificates_in).transpose()?;
+        let certificates = authorities.as_deref().map(certificates_in).transpose()?;
         if start.starts_with("rediss:") {
             // A provider that is already installed is kept.
             let _ = rustls::crypto::ring::default_provider().install_default();
@@ -57,7 +58,7 @@ impl RedisAddress {
             return Err(PortError::terminal("cache", mend));
         }
         let server = Self { info, certificates };
-        Ok((server, prefix.to_owned()))
+        Ok((server, prefix))
     }
 
     pub(super) async fn connect(&self) -> RedisResult<RedisConnection> {
@@ -78,6 +79,11 @@ impl RedisAddress {
         let cluster = cluster.build()?.get_async_connection().await?;
         Ok(RedisConnection::Cluster(cluster))
     }
+}
+
+/// A setting's value. One that is not validly percent-encoded, such as `100%`, is taken literally.
+fn decoded(value: &str) -> String {
+    percent_decoded(value).unwrap_or_else(|_| value.to_owned())
 }
 
 fn certificates_in(file: &str) -> PortResult<TlsCertificates> {
@@ -149,6 +155,16 @@ mod tests {
         assert_eq!(prefix("redis://h/0?prefix=x"), "x");
         assert_eq!(prefix("redis://h/0?protocol=resp3&prefix=x"), "x");
         assert_eq!(prefix("redis://h"), "parlor");
+    }
+
+    #[test]
+    fn settings_are_percent_decoded_if_they_can_be() {
+        let prefix = |url| RedisAddress::parse(url).unwrap().1;
+        assert_eq!(prefix("redis://h?prefix=a%26b%3Ac"), "a&b:c");
+        assert_eq!(prefix("redis://h?prefix=100%"), "100%");
+        assert_eq!(prefix("redis://h?prefix=a+%ff"), "a+%ff");
+        let error = refusal("rediss://h?sslrootcert=%2Fno%20where");
+        assert!(error.contains("'/no where'"), "{error}");
     }
 
     #[test]
