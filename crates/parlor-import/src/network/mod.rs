@@ -31,6 +31,8 @@ pub struct EdgeList {
     pub ends: [String; 2],
     /// Notes for the user on how the file was read.
     pub notes: Vec<String>,
+    /// A note on two names that may be one account, spelled in two ways.
+    pub spelling_note: Option<String>,
 }
 
 impl EdgeList {
@@ -185,11 +187,9 @@ impl GraphBuilder {
                 grouped(again)
             ));
         }
-        if let Some((one, other)) = self.names_alike() {
-            self.notes.push(format!(
-                "'{one}' and '{other}' are two accounts: spell them alike if they are one"
-            ));
-        }
+        let spelling_note = self.names_alike().map(|(one, other)| {
+            format!("'{one}' and '{other}' are two accounts: spell them alike if they are one")
+        });
         let ends = self
             .ends
             .unwrap_or_else(|| ["source", "target"].map(str::to_owned));
@@ -198,6 +198,7 @@ impl GraphBuilder {
             follows: self.follows,
             ends,
             notes: self.notes,
+            spelling_note,
         })
     }
 }

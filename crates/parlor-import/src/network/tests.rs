@@ -103,7 +103,7 @@ fn what_was_read_is_said_in_a_line() {
         list.summary(),
         "2,000 accounts, 1,999 follows, from id_1 to id_2"
     );
-    assert!(list.notes.is_empty());
+    assert!(list.notes.is_empty() && list.spelling_note.is_none());
 }
 
 #[test]
@@ -288,10 +288,7 @@ fn names_that_may_be_one_are_told_of() {
     for other in ["BO", "bo", "Bo.", "Ｂｏ"] {
         let list = parse(&format!("source,target\nAnn,Bo\n{other},Cy\n"));
         assert_eq!(list.names.len(), 4);
-        assert!(
-            list.notes[0].contains(&format!("'{other}'")),
-            "{:?}",
-            list.notes
-        );
+        let note = list.spelling_note.unwrap();
+        assert!(note.contains(&format!("'{other}'")), "{note}");
     }
 }

@@ -41,12 +41,8 @@ impl Profiles {
             .iter()
             .filter_map(|(from, to)| places[*from as usize].zip(places[*to as usize]));
         let mut graph = self.graph(follows.collect(), list.ends);
-        // Names that differ only in case are one account here.
-        graph.notes.extend(
-            list.notes
-                .into_iter()
-                .filter(|note| !note.contains("are two accounts")),
-        );
+        // The spelling note is dropped: names that differ only in case are one account here.
+        graph.notes.extend(list.notes);
         (graph, strangers)
     }
 
@@ -143,6 +139,7 @@ impl Profiles {
             follows,
             ends,
             notes: note.into_iter().collect(),
+            spelling_note: None,
         }
     }
 }

@@ -73,8 +73,10 @@ pub(super) fn print_notes(file: &Path, study: &Study) {
     for note in &study.notes {
         eprintln!("note: {note}");
     }
-    for note in graphs(study).into_iter().flat_map(|graph| &graph.notes) {
-        eprintln!("note: {}: in its graph {note}", file.display());
+    for graph in graphs(study) {
+        for note in graph.notes.iter().chain(&graph.spelling_note) {
+            eprintln!("note: {}: in its graph {note}", file.display());
+        }
     }
 }
 
