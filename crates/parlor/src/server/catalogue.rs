@@ -8,8 +8,8 @@ use parlor_model::world::{InboxKind, Topology};
 use parlor_model::{Character, Clock, ConversationStatus, Origin, Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
-use parlor_ports::catalogue::{Catalogue, CatalogueListing};
-use parlor_ports::directory::{BOTS_AT_ONCE_MAX, Directory};
+use parlor_ports::catalogue::CatalogueListing;
+use parlor_ports::directory::BOTS_AT_ONCE_MAX;
 use parlor_ports::store::{ConversationFilter, Store};
 use parlor_workers::{Casting, StepRunner, WorldRuntime};
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -63,9 +63,9 @@ impl Casts {
     ///
     /// # Errors
     /// Fails if the store is unavailable; whatever was read before that is kept.
-    pub(crate) async fn read<C: Catalogue + Directory + ?Sized>(
+    pub(crate) async fn read(
         &mut self,
-        store: &C,
+        store: &dyn Store,
         now: DateTime<Utc>,
     ) -> anyhow::Result<Vec<Arc<World>>> {
         let versions: HashMap<_, _> = store.catalogue_versions().await?.into_iter().collect();
@@ -106,7 +106,7 @@ impl Casts {
 }
 
 impl CatalogueState {
-    async fn read<C: Catalogue + ?Sized>(&mut self, store: &C) -> anyhow::Result<()> {
+    async fn read(&mut self, store: &dyn Store) -> anyhow::Result<()> {
         let listed = store.catalogue(&self.world.name).await?;
         let there: HashSet<_> = listed.iter().map(|listed| &listed.slug).collect();
         self.cards.retain(|slug, _| there.contains(slug));
@@ -124,9 +124,9 @@ impl CatalogueState {
     }
 
     /// Loads a character of the catalogue. The inner `None` means that its card can't be parsed.
-    async fn card<C: Catalogue + ?Sized>(
+    async fn card(
         &self,
-        store: &C,
+        store: &dyn Store,
         listed: &CatalogueListing,
     ) -> anyhow::Result<Option<(u64, Option<Arc<Character>>)>> {
         let slug = &listed.slug;
@@ -151,17 +151,13 @@ impl CatalogueState {
     }
 
     /// Whether the number of known bots equals the number whose lease lasts until `at`.
-    async fn has_all_bots<D: Directory + ?Sized>(
-        &self,
-        store: &D,
-        at: DateTime<Utc>,
-    ) -> PortResult<bool> {
+    async fn has_all_bots(&self, store: &dyn Store, at: DateTime<Utc>) -> PortResult<bool> {
         Ok(store.bots_count(&self.world.name, at).await? == self.bots.len() as u64)
     }
 
-    async fn read_directory<D: Directory + ?Sized>(
+    async fn read_directory(
         &mut self,
-        store: &D,
+        store: &dyn Store,
         now: DateTime<Utc>,
     ) -> anyhow::Result<()> {
         let mut known = std::mem::take(&mut self.bots);
@@ -374,7 +370,7 @@ mod tests {
     use super::*;
     use chrono::TimeDelta;
     use parlor_model::ManualClock;
-    use parlor_ports::directory::{Lease, NewBot};
+    use parlor_ports::directory::{Directory, Lease, NewBot};
     use parlor_ports::store::Upkeep;
     use parlor_store_sqlite::{SqliteOptions, SqliteStore};
     use uuid::Uuid;

@@ -139,6 +139,10 @@ fn named(world: &World, settings: &Settings, keys: &ProviderKeys) -> Vec<NamedMo
     models
 }
 
+fn uses_model(world: &World) -> bool {
+    world.dialects.values().any(|d| d.kind == DialectKind::Llm)
+}
+
 fn lacks_key(model: &NamedModel, keys: &ProviderKeys) -> bool {
     let provider = model.provider();
     model.url().is_none() && provider != Provider::Ollama && keys.get(provider).is_none()
@@ -209,9 +213,10 @@ pub(crate) fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &Provid
             texts.push(text);
         }
     }
-    let asks = |world: &World| world.dialects.values().any(|d| d.kind == DialectKind::Llm);
     match texts.as_slice() {
-        [] if is_off(settings) || !worlds.iter().any(|world| asks(world)) => "scripted".to_owned(),
+        [] if is_off(settings) || !worlds.iter().any(|world| uses_model(world)) => {
+            "scripted".to_owned()
+        }
         [] => {
             let variable = Provider::Gemini.key_variable();
             format!("scripted   (set {variable} or --llm, and a language model speaks)")
@@ -223,7 +228,6 @@ pub(crate) fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &Provid
 /// The warning for a world that would call a language model forever, whichever model it is. `None` if something
 /// limits the calls.
 pub(crate) fn endless(world: &World) -> Option<&'static str> {
-    let asks = world.dialects.values().any(|d| d.kind == DialectKind::Llm);
     let has_budget = world
         .llm
         .calls_per_day_max
@@ -231,7 +235,7 @@ pub(crate) fn endless(world: &World) -> Option<&'static str> {
         .is_some();
     // A world with unreadable settings is invalid, which is reported elsewhere.
     let ends = parlor_engine::mechanics::come_to_an_end(world).unwrap_or(true);
-    (asks && !has_budget && !ends).then_some(
+    (uses_model(world) && !has_budget && !ends).then_some(
         "a language model speaks in it, and nothing ends that: set [mechanics.exchange_limit] (or max_moves \
          for journeys), or calls_per_day_max under [llm]",
     )

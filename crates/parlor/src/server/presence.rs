@@ -40,6 +40,11 @@ pub(crate) fn announce(
     lifecycle.helper(service.run(lifecycle.shutdown.clone()));
 }
 
+pub(crate) fn host_name() -> String {
+    let system = rustix::system::uname();
+    system.nodename().to_string_lossy().into_owned()
+}
+
 /// The parts of a role's report that are known before it has a process.
 pub(crate) fn report(role: &str, cast: &RoleScope<'_>, now: DateTime<Utc>) -> RoleReport {
     let slug = |name: &String| -> Option<Slug> {
@@ -55,10 +60,7 @@ pub(crate) fn report(role: &str, cast: &RoleScope<'_>, now: DateTime<Utc>) -> Ro
         role: role.to_owned(),
         worlds: cast.worlds.iter().map(|world| world.name.clone()).collect(),
         names: cast.names.iter().filter_map(slug).collect(),
-        host: rustix::system::uname()
-            .nodename()
-            .to_string_lossy()
-            .into_owned(),
+        host: host_name(),
         started_at: now,
         ..RoleReport::default()
     }

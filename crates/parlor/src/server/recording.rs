@@ -80,19 +80,13 @@ pub(crate) fn header(
 pub(crate) fn begin(
     path: &Path,
     header: &RecordingHeader,
-    runtime: WorldRuntime,
+    mut runtime: WorldRuntime,
 ) -> anyhow::Result<(Recorder, WorldRuntime)> {
     let listener = PromptNotes::default();
     let recorder = Recorder::open(path, header, listener.clone())
         .with_context(|| format!("can't record into '{}'", path.display()))?;
-    let dialects = listener.listen_to(runtime.dialects);
-    Ok((
-        recorder,
-        WorldRuntime {
-            dialects,
-            ..runtime
-        },
-    ))
+    runtime.dialects = listener.listen_to(runtime.dialects);
+    Ok((recorder, runtime))
 }
 
 /// The world of a recording, from the files in it.

@@ -10,9 +10,8 @@ use parlor_engine::companions::CompanionRules;
 use parlor_model::world::TriggerStart;
 use parlor_model::{Clock, Slug, World};
 use parlor_ports::store::Store;
-use parlor_workers::companions::GenerationOptions;
-use parlor_workers::companions::Producer;
 use parlor_workers::companions::schedule::{ScheduleOptions, ScheduleRole};
+use parlor_workers::companions::{GenerationOptions, Producer};
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -47,7 +46,7 @@ pub(crate) fn start(
         source,
         work: GenerationOptions::default(),
     };
-    let producer = Arc::new(crate::server::schedule::producer(world)?.with_authors(authors));
+    let producer = Arc::new(producer(world)?.with_authors(authors));
     let role = ScheduleRole::new(options, producer, store.clone(), clock.clone());
     lifecycle.helper(role.run(lifecycle.shutdown.clone()));
     Ok(())

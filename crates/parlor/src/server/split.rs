@@ -302,8 +302,15 @@ impl RoleSpawner {
         if PATIENT.contains(&plan.role) {
             plan.args.push(format!("--nice={NICE}"));
         }
+        let id = random_id();
+        plan.args.insert(0, "run".to_owned());
+        plan.args.extend([
+            "--until-stdin-closes".to_owned(),
+            format!("--place={id}"),
+            format!("--listen={listen}"),
+        ]);
         RoleProcess {
-            id: random_id(),
+            id,
             program: self.program.clone(),
             env: self.env.clone(),
             restart: self.restart,
@@ -311,7 +318,6 @@ impl RoleSpawner {
             args: plan.args,
             name: plan.name,
         }
-        .listening(listen)
     }
 
     /// Starts a process for a world's newcomers as soon as it has any. Ends when every world has one, or the
@@ -359,6 +365,7 @@ impl RoleSpawner {
 }
 
 /// The plan for one role.
+#[derive(Default)]
 struct RolePlan {
     /// The name shown to people.
     name: String,
@@ -423,12 +430,8 @@ impl RolePlan {
         let processes = u64::from(processes);
         let shares = (0..processes).map(move |i| (count + i) / processes);
         shares.filter(|share| *share > 0).map(move |share| {
-            Self::of_world(
-                "bot",
-                n,
-                file,
-                vec!["--count".to_owned(), share.to_string()],
-            )
+            let count = vec!["--count".to_owned(), share.to_string()];
+            Self::of_world("bot", n, file, count)
         })
     }
 
@@ -464,9 +467,8 @@ impl RolePlan {
             role: "character",
             world: Some(world),
             args: of_world.into_iter().chain(whom).collect(),
-            port: None,
             characters,
-            listen: None,
+            ..Self::default()
         }
     }
 
@@ -487,11 +489,8 @@ impl RolePlan {
         Self {
             name: role.to_owned(),
             role,
-            characters: Vec::new(),
-            port: None,
-            world: None,
             args: std::iter::once(role.to_owned()).chain(worlds).collect(),
-            listen: None,
+            ..Self::default()
         }
     }
 
@@ -520,19 +519,6 @@ fn workers_of(args: &UpArgs, world: &World) -> Option<u32> {
         0 => None,
         1..=APART_MAX => args.workers,
         _ => args.workers.or(u32::try_from(processors.min(8)).ok()),
-    }
-}
-
-impl RoleProcess {
-    /// Completes the arguments for `parlor run`, including the address to listen on.
-    fn listening(mut self, address: SocketAddr) -> Self {
-        self.args.insert(0, "run".to_owned());
-        self.args.extend([
-            "--until-stdin-closes".to_owned(),
-            format!("--place={}", self.id),
-            format!("--listen={address}"),
-        ]);
-        self
     }
 }
 

@@ -198,13 +198,10 @@ pub(crate) async fn assemble(
             *world = recording::as_recorded(world.clone(), recorded.recording);
         }
     }
-    let seeds = worlds
-        .iter()
-        .map(|w| {
-            let recorded = recorded.as_ref().map(|header| header.seed);
-            recorded.unwrap_or_else(|| seed_of(&settings, w))
-        })
-        .collect::<Vec<_>>();
+    let seeds: Vec<_> = match &recorded {
+        Some(header) => vec![header.seed; worlds.len()],
+        None => worlds.iter().map(|w| seed_of(&settings, w)).collect(),
+    };
     let mut runtimes = worlds
         .iter()
         .zip(&seeds)
@@ -333,14 +330,13 @@ pub(crate) fn runtime(
     pace: Duration,
     models: Option<Arc<Models>>,
 ) -> anyhow::Result<WorldRuntime> {
-    let dialects = registry::build(&world, &BuildOptions { models })
-        .with_context(|| format!("world '{}'", world.name))?;
+    let context = || format!("world '{}'", world.name);
+    let dialects = registry::build(&world, &BuildOptions { models }).with_context(context)?;
     let dialects = dialects
         .names()
         .filter_map(|name| Some((name.to_owned(), dialects.get(name)?)))
         .collect();
-    let engine = Engine::new(world.clone(), seed, pace)
-        .with_context(|| format!("world '{}'", world.name))?;
+    let engine = Engine::new(world.clone(), seed, pace).with_context(context)?;
     Ok(WorldRuntime { engine, dialects })
 }
 

@@ -41,24 +41,16 @@ pub(crate) fn places(
     settings: &Settings,
     (runner, bus, relay): (&Arc<StepRunner>, &Arc<dyn Bus>, &RelayHandle),
 ) -> anyhow::Result<()> {
-    let list = || {
-        let places = world
-            .places
-            .iter()
-            .take(20)
-            .map(|place| place.slug.as_str());
-        places.collect::<Vec<_>>().join(", ")
-    };
     let chosen = if names.is_empty() {
         world.places.clone()
     } else {
         let find = |name: &String| {
             let found = world.find_place(name).cloned();
             found.with_context(|| {
+                let places = first_few(world.places.iter().map(|place| place.slug.as_str()));
                 format!(
-                    "there is no place '{name}' in '{}'; its places: {}",
-                    world.name,
-                    list()
+                    "there is no place '{name}' in '{}'; its places: {places}",
+                    world.name
                 )
             })
         };
@@ -75,6 +67,11 @@ pub(crate) fn places(
         lifecycle.helper(watch.run(lifecycle.shutdown.clone()));
     }
     Ok(())
+}
+
+/// Lists the first names, for an error message.
+fn first_few<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    names.take(20).collect::<Vec<_>>().join(", ")
 }
 
 pub(crate) fn load(settings: &Settings) -> Concurrency {
@@ -107,10 +104,7 @@ impl BotPlan {
         count: Option<u32>,
         dialect: Option<String>,
     ) -> anyhow::Result<Self> {
-        let names: Vec<Slug> = names
-            .iter()
-            .map(|name| Slug::new(name).map_err(anyhow::Error::from))
-            .collect::<anyhow::Result<_>>()?;
+        let names: Vec<Slug> = names.iter().map(Slug::new).collect::<Result<_, _>>()?;
         let named = u32::try_from(names.len()).unwrap_or(u32::MAX);
         let count = count.unwrap_or_else(|| named.max(1));
         if count < named {
@@ -225,16 +219,10 @@ pub(crate) fn chosen(
     let mut inboxes = Vec::new();
     for name in names {
         let Some(character) = world.find(name) else {
-            let cast: Vec<_> = world
-                .cast
-                .iter()
-                .take(20)
-                .map(|c| c.name.as_str())
-                .collect();
+            let cast = first_few(world.cast.iter().map(|c| c.name.as_str()));
             bail!(
-                "there is no character '{name}' in '{}'; its cast: {}",
-                world.name,
-                cast.join(", ")
+                "there is no character '{name}' in '{}'; its cast: {cast}",
+                world.name
             );
         };
         let slug = std::slice::from_ref(&character.slug);

@@ -7,6 +7,7 @@ use crate::ids::random_id;
 use crate::output::say;
 use crate::render::plain;
 use crate::server::lifecycle::Lifecycle;
+use crate::server::presence::host_name;
 use crate::server::wiring::bind;
 use axum::extract::{DefaultBodyLimit, State};
 use axum::http::{StatusCode, header};
@@ -86,12 +87,8 @@ pub(super) async fn serve(
     };
     let listener = bind(listen).await?;
     let at = listener.local_addr()?;
-    let machine = rustix::system::uname()
-        .nodename()
-        .to_string_lossy()
-        .into_owned();
     let address = if at.ip().is_unspecified() {
-        format!("http://{machine}:{}{path}", at.port())
+        format!("http://{}:{}{path}", host_name(), at.port())
     } else {
         format!("http://{at}{path}")
     };
