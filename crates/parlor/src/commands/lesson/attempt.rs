@@ -30,7 +30,7 @@ pub(super) fn home(settings: &Settings) -> anyhow::Result<PathBuf> {
 /// What an attempt was set up with.
 #[derive(Serialize, Deserialize)]
 pub(super) struct AttemptRecord {
-    lesson: u32,
+    pub(super) lesson: u32,
     pub(super) servers: LessonServers,
     pub(super) class: Option<Membership>,
     /// The attempt ends with the shell that was opened for it, not only on request.
@@ -66,18 +66,12 @@ impl LessonAttempt {
                 fs::write(attempt.folder.join(name), course::file(name))?;
             }
             fs::write(attempt.own("open"), "")?;
-            fs::write(
-                attempt.own("record.json"),
-                serde_json::to_vec(&attempt.record)?,
-            )?;
+            let record = serde_json::to_vec(&attempt.record)?;
+            fs::write(attempt.own("record.json"), record)?;
             anyhow::Ok(owner)
         };
-        let owner = make().with_context(|| {
-            format!(
-                "'{}' can't be made: set --data-dir",
-                attempt.folder.display()
-            )
-        })?;
+        let folder = attempt.folder.display();
+        let owner = make().with_context(|| format!("'{folder}' can't be made: set --data-dir"))?;
         Ok((attempt, owner))
     }
 
@@ -91,11 +85,8 @@ impl LessonAttempt {
         let folders = fs::read_dir(home).into_iter().flatten().flatten();
         let mut all: Vec<_> = folders.filter_map(|entry| Self::at(entry.path())).collect();
         all.sort_by_cached_key(|attempt| {
-            attempt
-                .own("record.json")
-                .metadata()
-                .and_then(|file| file.modified())
-                .ok()
+            let record = attempt.own("record.json").metadata();
+            record.and_then(|file| file.modified()).ok()
         });
         all
     }

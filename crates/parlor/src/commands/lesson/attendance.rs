@@ -36,34 +36,25 @@ pub(crate) fn attend(listen: Option<SocketAddr>) {
 /// Records each goal reached so far, in order. The lesson's server is at `url`.
 pub(super) async fn look_for_goals(attempt: &LessonAttempt, url: &str) -> Option<()> {
     let (lesson, progress) = (attempt.lesson().ok()?, attempt.progress());
-    for (number, goal) in lesson
-        .goals
-        .iter()
-        .enumerate()
-        .skip(progress.reached(lesson))
-    {
+    let goals = lesson.goals.iter().enumerate();
+    for (number, goal) in goals.skip(progress.reached(lesson)) {
         let seen = if goal.look.starts_with('/') {
-            let client = reqwest::Client::builder()
-                .timeout(ANSWER_WITHIN)
-                .no_proxy()
-                .tls_certs_only([])
-                .build()
-                .ok()?;
-            client
-                .get(format!("{url}{}", goal.look))
-                .send()
-                .await
-                .ok()?
-                .text()
-                .await
-                .ok()?
+            fetch(format!("{url}{}", goal.look)).await.ok()?
         } else {
             std::fs::read_to_string(attempt.folder.join(&goal.look)).ok()?
         };
-        goal.is_met_by(&seen)
-            .then(|| progress.reach(number).ok())??;
+        if !goal.is_met_by(&seen) {
+            return None;
+        }
+        progress.reach(number).ok()?;
     }
     Some(())
+}
+
+async fn fetch(url: String) -> reqwest::Result<String> {
+    let client = reqwest::Client::builder().timeout(ANSWER_WITHIN).no_proxy();
+    let client = client.tls_certs_only([]).build()?;
+    client.get(url).send().await?.text().await
 }
 
 /// Runs another program until it exits, this process is told to stop, or the lesson is over.

@@ -107,15 +107,10 @@ pub(super) async fn serve(
     });
     let routes = Router::new()
         .route(&path, get(show).post(take))
-        .layer(DefaultBodyLimit::max(REPORT_BYTES_MAX));
-    lifecycle.vital(
-        "board",
-        parlor_gateway::serve(
-            listener,
-            routes.with_state(board),
-            lifecycle.shutdown.clone(),
-        ),
-    );
+        .layer(DefaultBodyLimit::max(REPORT_BYTES_MAX))
+        .with_state(board);
+    let shutdown = lifecycle.shutdown.clone();
+    lifecycle.vital("board", parlor_gateway::serve(listener, routes, shutdown));
     lifecycle.until_stopped().await;
     lifecycle.ended().map(drop)
 }
@@ -133,13 +128,8 @@ async fn take(
     let mut roll = board.roll.lock();
     let is_full =
         roll.students.len() >= STUDENTS_MAX && !roll.students.contains_key(&report.student);
-    if is_full
-        || report.at.is_some_and(|at| {
-            !course::all()
-                .iter()
-                .any(|lesson| lesson.number == at.lesson)
-        })
-    {
+    let is_unknown = |at: LessonStanding| course::numbered(at.lesson).is_none();
+    if is_full || report.at.is_some_and(is_unknown) {
         return Err(StatusCode::UNPROCESSABLE_ENTITY);
     }
     let student = roll.students.entry(report.student).or_default();
@@ -158,10 +148,8 @@ async fn take(
 
 /// Where a student is, in words.
 fn whereabouts(student: &Student) -> String {
-    let Some((at, lesson)) = student
-        .latest
-        .and_then(|at| Some((at, course::find(&at.lesson.to_string()).ok()?)))
-    else {
+    let lesson = student.latest.and_then(|at| course::numbered(at.lesson));
+    let Some((at, lesson)) = student.latest.zip(lesson) else {
         return "has joined".to_owned();
     };
     let state = match lesson.goals.get(at.reached) {
@@ -169,11 +157,8 @@ fn whereabouts(student: &Student) -> String {
         None if at.is_understood => "understood".to_owned(),
         None => "at the question".to_owned(),
     };
-    format!(
-        "{} lesson {}, {state}",
-        if at.is_open { "in" } else { "has left" },
-        at.lesson
-    )
+    let presence = if at.is_open { "in" } else { "has left" };
+    format!("{presence} lesson {}, {state}", at.lesson)
 }
 
 async fn show(State(board): State<Arc<ClassBoard>>) -> impl IntoResponse {
@@ -181,11 +166,8 @@ async fn show(State(board): State<Arc<ClassBoard>>) -> impl IntoResponse {
     let mut students: Vec<_> = roll.students.values().collect();
     students.sort_by_cached_key(|student| student.name.to_lowercase());
     let numbers = course::all().iter().map(|lesson| {
-        format!(
-            "<th scope=col title=\"{}\">{}",
-            escape(lesson.title()),
-            lesson.number
-        )
+        let title = escape(lesson.title());
+        format!("<th scope=col title=\"{title}\">{}", lesson.number)
     });
     let page = format!(
         "<!doctype html><html lang=en><meta charset=utf-8><meta name=viewport content='width=device-width'>\
@@ -196,13 +178,8 @@ async fn show(State(board): State<Arc<ClassBoard>>) -> impl IntoResponse {
         numbers.collect::<String>(),
         students.iter().copied().map(row).collect::<String>(),
     );
-    (
-        [(
-            header::CONTENT_SECURITY_POLICY,
-            "default-src 'none'; style-src 'unsafe-inline'",
-        )],
-        Html(page),
-    )
+    let policy = "default-src 'none'; style-src 'unsafe-inline'";
+    ([(header::CONTENT_SECURITY_POLICY, policy)], Html(page))
 }
 
 fn row(student: &Student) -> String {

@@ -14,10 +14,7 @@ use std::path::Path;
 /// Lists the lessons, each with its requirements and the student's progress.
 pub(super) fn list(home: &Path) -> anyhow::Result<()> {
     for lesson in course::all() {
-        let progress = attempt_at(home, lesson).map_or_else(
-            || LessonProgress::past(home, lesson),
-            |attempt| attempt.progress(),
-        );
+        let progress = progress_of(attempt_at(home, lesson).as_ref(), home, lesson);
         let state = match (
             progress.is_begun(),
             progress.reached(lesson) == lesson.goals.len(),
@@ -34,25 +31,24 @@ pub(super) fn list(home: &Path) -> anyhow::Result<()> {
             .map(|server| server.name())
             .chain(lesson.programs.iter().map(String::as_str))
             .collect();
-        say(format!(
-            "{:>2}  {:<36} {state:<10}  {}",
-            lesson.number,
-            lesson.title(),
-            needs.join(", ")
-        )
-        .trim_end())?;
+        let (number, title, needs) = (lesson.number, lesson.title(), needs.join(", "));
+        say(format!("{number:>2}  {title:<36} {state:<10}  {needs}").trim_end())?;
     }
     say("\nBegin one with: parlor lesson 1")
 }
 
+/// The progress of an open attempt, or else of the latest finished one.
+fn progress_of(attempt: Option<&LessonAttempt>, home: &Path, lesson: &Lesson) -> LessonProgress {
+    match attempt {
+        Some(attempt) => attempt.progress(),
+        None => LessonProgress::past(home, lesson),
+    }
+}
+
 /// The attempt that this shell is in, or else the latest one that is open.
 fn attempt_at(home: &Path, lesson: &Lesson) -> Option<LessonAttempt> {
-    let is_it = |attempt: &LessonAttempt| {
-        attempt.is_open()
-            && attempt
-                .lesson()
-                .is_ok_and(|its| its.number == lesson.number)
-    };
+    let is_it =
+        |attempt: &LessonAttempt| attempt.is_open() && attempt.record.lesson == lesson.number;
     LessonAttempt::current()
         .filter(is_it)
         .or_else(|| LessonAttempt::all(home).into_iter().rfind(is_it))
@@ -68,16 +64,13 @@ pub(super) async fn run(
     if let (Some(current), Ok(url)) = (LessonAttempt::current(), std::env::var("server")) {
         look_for_goals(&current, &url).await;
     }
-    let progress = attempt.as_ref().map_or_else(
-        || LessonProgress::past(home, lesson),
-        LessonAttempt::progress,
-    );
+    let progress = progress_of(attempt.as_ref(), home, lesson);
+    let is_open = attempt.is_some();
     say(&Terminal::stdout().bold(&format!("{}. {}", lesson.number, lesson.title())))?;
     let is_well = match answer {
         Some(letter) => judge(lesson, &progress, letter)?,
-        None => tell_goals(lesson, &progress, attempt.is_some())?,
+        None => tell_goals(lesson, &progress, is_open)?,
     };
-    let is_open = attempt.is_some();
     if let Some(class) =
         attempt.map_or_else(|| Membership::read(home), |attempt| attempt.record.class)
     {
@@ -94,11 +87,8 @@ pub(super) async fn run(
 fn tell_goals(lesson: &Lesson, progress: &LessonProgress, is_open: bool) -> anyhow::Result<bool> {
     let (number, reached) = (lesson.number, progress.reached(lesson));
     for (at, goal) in lesson.goals.iter().enumerate() {
-        say(&format!(
-            "  {:<8} {}",
-            if at < reached { "done" } else { "not yet" },
-            goal.what
-        ))?;
+        let state = if at < reached { "done" } else { "not yet" };
+        say(&format!("  {state:<8} {}", goal.what))?;
     }
     match lesson.goals.get(reached) {
         Some(goal) if is_open => say(&format!("Hint: {}", goal.hint))?,
@@ -126,26 +116,17 @@ fn tell_goals(lesson: &Lesson, progress: &LessonProgress, is_open: bool) -> anyh
 
 /// Prints the reply to an answer. Returns true if the answer is right.
 fn judge(lesson: &Lesson, progress: &LessonProgress, letter: &str) -> anyhow::Result<bool> {
-    let is_it = |(known, _): &(char, _)| {
-        letter
-            .trim_end_matches(')')
-            .eq_ignore_ascii_case(&known.to_string())
-    };
+    let letter = letter.trim_end_matches(')');
+    let is_it = |(known, _): &(char, _)| letter.eq_ignore_ascii_case(&known.to_string());
     let (_, answer) = ('a'..)
         .zip(&lesson.answers)
         .find(is_it)
         .context("answer with a, b or c")?;
     if answer.right {
         progress.understand()?;
+        say(&format!("Right. {}", answer.reply))?;
+    } else {
+        say(&format!("Not quite. Hint: {}", answer.reply))?;
     }
-    say(&format!(
-        "{} {}",
-        if answer.right {
-            "Right."
-        } else {
-            "Not quite. Hint:"
-        },
-        answer.reply
-    ))?;
     Ok(answer.right)
 }

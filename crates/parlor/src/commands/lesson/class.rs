@@ -81,14 +81,8 @@ impl Membership {
             name: self.name.clone(),
             at,
         };
-        Ok(client
-            .post(&self.board)
-            .json(&report)
-            .send()
-            .await?
-            .error_for_status()?
-            .json()
-            .await?)
+        let response = client.post(&self.board).json(&report).send().await?;
+        Ok(response.error_for_status()?.json().await?)
     }
 }
 
@@ -112,17 +106,15 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
         format!("no class answers at {address}: copy the whole address from the teacher's board")
     })?;
     // The teacher's localhost is, from a student's machine, the board's host.
-    let host = reqwest::Url::parse(&class.board)?
-        .host_str()
-        .unwrap_or_default()
-        .to_owned();
+    let board = reqwest::Url::parse(&class.board)?;
+    let host = board.host_str().unwrap_or_default();
     let ClassServers {
         rabbitmq,
         kafka,
         postgres,
     } = &mut class.servers;
     for url in [rabbitmq, kafka, postgres].into_iter().flatten() {
-        *url = at_host(url, &host);
+        *url = at_host(url, host);
     }
     private::create_dir(home)?;
     let mut file = private::create(&home.join(FILE))?;
@@ -141,14 +133,10 @@ fn at_host(url: &str, host: &str) -> String {
         .unwrap_or_default();
     let (before, place) = url.split_at(from);
     let (own, after) = place.split_at(place.find([':', '/', '?']).unwrap_or(place.len()));
-    format!(
-        "{before}{}{after}",
-        if matches!(own, "localhost" | "127.0.0.1") {
-            host
-        } else {
-            own
-        }
-    )
+    match own {
+        "localhost" | "127.0.0.1" => format!("{before}{host}{after}"),
+        _ => url.to_owned(),
+    }
 }
 
 pub(super) fn leave(home: &Path) -> anyhow::Result<()> {

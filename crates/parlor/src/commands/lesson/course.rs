@@ -1,7 +1,7 @@
 //! The lessons built into the program: `docs/teaching`, with `lessons.toml` as its table of contents.
 
 use super::goal::Goal;
-use anyhow::bail;
+use anyhow::{Context, bail};
 use include_dir::{Dir, include_dir};
 use parlor_model::spelling::suggest;
 use serde::Deserialize;
@@ -104,7 +104,11 @@ pub(super) fn all() -> &'static [Lesson] {
     &COURSE.lessons
 }
 
-/// The lesson with this number.
+pub(super) fn numbered(number: u32) -> Option<&'static Lesson> {
+    all().iter().find(|lesson| lesson.number == number)
+}
+
+/// The lesson whose number somebody typed.
 ///
 /// # Errors
 /// Fails if there is no such lesson.
@@ -113,13 +117,12 @@ pub(super) fn find(number: &str) -> anyhow::Result<&'static Lesson> {
         let hint = suggest(number, "the commands", ACTIONS).unwrap_or_default();
         bail!("'{number}' is no lesson's number (parlor lesson lists them): {hint}");
     };
-    match all().iter().find(|lesson| lesson.number == wanted) {
-        Some(lesson) => Ok(lesson),
-        None => bail!(
-            "there is no lesson {wanted}: they go from 1 to {}, and parlor lesson lists them",
-            all().len()
-        ),
-    }
+    let last = all().len();
+    numbered(wanted).with_context(|| {
+        format!(
+            "there is no lesson {wanted}: they go from 1 to {last}, and parlor lesson lists them"
+        )
+    })
 }
 
 /// The contents of a lesson file; empty if it doesn't exist.

@@ -23,14 +23,14 @@ impl Goal {
         let Some((first, others)) = self.find.split_first() else {
             return true;
         };
-        let ends = seen.match_indices(first.as_str()).filter_map(|(at, _)| {
-            others
-                .iter()
-                .try_fold(&seen[at + first.len()..], |rest, text| {
-                    Some(rest.split_once(text.as_str())?.1)
-                })
+        let mut ends = seen.match_indices(first.as_str()).filter_map(|(at, _)| {
+            let mut rest = &seen[at + first.len()..];
+            for text in others {
+                rest = rest.split_once(text.as_str())?.1;
+            }
+            Some(rest)
         });
-        ends.into_iter().any(|rest| self.is_within_bounds(rest))
+        ends.any(|rest| self.is_within_bounds(rest))
     }
 
     fn is_within_bounds(&self, rest: &str) -> bool {

@@ -73,27 +73,16 @@ impl LessonServers {
     pub(super) fn variables(&self) -> Vec<(&'static str, String)> {
         let in_schema =
             |url: &String| with_query(url, &format!("options[search_path]={}", self.name));
+        let bus = self.bus.as_deref().unwrap_or("embedded");
+        let store = self.postgres.as_ref().map(in_schema);
         let mut variables = vec![
-            (
-                "PARLOR_BUS",
-                self.bus.clone().unwrap_or_else(|| "embedded".to_owned()),
-            ),
+            ("PARLOR_BUS", bus.to_owned()),
             ("PARLOR_BUS_PREFIX", self.prefix()),
-            (
-                "PARLOR_STORE",
-                self.postgres
-                    .as_ref()
-                    .map_or_else(|| "sqlite".to_owned(), in_schema),
-            ),
+            ("PARLOR_STORE", store.unwrap_or_else(|| "sqlite".to_owned())),
             ("PARLOR_TUNING__STORE_CONNECTIONS", "2".to_owned()),
         ];
-        let kafka = self.bus.as_ref().and_then(|url| {
-            url.strip_prefix("kafka://")?
-                .split('?')
-                .next()?
-                .rsplit('@')
-                .next()
-        });
+        let kafka = bus.strip_prefix("kafka://");
+        let kafka = kafka.and_then(|rest| rest.split('?').next()?.rsplit('@').next());
         variables.extend(kafka.map(|hosts| ("kafka", hosts.to_owned())));
         variables
     }
@@ -117,11 +106,8 @@ impl LessonServers {
             )
         };
         if let Some(url) = &self.bus {
-            resolve::waiting(WAIT, || connect_bus(url))
-                .await
-                .with_context(|| remedy(url, "--bus"))?
-                .close()
-                .await;
+            let bus = resolve::waiting(WAIT, || connect_bus(url)).await;
+            bus.with_context(|| remedy(url, "--bus"))?.close().await;
         }
         if let Some(url) = &self.postgres {
             resolve::waiting(WAIT, || self.connect_store(url))
@@ -151,11 +137,8 @@ impl LessonServers {
                 // Bots are not listed in any file. In lessons they share an inbox, so any name finds it.
                 let mut topology = world.topology();
                 if world.has_bots() {
-                    topology.inboxes.extend(
-                        world
-                            .topology_of_bots(std::slice::from_ref(&world.name))
-                            .inboxes,
-                    );
+                    let of_bots = world.topology_of_bots(std::slice::from_ref(&world.name));
+                    topology.inboxes.extend(of_bots.inboxes);
                 }
                 bus.tear_down(&topology).await?;
                 bus.disown(&world.owner_mark()).await?;

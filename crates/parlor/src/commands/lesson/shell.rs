@@ -47,11 +47,7 @@ pub(super) async fn begin(
             current.lesson()?.number
         );
     }
-    if let Some(missing) = lesson
-        .programs
-        .iter()
-        .find(|program| !is_installed(program))
-    {
+    if let Some(missing) = lesson.programs.iter().find(|name| !is_installed(name)) {
         bail!(
             "lesson {} needs the program {missing}: install it (docs/teaching/README.md says how)",
             lesson.number
@@ -118,10 +114,8 @@ async fn run_shell(
     variables: Vec<(&'static str, String)>,
 ) -> anyhow::Result<()> {
     // Cleanup must also run when the window is closed.
-    let (mut hangup, mut terminate) = (
-        signal(SignalKind::hangup())?,
-        signal(SignalKind::terminate())?,
-    );
+    let mut hangup = signal(SignalKind::hangup())?;
+    let mut terminate = signal(SignalKind::terminate())?;
     let _interrupt = signal(SignalKind::interrupt())?;
     let own = std::env::var("SHELL")
         .ok()
@@ -191,6 +185,8 @@ fn variables(attempt: &LessonAttempt) -> anyhow::Result<Vec<(&'static str, Strin
         .parent()
         .map(text)
         .unwrap_or_default();
+    let path = std::env::var("PATH").unwrap_or_default();
+    let came_from = std::env::current_dir().unwrap_or_default();
     let mut variables = attempt.record.servers.variables();
     variables.extend([
         (attempt::VARIABLE, text(&attempt.folder)),
@@ -198,17 +194,11 @@ fn variables(attempt: &LessonAttempt) -> anyhow::Result<Vec<(&'static str, Strin
         ("PARLOR_LISTEN", format!("127.0.0.1:{port}")),
         ("PARLOR_CACHE", "memory".to_owned()),
         ("PARLOR_LLM", "none".to_owned()),
-        (
-            "PATH",
-            format!("{programs}:{}", std::env::var("PATH").unwrap_or_default()),
-        ),
+        ("PATH", format!("{programs}:{path}")),
         ("server", format!("http://127.0.0.1:{port}")),
         ("spare_port", spare.to_string()),
         ("other_port", other.to_string()),
-        (
-            "came_from",
-            text(&std::env::current_dir().unwrap_or_default()),
-        ),
+        ("came_from", text(&came_from)),
     ]);
     Ok(variables)
 }
