@@ -106,7 +106,7 @@ async fn start(
         metrics,
         ..
     } = parts;
-    gauges::tell(&name_of(args.role));
+    gauges::expose_info(&name_of(args.role));
     let keys = ConversationKeys::default();
     let cast = RoleScope {
         worlds: &worlds,
@@ -254,7 +254,7 @@ async fn start(
             lifecycle.helper(indexer.run(lifecycle.shutdown.clone()));
             let worlds = runner.worlds().clone();
             let (bus, store) = (bus.clone(), store.clone());
-            lifecycle.helper(gauges::ask(worlds, bus, store, lifecycle.shutdown.clone()));
+            lifecycle.helper(gauges::poll(worlds, bus, store, lifecycle.shutdown.clone()));
         }
     }
     let router = role_router(RoleListener {

@@ -75,9 +75,9 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         ending.await;
         spared.hurry();
     });
-    gauges::tell("all");
+    gauges::expose_info("all");
     let asked = runner.worlds().clone();
-    lifecycle.helper(gauges::ask(
+    lifecycle.helper(gauges::poll(
         asked,
         bus.clone(),
         store.clone(),

@@ -250,7 +250,7 @@ impl CatalogueFollower {
         let mut is_known = true;
         for world in changed {
             let name = world.name.clone();
-            if let Err(error) = self.put_on_stage(world).await {
+            if let Err(error) = self.apply(world).await {
                 tracing::warn!(world.name = %name, error = format!("{error:#}"),
                     "the cast can't change for now");
                 is_known &= wanted != Some(&name);
@@ -263,7 +263,7 @@ impl CatalogueFollower {
         is_known
     }
 
-    async fn put_on_stage(&self, world: Arc<World>) -> anyhow::Result<()> {
+    async fn apply(&self, world: Arc<World>) -> anyhow::Result<()> {
         let before = self.runner.worlds().get(&world.name);
         let (new, gone) = difference(before.as_deref(), &world);
         self.bus.declare(&new).await?;

@@ -3,7 +3,7 @@
 use crate::config::Settings;
 use crate::ids::random_id;
 use crate::server::lifecycle::Lifecycle;
-use crate::server::workers::load;
+use crate::server::workers::concurrency;
 use parlor_gateway::webhooks::WebhookSender;
 use parlor_model::World;
 use parlor_ports::bus::Bus;
@@ -96,7 +96,7 @@ pub(crate) fn responder(
 ) {
     let options = ResponderOptions {
         world: world.name.clone(),
-        load: load(settings),
+        load: concurrency(settings),
     };
     let role = ResponderWorker::new(options, parts.clone(), bus.clone());
     lifecycle.vital("mind", role.run(lifecycle.shutdown.clone()));
@@ -112,7 +112,7 @@ pub(crate) fn dispatcher(
 ) {
     let options = DispatcherOptions {
         world: world.name.clone(),
-        load: load(settings),
+        load: concurrency(settings),
     };
     let role = DispatcherRole::new(options, parts.clone(), bus.clone());
     lifecycle.vital("dispatcher", role.run(lifecycle.shutdown.clone()));

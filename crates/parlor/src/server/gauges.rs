@@ -10,27 +10,26 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-/// The polling interval.
-const ASK_EVERY: Duration = Duration::from_secs(5);
+const POLL_EVERY: Duration = Duration::from_secs(5);
 
 /// Only the inboxes of this many first members of a cast are reported: each is a separate series for the metrics
 /// collector, and there may be a million bots.
 const SHOWN_MAX: usize = 1_000;
 
 /// Exposes this process's role and version as a metric.
-pub(crate) fn tell(role: &str) {
+pub(crate) fn expose_info(role: &str) {
     let version = env!("CARGO_PKG_VERSION");
     metrics::gauge!(metric::INFO, "role" => role.to_owned(), "version" => version).set(1.0);
 }
 
 /// Polls until cancelled.
-pub(crate) async fn ask(
+pub(crate) async fn poll(
     worlds: Worlds,
     bus: Arc<dyn Bus>,
     store: Arc<dyn Store>,
     shutdown: CancellationToken,
 ) {
-    let mut pause = tokio::time::interval(ASK_EVERY);
+    let mut pause = tokio::time::interval(POLL_EVERY);
     pause.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
         tokio::select! {
@@ -38,13 +37,13 @@ pub(crate) async fn ask(
             _ = pause.tick() => {}
         }
         for world in worlds.all().iter() {
-            ask_of(world, &*bus, &*store).await;
+            poll_world(world, &*bus, &*store).await;
         }
     }
 }
 
 /// A gauge that can't be polled keeps its last value: the bus and the store report their own failures.
-async fn ask_of(world: &World, bus: &dyn Bus, store: &dyn Store) {
+async fn poll_world(world: &World, bus: &dyn Bus, store: &dyn Store) {
     let name = world.name.to_string();
     let shown = world.cast.get(..SHOWN_MAX).unwrap_or(&world.cast);
     let inboxes = world.topology_of_those(shown).inboxes.into_iter();

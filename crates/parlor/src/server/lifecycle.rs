@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 /// How long tasks may take to end after they were asked to.
-const SOFT: Duration = Duration::from_secs(8);
+const GRACE_PERIOD: Duration = Duration::from_secs(8);
 
 /// The tasks of a process.
 #[derive(Clone)]
@@ -94,8 +94,8 @@ impl Lifecycle {
             () = self.tasks.wait() => {}
             _ = interrupt.recv() => tracing::warn!("stopped at once"),
             _ = terminate.recv() => tracing::warn!("stopped at once"),
-            () = tokio::time::sleep(SOFT) => {
-                tracing::warn!(seconds = SOFT.as_secs(), "some tasks did not end in time");
+            () = tokio::time::sleep(GRACE_PERIOD) => {
+                tracing::warn!(seconds = GRACE_PERIOD.as_secs(), "some tasks did not end in time");
             }
         }
     }

@@ -29,11 +29,11 @@ pub(crate) enum ModelUse {
 /// Fails if a setting or key can't be read, or the model that the operator names can't be used.
 pub(crate) fn assemble(
     config: &Config,
-    asked: ModelUse,
+    model_use: ModelUse,
     meter: &Arc<UsageMeter>,
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
-    wrapped(config, asked, metered(meter.clone()), clock)
+    wrapped(config, model_use, metered(meter.clone()), clock)
 }
 
 /// The models for a play, which may end early.
@@ -53,12 +53,12 @@ pub(crate) fn for_play(
 
 fn wrapped(
     config: &Config,
-    asked: ModelUse,
+    model_use: ModelUse,
     wrap: Wrap,
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
     let is_auto = config.settings.llm == AUTO;
-    if is_off(&config.settings) || is_auto && asked == ModelUse::OnlyByName {
+    if is_off(&config.settings) || is_auto && model_use == ModelUse::OnlyByName {
         return Ok(None);
     }
     let models = unmetered(config, clock)?;

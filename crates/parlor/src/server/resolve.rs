@@ -68,14 +68,14 @@ pub(crate) async fn waiting<T, F: Future<Output = anyhow::Result<T>>>(
     time: Duration,
     connect: impl Fn() -> F,
 ) -> anyhow::Result<T> {
-    let (began, mut has_told) = (Instant::now(), false);
+    let (began, mut has_warned) = (Instant::now(), false);
     loop {
         match connect().await {
             Err(error)
                 if began.elapsed() < time
                     && error.downcast_ref().is_some_and(PortError::is_retryable) =>
             {
-                if !std::mem::replace(&mut has_told, true) {
+                if !std::mem::replace(&mut has_warned, true) {
                     tracing::warn!(%error, seconds = time.as_secs(), "waits for a server");
                 }
                 tokio::time::sleep(TRY_EVERY).await;

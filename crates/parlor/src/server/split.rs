@@ -46,7 +46,7 @@ pub(crate) fn usual_port(role: &str) -> u16 {
 
 /// Roles that run at a lower CPU priority, and by how much (as with `nice`), so that people see their own lines at
 /// once however much the characters have to answer.
-const PATIENT: [&str; 2] = ["mind", "dispatcher"];
+const LOW_PRIORITY: [&str; 2] = ["mind", "dispatcher"];
 const NICE: u8 = 10;
 
 /// The largest cast in which everybody gets a process, unless `--workers` says otherwise.
@@ -299,7 +299,7 @@ impl RoleSpawner {
             self.started = n.saturating_add(1);
             at
         });
-        if PATIENT.contains(&plan.role) {
+        if LOW_PRIORITY.contains(&plan.role) {
             plan.args.push(format!("--nice={NICE}"));
         }
         let id = random_id();

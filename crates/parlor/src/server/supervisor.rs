@@ -22,11 +22,11 @@ const RESTART_AFTER: Duration = Duration::from_millis(500);
 /// Longest such pause.
 const RESTART_AFTER_MAX: Duration = Duration::from_secs(15);
 /// A role that lived this long is not failing over and over.
-const SETTLED: Duration = Duration::from_secs(10);
+const STABLE_AFTER: Duration = Duration::from_secs(10);
 /// How long a role may take to end.
 const STOP_WITHIN: Duration = Duration::from_secs(10);
 /// The timeout for best-effort reports to the store.
-const TELL_MAX: Duration = Duration::from_secs(1);
+const REPORT_WITHIN: Duration = Duration::from_secs(1);
 
 /// A process to start.
 #[derive(Debug, Clone)]
@@ -55,56 +55,56 @@ pub(crate) fn look_after(
     let mut supervisor = Supervisor {
         lifecycle: lifecycle.clone(),
         roles: Vec::with_capacity(roles.len()),
-        wishes: Vec::with_capacity(roles.len()),
+        desired_states: Vec::with_capacity(roles.len()),
         store: store.clone(),
         clock,
     };
     for role in roles {
-        supervisor.take(role);
+        supervisor.add(role);
     }
-    lifecycle.helper(supervisor.heed(more));
+    lifecycle.helper(supervisor.run(more));
 }
 
 /// Tracks the roles and their desired states.
 struct Supervisor {
     lifecycle: Lifecycle,
     roles: Vec<(Uuid, RoleReport)>,
-    wishes: Vec<watch::Sender<DesiredState>>,
+    desired_states: Vec<watch::Sender<DesiredState>>,
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
 }
 
 impl Supervisor {
     /// Starts a role and keeps it running.
-    fn take(&mut self, role: RoleProcess) {
+    fn add(&mut self, role: RoleProcess) {
         let (wish, wanted) = watch::channel(DesiredState::Running);
         self.roles.push((role.id, role.report.clone()));
-        self.wishes.push(wish);
+        self.desired_states.push(wish);
         let shutdown = self.lifecycle.shutdown.clone();
         let task = supervise(role, wanted, self.store.clone(), shutdown);
         self.lifecycle.helper(task);
     }
 
     /// Polls the roles' desired states once a second.
-    async fn heed(mut self, mut more: mpsc::Receiver<RoleProcess>) {
+    async fn run(mut self, mut more: mpsc::Receiver<RoleProcess>) {
         let shutdown = self.lifecycle.shutdown.clone();
         let mut tick = tokio::time::interval(BEAT_EVERY);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tokio::select! {
                 () = shutdown.cancelled() => break,
-                Some(role) = more.recv() => self.take(role),
-                _ = tick.tick() => self.ask().await,
+                Some(role) = more.recv() => self.add(role),
+                _ = tick.tick() => self.poll_desired_states().await,
             }
         }
         let ids: Vec<_> = self.roles.into_iter().map(|(id, _)| id).collect();
-        tell(self.store.give_up(&ids)).await;
+        report_end(self.store.give_up(&ids)).await;
     }
 
-    async fn ask(&self) {
+    async fn poll_desired_states(&self) {
         match self.store.look_after(&self.roles, self.clock.now()).await {
             Ok(wanted) => {
-                for (wish, wanted) in self.wishes.iter().zip(wanted) {
+                for (wish, wanted) in self.desired_states.iter().zip(wanted) {
                     wish.send_if_modified(|wish| std::mem::replace(wish, wanted) != wanted);
                 }
             }
@@ -129,7 +129,7 @@ async fn supervise(
             Err(error) => format!("can't be started: {error}"),
         };
         // A role that crashed could not report its own departure.
-        tell(store.leave(role.id)).await;
+        report_end(store.leave(role.id)).await;
         if shutdown.is_cancelled() {
             return;
         }
@@ -146,7 +146,7 @@ async fn supervise(
             }
             return;
         }
-        if started.elapsed() > SETTLED {
+        if started.elapsed() > STABLE_AFTER {
             pause = RESTART_AFTER;
         }
         role.note(&format!("{ended}; starting it again in {pause:?}"));
@@ -172,8 +172,8 @@ async fn until(
 }
 
 /// Sends the store a best-effort report.
-async fn tell(telling: impl Future<Output = parlor_ports::PortResult<()>>) {
-    if let Ok(Err(error)) = tokio::time::timeout(TELL_MAX, telling).await {
+async fn report_end(report: impl Future<Output = parlor_ports::PortResult<()>>) {
+    if let Ok(Err(error)) = tokio::time::timeout(REPORT_WITHIN, report).await {
         tracing::debug!(%error, "the store was not told of a role's end");
     }
 }
@@ -202,10 +202,10 @@ impl RoleProcess {
     ) -> String {
         let stdin = child.stdin.take();
         if let Some(out) = child.stdout.take() {
-            tokio::spawn(pass_on(self.name.clone(), out));
+            tokio::spawn(forward_output(self.name.clone(), out));
         }
         if let Some(err) = child.stderr.take() {
-            tokio::spawn(pass_on(self.name.clone(), err));
+            tokio::spawn(forward_output(self.name.clone(), err));
         }
         self.note(&format!(
             "started as process {}",
@@ -237,7 +237,7 @@ fn describe(status: &std::io::Result<ExitStatus>) -> String {
     }
 }
 
-async fn pass_on(name: String, stream: impl AsyncRead + Unpin) {
+async fn forward_output(name: String, stream: impl AsyncRead + Unpin) {
     let mut lines = BufReader::new(stream).lines();
     while let Ok(Some(line)) = lines.next_line().await {
         if say(&format!("[{name}] {line}")).is_err() {

@@ -58,7 +58,7 @@ pub(crate) fn places(
     };
     for place in chosen {
         let (runner, bus, relay) = (runner.clone(), bus.clone(), relay.clone());
-        let role = place_role(world, &place, load(settings), runner, bus, relay);
+        let role = place_role(world, &place, concurrency(settings), runner, bus, relay);
         lifecycle.vital("place", role.run(lifecycle.shutdown.clone()));
     }
     // A process that serves all places already knows that they are up.
@@ -74,7 +74,7 @@ fn first_few<'a>(names: impl Iterator<Item = &'a str>) -> String {
     names.take(20).collect::<Vec<_>>().join(", ")
 }
 
-pub(crate) fn load(settings: &Settings) -> Concurrency {
+pub(crate) fn concurrency(settings: &Settings) -> Concurrency {
     Concurrency {
         prefetch: settings.tuning.prefetch,
         batch_max: settings.tuning.batch,
@@ -152,7 +152,7 @@ pub(crate) fn start_bots(
         dialect: bots.dialect,
         host: random_id(),
         keys: keys.0.clone(),
-        load: load(settings),
+        load: concurrency(settings),
     };
     let (runner, bus) = (runner.clone(), bus.clone());
     let role = BotsRole::new(options, runner, bus, relay.clone(), director.clone())?;
@@ -202,7 +202,7 @@ pub(crate) fn cast_role(
     let options = CastOptions {
         world: world.name.clone(),
         whom,
-        load: load(settings),
+        load: concurrency(settings),
     };
     CastRole::new(options, runner, bus, relay)
 }
@@ -236,7 +236,7 @@ pub(crate) fn chosen(
         world: world.clone(),
         group: parlor_workers::worker::cast::group_of(world),
         inboxes,
-        load: load(settings),
+        load: concurrency(settings),
         handling: Handling::default(),
     };
     Ok(CharacterRole::new(options, runner, bus, relay))

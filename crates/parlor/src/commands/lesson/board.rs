@@ -78,7 +78,7 @@ pub(super) async fn serve(
         code,
         students: BTreeMap::new(),
     });
-    keep(&file, &roll)?;
+    save(&file, &roll)?;
     let path = format!("/{}", roll.code);
     let listen = if config.is_set("listen") {
         settings.listen
@@ -106,7 +106,7 @@ pub(super) async fn serve(
         roll: Mutex::new(roll),
     });
     let routes = Router::new()
-        .route(&path, get(show).post(take))
+        .route(&path, get(show).post(receive))
         .layer(DefaultBodyLimit::max(REPORT_BYTES_MAX))
         .with_state(board);
     let shutdown = lifecycle.shutdown.clone();
@@ -115,13 +115,13 @@ pub(super) async fn serve(
     lifecycle.ended().map(drop)
 }
 
-fn keep(file: &Path, roll: &ClassRoll) -> anyhow::Result<()> {
+fn save(file: &Path, roll: &ClassRoll) -> anyhow::Result<()> {
     let part = file.with_extension("part");
     std::fs::write(&part, serde_json::to_vec(roll)?)?;
     Ok(std::fs::rename(part, file)?)
 }
 
-async fn take(
+async fn receive(
     State(board): State<Arc<ClassBoard>>,
     Json(report): Json<StudentReport>,
 ) -> Result<Json<ClassServers>, StatusCode> {
@@ -139,7 +139,7 @@ async fn take(
         student.latest = report.at.or(student.latest);
         student.since = Some(Instant::now());
         let line = format!("{:<20} {}", student.name, whereabouts(student));
-        if let Err(error) = keep(&board.file, &roll).and_then(|()| say(&line)) {
+        if let Err(error) = save(&board.file, &roll).and_then(|()| say(&line)) {
             tracing::warn!(%error, "the board can't take notes");
         }
     }

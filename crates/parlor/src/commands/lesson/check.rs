@@ -69,7 +69,7 @@ pub(super) async fn run(
     say(&Terminal::stdout().bold(&format!("{}. {}", lesson.number, lesson.title())))?;
     let is_well = match answer {
         Some(letter) => judge(lesson, &progress, letter)?,
-        None => tell_goals(lesson, &progress, is_open)?,
+        None => print_goals(lesson, &progress, is_open)?,
     };
     if let Some(class) =
         attempt.map_or_else(|| Membership::read(home), |attempt| attempt.record.class)
@@ -84,7 +84,7 @@ pub(super) async fn run(
 }
 
 /// Prints the state of each goal. Returns true if all are reached.
-fn tell_goals(lesson: &Lesson, progress: &LessonProgress, is_open: bool) -> anyhow::Result<bool> {
+fn print_goals(lesson: &Lesson, progress: &LessonProgress, is_open: bool) -> anyhow::Result<bool> {
     let (number, reached) = (lesson.number, progress.reached(lesson));
     for (at, goal) in lesson.goals.iter().enumerate() {
         let state = if at < reached { "done" } else { "not yet" };
