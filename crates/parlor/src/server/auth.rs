@@ -74,7 +74,7 @@ pub(crate) fn service(
     clock: &Arc<dyn Clock>,
 ) -> anyhow::Result<AuthService> {
     let key = SigningKey::load_or_make(&settings.data_dir)
-        .context("the key that signs access tokens can't be had (see --data-dir)")?;
+        .context("the key that signs access tokens can't be read or created (see --data-dir)")?;
     service_with(key, settings, store, clock)
 }
 
@@ -97,7 +97,7 @@ fn ephemeral_key(settings: &Settings, error: io::Error) -> anyhow::Result<Signin
         io::ErrorKind::ReadOnlyFilesystem,
     ];
     if !unwritable.contains(&error.kind()) {
-        return Err(error).context("the key that signs access tokens can't be had");
+        return Err(error).context("the key that signs access tokens can't be read or created");
     }
     let dir = settings.data_dir.display();
     tracing::warn!(%dir, %error, "access tokens are signed with a key that ends with this process");

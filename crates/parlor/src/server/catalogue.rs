@@ -243,7 +243,10 @@ impl CatalogueFollower {
             Ok(changed) => changed,
             Err(error) => {
                 // Only a debug message: the parts that need the store report its outage.
-                tracing::debug!(error = format!("{error:#}"), "no look at casts");
+                tracing::debug!(
+                    error = format!("{error:#}"),
+                    "the casts can't be checked for changes"
+                );
                 return false;
             }
         };

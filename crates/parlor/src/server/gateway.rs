@@ -51,8 +51,8 @@ fn origins(origins: &[String]) -> anyhow::Result<Vec<String>> {
     };
     match origins.iter().find(|origin| !is_origin(origin)) {
         Some(origin) => anyhow::bail!(
-            "setting 'allowed_origins': '{origin}' is no origin of web pages: write https://host, and the port \
-             where there is one"
+            "setting 'allowed_origins': '{origin}' is not a web origin: write https://host, with the port \
+             if there is one"
         ),
         None => Ok(origins.to_vec()),
     }

@@ -109,7 +109,7 @@ impl Supervisor {
                 }
             }
             // The last known desired states still apply.
-            Err(error) => tracing::debug!(%error, "what is wanted of the roles is not known"),
+            Err(error) => tracing::debug!(%error, "the roles' desired states can't be read"),
         }
     }
 }
@@ -174,7 +174,7 @@ async fn until(
 /// Sends the store a best-effort report.
 async fn report_end(report: impl Future<Output = parlor_ports::PortResult<()>>) {
     if let Ok(Err(error)) = tokio::time::timeout(REPORT_WITHIN, report).await {
-        tracing::debug!(%error, "the store was not told of a role's end");
+        tracing::debug!(%error, "a role's end can't be reported to the store");
     }
 }
 

@@ -140,7 +140,7 @@ async fn receive(
         student.since = Some(Instant::now());
         let line = format!("{:<20} {}", student.name, whereabouts(student));
         if let Err(error) = save(&board.file, &roll).and_then(|()| say(&line)) {
-            tracing::warn!(%error, "the board can't take notes");
+            tracing::warn!(%error, "the board can't save or print a report");
         }
     }
     Ok(Json(board.servers.clone()))

@@ -67,7 +67,7 @@ impl Membership {
             is_open,
         };
         if let Err(error) = self.send(Some(at)).await {
-            tracing::debug!(%error, "the board was not told");
+            tracing::debug!(%error, "progress can't be reported to the board");
         }
     }
 

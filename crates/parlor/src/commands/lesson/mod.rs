@@ -51,7 +51,7 @@ enum LessonAction {
         #[arg(value_name = "NUMBER")]
         lesson: Option<String>,
     },
-    /// Clean up the lesson you are in; outside of one, all that were left lying
+    /// Clean up the lesson you are in; outside of one, all that were left behind
     End,
     /// Run a program that ends with the lesson
     Run {
