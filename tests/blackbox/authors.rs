@@ -4,7 +4,7 @@
 use crate::chatlings::{Town, without_time};
 use parlor_blackbox::{Server, ended, until};
 use parlor_dialect::llm::Provider;
-use parlor_dialect::testkit::{Asked, FAKE_KEY, FakeProvider, Fault, Script};
+use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, RecordedRequest, Script};
 use serde_json::{Value, json};
 
 const PEOPLE: u64 = 40;
@@ -13,7 +13,7 @@ const WRITTEN: &str = "[dialects.chatter]\nkind = \"llm\"\nfallback = \"drafts\"
 const BUNDLED_SOURCE: &str = "source = \"chatlings.topics\"";
 
 /// What the provider says: as many lines as are wanted, or three topics.
-fn reply(asked: &Asked) -> String {
+fn reply(asked: &RecordedRequest) -> String {
     let schema = asked.schema.clone().unwrap_or_default();
     let wanted = &schema["properties"]["lines"]["minItems"];
     let Some(count) = wanted.as_u64() else {

@@ -3,7 +3,7 @@
 use crate::ross_to_rachel;
 use parlor_blackbox::{Scratch, Setting};
 use parlor_dialect::llm::Provider;
-use parlor_dialect::testkit::{Asked, FAKE_KEY, FakeProvider};
+use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, RecordedRequest};
 use serde_json::Value;
 
 /// Lets the characters of a test world speak through a model.
@@ -18,7 +18,7 @@ fn voiced(scratch: &Scratch) {
 }
 
 /// System text and turns of a request, as one text.
-fn sent(asked: &Asked) -> String {
+fn sent(asked: &RecordedRequest) -> String {
     let messages = asked.body["messages"].as_array().unwrap();
     let texts = messages
         .iter()

@@ -2,7 +2,7 @@
 
 use parlor_blackbox::{Answer, Api, Scratch, Server, Setting, Signed, Socket, ended, python_with};
 use parlor_dialect::llm::Provider;
-use parlor_dialect::testkit::{Asked, FAKE_KEY, FakeProvider};
+use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, RecordedRequest};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::path::Path;
@@ -127,7 +127,7 @@ impl ModelChat {
     pub(crate) fn prompts(&self) -> Vec<String> {
         let asked = self.provider.requests().into_iter();
         let lines = asked.filter(|asked| asked.body["messages"].is_array() && !is_summary(asked));
-        let contents = |asked: Asked| {
+        let contents = |asked: RecordedRequest| {
             asked.body["messages"]
                 .as_array()
                 .unwrap()
@@ -198,7 +198,7 @@ async fn launch(scratch: &Scratch) -> (Server, Api) {
     (server, api)
 }
 
-fn is_summary(asked: &Asked) -> bool {
+fn is_summary(asked: &RecordedRequest) -> bool {
     asked.system.starts_with("You keep a summary")
 }
 

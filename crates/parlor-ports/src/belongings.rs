@@ -1,7 +1,7 @@
 //! Data about a person that only their export needs. Part of the store.
 
 use crate::accounts::Payment;
-use crate::companions::AttemptMade;
+use crate::companions::RecoveryRecord;
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};
 use async_trait::async_trait;
@@ -25,7 +25,7 @@ pub struct Home {
 pub struct KeptAttempt {
     /// The key of the request.
     pub key: String,
-    pub made: AttemptMade,
+    pub made: RecoveryRecord,
     pub at: DateTime<Utc>,
 }
 

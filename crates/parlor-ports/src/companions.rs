@@ -124,7 +124,7 @@ pub struct Attempt {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AttemptOutcome {
     /// It was made, now or before under the same key.
-    Made(AttemptMade),
+    Made(RecoveryRecord),
     /// There is no such runaway of theirs.
     Unknown,
     /// Another attempt came first; reload and try again.
@@ -134,7 +134,7 @@ pub enum AttemptOutcome {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AttemptMade {
+pub struct RecoveryRecord {
     pub companion: Uuid,
     /// It came back.
     pub success: bool,
@@ -291,8 +291,8 @@ pub fn companion_id(world: &Slug, owner: AccountId, number: u8) -> Uuid {
 impl Attempt {
     /// What is kept of it once it is paid for, which leaves these coins.
     #[must_use]
-    pub fn made(&self, coins: u64) -> AttemptMade {
-        AttemptMade {
+    pub fn made(&self, coins: u64) -> RecoveryRecord {
+        RecoveryRecord {
             companion: self.companion,
             success: self.succeeds,
             difficulty: self.difficulty,

@@ -3,7 +3,7 @@
 use super::{parlor, root};
 use parlor_blackbox::{Ended, command, until};
 use parlor_dialect::llm::Provider;
-use parlor_dialect::testkit::{Asked, FAKE_KEY, FakeProvider, Fault};
+use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, RecordedRequest};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,7 +23,7 @@ struct ThinkingTown {
 }
 
 /// Depends on nothing but the question.
-fn reply(asked: &Asked) -> String {
+fn reply(asked: &RecordedRequest) -> String {
     let number = asked.user.bytes().map(usize::from).sum::<usize>();
     let reply = if asked.user.contains("Your timeline") {
         let deed = ["repost", "repost", "reply"][number % 3];

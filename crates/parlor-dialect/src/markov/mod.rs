@@ -17,7 +17,7 @@ mod train;
 mod trie;
 
 pub use file::{InvalidModel, pack};
-pub use train::{Learnt, MarkovOrder, TrainError, Trainer};
+pub use train::{MarkovOrder, TrainError, Trainer, TrainingStats};
 
 use crate::phrases::{heard, tail};
 use async_trait::async_trait;

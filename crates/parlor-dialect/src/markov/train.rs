@@ -38,7 +38,7 @@ impl MarkovOrder {
 
 /// Statistics of a training run.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Learnt {
+pub struct TrainingStats {
     pub sentences: u64,
     /// Tokens: words and marks.
     pub tokens: u64,
@@ -68,7 +68,7 @@ pub struct Trainer {
     order: Option<MarkovOrder>,
     forward: Grams,
     backward: Grams,
-    learnt: Learnt,
+    stats: TrainingStats,
 }
 
 /// How many tokens are sampled before the order is chosen.
@@ -95,11 +95,11 @@ impl Trainer {
                     .map(|(n, token)| self.words.id(token.spaced && n > 0, token.text))
                     .collect();
                 let Some(ids) = ids else {
-                    self.learnt.passed_over += 1;
+                    self.stats.passed_over += 1;
                     continue;
                 };
-                self.learnt.sentences += 1;
-                self.learnt.tokens += ids.len() as u64;
+                self.stats.sentences += 1;
+                self.stats.tokens += ids.len() as u64;
                 self.learn(&ids, sentence);
             }
         }
@@ -147,13 +147,13 @@ impl Trainer {
     ///
     /// # Errors
     /// [`TrainError`] if nothing was learned.
-    pub fn finish(mut self) -> Result<(Vec<u8>, Learnt), TrainError> {
+    pub fn finish(mut self) -> Result<(Vec<u8>, TrainingStats), TrainError> {
         let order = self.settle_order();
-        if self.learnt.sentences == 0 {
+        if self.stats.sentences == 0 {
             return Err(TrainError::NoText);
         }
         let (texts, new_ids) = self.words.by_frequency();
-        self.learnt.words = texts.len();
+        self.stats.words = texts.len();
         let mut bytes = MAGIC.to_vec();
         bytes.extend([VERSION, order.get(), PLAIN]);
         file::write_words(&mut bytes, &texts);
@@ -162,10 +162,10 @@ impl Trainer {
             (self.backward, order.backward()),
         ] {
             let (grams, thinned) = grams.finish(&new_ids);
-            self.learnt.thinned |= thinned;
+            self.stats.thinned |= thinned;
             file::write_trie(&mut bytes, &grams, order);
         }
-        Ok((bytes, self.learnt))
+        Ok((bytes, self.stats))
     }
 }
 

@@ -12,7 +12,7 @@ use futures::{Stream, StreamExt, stream};
 use serde_json::{Value, json};
 
 use super::fault::Fault;
-use super::wire::{Asked, Said, Wire};
+use super::wire::{FakeReply, RecordedRequest, Wire};
 
 /// The size of an "endless" reply that is not streamed, in bytes.
 const ENDLESS_BYTES: usize = 2 * 1024 * 1024;
@@ -35,8 +35,8 @@ enum End {
 /// The response to `asked`: `said`, or the fault instead.
 pub(super) fn answer(
     wire: &'static dyn Wire,
-    asked: &Asked,
-    mut said: Said,
+    asked: &RecordedRequest,
+    mut said: FakeReply,
     fault: Option<&Fault>,
 ) -> Response {
     match fault {
@@ -102,7 +102,7 @@ fn with_status(status: u16, body: &Value) -> Response {
     response
 }
 
-fn good(wire: &'static dyn Wire, asked: &Asked, said: &Said) -> Response {
+fn good(wire: &'static dyn Wire, asked: &RecordedRequest, said: &FakeReply) -> Response {
     if !asked.streamed {
         return typed("application/json", whole(wire.whole(said).to_string()));
     }
@@ -117,11 +117,11 @@ fn good(wire: &'static dyn Wire, asked: &Asked, said: &Said) -> Response {
 }
 
 /// Gemini streams a JSON array unless it is asked for events.
-fn is_array(asked: &Asked) -> bool {
+fn is_array(asked: &RecordedRequest) -> bool {
     asked.path.contains(":streamGenerateContent") && !asked.path.contains("alt=sse")
 }
 
-fn array(wire: &'static dyn Wire, said: &Said) -> String {
+fn array(wire: &'static dyn Wire, said: &FakeReply) -> String {
     let frames = wire.frames(said);
     let parts: Vec<&str> = frames
         .iter()
@@ -131,7 +131,7 @@ fn array(wire: &'static dyn Wire, said: &Said) -> String {
 }
 
 /// Sends the first half of a reply, then ends as `end` specifies.
-fn half(wire: &'static dyn Wire, asked: &Asked, said: &Said, end: End) -> Response {
+fn half(wire: &'static dyn Wire, asked: &RecordedRequest, said: &FakeReply, end: End) -> Response {
     let (kind, text) = if asked.streamed {
         (wire.stream_type(), wire.frames(said).concat())
     } else {
@@ -154,7 +154,7 @@ fn half(wire: &'static dyn Wire, asked: &Asked, said: &Said, end: End) -> Respon
     typed(kind, Body::from_stream(body))
 }
 
-fn endless(wire: &'static dyn Wire, asked: &Asked, mut said: Said) -> Response {
+fn endless(wire: &'static dyn Wire, asked: &RecordedRequest, mut said: FakeReply) -> Response {
     if !asked.streamed {
         said.text = "and ".repeat(ENDLESS_BYTES / 4);
         return good(wire, asked, &said);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::wire::{Question, Said, Wire, content, last_of, text_at};
+use super::wire::{FakeReply, Question, Wire, content, last_of, text_at};
 
 pub(super) struct Anthropic;
 
@@ -17,7 +17,7 @@ impl Wire for Anthropic {
         }
     }
 
-    fn whole(&self, said: &Said) -> Value {
+    fn whole(&self, said: &FakeReply) -> Value {
         let blocks = if said.refused || said.text.is_empty() {
             json!([])
         } else {
@@ -30,7 +30,7 @@ impl Wire for Anthropic {
         })
     }
 
-    fn frames(&self, said: &Said) -> Vec<String> {
+    fn frames(&self, said: &FakeReply) -> Vec<String> {
         let mut frames = vec![
             named(&json!({"type": "message_start", "message": {
                 "id": "msg_fake", "type": "message", "role": "assistant", "model": said.model,
@@ -69,7 +69,7 @@ impl Wire for Anthropic {
     }
 }
 
-fn stop(said: &Said) -> &'static str {
+fn stop(said: &FakeReply) -> &'static str {
     match (said.refused, said.out_of_tokens) {
         (true, _) => "refusal",
         (false, true) => "max_tokens",
@@ -77,7 +77,7 @@ fn stop(said: &Said) -> &'static str {
     }
 }
 
-fn usage(said: &Said) -> Value {
+fn usage(said: &FakeReply) -> Value {
     json!({
         "input_tokens": said.tokens_in, "output_tokens": said.tokens_out + said.thought,
         "output_tokens_details": {"thinking_tokens": said.thought},

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::wire::{Question, Said, Wire, content, event};
+use super::wire::{FakeReply, Question, Wire, content, event};
 
 pub(super) struct Gemini;
 
@@ -22,7 +22,7 @@ impl Wire for Gemini {
         }
     }
 
-    fn whole(&self, said: &Said) -> Value {
+    fn whole(&self, said: &FakeReply) -> Value {
         if said.refused {
             return json!({
                 "promptFeedback": {"blockReason": "SAFETY"}, "usageMetadata": usage(said),
@@ -31,7 +31,7 @@ impl Wire for Gemini {
         candidate(said, &said.text, Some(stop(said)))
     }
 
-    fn frames(&self, said: &Said) -> Vec<String> {
+    fn frames(&self, said: &FakeReply) -> Vec<String> {
         if said.refused {
             let mut last = candidate(said, "", Some("SAFETY"));
             last["candidates"][0]["content"] = json!({});
@@ -67,7 +67,7 @@ impl Wire for Gemini {
     }
 }
 
-fn candidate(said: &Said, text: &str, finish: Option<&str>) -> Value {
+fn candidate(said: &FakeReply, text: &str, finish: Option<&str>) -> Value {
     let parts = if text.is_empty() {
         json!([])
     } else {
@@ -82,7 +82,7 @@ fn candidate(said: &Said, text: &str, finish: Option<&str>) -> Value {
     })
 }
 
-fn stop(said: &Said) -> &'static str {
+fn stop(said: &FakeReply) -> &'static str {
     if said.out_of_tokens {
         "MAX_TOKENS"
     } else {
@@ -90,7 +90,7 @@ fn stop(said: &Said) -> &'static str {
     }
 }
 
-fn usage(said: &Said) -> Value {
+fn usage(said: &FakeReply) -> Value {
     json!({
         "promptTokenCount": said.tokens_in, "candidatesTokenCount": said.tokens_out,
         "thoughtsTokenCount": said.thought,

@@ -26,7 +26,7 @@ mod wire;
 
 pub use fault::{Fault, Script};
 pub use server::FakeProvider;
-pub use wire::Asked;
+pub use wire::RecordedRequest;
 
 /// The key that every API of a [`FakeProvider`] accepts.
 pub const FAKE_KEY: &str = "fake_key_that_must_not_leak";

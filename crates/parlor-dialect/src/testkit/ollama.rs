@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::wire::{Question, Said, Wire, last_of, text_at};
+use super::wire::{FakeReply, Question, Wire, last_of, text_at};
 
 pub(super) struct Ollama;
 
@@ -21,11 +21,11 @@ impl Wire for Ollama {
         }
     }
 
-    fn whole(&self, said: &Said) -> Value {
+    fn whole(&self, said: &FakeReply) -> Value {
         part(said, if said.refused { "" } else { &said.text }, true)
     }
 
-    fn frames(&self, said: &Said) -> Vec<String> {
+    fn frames(&self, said: &FakeReply) -> Vec<String> {
         let pieces = said.pieces().filter(|_| !said.refused);
         pieces
             .map(|piece| part(said, piece, false))
@@ -48,7 +48,7 @@ impl Wire for Ollama {
     }
 }
 
-fn part(said: &Said, text: &str, done: bool) -> Value {
+fn part(said: &FakeReply, text: &str, done: bool) -> Value {
     let mut part = json!({
         "model": said.model, "created_at": "1970-01-01T00:00:00Z",
         "message": {"role": "assistant", "content": text}, "done": done,

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::wire::{Question, Said, Wire, event, last_of, text_at};
+use super::wire::{FakeReply, Question, Wire, event, last_of, text_at};
 
 pub(super) struct OpenAi;
 
@@ -18,7 +18,7 @@ impl Wire for OpenAi {
         }
     }
 
-    fn whole(&self, said: &Said) -> Value {
+    fn whole(&self, said: &FakeReply) -> Value {
         let (content, refusal) = if said.refused {
             (Value::Null, json!("I can't help with that."))
         } else {
@@ -36,7 +36,7 @@ impl Wire for OpenAi {
         })
     }
 
-    fn frames(&self, said: &Said) -> Vec<String> {
+    fn frames(&self, said: &FakeReply) -> Vec<String> {
         let chunk = |delta: Value, finish: Value| {
             event(&json!({
                 "id": "chatcmpl-fake", "object": "chat.completion.chunk", "created": 0,
@@ -76,7 +76,7 @@ impl Wire for OpenAi {
     }
 }
 
-fn stop(said: &Said) -> &'static str {
+fn stop(said: &FakeReply) -> &'static str {
     match (said.refused, said.out_of_tokens) {
         (true, _) => "content_filter",
         (false, true) => "length",
@@ -84,7 +84,7 @@ fn stop(said: &Said) -> &'static str {
     }
 }
 
-fn usage(said: &Said) -> Value {
+fn usage(said: &FakeReply) -> Value {
     json!({
         "prompt_tokens": said.tokens_in, "completion_tokens": said.tokens_out + said.thought,
         "completion_tokens_details": {"reasoning_tokens": said.thought},

@@ -21,15 +21,15 @@ use tokio::task::JoinHandle;
 
 use super::answer::{answer, failed, gemini_models, models};
 use super::fault::{Fault, Script};
-use super::wire::{Asked, Said, Wire};
+use super::wire::{FakeReply, RecordedRequest, Wire};
 use super::{anthropic::Anthropic, gemini::Gemini, ollama::Ollama, openai::OpenAi};
 use crate::llm::{ModelSpec, Provider, ProviderKey, ProviderKeys};
 
 /// Maximum number of recorded requests. Older ones are dropped.
 const KEPT_MAX: usize = 4_096;
 
-type Speak = Arc<dyn Fn(&Asked) -> String + Send + Sync>;
-type Judge = Arc<dyn Fn(&Asked) -> Option<Fault> + Send + Sync>;
+type Speak = Arc<dyn Fn(&RecordedRequest) -> String + Send + Sync>;
+type Judge = Arc<dyn Fn(&RecordedRequest) -> Option<Fault> + Send + Sync>;
 
 /// A fake provider on its own port. It stops when dropped.
 ///
@@ -49,7 +49,7 @@ struct Shared {
     script: Mutex<Script>,
     next: Mutex<VecDeque<Option<Fault>>>,
     latency: Mutex<Duration>,
-    kept: Mutex<VecDeque<Asked>>,
+    kept: Mutex<VecDeque<RecordedRequest>>,
     count: AtomicU64,
     running: AtomicUsize,
     running_max: AtomicUsize,
@@ -127,7 +127,7 @@ impl FakeProvider {
     }
 
     /// From now on, replies with the result of `speak`.
-    pub fn reply_with(&self, speak: impl Fn(&Asked) -> String + Send + Sync + 'static) {
+    pub fn reply_with(&self, speak: impl Fn(&RecordedRequest) -> String + Send + Sync + 'static) {
         *self.shared.speak.lock() = Arc::new(speak);
     }
 
@@ -141,7 +141,10 @@ impl FakeProvider {
     }
 
     /// From now on, `judge` can fail a request based on its content. Other requests behave as before.
-    pub fn fail_where(&self, judge: impl Fn(&Asked) -> Option<Fault> + Send + Sync + 'static) {
+    pub fn fail_where(
+        &self,
+        judge: impl Fn(&RecordedRequest) -> Option<Fault> + Send + Sync + 'static,
+    ) {
         *self.shared.judge.lock() = Arc::new(judge);
     }
 
@@ -172,7 +175,7 @@ impl FakeProvider {
 
     /// The last 4,096 requests, oldest first, including refused ones.
     #[must_use]
-    pub fn requests(&self) -> Vec<Asked> {
+    pub fn requests(&self) -> Vec<RecordedRequest> {
         self.shared.kept.lock().iter().cloned().collect()
     }
 
@@ -209,7 +212,7 @@ impl Shared {
         }
     }
 
-    fn keep(&self, asked: Asked) {
+    fn keep(&self, asked: RecordedRequest) {
         let mut kept = self.kept.lock();
         if kept.len() >= KEPT_MAX {
             kept.pop_front();
@@ -314,14 +317,14 @@ fn read(
     wire: &dyn Wire,
     (uri, headers, body): Got,
     call: Option<&str>,
-) -> Option<Asked> {
+) -> Option<RecordedRequest> {
     let body: Value = serde_json::from_str(&body).ok()?;
     let mut question = wire.question(&body);
     if let Some((model, method)) = call.and_then(|call| call.split_once(':')) {
         model.clone_into(&mut question.model);
         question.streamed = method == "streamGenerateContent";
     }
-    Some(Asked {
+    Some(RecordedRequest {
         provider,
         path: uri.to_string(),
         headers: readable(&headers),
@@ -344,7 +347,7 @@ fn readable(headers: &HeaderMap) -> Vec<(String, String)> {
         .collect()
 }
 
-fn has_key(asked: &Asked) -> bool {
+fn has_key(asked: &RecordedRequest) -> bool {
     let bearer = |name| {
         let value = asked.header(name)?;
         value.strip_prefix("Bearer ")
@@ -357,9 +360,9 @@ fn has_key(asked: &Asked) -> bool {
     }
 }
 
-fn said(asked: &Asked, text: String) -> Said {
+fn said(asked: &RecordedRequest, text: String) -> FakeReply {
     let words = |text: &str| text.split_whitespace().count();
-    Said {
+    FakeReply {
         model: asked.model.clone(),
         refused: false,
         out_of_tokens: false,
@@ -371,7 +374,7 @@ fn said(asked: &Asked, text: String) -> Said {
 }
 
 /// Echoes the end of the user's text as a question.
-fn echo(asked: &Asked) -> String {
+fn echo(asked: &RecordedRequest) -> String {
     let words: Vec<&str> = asked.user.split_whitespace().collect();
     let last = &words[words.len().saturating_sub(8)..];
     format!("You said {}?", last.join(" "))

@@ -5,7 +5,7 @@ use serde_json::Value;
 
 /// A raw request, and the fields parsed from it.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Asked {
+pub struct RecordedRequest {
     /// The API that it came through.
     pub provider: Provider,
     /// Path and query.
@@ -26,7 +26,7 @@ pub struct Asked {
     pub streamed: bool,
 }
 
-impl Asked {
+impl RecordedRequest {
     /// The value of a header.
     #[must_use]
     pub fn header(&self, name: &str) -> Option<&str> {
@@ -48,7 +48,7 @@ pub(super) struct Question {
 }
 
 /// The reply to a request.
-pub(super) struct Said {
+pub(super) struct FakeReply {
     pub(super) model: String,
     pub(super) text: String,
     /// The content filter withheld the text.
@@ -61,7 +61,7 @@ pub(super) struct Said {
     pub(super) thought: usize,
 }
 
-impl Said {
+impl FakeReply {
     /// The text in pieces: each word with the space after it.
     pub(super) fn pieces(&self) -> impl Iterator<Item = &str> {
         self.text
@@ -76,10 +76,10 @@ pub(super) trait Wire: Sync {
     fn question(&self, body: &Value) -> Question;
 
     /// A non-streamed reply.
-    fn whole(&self, said: &Said) -> Value;
+    fn whole(&self, said: &FakeReply) -> Value;
 
     /// A reply as a stream, frame by frame, end marks included.
-    fn frames(&self, said: &Said) -> Vec<String>;
+    fn frames(&self, said: &FakeReply) -> Vec<String>;
 
     /// The `Content-Type` of a stream.
     fn stream_type(&self) -> &'static str {

@@ -1,7 +1,7 @@
 //! The rules of journeys ([`crate::settings::travel`]), pure.
 //!
 //! ```text
-//! arrival + place ──▶ decide ──▶ Onward::Send(departure) ──▶ (a dialect or a model tells what happens)
+//! arrival + place ──▶ decide ──▶ ArrivalOutcome::Send(departure) ──▶ (a dialect or a model tells what happens)
 //!                                                        ──▶ settle ──▶ Effects
 //! ```
 //!
@@ -50,7 +50,7 @@ pub struct Stop<'a> {
 
 /// What an arrival leads to.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Onward {
+pub enum ArrivalOutcome {
     /// It can never be handled.
     Refuse(String),
     /// It was handled before, or belongs to a run that is over.
@@ -85,24 +85,24 @@ impl Departure {
 impl Stop<'_> {
     /// What the arrival leads to, by the rules.
     #[must_use]
-    pub fn decide(&self, travel: &Travel) -> Onward {
+    pub fn decide(&self, travel: &Travel) -> ArrivalOutcome {
         if self.arrival.to.slug != self.place.slug {
-            return Onward::Refuse(format!(
+            return ArrivalOutcome::Refuse(format!(
                 "it is for '{}', not for '{}'",
                 self.arrival.to.slug, self.place.slug
             ));
         }
         let Some(state) = self.record.arrival else {
-            return Onward::Refuse(format!("the store has no move {}", self.arrival.id));
+            return ArrivalOutcome::Refuse(format!("the store has no move {}", self.arrival.id));
         };
         if state == MoveState::Arrived || self.record.run != Some(self.arrival.run) {
-            return Onward::Nothing;
+            return ArrivalOutcome::Nothing;
         }
         if !self.arrival.leads_on() || self.record.relieved || self.world.places.len() < 2 {
-            return Onward::Stay;
+            return ArrivalOutcome::Stay;
         }
         let departure = self.passing().or_else(|| choose::choose(self, travel));
-        departure.map_or(Onward::Wait, Onward::Send)
+        departure.map_or(ArrivalOutcome::Wait, ArrivalOutcome::Send)
     }
 
     /// Sends arrivals who are bound for another place onward, if there is a route.

@@ -4,7 +4,7 @@
 use crate::stage::{now, world_of};
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{
-    Departure, Onward, Stop, TravelChoice, begin, incident_of, past, question_of, relief,
+    ArrivalOutcome, Departure, Stop, TravelChoice, begin, incident_of, past, question_of, relief,
 };
 use parlor_model::travel::{Occupant, PlaceRecord, SCENE_WORDS_MAX};
 use parlor_model::world::Place;
@@ -138,7 +138,7 @@ impl Map {
         let (onward, again, effects) = self.with_stop(arrival, |stop| {
             let onward = stop.decide(&self.travel);
             let departure = match &onward {
-                Onward::Send(departure) => {
+                ArrivalOutcome::Send(departure) => {
                     let incident = incident_of(stop.place, departure, None);
                     assert!(incident.text.split_whitespace().count() <= SCENE_WORDS_MAX);
                     Some((departure, incident, MovedBy::Script))
@@ -150,10 +150,10 @@ impl Map {
         });
         assert_eq!(onward, again, "the same arrival decides the same way");
         match onward {
-            Onward::Nothing => {}
-            Onward::Wait => self.queue.push_back(arrival.clone()),
-            Onward::Refuse(why) => panic!("{why}"),
-            Onward::Stay | Onward::Send(_) => self.apply(arrival, effects),
+            ArrivalOutcome::Nothing => {}
+            ArrivalOutcome::Wait => self.queue.push_back(arrival.clone()),
+            ArrivalOutcome::Refuse(why) => panic!("{why}"),
+            ArrivalOutcome::Stay | ArrivalOutcome::Send(_) => self.apply(arrival, effects),
         }
     }
 

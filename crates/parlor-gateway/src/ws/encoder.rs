@@ -2,7 +2,7 @@
 
 use super::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
-use parlor_model::crisis::HelpShown;
+use parlor_model::crisis::HelpThrottle;
 use parlor_model::{ConversationId, CrisisHelp, SessionLine};
 use parlor_ports::chat::{SessionNotice, SessionUpdate};
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use std::sync::Arc;
 pub(crate) struct FrameEncoder {
     session: ConversationId,
     crisis: Option<Arc<CrisisHelp>>,
-    help_shown: HelpShown,
+    help_shown: HelpThrottle,
     /// The client has asked for notice frames.
     has_notices: bool,
 }
@@ -22,7 +22,7 @@ impl FrameEncoder {
         crisis: Option<Arc<CrisisHelp>>,
         has_notices: bool,
     ) -> Self {
-        let help_shown = HelpShown::default();
+        let help_shown = HelpThrottle::default();
         Self {
             session,
             crisis,
@@ -51,7 +51,7 @@ impl FrameEncoder {
             SessionUpdate::Notice(notice) if self.has_notices => {
                 let help = match notice {
                     SessionNotice::Changed(line) => {
-                        help(crisis, &mut HelpShown::default(), session_id, line)
+                        help(crisis, &mut HelpThrottle::default(), session_id, line)
                     }
                     _ => None,
                 };
@@ -66,7 +66,7 @@ impl FrameEncoder {
 /// The crisis help frame, if this line calls for one.
 fn help(
     crisis: Option<&CrisisHelp>,
-    shown: &mut HelpShown,
+    shown: &mut HelpThrottle,
     session_id: ConversationId,
     line: &SessionLine,
 ) -> Option<Utf8Bytes> {

@@ -204,9 +204,9 @@ impl Crisis {
 
 /// Ensures that help is shown when a conversation first needs it, but not again with every line.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct HelpShown(Option<u32>);
+pub struct HelpThrottle(Option<u32>);
 
-impl HelpShown {
+impl HelpThrottle {
     /// The language in which to show help with a session's line; `None` if the line needs none or help was shown
     /// recently. Lines must be passed in order.
     pub fn with(&mut self, help: &CrisisHelp, line: &SessionLine) -> Option<Arc<CrisisLanguage>> {

@@ -2,7 +2,7 @@
 //! Both sides are tables: `crisis/spoken.txt` (language and words) and `crisis/harmless.txt`.
 
 use crate::vocabulary::{SMALL, read};
-use parlor_model::crisis::{HelpShown, SHOWN_AGAIN_AFTER};
+use parlor_model::crisis::{HelpThrottle, SHOWN_AGAIN_AFTER};
 use parlor_model::{Crisis, CrisisHelp, Dice, MessageId, SessionLine, SpeakerRole};
 use uuid::Uuid;
 
@@ -86,7 +86,7 @@ fn an_answer_is_gentle_for_a_while_and_does_not_repeat_itself() {
 
 #[test]
 fn help_is_shown_again_only_after_a_while() {
-    let (help, mut shown) = (CrisisHelp::default(), HelpShown::default());
+    let (help, mut shown) = (CrisisHelp::default(), HelpThrottle::default());
     let mut is_shown = |order, role, text: &str| {
         let line = SessionLine {
             id: MessageId(Uuid::nil()),

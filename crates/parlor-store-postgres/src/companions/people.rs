@@ -12,7 +12,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::companion::{COMPANIONS_MAX, TALKERS_MIN};
 use parlor_model::{AccountId, Companion, ConversationId, Household, Slug};
 use parlor_ports::companions::{
-    Attempt, AttemptMade, AttemptOutcome, Companions, MoodPoint, NewCompanion, Notice,
+    Attempt, AttemptOutcome, Companions, MoodPoint, NewCompanion, Notice, RecoveryRecord,
     RunawayRecord, TalkRecord, companion_id,
 };
 use parlor_ports::page::{Cursor, Page};
@@ -427,7 +427,7 @@ async fn try_to_win_back(
     let find = query!(COINS_SQL, attempt.owner);
     let coins: Option<i64> = connection.row(find, first).await?;
     let find = query!(KEY_SQL, attempt.owner, &attempt.key);
-    let known: Option<Json<AttemptMade>> = connection.row(find, first).await?;
+    let known: Option<Json<RecoveryRecord>> = connection.row(find, first).await?;
     if let Some(Json(made)) = known {
         return Ok(AttemptOutcome::Made(made));
     }

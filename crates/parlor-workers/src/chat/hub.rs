@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::crisis::HelpShown;
+use parlor_model::crisis::HelpThrottle;
 use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::cache::SessionHolder;
@@ -42,7 +42,7 @@ struct OpenSession {
     is_behind: bool,
     /// Lines that arrived out of order for some client.
     early: Vec<SessionLine>,
-    help_shown: HelpShown,
+    help_shown: HelpThrottle,
 }
 
 struct Subscriber {
@@ -79,7 +79,7 @@ impl Hub {
             rewriting: None,
             is_behind: false,
             early: Vec::new(),
-            help_shown: HelpShown::default(),
+            help_shown: HelpThrottle::default(),
         });
         let is_first = open.subscribers.is_empty();
         open.lines = open.lines.max(known);

@@ -10,7 +10,7 @@ use super::{
 };
 use chrono::{DateTime, Utc};
 use parlor_engine::settings::travel::Travel;
-use parlor_engine::travel::{self, Departure, Onward, Stop, TravelChoice, TravelQuestion};
+use parlor_engine::travel::{self, ArrivalOutcome, Departure, Stop, TravelChoice, TravelQuestion};
 use parlor_model::travel::PlaceRecord;
 use parlor_model::world::{Pace, Place};
 use parlor_model::{Dice, Effects, Envelope, EventId, Incident, Move, MovedBy, Prompt, World};
@@ -298,18 +298,18 @@ impl StepRunner {
             dice: Dice::new(engine.seed(), event.id.0),
         };
         let departure = match stop.decide(travel) {
-            Onward::Refuse(reason) => return refuse(reason),
-            Onward::Nothing if self.clears_own_row => {
+            ArrivalOutcome::Refuse(reason) => return refuse(reason),
+            ArrivalOutcome::Nothing if self.clears_own_row => {
                 return Progress::Commit(self.done_with(&arrival.delivered));
             }
-            Onward::Nothing => return Progress::Over(StepResult::Nothing),
-            Onward::Stay => None,
-            Onward::Wait => {
+            ArrivalOutcome::Nothing => return Progress::Over(StepResult::Nothing),
+            ArrivalOutcome::Stay => None,
+            ArrivalOutcome::Wait => {
                 let is_busy = self.leaving.any_of(&arrival.place_key());
                 let wait = if is_busy { BUSY_WAIT } else { NOBODY_WAIT };
                 return Progress::Commit(self.retry_arrival(world, place, arrival, wait));
             }
-            Onward::Send(departure) => Some(departure),
+            ArrivalOutcome::Send(departure) => Some(departure),
         };
         let choice = arrival.choice.as_ref();
         let chosen = choice.and_then(|choice| choice.at(&stop, travel));

@@ -9,7 +9,7 @@ use crate::server::{models, wiring};
 use crate::{ExitStatus, worlds};
 use anyhow::Context;
 use parlor_dialect::llm::model::{PromptTurn, TurnRole};
-use parlor_dialect::llm::prompt::{Built, PromptLimits, PromptSize, build};
+use parlor_dialect::llm::prompt::{FittedRequest, PromptLimits, PromptSize, build};
 use parlor_engine::Engine;
 use parlor_model::world::DialectKind;
 use parlor_model::{Character, Conversation, World};
@@ -90,7 +90,7 @@ fn model_of(config: &Config, world: &World, speaker: &Character) -> anyhow::Resu
 fn print_json(
     conversation: &Conversation,
     preview: &PromptPreview,
-    built: &Built,
+    built: &FittedRequest,
     world: &World,
     model: Option<&str>,
 ) -> anyhow::Result<()> {
@@ -133,7 +133,7 @@ fn print_json(
 fn print_text(
     conversation: &Conversation,
     preview: &PromptPreview,
-    built: &Built,
+    built: &FittedRequest,
     world: &World,
     model: Option<&str>,
 ) -> anyhow::Result<()> {

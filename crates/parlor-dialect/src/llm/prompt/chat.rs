@@ -12,8 +12,8 @@
 use super::card::Texts;
 use super::data::{self, SpeakerNames};
 use super::{
-    Built, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, SUMMARY_TOKENS_MAX, TURN_TOKENS, add_lore,
-    append, crisis, deep, fitting, labelled, system, words,
+    FittedRequest, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, SUMMARY_TOKENS_MAX, TURN_TOKENS,
+    add_lore, append, crisis, deep, fitting, labelled, system, words,
 };
 use crate::llm::model::{PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
@@ -371,7 +371,7 @@ impl<'a> ChatLayout<'a> {
         turns
     }
 
-    pub(super) fn build(mut self) -> Built {
+    pub(super) fn build(mut self) -> FittedRequest {
         self.report.memory_dropped = self.lines_out_of_sight();
         let memories = self.memories();
         let mut turns = self.history(self.report.memory_dropped);
@@ -380,7 +380,7 @@ impl<'a> ChatLayout<'a> {
         let note = format!("{}{note}", gap.map_or("", |_| "\n"));
         append(&mut turns, TurnRole::User, None, &note);
         let system = self.standing_text() + &memories;
-        let mut built = Built::of(system, turns, self.limits, self.report);
+        let mut built = FittedRequest::of(system, turns, self.limits, self.report);
         built.request.payer = self.chat.payer;
         built.request.is_long = self.chat.in_session;
         built

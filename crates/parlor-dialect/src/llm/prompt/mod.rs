@@ -71,7 +71,7 @@ impl Default for PromptLimits {
 
 /// A request, and what did not fit into it.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Built {
+pub struct FittedRequest {
     pub request: ModelRequest,
     pub report: PromptSize,
 }
@@ -96,7 +96,7 @@ pub struct PromptSize {
 
 /// Builds the request for this line. The same prompt always gives the same request.
 #[must_use]
-pub fn build(prompt: &Prompt, limits: &PromptLimits) -> Built {
+pub fn build(prompt: &Prompt, limits: &PromptLimits) -> FittedRequest {
     if prompt.chat.is_some() {
         return chat::ChatLayout::new(prompt, limits).build();
     }
@@ -308,13 +308,13 @@ impl<'a> PromptDraft<'a> {
         }
     }
 
-    fn finish(self) -> Built {
+    fn finish(self) -> FittedRequest {
         let (system, turns) = (self.parts().text(), self.turns());
-        Built::of(system, turns, self.limits, self.report)
+        FittedRequest::of(system, turns, self.limits, self.report)
     }
 }
 
-impl Built {
+impl FittedRequest {
     fn of(
         system: String,
         turns: Vec<PromptTurn>,

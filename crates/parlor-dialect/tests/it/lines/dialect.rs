@@ -4,7 +4,7 @@ use super::prompt::reply;
 use crate::support::load;
 use parlor_dialect::llm::{BreakerOptions, ClientOptions, Clients, ModelSpec, Models, Provider};
 use parlor_dialect::registry::{self, BuildError, BuildOptions, BuiltDialects};
-use parlor_dialect::testkit::{Asked, FakeProvider, Fault, Script};
+use parlor_dialect::testkit::{FakeProvider, Fault, RecordedRequest, Script};
 use parlor_model::{AnswerState, CrisisHelp, Dice, MessageKind, Prompt, PromptLine, SystemClock};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::Utterance;
@@ -78,7 +78,7 @@ fn scripted(trouble: Option<AnswerState>) -> PortResult<Utterance> {
     })
 }
 
-fn asked(provider: &FakeProvider) -> Asked {
+fn asked(provider: &FakeProvider) -> RecordedRequest {
     provider.requests().pop().unwrap()
 }
 

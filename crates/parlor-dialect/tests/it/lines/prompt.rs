@@ -4,7 +4,7 @@
 use chrono::{DateTime, TimeDelta, Utc};
 use insta::assert_snapshot;
 use parlor_dialect::llm::model::TurnRole;
-use parlor_dialect::llm::prompt::{Built, PromptLimits, build};
+use parlor_dialect::llm::prompt::{FittedRequest, PromptLimits, build};
 use parlor_dialect::llm::tokens::estimate;
 use parlor_model::{
     Character, Dice, MessageKind, Prompt, PromptLine, Purpose, Quote, Recollection, Setting, Slug,
@@ -82,7 +82,7 @@ pub(super) fn shown(prompt: &Prompt) -> String {
     text(&build(prompt, &PromptLimits::default()))
 }
 
-fn text(built: &Built) -> String {
+fn text(built: &FittedRequest) -> String {
     let mut text = built.request.system.clone();
     for turn in &built.request.turns {
         let role = match turn.role {

@@ -1,7 +1,7 @@
 //! JSON types for sessions and their lines.
 
 use chrono::{DateTime, Utc};
-use parlor_model::crisis::HelpShown;
+use parlor_model::crisis::HelpThrottle;
 use parlor_model::session::character_id;
 use parlor_model::{ConversationStatus, Session, SessionLine, SpeakerRole};
 use parlor_ports::worlds::Worlds;
@@ -187,7 +187,7 @@ pub(super) fn with_help(
 ) -> Vec<LineShape> {
     let world = worlds.get(&session.world);
     let crisis = world.and_then(|world| world.crisis.clone());
-    let mut shown = HelpShown::default();
+    let mut shown = HelpThrottle::default();
     let lines = lines.into_iter().map(|line| {
         let language = crisis.as_ref().and_then(|help| shown.with(help, &line));
         LineShape {

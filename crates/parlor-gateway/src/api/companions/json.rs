@@ -6,7 +6,7 @@ use parlor_engine::settings::friendship::Friendship;
 use parlor_engine::settings::runaway::Runaway as Rule;
 use parlor_model::{Companion, Household, Message, Mood as ModelMood, Tie};
 use parlor_ports::companions::{
-    AttemptMade, MoodPoint, Notice, RunawayRecord, TalkParticipant, TalkRecord,
+    MoodPoint, Notice, RecoveryRecord, RunawayRecord, TalkParticipant, TalkRecord,
 };
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -211,7 +211,7 @@ pub(crate) struct Recovered {
 }
 
 impl Recovered {
-    pub(crate) fn of(made: AttemptMade) -> Self {
+    pub(crate) fn of(made: RecoveryRecord) -> Self {
         Self {
             creature_id: made.companion,
             success: made.success,

@@ -5,7 +5,7 @@ use super::{FormatArg, TrainArgs};
 use crate::ExitStatus;
 use crate::output::{create_private, say, unwritable};
 use anyhow::{Context, bail};
-use parlor_dialect::markov::{Learnt, Markov, Trainer, pack};
+use parlor_dialect::markov::{Markov, Trainer, TrainingStats, pack};
 use parlor_import::chat::{ImportError, Messages, ReadOptions};
 use parlor_model::text::grouped;
 use std::fs::File;
@@ -23,13 +23,18 @@ pub(super) fn run(args: &TrainArgs) -> anyhow::Result<ExitStatus> {
     for path in &args.files {
         learn(&mut trainer, path, args).with_context(|| path.display().to_string())?;
     }
-    let (bytes, learnt) = trainer.finish()?;
-    write(&args.out, &bytes, &learnt, args.learning.force)?;
+    let (bytes, stats) = trainer.finish()?;
+    write(&args.out, &bytes, &stats, args.learning.force)?;
     Ok(ExitStatus::Well)
 }
 
 /// Writes a model and prints a summary of it.
-pub(super) fn write(out: &Path, bytes: &[u8], learnt: &Learnt, force: bool) -> anyhow::Result<()> {
+pub(super) fn write(
+    out: &Path,
+    bytes: &[u8],
+    stats: &TrainingStats,
+    force: bool,
+) -> anyhow::Result<()> {
     let packed = pack(bytes);
     let model = Markov::read(&packed).context("the model that was just made can't be read")?;
     create_private(out, force)?
@@ -37,18 +42,18 @@ pub(super) fn write(out: &Path, bytes: &[u8], learnt: &Learnt, force: bool) -> a
         .with_context(|| unwritable(out))?;
     say(&format!(
         "learnt {} sentences, {} words and marks, {} different ones, order {}",
-        grouped(learnt.sentences),
-        grouped(learnt.tokens),
-        grouped(learnt.words),
+        grouped(stats.sentences),
+        grouped(stats.tokens),
+        grouped(stats.words),
         model.order()
     ))?;
-    if learnt.passed_over > 0 {
+    if stats.passed_over > 0 {
         say(&format!(
             "passed over {} sentences: something in them is too long, or there are too many words",
-            grouped(learnt.passed_over)
+            grouped(stats.passed_over)
         ))?;
     }
-    if learnt.thinned {
+    if stats.thinned {
         say("forgot the rarest runs of words, to keep the model small")?;
     }
     say(&format!(

@@ -18,7 +18,7 @@ use axum::extract::ws::{WebSocket, WebSocketUpgrade};
 use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use parlor_model::crisis::HelpShown;
+use parlor_model::crisis::HelpThrottle;
 use parlor_model::room::NamedRoomLine;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::chat::{ChatError, Visitor};
@@ -101,7 +101,7 @@ async fn welcome(
         visitor,
         world: connection.room.world.clone(),
         has_pieces: matches!(query.stream.as_deref(), Some("1" | "true")),
-        help_shown: HelpShown::default(),
+        help_shown: HelpThrottle::default(),
         last: connection.room.state.lines,
         app,
         rooms,
@@ -140,7 +140,7 @@ struct RoomWire {
     visitor: Visitor,
     world: Slug,
     has_pieces: bool,
-    help_shown: HelpShown,
+    help_shown: HelpThrottle,
     /// The order of the latest line that was sent or skipped.
     last: u32,
 }
