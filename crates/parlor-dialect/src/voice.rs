@@ -75,7 +75,7 @@ impl DialectWithFallback {
                 Ok(Utterance { text, ..said })
             }
             Err(error)
-                if !prompt.crisis.is_told()
+                if !prompt.crisis.is_mentioned()
                     && (error.is_retryable() || self.fallback.is_none()) =>
             {
                 Err(error)
@@ -102,7 +102,7 @@ impl DialectWithFallback {
     /// scripted line would not suit what a person in crisis has said.
     fn is_silent(&self, prompt: &Prompt) -> bool {
         match &self.first {
-            FirstChoice::Scripted(_) => prompt.crisis.is_told(),
+            FirstChoice::Scripted(_) => prompt.crisis.is_mentioned(),
             FirstChoice::Llm(llm) => {
                 !llm.speaks_for(&prompt.speaker)
                     || prompt.conversation.is_some_and(ConversationId::is_scripted)
@@ -129,7 +129,7 @@ async fn in_time(
     prompt: &Prompt,
     speaking: impl Future<Output = PortResult<Utterance>>,
 ) -> PortResult<Utterance> {
-    if !prompt.crisis.is_told() {
+    if !prompt.crisis.is_mentioned() {
         return speaking.await;
     }
     // Boxed, or the timer would make the future of every line several times as large.

@@ -1,7 +1,7 @@
 //! What a character recalls of its conversations with one person, beyond the lines already in the prompt.
 //!
 //! It recalls two things: lines relevant to what was just said ([`PastTalks::recall`]), and what the person has said
-//! about themselves, regardless of the topic ([`PastTalks::told`]). Both rank by how rare words are in these
+//! about themselves, regardless of the topic ([`PastTalks::disclosures`]). Both rank by how rare words are in these
 //! conversations, so they need no per-language list and no index.
 
 use crate::conversation::SpeakerRole;
@@ -82,7 +82,7 @@ impl<'a> PastTalks<'a> {
 
     /// The person's lines that reveal most about them, best first.
     #[must_use]
-    pub fn told(&self) -> Vec<&'a SessionLine> {
+    pub fn disclosures(&self) -> Vec<&'a SessionLine> {
         self.best(DISCLOSURES_MAX, |past| {
             if past.line.role != SpeakerRole::User || past.is_question() || past.stems.is_empty() {
                 return 0.0;
@@ -192,8 +192,12 @@ mod tests {
     #[test]
     fn what_somebody_tells_of_themselves_comes_before_small_talk() {
         let lines = talks(&["Do I like herring?", "I repair church organs."]);
-        let told = PastTalks::new(&lines).told();
-        assert_eq!(told[0].text, "I repair church organs.");
-        assert!(told.iter().all(|line| !line.text.contains("herring")));
+        let disclosures = PastTalks::new(&lines).disclosures();
+        assert_eq!(disclosures[0].text, "I repair church organs.");
+        assert!(
+            disclosures
+                .iter()
+                .all(|line| !line.text.contains("herring"))
+        );
     }
 }

@@ -133,7 +133,7 @@ pub struct QueryWord {
 
 /// The words worth querying, rarest first: those that occur in some lines but not in most.
 #[must_use]
-pub fn telling(mut counted: Vec<QueryWord>, volume: Volume) -> Vec<QueryWord> {
+pub fn distinctive_words(mut counted: Vec<QueryWord>, volume: Volume) -> Vec<QueryWord> {
     counted.retain(|asked| {
         (1..=COMMON_LINES).contains(&asked.lines)
             && (volume.lines < MANY_LINES || asked.lines * FREQUENT_SHARE <= volume.lines)
@@ -324,7 +324,7 @@ mod tests {
             lines: 1_000,
             words: 9_000,
         };
-        let words: Vec<_> = telling(counted, volume)
+        let words: Vec<_> = distinctive_words(counted, volume)
             .into_iter()
             .map(|a| a.word)
             .collect();

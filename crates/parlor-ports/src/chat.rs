@@ -139,7 +139,7 @@ pub struct JoinResult {
     /// Lines that they have missed, oldest first.
     pub missed: Vec<SessionLine>,
     /// Updates from now on. Ends with [`SessionUpdate::Gone`], or without it if they read too slowly.
-    pub told: mpsc::Receiver<SessionUpdate>,
+    pub updates: mpsc::Receiver<SessionUpdate>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -34,7 +34,7 @@ pub struct NewLine {
     pub title: Option<String>,
     /// If the line is new, this row is written to the outbox in the same transaction, for the caller to send. Its
     /// event gets the line's order.
-    pub tell: Option<OutboxRow>,
+    pub event: Option<OutboxRow>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -171,8 +171,8 @@ impl NewLine {
 
     /// The outbox row that announces the line, with this order.
     #[must_use]
-    pub fn told(&self, order: u32) -> Option<OutboxRow> {
-        let mut row = self.tell.clone()?;
+    pub fn event_row(&self, order: u32) -> Option<OutboxRow> {
+        let mut row = self.event.clone()?;
         let envelope = Arc::make_mut(&mut row.envelope);
         if let EventBody::Wrote(event) | EventBody::Answered(event) = &mut envelope.body {
             event.order = order;

@@ -78,7 +78,7 @@ impl Connection {
         for line in joined.missed {
             client.send_update(&SessionUpdate::Line(line)).await?;
         }
-        let mut updates = joined.told;
+        let mut updates = joined.updates;
         let signed_out = self.signed_in.ended();
         tokio::pin!(signed_out);
         loop {

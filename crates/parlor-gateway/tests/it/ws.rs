@@ -51,7 +51,7 @@ impl Chat for Table {
         if self.is_full {
             return Err(ChatError::Full("there is one seat, and it is taken"));
         }
-        let (tell, told) = mpsc::channel(8);
+        let (tell, updates) = mpsc::channel(8);
         *self.tell.lock() = Some(tell);
         let id = match join.wish {
             SessionChoice::New(id) => id,
@@ -77,7 +77,7 @@ impl Chat for Table {
                 ended_at: None,
             },
             missed: Vec::new(),
-            told,
+            updates,
         })
     }
 

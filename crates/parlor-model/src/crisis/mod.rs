@@ -174,7 +174,7 @@ pub enum Crisis {
 impl Crisis {
     /// True while answers should be gentle.
     #[must_use]
-    pub fn is_told(&self) -> bool {
+    pub fn is_mentioned(&self) -> bool {
         matches!(self, Self::Spoken(_) | Self::Earlier(_))
     }
 

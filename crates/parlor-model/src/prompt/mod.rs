@@ -93,7 +93,7 @@ pub struct ChatPrompt {
     /// A summary of what the character remembers about the person.
     pub summary: String,
     /// What the person said about themselves in lines too old for the prompt, best first.
-    pub told: Vec<Recollection>,
+    pub disclosures: Vec<Recollection>,
 }
 
 /// Everything that a dialect may know: only what the speaker said, heard or was told.

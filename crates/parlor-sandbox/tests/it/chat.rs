@@ -160,7 +160,7 @@ async fn say(
 /// The next line that somebody is told.
 async fn heard(joined: &mut JoinResult) -> SessionLine {
     loop {
-        let told = tokio::time::timeout(PATIENCE, joined.told.recv()).await;
+        let told = tokio::time::timeout(PATIENCE, joined.updates.recv()).await;
         match told.expect("a line should have come").expect("a seat") {
             SessionUpdate::Line(line) => return line,
             SessionUpdate::Notice(_) | SessionUpdate::Typing | SessionUpdate::Piece { .. } => {}
@@ -284,7 +284,7 @@ async fn nobody_joins_what_is_not_theirs() {
 
     assert_eq!(server.room.delete(ann().account, session()).await, Ok(true));
     loop {
-        let told = tokio::time::timeout(PATIENCE, tab.told.recv()).await;
+        let told = tokio::time::timeout(PATIENCE, tab.updates.recv()).await;
         if told.expect("the seat should have ended") == Some(SessionUpdate::Gone) {
             break;
         }

@@ -308,7 +308,7 @@ async fn append(
         };
         let order = count(row.try_get(1)?)?;
         *slot = if all_fresh || row.try_get(2)? {
-            AppendResult::Added(new.line(order), new.told(order))
+            AppendResult::Added(new.line(order), new.event_row(order))
         } else {
             AppendResult::Known(SessionLine {
                 id: new.id,
@@ -377,7 +377,7 @@ impl LineAnnouncement {
     fn of(line: &NewLine) -> Option<Self> {
         // Quotes inside a JSON string are escaped, so this can't match anywhere else.
         const ORDER: &str = ",\"order\":4294967295";
-        let row = line.told(u32::MAX)?;
+        let row = line.event_row(u32::MAX)?;
         let data = envelope_data(&row.envelope);
         let (head, tail) = match data.split_once(ORDER) {
             Some((head, tail)) => (format!("{head},\"order\":"), Some(tail.to_owned())),

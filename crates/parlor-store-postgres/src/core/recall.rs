@@ -9,7 +9,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::Name;
 use parlor_model::recall::{
-    CANDIDATES_MAX, COMMON_LINES, QueryWord, Reminder, Scale, Volume, telling,
+    CANDIDATES_MAX, COMMON_LINES, QueryWord, Reminder, Scale, Volume, distinctive_words,
 };
 use parlor_model::words::world_mark;
 use parlor_model::{Message, Slug};
@@ -168,7 +168,7 @@ async fn ask(
             let own: Vec<_> = counted.by_ref().take(reminder.words.len()).collect();
             let volume = own.first().map(|(_, volume)| *volume).unwrap_or_default();
             let asked = own.into_iter().map(|(asked, _)| asked).collect();
-            (telling(asked, volume), volume)
+            (distinctive_words(asked, volume), volume)
         })
         .collect())
 }

@@ -286,7 +286,7 @@ fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
     ];
     tx.run(ADD_LINE, values)?;
     tx.run(COUNT_LINE, params![session, order, new.at, new.title])?;
-    let event = new.told(order);
+    let event = new.event_row(order);
     if let Some(row) = &event {
         send_one(tx, &EncodedRow::encode(row.clone()))?;
     }

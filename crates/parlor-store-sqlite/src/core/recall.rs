@@ -11,7 +11,7 @@ use crate::writer::find_world;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::recall::{
-    CANDIDATES_MAX, COMMON_LINES, QueryWord, Reminder, Scale, Volume, telling,
+    CANDIDATES_MAX, COMMON_LINES, QueryWord, Reminder, Scale, Volume, distinctive_words,
 };
 use parlor_model::words::world_mark;
 use parlor_model::{Message, Slug};
@@ -96,7 +96,7 @@ pub(crate) fn remind(conn: &Connection, reminder: &Reminder) -> Result<Vec<Messa
     if volume.lines == 0 {
         return Ok(Vec::new());
     }
-    let asked = telling(words::counted(conn, world, &reminder.words)?, volume);
+    let asked = distinctive_words(words::counted(conn, world, &reminder.words)?, volume);
     let marks = reminder.marks();
     let mut found = Vec::new();
     for QueryWord { word, lines } in &asked {

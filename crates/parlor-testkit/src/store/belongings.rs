@@ -76,7 +76,7 @@ pub async fn events_of_a_session_go_with_it(store: Arc<dyn Store>) {
     for n in 1..=3 {
         let appended = append(&store, vec![told(n, 1), told(n, 3)]).await;
         assert_eq!(appended.len(), 2);
-        let row = told(n, 1).told(1).expect("it is told of");
+        let row = told(n, 1).event_row(1).expect("it is told of");
         let letter = DeadLetter {
             id: row.envelope.id.to_string(),
             world: row.envelope.world.clone(),

@@ -85,7 +85,7 @@ fn new_line(n: u32, order: u32) -> NewLine {
         fallback: order.is_multiple_of(4),
         at: at(i64::from(order)),
         title: Some(format!("title {order}")),
-        tell: None,
+        event: None,
     }
 }
 
@@ -112,7 +112,7 @@ pub(super) fn told(n: u32, order: u32) -> NewLine {
         world,
     };
     NewLine {
-        tell: Some(OutboxRow {
+        event: Some(OutboxRow {
             inbox: "chat.user.msg".to_owned(),
             envelope: Arc::new(envelope),
             due_at: at(5),
@@ -303,7 +303,7 @@ pub async fn a_line_again_adds_nothing(store: Arc<dyn Store>) {
 pub async fn a_line_is_told_of_in_the_same_transaction(store: Arc<dyn Store>) {
     begun(&store, 1, ann()).await;
     let appended = append(&store, vec![new_line(1, 1), told(1, 2)]).await;
-    let row = told(1, 2).told(2).expect("it tells");
+    let row = told(1, 2).event_row(2).expect("it tells");
     let EventBody::Wrote(event) = &row.envelope.body else {
         panic!("it tells that somebody wrote");
     };

@@ -421,7 +421,7 @@ impl<'a> CompletionContext<'a> {
             ..scene.prompt(engine.world(), purpose, dice)
         };
         prompt.crisis = self.crisis(engine.world());
-        if prompt.crisis.is_told() {
+        if prompt.crisis.is_mentioned() {
             // A person in crisis is not answered with a mood or a bond.
             (prompt.mood, prompt.bond) = (None, None);
         }

@@ -267,7 +267,7 @@ fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerT
                 fallback: answer.fallback,
                 at: event.time,
                 title: None,
-                tell: None,
+                event: None,
             },
             answer.task.clone().filter(|task| task.rewrites().is_some()),
         )),

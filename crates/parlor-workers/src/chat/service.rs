@@ -313,7 +313,7 @@ impl Chat for ChatService {
             }
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,
         };
-        let (seat, told, is_first) = self.parts.hub.subscribe(&session, waits, join.pieces);
+        let (seat, updates, is_first) = self.parts.hub.subscribe(&session, waits, join.pieces);
         if is_first {
             // If this fails, answers come through the store until the lease is next renewed.
             let held = [session.id];
@@ -323,7 +323,7 @@ impl Chat for ChatService {
             seat,
             session,
             missed,
-            told,
+            updates,
         })
     }
 
@@ -350,10 +350,10 @@ impl Chat for ChatService {
             text,
             fallback: false,
             at: self.parts.runner.clock().now(),
-            tell: None,
+            event: None,
         };
-        line.tell = self.event(&world, &session, visitor, &line);
-        if line.tell.is_none() {
+        line.event = self.event(&world, &session, visitor, &line);
+        if line.event.is_none() {
             return Err(ChatError::CharacterLeft);
         }
         if visitor.is_guest() {
@@ -362,7 +362,7 @@ impl Chat for ChatService {
         }
         let span = RootSpan::begin(&self.parts.runner);
         let is_traced = span.wants(session.id.0);
-        let traced_event = is_traced.then(|| line.tell.clone()).flatten();
+        let traced_event = is_traced.then(|| line.event.clone()).flatten();
         let said = self.writer.write(line).await?.ok_or_else(unknown)?;
         if let Some(event) = traced_event {
             span.said(session.id, id, &world.name, event);

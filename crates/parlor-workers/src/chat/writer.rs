@@ -154,7 +154,7 @@ async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<Append
             Ok(appended) => {
                 let as_added = |(new, appended): (&NewLine, _)| match appended {
                     AppendResult::Known(line) => {
-                        let row = new.told(line.order);
+                        let row = new.event_row(line.order);
                         AppendResult::Added(line, row)
                     }
                     other => other,

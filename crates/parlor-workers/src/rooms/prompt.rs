@@ -93,7 +93,7 @@ impl RoomHost {
             past.extend(history.into_iter().take(unseen));
             let (recalled, told) = memory::recall(&**store, &world, context, past).await?;
             prepared.prompt.recalled.splice(..0, recalled);
-            prepared.prompt.chat.get_or_insert_default().told = told;
+            prepared.prompt.chat.get_or_insert_default().disclosures = told;
         } else if !room.member(turn.to).is_some_and(RoomMember::is_person) {
             // A scripted dialect uses different lines when it addresses another character.
             prepared.prompt.chat = None;

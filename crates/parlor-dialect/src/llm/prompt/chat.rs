@@ -252,7 +252,7 @@ impl<'a> ChatLayout<'a> {
         let (whom, room) = (self.whom(), self.memory_tokens * 2 / 3);
         let summary = data::noted(&self.chat.summary, &self.names);
         // If nothing else is remembered, the summary is text that the person wrote themselves.
-        let summary_max = if self.chat.told.is_empty() {
+        let summary_max = if self.chat.disclosures.is_empty() {
             room
         } else {
             SUMMARY_TOKENS_MAX.max(room / 2).min(room)
@@ -262,7 +262,10 @@ impl<'a> ChatLayout<'a> {
         if !summary.is_empty() {
             text = format!("\n\nWhat you remember of {whom}:\n{summary}");
         }
-        let mut told = self.fitting(&self.chat.told, room.saturating_sub(estimate(summary)));
+        let mut told = self.fitting(
+            &self.chat.disclosures,
+            room.saturating_sub(estimate(summary)),
+        );
         told.sort_by_key(|(told, _)| told.at);
         if !told.is_empty() {
             text += &format!("\n\nWhat {whom} told you earlier:");

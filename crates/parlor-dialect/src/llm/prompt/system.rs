@@ -206,7 +206,7 @@ pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
     if !speaker.likes.is_empty() {
         lines.push(format!("You like: {}.", several(&speaker.likes, "; ")));
     }
-    if !speaker.catchphrases.is_empty() && !prompt.crisis.is_told() {
+    if !speaker.catchphrases.is_empty() && !prompt.crisis.is_mentioned() {
         let sayings = several(&speaker.catchphrases, " / ");
         lines.push(format!("Sayings of yours, to be used rarely: {sayings}"));
     }

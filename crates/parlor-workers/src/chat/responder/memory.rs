@@ -196,7 +196,7 @@ async fn recall(world: &World, past: Vec<SessionLine>, prompt: &mut Prompt) -> P
         chosen.map_err(|error| PortError::terminal("can't recall past lines", error))?;
     recalled.append(&mut prompt.recalled);
     prompt.recalled = recalled;
-    prompt.chat.get_or_insert_default().told = told;
+    prompt.chat.get_or_insert_default().disclosures = told;
     Ok(())
 }
 
@@ -222,5 +222,5 @@ fn choose(
         lines.collect()
     };
     let recalled = talks.recall(said, &[&speakers.character, &speakers.person]);
-    (remembered(recalled), remembered(talks.told()))
+    (remembered(recalled), remembered(talks.disclosures()))
 }

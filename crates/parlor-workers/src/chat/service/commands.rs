@@ -198,7 +198,7 @@ impl ChatService {
             fallback: line.fallback,
             at: line.at,
             title: None,
-            tell: None,
+            event: None,
         };
         let lines = lines.into_iter().filter(|line| !line.changes.deleted);
         let copied = self.store().append_lines(lines.map(copy).collect()).await?;

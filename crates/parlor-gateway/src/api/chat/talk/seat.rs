@@ -81,7 +81,7 @@ impl Seat {
         tokio::select! {
             () = self.chat.shutdown.cancelled() => None,
             () = self.signed_in.ended() => None,
-            update = self.joined.told.recv() => update.filter(|update| !matches!(update, SessionUpdate::Gone)),
+            update = self.joined.updates.recv() => update.filter(|update| !matches!(update, SessionUpdate::Gone)),
         }
     }
 }
