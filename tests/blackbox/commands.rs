@@ -206,6 +206,26 @@ async fn a_process_per_role_on_the_embedded_default_is_refused_with_the_remedy()
 }
 
 #[tokio::test]
+async fn a_large_cast_is_split_among_workers_without_being_asked() {
+    let scratch = Scratch::new(Setting::Split).await;
+    let (file, world) = (&scratch.world.source, &scratch.world.name);
+    let extra = |n| format!("\n[[characters]]\nname = 'Extra{n}'\ndialect = 'talk'\n");
+    let extras: String = (0..30).map(extra).collect();
+    std::fs::write(file, std::fs::read_to_string(file).unwrap() + &extras).unwrap();
+
+    let server = scratch.launch(&["--pace", "0", "--quiet", "--no-start"]);
+    let worker = format!("{world}-1");
+    server.roles_ready(&["gateway", "relay", &worker]).await;
+    let api = server.api().await;
+    let wish = json!({ "from": "extra3", "to": "extra29" });
+    let id = api.start(world, &wish).await;
+    api.closed(&id).await;
+
+    assert_eq!(api.lines(&id).await.len(), 10);
+    assert!(!server.roles().contains_key("extra3"));
+}
+
+#[tokio::test]
 async fn a_server_without_its_database_or_broker_ends_with_the_reason() {
     let scratch = Scratch::new(Setting::Embedded).await;
     for (flag, part) in [
