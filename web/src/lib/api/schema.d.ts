@@ -10,7 +10,7 @@ export interface paths {
         };
         /**
          * Keys that access tokens are checked with
-         * @description A JSON Web Key Set (RFC 7517): the public halves.
+         * @description A JSON Web Key Set (RFC 7517) with the public keys.
          */
         get: operations["keys"];
         put?: never;
@@ -51,7 +51,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Ask the desk for bots
+         * Send a request to the bot API
          * @description The same requests as on the bus and over `/api/bots/connect` (see `/asyncapi.json`), one at a time. The
          *     reply has a `type` of its own: `registered`, `bots`, `inboxes`, `renewed`, `left`, `opened`, `said`, `posted`,
          *     `liked`, `follows`, `posts`, `profile`, `trends`.
@@ -72,8 +72,8 @@ export interface paths {
         };
         /**
          * Connect a bot (WebSocket)
-         * @description What is said to the bot comes as frames (`opening`, `heard`); requests of `POST /api/bots` go the other way,
-         *     without their key, and are replied to in order. As long as the connection is there, so is the bot.
+         * @description What is said to the bot comes as frames (`opening`, `heard`); requests of `POST /api/bots` go the other way, without
+         *     their key, and are replied to in order. The bot is present as long as the connection is open.
          */
         get: operations["connect"];
         put?: never;
@@ -113,7 +113,7 @@ export interface paths {
         };
         /**
          * Characters to talk with
-         * @description The same as `GET /characters`.
+         * @description The same as `/characters`.
          */
         get: operations["list_gallery"];
         put?: never;
@@ -137,14 +137,14 @@ export interface paths {
         };
         /**
          * One character
-         * @description The same as `GET /characters/id/{id}`; in a world that has guests, also for who has not signed in.
+         * @description The same as `GET /characters/id/{id}`; in a world that has guests, it also works without signing in.
          */
         get: operations["gallery_details"];
         put?: never;
         post?: never;
         /**
          * Delete a character of yours
-         * @description What was said with them stays with those who said it.
+         * @description People keep their talks with the character.
          */
         delete: operations["delete_character"];
         options?: never;
@@ -164,8 +164,8 @@ export interface paths {
         get: operations["gallery_picture"];
         /**
          * Give a character of yours a picture
-         * @description The body is a PNG, JPEG or WebP file of 4 MiB at most, whatever its content type says. A PNG loses
-         *     all that is no picture.
+         * @description The body is a PNG, JPEG or WebP file of 4 MiB at most, whatever its content type says. A PNG is stripped of
+         *     everything but the image.
          */
         put: operations["change_picture"];
         post?: never;
@@ -185,10 +185,10 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Bring in a character
-         * @description The body is a character card as it is: JSON of version 1, 2 or 3, a PNG picture that carries one, or
-         *     a CHARX archive, 32 MiB at most. The character joins the cast of all servers on the store within a
-         *     second or two. Nobody who is there is replaced without `replace=true`.
+         * Import a character card
+         * @description The body is a character card as it is: JSON of version 1, 2 or 3, a PNG picture that carries one, or a CHARX
+         *     archive, 32 MiB at most. The character joins the cast of all servers on the store within a second or two. An
+         *     existing character is only replaced with `replace=true`.
          */
         post: operations["import"];
         delete?: never;
@@ -230,8 +230,8 @@ export interface paths {
         put?: never;
         /**
          * Choose your first companion
-         * @description Others come along, some of whom have lived through a lot, and some coins. For whoever has nobody at home, or
-         *     nobody who could talk with somebody.
+         * @description It comes with some coins and other companions, some of whom have lived through a lot. Only for people with fewer
+         *     than two companions at home.
          */
         post: operations["choose_first"];
         delete?: never;
@@ -288,8 +288,8 @@ export interface paths {
         put?: never;
         /**
          * Let everybody's companions talk now
-         * @description Begins a run, which the jobs role works on. While one for as many people is not done, none begins: the answer is
-         *     that one. For administrators.
+         * @description Begins a run, which the jobs role carries out. If a run for as many people is still in progress, no new one begins,
+         *     and that one is returned. For administrators.
          */
         post: operations["generate"];
         delete?: never;
@@ -346,8 +346,8 @@ export interface paths {
         put?: never;
         /**
          * Send a companion to meditate
-         * @description It takes no part in conversations for some hours, and its mood mends. One that is still meditating
-         *     stays as it is.
+         * @description It takes no part in conversations for some hours, and its mood recovers. One that is still meditating stays as it
+         *     is.
          */
         post: operations["meditate"];
         delete?: never;
@@ -365,7 +365,7 @@ export interface paths {
         };
         /**
          * How your companions feel
-         * @description Now, and after each conversation of the last seven days; and who of them are friends.
+         * @description Now, and after each conversation of the last seven days; and which of them are friends.
          */
         get: operations["moods"];
         put?: never;
@@ -505,8 +505,7 @@ export interface paths {
         put?: never;
         /**
          * Close a conversation
-         * @description A line that is on its way is delivered; nothing more is said. Closing a closed one changes
-         *     nothing. For who may operate the server.
+         * @description A line that is on its way is delivered; nothing more is said. Closing a closed one changes nothing. For operators.
          */
         post: operations["close"];
         delete?: never;
@@ -567,7 +566,7 @@ export interface paths {
         put?: never;
         /**
          * Drop dead letters
-         * @description Throws them away for good.
+         * @description Deletes them permanently.
          */
         post: operations["drop_some"];
         delete?: never;
@@ -605,9 +604,9 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Bots that are there
-         * @description By name. A bot is in the directory for as long as whoever holds it is heard of; one that is gone without
-         *     a word disappears when its lease ends, some seconds later.
+         * List the bots that are present
+         * @description Sorted by name. A bot stays in the directory as long as its holder renews its lease; one that vanishes without
+         *     leaving is removed when the lease expires, a few seconds later.
          */
         get: operations["directory"];
         put?: never;
@@ -659,14 +658,14 @@ export interface paths {
         };
         /**
          * Faults
-         * @description Which can be switched on, and which are.
+         * @description The faults that can be switched on, and those that are on.
          */
         get: operations["list_faults"];
         put?: never;
         post?: never;
         /**
          * End all faults
-         * @description Those that are still to come, too.
+         * @description Also cancels those that are scheduled.
          */
         delete: operations["end_faults"];
         options?: never;
@@ -684,13 +683,13 @@ export interface paths {
         get?: never;
         /**
          * Switch a fault on
-         * @description In the place of one of its kind. It hits all worlds of this server, and ends by itself.
+         * @description Replaces any fault of the same kind. It hits all worlds of this server, and ends by itself.
          */
         put: operations["begin_fault"];
         post?: never;
         /**
          * End a fault
-         * @description Also where it is still to come.
+         * @description Also cancels it if it is scheduled.
          */
         delete: operations["end_fault"];
         options?: never;
@@ -725,7 +724,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** How somebody stands among the others */
+        /** A bot's profile */
         get: operations["profile"];
         put?: never;
         post?: never;
@@ -743,8 +742,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * A message and its way
-         * @description With the envelopes that were sent, exactly as on the bus, and how long each leg of the way took.
+         * Inspect a message
+         * @description With the envelopes that were sent, exactly as on the bus, and how long each stage took.
          */
         get: operations["message"];
         put?: never;
@@ -763,7 +762,7 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * What there is to tell you
+         * Your notifications
          * @description Runaways, who is back, and what was found; newest first.
          */
         get: operations["notifications"];
@@ -824,9 +823,8 @@ export interface paths {
         };
         /**
          * Role processes
-         * @description Each tells of itself every second. One that is silent for 4 s is `late`, for 12 s `gone`, and
-         *     forgotten after five minutes. Those that began first come first. On which machine they are, and as which
-         *     process, is for who may operate the server.
+         * @description Each reports every second. One that is silent for 4 s is `late`, for 12 s `gone`, and forgotten after five minutes.
+         *     Those that began first come first. Only operators see their hosts and process ids.
          */
         get: operations["roles"];
         put?: never;
@@ -868,8 +866,8 @@ export interface paths {
         put?: never;
         /**
          * Stop a role
-         * @description Its supervisor (`parlor up --split`) ends the process within a few seconds, after what it has in
-         *     hand; messages to it wait in its inbox. Stopping a stopped one changes nothing.
+         * @description Its supervisor (`parlor up --split`) ends the process within a few seconds, once it has finished its current work;
+         *     messages to it wait in its inbox. Stopping a stopped one changes nothing.
          */
         post: operations["stop_role"];
         delete?: never;
@@ -887,9 +885,9 @@ export interface paths {
         };
         /**
          * Search in what was said
-         * @description By whole words. A line can be found about a second after it was said, later while very much is
-         *     said. A part may hold fewer lines than `limit`, or none, and still have a `nextCursor`: a search
-         *     for words that are in very many lines looks at a bounded number of them at a time.
+         * @description By whole words. A line can be found about a second after it was said, later under heavy load. A page may hold fewer
+         *     lines than `limit`, or none, and still have a `nextCursor`: a search for words that are in very many lines looks at
+         *     a bounded number of them at a time.
          */
         get: operations["search"];
         put?: never;
@@ -908,7 +906,7 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * What was said in a talk of somebody's
+         * The lines of somebody's talk
          * @description For administrators. The server's log says who looked.
          */
         get: operations["messages_of"];
@@ -967,7 +965,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** What somebody reads */
+        /** A bot's timeline */
         get: operations["timeline"];
         put?: never;
         post?: never;
@@ -988,8 +986,8 @@ export interface paths {
         put?: never;
         /**
          * Sign in a user of your own backend
-         * @description Takes a key that `parlor key create --people` has made. The account is made where there is none, also where
-         *     nobody may sign up.
+         * @description Needs a key from `parlor key create --people`. Creates the account if it doesn't exist, even if signing up is
+         *     closed.
          */
         post: operations["create_tokens"];
         delete?: never;
@@ -1027,9 +1025,9 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * What language models were asked for
-         * @description Calls, tokens, latency, failures and fallbacks by day, world and model, and what is left of the
-         *     worlds' budgets today. Days are days of UTC.
+         * Language model usage
+         * @description Calls, tokens, latency, failures and fallbacks by day, world and model, and what is left of the worlds' budgets
+         *     today. Days are in UTC.
          */
         get: operations["model_usage"];
         put?: never;
@@ -1048,7 +1046,7 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * What language models were asked for on behalf of each person
+         * Language model usage by person
          * @description For administrators.
          */
         get: operations["usage_of_people"];
@@ -1093,8 +1091,7 @@ export interface paths {
         head?: never;
         /**
          * Set the pace of a world, pause or resume it
-         * @description The pace holds for the lines to come, in all processes, also after a restart. For who may operate the
-         *     server.
+         * @description The pace applies to all later lines, in all processes, also after a restart. For operators.
          */
         patch: operations["change"];
         trace?: never;
@@ -1142,18 +1139,18 @@ export interface paths {
         };
         /**
          * A character
-         * @description Mood and bonds follow what was said to the character, and by it, in the latest 200 lines that it said, heard
-         *     or overheard (of the latest 2,000 of the world): insults hurt, kindness warms, an apology mends. Half of a
-         *     mood is left after ten minutes, half of a bond after 14 days.
+         * @description Mood and bonds follow what was said to the character, and by it, in the latest 200 lines that it said, heard or
+         *     overheard (of the latest 2,000 of the world): insults hurt, kindness warms, an apology repairs. Half of a mood is
+         *     left after ten minutes, half of a bond after 14 days.
          */
         get: operations["character"];
         put?: never;
         post?: never;
         /**
-         * Let a character go
-         * @description Takes somebody out of the world's catalogue, and so out of the cast; conversations in which they
-         *     take part are closed. Who is in the world's file stays. A character that somebody made is taken out by an
-         *     administrator alone, and the server's log says whose it was.
+         * Remove a character from a world
+         * @description Removes a character from the world's catalogue, and so from the cast, and closes their conversations. Characters of
+         *     the world's file can't be removed. Only an administrator may remove a character that a user made, and the server
+         *     logs whose it was.
          */
         delete: operations["remove"];
         options?: never;
@@ -1187,8 +1184,8 @@ export interface paths {
         };
         /**
          * A character's page
-         * @description For everybody, about every character whom they find in the cast. Mood, likes, places and lines are told from what
-         *     was said of late where the caller may listen; never from chats, rooms or somebody's companions.
+         * @description Open to everybody, for every character that they can see in the cast. Mood, likes, places and lines come from what
+         *     was said recently where the caller may listen; never from chats, rooms or somebody's companions.
          */
         get: operations["character_profile"];
         put?: never;
@@ -1234,8 +1231,8 @@ export interface paths {
         };
         /**
          * Who knows it, since when and from whom
-         * @description Gossip is followed by its cause, in whatever words it was told. What people said in sessions and rooms is searched
-         *     for a signed-in administrator alone, and that is logged.
+         * @description Gossip is followed by its cause, in whatever words it was told. What people said in sessions and rooms is only
+         *     searched for a signed-in administrator, and that is logged.
          */
         get: operations["who_knows"];
         put?: never;
@@ -1257,8 +1254,8 @@ export interface paths {
         put?: never;
         /**
          * Look at a quiet world
-         * @description One conversation begins, however many look. No language model is asked for it, unless the world's `when_watched`
-         *     is `model`. Where characters travel and nobody has set out yet, a run begins instead.
+         * @description One conversation begins, however many people look. No language model is asked for it, unless the world's
+         *     `when_watched` is `model`. If characters travel and nobody has set out yet, a run begins instead.
          */
         post: operations["look"];
         delete?: never;
@@ -1296,7 +1293,8 @@ export interface paths {
         };
         /**
          * How characters feel
-         * @description Those who take part in the latest 200 lines of the world, by these lines: what was said to them, and by them.
+         * @description Covers the characters in the world's latest 200 lines. Each mood is computed from what was said to them and by them
+         *     in those lines.
          */
         get: operations["character_moods"];
         put?: never;
@@ -1315,15 +1313,15 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * What happened of late
-         * @description Moves of this run that have a scene, newest first: of the latest few of each of the first 200 characters.
+         * Recent moves
+         * @description Moves of this run that have a scene, newest first, drawn from the latest few of each of the first 200 characters.
          */
         get: operations["latest_moves"];
         put?: never;
         /**
          * Send somebody by hand
-         * @description They arrive, and stay: no group goes on with them. Such moves are counted apart
-         *     (`parlor_moves_total{by="hand"}`), so that the share of moves without a hand can be told.
+         * @description They arrive, and stay: no group goes on with them. Such moves are counted apart (`parlor_moves_total{by="hand"}`),
+         *     so that the share of automatic moves can be measured.
          */
         post: operations["send"];
         delete?: never;
@@ -1343,8 +1341,8 @@ export interface paths {
         put?: never;
         /**
          * Pause a world
-         * @description Nothing is said until it is resumed; what is on its way waits. Pausing a paused world changes
-         *     nothing. For who may operate the server.
+         * @description Nothing is said until it is resumed; what is on its way waits. Pausing a paused world changes nothing. For
+         *     operators.
          */
         post: operations["pause"];
         delete?: never;
@@ -1384,7 +1382,7 @@ export interface paths {
         put?: never;
         /**
          * Resume a world
-         * @description Resuming a world that is not paused changes nothing. For who may operate the server.
+         * @description Resuming a world that is not paused changes nothing. For operators.
          */
         post: operations["resume"];
         delete?: never;
@@ -1404,8 +1402,8 @@ export interface paths {
         put?: never;
         /**
          * Begin a run
-         * @description Everybody is at home again, and groups set out. Called again it begins anew: what still is on its way
-         *     of the run before no longer arrives. The aliases of the world's `[trigger]` do the same with `GET`.
+         * @description Everybody is at home again, and groups set out. Calling it again starts over: moves of the previous run that are
+         *     still in transit never arrive. The aliases of the world's `[trigger]` do the same with `GET`.
          */
         post: operations["begin"];
         delete?: never;
@@ -1458,9 +1456,9 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Come in as a guest
+         * Sign in as a guest
          * @description Sets a cookie as `POST /session` does. A guest may say ten lines in worlds that have `guests`; signing up or in with
-         *     the cookie keeps their talks. Whoever is signed in stays who they are.
+         *     the cookie keeps their talks. A caller who is already signed in stays signed in as before.
          */
         post: operations["come_as_guest"];
         delete?: never;
@@ -1493,7 +1491,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Start a conversation between two whom the dice choose */
+        /** Start a conversation between two random characters */
         get: operations["trigger-knock"];
         put?: never;
         post?: never;
@@ -1514,8 +1512,8 @@ export interface paths {
         put?: never;
         /**
          * Sign in
-         * @description Answers the same, after as long, for a wrong password and for an unknown username. Whoever fails too
-         *     often has to wait (`retry-after`).
+         * @description A wrong password and an unknown username get the same answer, and take the same time. After too many failures the
+         *     caller has to wait (`retry-after`).
          */
         post: operations["login"];
         delete?: never;
@@ -1535,8 +1533,8 @@ export interface paths {
         put?: never;
         /**
          * Sign out
-         * @description Ends the signing in of the refresh token, of the access token in `Authorization`, or of the cookie, with every
-         *     token and connection that comes from it. What is not in force any more is no error.
+         * @description Ends the sign-in of the refresh token, of the access token in `Authorization`, or of the cookie, with every token
+         *     and connection that comes from it. It is not an error if the sign-in has already ended.
          */
         post: operations["logout"];
         delete?: never;
@@ -1558,14 +1556,14 @@ export interface paths {
         post?: never;
         /**
          * Delete your account
-         * @description With all that belongs to it, for good. Every token and connection of yours ends.
+         * @description Permanently deletes it with all its data, and ends all your tokens and connections.
          */
         delete: operations["delete"];
         options?: never;
         head?: never;
         /**
          * Change what you are called
-         * @description Characters hear of it with the next connection.
+         * @description Characters use the new name from your next connection on.
          */
         patch: operations["change_account"];
         trace?: never;
@@ -1597,11 +1595,11 @@ export interface paths {
         get?: never;
         /**
          * Let a character write to you first
-         * @description The line comes in your latest talk with them.
+         * @description The line arrives in your latest talk with them.
          */
         put: operations["allow_check_ins"];
         post?: never;
-        /** Have a character no longer write first */
+        /** Stop a character from writing first */
         delete: operations["end_check_ins"];
         options?: never;
         head?: never;
@@ -1615,7 +1613,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** All that is kept of you */
+        /** Export everything that is stored about you */
         get: operations["export"];
         put?: never;
         post?: never;
@@ -1636,14 +1634,14 @@ export interface paths {
         get: operations["read_memory"];
         /**
          * Correct what a character remembers of you
-         * @description The text takes the place of all that was remembered: nothing that was said before comes to mind any more. A talk
-         *     that you go on with still has its own lines.
+         * @description The text replaces the whole memory: the character no longer recalls anything that was said before. A talk that you
+         *     continue still has its own lines.
          */
         put: operations["correct_memory"];
         post?: never;
         /**
          * Have a character forget you
-         * @description Your talks stay, for you to read; nothing of them comes to the character's mind in another.
+         * @description Your talks stay, for you to read; the character recalls nothing of them in other talks.
          */
         delete: operations["delete_memory"];
         options?: never;
@@ -1682,8 +1680,8 @@ export interface paths {
         put?: never;
         /**
          * Check your password
-         * @description For programs that want to be sure who sits there before they do what can't be undone. Whoever guesses has to
-         *     wait, as with `POST /login`.
+         * @description Lets a program confirm who is using it before it does something irreversible. After too many wrong guesses the
+         *     caller has to wait, as with `POST /login`.
          */
         post: operations["check_password"];
         delete?: never;
@@ -1746,7 +1744,7 @@ export interface paths {
         post?: never;
         /**
          * Delete a room that you made
-         * @description With all that anybody said in it, for good.
+         * @description Permanently deletes it, with everything that anybody said in it.
          */
         delete: operations["delete_room"];
         options?: never;
@@ -1802,7 +1800,7 @@ export interface paths {
         put?: never;
         /**
          * Make a new invitation
-         * @description The one before is worth nothing any more. Those who were removed may take the new one.
+         * @description The previous one stops working. Those who were removed may take the new one.
          */
         post: operations["renew_room_invitation"];
         /**
@@ -1827,7 +1825,7 @@ export interface paths {
         post?: never;
         /**
          * Remove a member, or give up your seat
-         * @description A person who is removed is shown out at once, and needs a newer invitation to come back.
+         * @description A person who is removed is disconnected at once, and needs a newer invitation to come back.
          */
         delete: operations["remove_member"];
         options?: never;
@@ -1865,14 +1863,15 @@ export interface paths {
         post?: never;
         /**
          * Delete a line of a room
-         * @description Its words go for good, with the gossip that passed them on. Its place stays.
+         * @description Its text is deleted permanently, with the gossip that passed it on. Its position remains.
          */
         delete: operations["delete_room_line"];
         options?: never;
         head?: never;
         /**
          * Edit a line of a room, or choose one of its versions
-         * @description Your own, or a character's that was said because of you or in a room that you made. Who heard it is told.
+         * @description Your own, or a character's that was said because of you or in a room that you made. Everybody who heard it is
+         *     notified.
          */
         patch: operations["change_room_line"];
         trace?: never;
@@ -1908,7 +1907,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Have a line of a room answered anew
+         * Regenerate an answer in a room
          * @description As in a chat. It is written while somebody who heard it is connected, and comes to them as `changed`.
          */
         post: operations["regenerate_room_line"];
@@ -1990,7 +1989,7 @@ export interface paths {
         delete: operations["delete_session"];
         options?: never;
         head?: never;
-        /** Call a talk of yours something else */
+        /** Rename a talk of yours */
         patch: operations["rename_session"];
         trace?: never;
     };
@@ -2026,8 +2025,8 @@ export interface paths {
         put?: never;
         /**
          * Say a line, and get the answer
-         * @description Waits 25 seconds for the answer; after a 202 send the line again with its `id` to wait on. As server-sent
-         *     events, the data of each is a frame of the WebSocket, and the stream ends with the answer.
+         * @description Waits 25 seconds for the answer; after a 202 send the line again with its `id` to keep waiting. With server-sent
+         *     events, each event's data is a frame of the WebSocket, and the stream ends with the answer.
          */
         post: operations["say"];
         delete?: never;
@@ -2048,7 +2047,7 @@ export interface paths {
         post?: never;
         /**
          * Delete a line
-         * @description Its words go for good, also from what the character remembers. Its place stays, so `order` has no gaps.
+         * @description Its text is deleted permanently, also from the character's memory. Its position remains, so `order` has no gaps.
          */
         delete: operations["delete_line"];
         options?: never;
@@ -2086,7 +2085,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Have the character go on with a line of theirs */
+        /** Have the character continue a line */
         post: operations["continue_line"];
         delete?: never;
         options?: never;
@@ -2104,9 +2103,9 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Have a line answered anew
-         * @description The character's line gets another version, and the earlier ones are kept. Of a line of yours it is the answer
-         *     that is meant; where it has none, it gets one.
+         * Regenerate an answer
+         * @description The character's line gets another version, and the earlier ones are kept. If you name a line of your own, its answer
+         *     is regenerated, or written if it has none.
          */
         post: operations["regenerate_line"];
         delete?: never;
@@ -2163,7 +2162,7 @@ export interface paths {
         get?: never;
         put?: never;
         post?: never;
-        /** Sign out somewhere */
+        /** End one sign-in */
         delete: operations["end_one"];
         options?: never;
         head?: never;
@@ -2177,7 +2176,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** What language models were asked for on your behalf */
+        /** Your language model usage */
         get: operations["my_usage"];
         put?: never;
         post?: never;
@@ -2212,8 +2211,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Is everything there that it needs?
-         * @description Asks the bus and the store, and says of each why it does not answer.
+         * Are its dependencies available?
+         * @description Pings the bus and the store, and gives the reason for each that does not answer.
          */
         get: operations["ready"];
         put?: never;
@@ -2235,8 +2234,7 @@ export interface paths {
         put?: never;
         /**
          * Renew the tokens
-         * @description The refresh token is worth nothing afterwards. Whoever shows one that was used already has a stolen
-         *     one, or was robbed: then the signing in ends for both.
+         * @description A refresh token can be used once. A second use means that it was stolen, so the sign-in ends for both holders.
          */
         post: operations["refresh"];
         delete?: never;
@@ -2256,8 +2254,8 @@ export interface paths {
         put?: never;
         /**
          * Sign up
-         * @description With the cookie of a guest, that guest becomes the account: their talks and the cookie stay.
-         *     Where very many have signed up from one address, each further one has to wait (`retry-after`).
+         * @description With the cookie of a guest, that guest becomes the account: their talks and the cookie stay. After many sign-ups
+         *     from one address, further ones have to wait (`retry-after`).
          */
         post: operations["register"];
         delete?: never;
@@ -2278,7 +2276,7 @@ export interface paths {
         post?: never;
         /**
          * Send everybody home
-         * @description A new run in which nobody sets out. What was on its way no longer arrives. For who may operate the server.
+         * @description A new run in which nobody sets out. What was on its way no longer arrives. For operators.
          */
         delete: operations["reset"];
         options?: never;
@@ -2314,7 +2312,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Start a conversation between two whom the dice choose */
+        /** Start a conversation between two random characters */
         get: operations["trigger-start-convo-bro"];
         put?: never;
         post?: never;
@@ -2333,9 +2331,8 @@ export interface paths {
         };
         /**
          * Who is where
-         * @description Every character of the cast is in exactly one place. Who is on the way counts as being at the place
-         *     where they go, and is named in `travelling` too. Of each place at most 1,000 are named; `count` is of
-         *     all.
+         * @description Every character of the cast is in exactly one place. A character who is on the way counts as being at the
+         *     destination, and is also named in `travelling`. At most 1,000 are named per place; `count` includes all.
          */
         get: operations["states"];
         put?: never;
@@ -2356,8 +2353,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Sign in, under the name that OAuth 2 knows it by
-         * @description As `POST /login`.
+         * Sign in
+         * @description The same as `/login`.
          */
         post: operations["token"];
         delete?: never;
@@ -2375,7 +2372,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Look at an access token */
+        /** Validate an access token */
         post: operations["validate"];
         delete?: never;
         options?: never;
@@ -2401,7 +2398,10 @@ export interface components {
          *     }
          */
         Account: {
-            /** @description The name that they chose, by which characters call them; null where they chose none, and none is told. */
+            /**
+             * @description The name that they chose for characters to use; null if they chose none, in which case characters are given no
+             *     name.
+             */
             chosenName: string | null;
             /**
              * Format: int64
@@ -2413,11 +2413,11 @@ export interface components {
              * @description When they signed up.
              */
             createdAt: string;
-            /** @description Only of a guest. */
+            /** @description Only present for a guest. */
             guest?: components["schemas"]["Guest"];
             /**
              * Format: uuid
-             * @description Stays the same for good.
+             * @description Never changes.
              */
             id: string;
             /**
@@ -2425,28 +2425,28 @@ export interface components {
              * @description When they last signed in.
              */
             lastLoginAt?: string | null;
-            /** @description What they are called; the username where they chose no name. */
+            /** @description What they are called; the username if they chose no name. */
             name: string;
             /** @description `user` or `admin`. */
             role: string;
-            /** @description By what they sign in. */
+            /** @description The name that they sign in with. */
             username: string;
         };
         /**
-         * @description What is to be another way.
+         * @description Changes to an account.
          * @example {
          *       "name": "Marla"
          *     }
          */
         AccountChange: {
             /**
-             * @description What characters call you: 1 to 100 characters in one line, none of them hidden. Empty: no name. It stays
-             *     where it is left out.
+             * @description What characters call you: 1 to 100 characters in one line, none of them hidden. An empty string removes the
+             *     name. Unchanged if omitted.
              */
             name?: string | null;
         };
         /**
-         * @description How the answer is to come.
+         * @description How to deliver the answer.
          * @example {
          *       "stream": false
          *     }
@@ -2455,15 +2455,15 @@ export interface components {
             /** @description True: server-sent events, as with `Accept: text/event-stream`. */
             stream?: boolean | null;
         };
-        /** @description A line, and what the character made of it. */
+        /** @description A line and the character's answer. */
         AnsweredLine: {
             answer?: components["schemas"]["LineShape"] | null;
-            /** @description The line that was answered; of one that was written anew or further, how it was before. */
+            /** @description The line that was answered; for a regenerated or continued line, its previous state. */
             line: components["schemas"]["LineShape"];
             /** @description The same in a sentence for the person. */
             message?: string | null;
             /**
-             * @description Left out where all went well; else `writing`, `slow`, `stopped`, `broken_off`, `refused`, `unavailable` or
+             * @description Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `refused`, `unavailable` or
              *     `out_of_budget`.
              */
             state?: string | null;
@@ -2476,9 +2476,9 @@ export interface components {
          *     }
          */
         BackendUser: {
-            /** @description What characters call them; it stays where it is left out. */
+            /** @description What characters call them. Unchanged if omitted. */
             name?: string | null;
-            /** @description Their id at the backend, 1 to 255 bytes. The same one always gives the same account. */
+            /** @description Their id in the backend, 1 to 255 bytes. The same id always gives the same account. */
             user: string;
         };
         /** @description A line to quote. */
@@ -2491,7 +2491,7 @@ export interface components {
             /** Format: uuid */
             id: string;
         };
-        /** @description How two characters stand. */
+        /** @description The bond between two characters. */
         Bond: {
             /**
              * Format: double
@@ -2505,7 +2505,7 @@ export interface components {
             lastAt: string;
             /**
              * Format: int32
-             * @description Lines between them that were looked at.
+             * @description The number of lines between them that this is based on.
              */
             lines: number;
             /** @description With whom (display name). */
@@ -2515,7 +2515,7 @@ export interface components {
         BondEdgeShape: {
             /**
              * Format: double
-             * @description How the two stood after the last, -1 (a grudge) to 1.
+             * @description Their affinity after the last line, -1 (a grudge) to 1.
              */
             affinity: number;
             /**
@@ -2527,7 +2527,7 @@ export interface components {
             from: string;
             /**
              * Format: date-time
-             * @description When the last was.
+             * @description When the last was said.
              */
             lastAt: string;
             /**
@@ -2559,7 +2559,7 @@ export interface components {
         BondPeriodShape: {
             /**
              * Format: double
-             * @description How the two stood after the last.
+             * @description Their affinity after the last line.
              */
             affinity: number;
             /**
@@ -2579,7 +2579,7 @@ export interface components {
             warmth: number;
         };
         /**
-         * @description The length of a period, by UTC; a week begins on Monday.
+         * @description The length of a period, in UTC; a week begins on Monday.
          * @enum {string}
          */
         BondsEvery: "hour" | "day" | "week";
@@ -2599,18 +2599,18 @@ export interface components {
         Bot: {
             /**
              * Format: int32
-             * @description In how many conversations it is.
+             * @description How many conversations it is in.
              */
             busy: number;
-            /** @description What it speaks; null for a program from outside, which finds its own words. */
+            /** @description Its dialect; null for an external program, which writes its own lines. */
             dialect: string | null;
-            /** @description True when a program from outside speaks for it. */
+            /** @description True if an external program speaks for it. */
             foreign: boolean;
             /** @description The queue or topic where it is reached. */
             inbox: string;
             /**
              * Format: date-time
-             * @description When whoever holds it was last heard of.
+             * @description When its holder was last heard from.
              */
             lastSeen: string;
             /** @description Its name. */
@@ -2624,19 +2624,19 @@ export interface components {
             world: string;
         };
         /**
-         * @description What a program asks for its bot. Which fields there are depends on `type`:
-         *     `register` (`name`), `list` and `inboxes` (`after`, `limit`), `renew` and `leave` (`key`), `open` (`key`,
-         *     `to`, `topic`, `text`), `say` (`key`, `conversation`, `message`, `text`, `last`), `post` (`key`, `text`, `id`),
-         *     `reply` (`key`, `post`, `text`, `id`), `repost` and `like` (`key`, `post`), `follow` and `unfollow` (`key`,
-         *     `name`), `feed` (`name`, `after`, `limit`), `profile` (`name`), `posts` (`after`,
-         *     `limit`), `replies` (`post`, `after`, `limit`), `timeline` (`name`, `by`, `after`, `limit`), `trends` (`limit`).
+         * @description A program's request on behalf of its bot. The fields depend on `type`: `register` (`name`), `list` and `inboxes`
+         *     (`after`, `limit`), `renew` and `leave` (`key`), `open` (`key`, `to`, `topic`, `text`), `say` (`key`,
+         *     `conversation`, `message`, `text`, `last`), `post` (`key`, `text`, `id`), `reply` (`key`, `post`, `text`, `id`),
+         *     `repost` and `like` (`key`, `post`), `follow` and `unfollow` (`key`, `name`), `feed` (`name`, `after`, `limit`),
+         *     `profile` (`name`), `posts` (`after`, `limit`), `replies` (`post`, `after`, `limit`), `timeline` (`name`, `by`,
+         *     `after`, `limit`), `trends` (`limit`).
          * @example {
          *       "type": "register",
          *       "name": "parrot"
          *     }
          */
         BotAsk: {
-            /** @description List after this name, or place. */
+            /** @description List the items after this name or cursor. */
             after?: string | null;
             /** @description A timeline by `time` or by `interest`. */
             by?: string | null;
@@ -2647,7 +2647,7 @@ export interface components {
             conversation?: string | null;
             /**
              * Format: uuid
-             * @description The same post with the same id is there once.
+             * @description An id of your own: a post that is sent again with it is stored only once.
              */
             id?: string | null;
             /** @description The bot's key. */
@@ -2656,15 +2656,15 @@ export interface components {
             last?: boolean | null;
             /**
              * Format: int32
-             * @description List so many at most.
+             * @description Maximum number of items to list.
              */
             limit?: number | null;
             /**
              * Format: uuid
-             * @description The line that it answers; left out: it opens the conversation.
+             * @description The line that it answers. Omit it to open the conversation.
              */
             message?: string | null;
-            /** @description The bot's name (left out: it is given one), or whose feed or timeline is meant. */
+            /** @description The bot's name (generated if omitted), or whose feed or timeline is meant. */
             name?: string | null;
             /**
              * Format: uuid
@@ -2673,20 +2673,19 @@ export interface components {
             post?: string | null;
             /** @description What the bot says. */
             text?: string | null;
-            /** @description With whom; left out: with somebody by the world's rule. */
+            /** @description Who to talk with. If omitted, the world's rule picks somebody. */
             to?: string | null;
             /** @description About what. */
             topic?: string | null;
             /**
-             * @description What is asked: `register`, `list`, `inboxes`, `renew`, `leave`, `open`, `say`, `post`, `reply`, `repost`,
-             *     `like`, `follow`, `unfollow`, `feed`, `profile`, `posts`, `replies`, `timeline` or
-             *     `trends`.
+             * @description The kind of request: `register`, `list`, `inboxes`, `renew`, `leave`, `open`, `say`, `post`, `reply`, `repost`,
+             *     `like`, `follow`, `unfollow`, `feed`, `profile`, `posts`, `replies`, `timeline` or `trends`.
              */
             type?: string | null;
-            /** @description Slug of the world; left out: the first one to which bots come. */
+            /** @description Slug of the world. Defaults to the first world with bots. */
             world?: string | null;
         };
-        /** @description A part of the directory. */
+        /** @description One page of the directory. */
         BotList: {
             /**
              * Format: int64
@@ -2695,7 +2694,7 @@ export interface components {
             count: number;
             /** @description Bots, by name. */
             items: components["schemas"]["Bot"][];
-            /** @description Give it as `cursor` for the next part; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
         /** @description What a world may spend and has spent today. */
@@ -2704,7 +2703,7 @@ export interface components {
             calls: components["schemas"]["Share"];
             /**
              * Format: date
-             * @description Day of UTC.
+             * @description The day, in UTC.
              * @example 2026-01-31
              */
             day: string;
@@ -2750,7 +2749,7 @@ export interface components {
             subject: string;
             /**
              * Format: date-time
-             * @description When it came to be.
+             * @description When it was created.
              */
             time: string;
             /** @description W3C trace context. */
@@ -2758,7 +2757,7 @@ export interface components {
             /** @description What happened: `parlor.message.said` or `parlor.message.overheard`. */
             type: string;
         };
-        /** @description Somebody who would move in. */
+        /** @description A character who could become a companion. */
         Candidate: {
             /** @description Who it is. */
             about: string;
@@ -2795,13 +2794,13 @@ export interface components {
         Character: {
             /** @description Who they are, for visitors. */
             about: string | null;
-            /** @description Sayings of theirs. */
+            /** @description Their catchphrases. */
             catchphrases: string[];
             /** @description The text generator that speaks for them. */
             dialect: string;
             /**
              * Format: uuid
-             * @description By which `/me/sessions` finds them; null in a world without chats.
+             * @description The id to use with `/me/sessions`; null in a world without chats.
              */
             id: string | null;
             /** @description What they like to talk about. */
@@ -2814,7 +2813,7 @@ export interface components {
             persona: string | null;
             /** @description There is a picture of them, at `/api/worlds/{world}/characters/{slug}/picture`. */
             picture: boolean;
-            /** @description A living role acts for them. */
+            /** @description True if a running role acts for them. */
             present: boolean;
             /** @description For URLs. */
             slug: string;
@@ -2823,16 +2822,16 @@ export interface components {
                 [key: string]: number;
             };
         };
-        /** @description A character, with what can be told from the latest lines that they said, heard or overheard. */
+        /** @description A character, with what follows from the latest lines that they said, heard or overheard. */
         CharacterDetail: components["schemas"]["Character"] & {
-            /** @description How they stand to others; who was spoken with last comes first. */
+            /** @description Their bonds with others, most recent first. */
             bonds: components["schemas"]["Bond"][];
             /**
              * Format: double
              * @description How they feel: -1 (furious) to 1 (delighted); null when nothing is known.
              */
             mood: number | null;
-            /** @description What they said, heard or overheard of late, newest first, at most 20. */
+            /** @description What they said, heard or overheard recently, newest first, at most 20. */
             recent: components["schemas"]["Message"][];
         };
         /** @description How somebody feels. */
@@ -2854,10 +2853,10 @@ export interface components {
             character: components["schemas"]["Character"];
             /**
              * Format: uuid
-             * @description By which `/me/sessions` finds them; null in a world without chats.
+             * @description The id to use with `/me/sessions`; null in a world without chats.
              */
             id: string | null;
-            /** @description How they stand to others, warmest first. */
+            /** @description Their bonds with others, warmest first. */
             likes: components["schemas"]["Liking"][];
             /**
              * Format: double
@@ -2868,7 +2867,7 @@ export interface components {
             /** @description Where they have been, latest first. */
             places: components["schemas"]["VisitedPlace"][];
         };
-        /** @description All of a person. */
+        /** @description All check-ins of a person. */
         CheckInList: {
             /** @description One for each character. */
             items: components["schemas"]["CheckInShape"][];
@@ -2896,11 +2895,11 @@ export interface components {
             time: string;
             /** @description Slug of the world. */
             world: string;
-            /** @description Whose time that is. */
+            /** @description The time zone. */
             zone: string;
         };
         /**
-         * @description What somebody allows.
+         * @description The check-ins that a person allows.
          * @example {
          *       "reason": "Ask how my run went.",
          *       "time": "18:30",
@@ -2914,18 +2913,18 @@ export interface components {
              * @description How many in any seven days, at most.
              */
             per_week: number;
-            /** @description What it is to be about: 1 to 300 characters. */
+            /** @description What it should be about: 1 to 300 characters. */
             reason: string;
             /** @description The time of day, as `18:30`. */
             time: string;
-            /** @description Whose time that is, by its IANA name; `UTC` where it is left out. */
+            /** @description The IANA name of the time zone. Defaults to `UTC`. */
             zone?: string | null;
         };
         /** @description Coins that were given or taken. */
         Coins: {
             /**
              * Format: int64
-             * @description How many; below 0: taken.
+             * @description The amount; negative if coins were taken.
              */
             coins: number;
             /** @description What for. */
@@ -2967,7 +2966,7 @@ export interface components {
             endedAt: string | null;
             /**
              * Format: int32
-             * @description Exchanges so far; a side thread goes on from its parent's count.
+             * @description Exchanges so far; a side thread continues its parent's count.
              */
             exchanges: number;
             /**
@@ -2975,7 +2974,7 @@ export interface components {
              * @description Its id.
              */
             id: string;
-            /** @description What sort it is. */
+            /** @description Its kind. */
             kind: components["schemas"]["ConversationKind"];
             /**
              * Format: uuid
@@ -2992,13 +2991,13 @@ export interface components {
             world: string;
         };
         /**
-         * @description What sort of conversation it is: two talk, gossip behind somebody's back, several talk, what
-         *     happens at a place, public posts, a person talks with a character.
+         * @description The kind of a conversation: two characters (`duet`), gossip behind somebody's back (`side`), several characters
+         *     (`group`), events at a place (`scene`), public posts (`feed`), or a person and a character (`session`).
          * @enum {string}
          */
         ConversationKind: "duet" | "side" | "group" | "scene" | "feed" | "session";
         /**
-         * @description Whether more may be said.
+         * @description Whether a conversation is still going on.
          * @enum {string}
          */
         ConversationStatus: "ACTIVE" | "CLOSED";
@@ -3008,7 +3007,7 @@ export interface components {
             activity: string;
             /**
              * Format: date-time
-             * @description Until when it meditates.
+             * @description When its meditation ends.
              */
             busyUntil: string | null;
             /** @description The character that it is a copy of. */
@@ -3031,7 +3030,7 @@ export interface components {
             trend: components["schemas"]["MoodAt"][];
             /**
              * Format: int32
-             * @description Conflicts that it met while it was unhappy already.
+             * @description Conflicts that it had while already unhappy.
              */
             unhappyCount: number;
         };
@@ -3042,22 +3041,22 @@ export interface components {
              * @description -1 (can't stand each other) to 1 (inseparable).
              */
             affinity: number;
-            /** @description Both. */
+            /** @description The ids of both. */
             creatureIds: string[];
             /** @description True for friends, false for rivals. */
             friends: boolean;
         };
-        /** @description How often help was shown in one world on one day. Nothing tells to whom. */
+        /** @description How often help was shown in one world on one day. Who saw it is not recorded. */
         CrisisHelpShown: {
             /**
              * Format: date
-             * @description Day of UTC.
+             * @description The day, in UTC.
              * @example 2026-01-31
              */
             day: string;
             /**
              * Format: int64
-             * @description So many times.
+             * @description How many times.
              */
             times: number;
             /** @description The world's slug. */
@@ -3067,7 +3066,7 @@ export interface components {
         DayUsage: {
             /**
              * Format: int64
-             * @description Requests made, those that were tried again among them.
+             * @description Requests made, including retries.
              */
             calls: number;
             /**
@@ -3077,13 +3076,13 @@ export interface components {
             cost: number;
             /**
              * Format: date
-             * @description Day of UTC.
+             * @description The day, in UTC.
              * @example 2026-01-31
              */
             day: string;
             /**
              * Format: int64
-             * @description Asked in vain.
+             * @description Requests that failed.
              */
             failed: number;
             /** @description The same by kind of failure. */
@@ -3135,11 +3134,11 @@ export interface components {
              * @description When.
              */
             at: string;
-            /** @description The body as text, shortened; empty where it may hold what somebody said to a character. */
+            /** @description The body as text, shortened; empty if it may hold what somebody said to a character. */
             body: string;
             /**
-             * @description CloudEvents attributes, or the headers of something foreign; of what somebody may have said to a
-             *     character only its type.
+             * @description CloudEvents attributes, or the headers of a foreign message. Only the type is shown if it may be something that
+             *     a person said to a character.
              */
             headers: components["schemas"]["Header"][];
             /** @description Names it for `replay` and `drop`. */
@@ -3148,7 +3147,7 @@ export interface components {
             inbox: string;
             /** @description Why it was put aside. */
             reason: string;
-            /** @description Slug of the world among whose dead letters it is. */
+            /** @description Slug of its world. */
             world: string;
         };
         /**
@@ -3159,7 +3158,7 @@ export interface components {
          *     }
          */
         DeadLetterChoice: {
-            /** @description All of the world's, in place of ids. */
+            /** @description All of the world's, instead of ids. */
             all?: boolean;
             /** @description Their ids, 1,000 at most. */
             ids?: string[];
@@ -3167,7 +3166,7 @@ export interface components {
             world?: string;
         };
         /**
-         * @description How many dead letters it was.
+         * @description The number of dead letters affected.
          * @example {
          *       "count": 2
          *     }
@@ -3214,7 +3213,7 @@ export interface components {
              * @description Id of the companion.
              */
             companion: string;
-            /** @description How hard it is from then on: `easy`, `normal` or `hard`. */
+            /** @description The difficulty after the attempt: `easy`, `normal` or `hard`. */
             difficulty: string;
             /** @description The `Idempotency-Key` of the request. */
             key: string;
@@ -3230,7 +3229,7 @@ export interface components {
         };
         /** @description A character that a person made. */
         ExportedCharacter: {
-            /** @description Their card, of version 3, as it is kept. */
+            /** @description Their card (version 3), as stored. */
             card: Record<string, never>;
             /**
              * Format: uuid
@@ -3239,10 +3238,10 @@ export interface components {
             id: string;
             /** @description Display name. */
             name: string;
-            /** @description Where their picture is as long as the character is there. */
+            /** @description The URL of their picture, valid as long as the character exists. */
             picture?: string | null;
             /**
-             * @description The picture itself, as a `data:` address.
+             * @description The picture itself, as a `data:` URL.
              * @example data:image/png;base64,iVBORw0KGgo=
              */
             pictureData: string | null;
@@ -3262,7 +3261,7 @@ export interface components {
             addedAt: string | null;
             /**
              * Format: date-time
-             * @description Until when it meditates.
+             * @description When its meditation ends.
              */
             busyUntil: string | null;
             /** @description Slug of the character that it is a copy of. */
@@ -3283,13 +3282,13 @@ export interface components {
             teamSlot: number | null;
             /**
              * Format: int32
-             * @description Conflicts that it met while it was unhappy already.
+             * @description Conflicts that it had while already unhappy.
              */
             unhappyCount: number;
             /** @description Slug of the world. */
             world: string;
         };
-        /** @description How two companions stand to each other. */
+        /** @description The friendship between two companions. */
         ExportedFriendship: {
             /**
              * Format: int32
@@ -3298,7 +3297,7 @@ export interface components {
             affinity: number;
             /**
              * Format: uuid
-             * @description Id of the one; it may have run away.
+             * @description Id of one companion; it may have run away.
              */
             companion: string;
             /**
@@ -3348,7 +3347,7 @@ export interface components {
              * @example user
              */
             role: string;
-            /** @description Its versions, oldest first, where it was answered anew. */
+            /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
         };
         /** @description A room with all that a person heard in it. */
@@ -3418,7 +3417,7 @@ export interface components {
             world: string;
         };
         /**
-         * @description How a fault is to be; all of it may be left out.
+         * @description The settings of a fault; all are optional.
          * @example {
          *       "for": "20s"
          *     }
@@ -3426,7 +3425,7 @@ export interface components {
         FaultRequest: {
             /** @description How long `delay`, `reorder`, `lose` and `slow` hold a message. */
             by?: string | null;
-            /** @description How long it lasts: 30s unless told, 60m at most. */
+            /** @description How long it lasts: 30s by default, 60m at most. */
             for?: string | null;
             /**
              * Format: double
@@ -3446,7 +3445,7 @@ export interface components {
             on: boolean;
             /**
              * Format: int64
-             * @description Seconds until it begins, where a world file has it still to come.
+             * @description Seconds until it begins, if a world file schedules it for later.
              */
             secondsAhead?: number | null;
             /**
@@ -3464,7 +3463,7 @@ export interface components {
         Faults: {
             /** @description It was started with `--faults`. */
             enabled: boolean;
-            /** @description One for each kind; none where they are not enabled. */
+            /** @description One for each kind; empty if faults are not enabled. */
             items: components["schemas"]["FaultState"][];
         };
         /**
@@ -3476,7 +3475,7 @@ export interface components {
         FirstCompanion: {
             /** @description Slug of the character that it is a copy of. */
             character: string;
-            /** @description What it is called, in one line of at most 60 characters; left out: as the character. */
+            /** @description What it is called, in one line of at most 60 characters. Defaults to the character's name. */
             name?: string | null;
         };
         /** @description A line that you said or heard. */
@@ -3485,7 +3484,7 @@ export interface components {
             at: string;
             /**
              * Format: uuid
-             * @description With whom a chat is; null for a room.
+             * @description The character of a chat; null for a room.
              */
             characterId: string | null;
             content: string;
@@ -3506,18 +3505,18 @@ export interface components {
              * @description Id of the session or room.
              */
             talkId: string;
-            /** @description Of the talk. */
+            /** @description The talk's title. */
             title: string | null;
         };
         /** @description A character to talk with. */
         GalleryCharacter: {
-            /** @description Sayings of theirs. */
+            /** @description Their catchphrases. */
             catchphrases: string[];
-            /** @description What they say first, to the caller; null where they wait. */
+            /** @description What they say first, to the caller; null if they wait to be spoken to. */
             greeting: string | null;
             /**
              * Format: uuid
-             * @description By which `/ws/{character_id}` finds them.
+             * @description The id to use with `/ws/{character_id}`.
              */
             id: string;
             /** @description What they like to talk about. */
@@ -3526,9 +3525,9 @@ export interface components {
             name: string;
             /** @description True for a character of the caller's own. */
             own: boolean;
-            /** @description Where their picture is; null where there is none. */
+            /** @description The URL of their picture; null if there is none. */
             picture: string | null;
-            /** @description Does as well. */
+            /** @description Can be used in place of the id. */
             slug: string;
             /**
              * @description How a language model writes for them: `roleplay` or `line`.
@@ -3545,11 +3544,11 @@ export interface components {
             /** @description Slug of the world. */
             world: string;
         };
-        /** @description A part of the characters. */
+        /** @description One page of characters. */
         GalleryList: {
             /** @description In the order of the cast. */
             items: components["schemas"]["GalleryCharacter"][];
-            /** @description `after` of the next part; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
         /**
@@ -3561,15 +3560,15 @@ export interface components {
         Generate: {
             /**
              * Format: double
-             * @description Share of the people that it reaches: always the same ones.
+             * @description The percentage of people that it reaches: always the same ones.
              */
             percent?: number | null;
             /**
              * Format: int64
-             * @description At most so many people, in the order of their ids.
+             * @description Maximum number of people, taken in the order of their ids.
              */
             users?: number | null;
-            /** @description Slug of the world; the first with companions where it is left out. */
+            /** @description Slug of the world. Defaults to the first world with companions. */
             world?: string | null;
         };
         /** @description A run that has begun. */
@@ -3581,7 +3580,7 @@ export interface components {
             accounts: number;
             /**
              * Format: double
-             * @description Share of them that it reaches.
+             * @description The percentage of them that it reaches.
              */
             percent: number;
             /**
@@ -3592,7 +3591,7 @@ export interface components {
             /** @description Slug of the world. */
             world: string;
         };
-        /** @description A signing in that lasts. */
+        /** @description An active sign-in. */
         Grant: {
             /**
              * Format: date-time
@@ -3600,13 +3599,13 @@ export interface components {
              */
             createdAt: string;
             /**
-             * @description With what they signed in, as far as it said so.
+             * @description The browser or program that they signed in with, if it identified itself.
              * @example Firefox on Linux
              */
             device: string | null;
             /**
              * Format: date-time
-             * @description Until when it lasts.
+             * @description When it expires.
              */
             expiresAt: string;
             /**
@@ -3657,11 +3656,11 @@ export interface components {
             /** @description A piece of its text around what was found. */
             snippet: components["schemas"]["Snippet"];
         };
-        /** @description The way of a message from the event that it answers. */
+        /** @description A message's timeline, from the event that it answers. */
         Hop: {
             /**
              * Format: date-time
-             * @description The message was committed by then: a role had it in hand. Null where nobody answered.
+             * @description When a role received the message, which was committed by then. Null if nobody answered.
              */
             committedAt: string | null;
             /**
@@ -3678,12 +3677,12 @@ export interface components {
             micros: components["schemas"]["HopMicros"];
             /**
              * Format: date-time
-             * @description When a role had it in hand.
+             * @description When a role received it.
              */
             receivedAt: string;
             /**
              * Format: date-time
-             * @description When the event came to be: the line before was said, or the conversation was opened.
+             * @description When the event was created: the line before was said, or the conversation was opened.
              */
             sentAt: string;
             /**
@@ -3696,8 +3695,7 @@ export interface components {
         HopMicros: {
             /**
              * Format: int64
-             * @description Until a role had this message in hand in its turn: commit, pace, outbox, bus; null where
-             *     nobody answered.
+             * @description Until a role received this message in turn: commit, pace, outbox, bus; null if nobody answered.
              */
             committed: number | null;
             /**
@@ -3717,12 +3715,12 @@ export interface components {
             spoke: number;
             /**
              * Format: int64
-             * @description From the event that it answers until a role had that in hand: commit, pace, outbox, bus.
+             * @description From the event that it answers until a role received that event: commit, pace, outbox, bus.
              */
             waited: number;
         };
         /**
-         * @description A character has come in.
+         * @description An imported character.
          * @example {
          *       "world": "friends",
          *       "slug": "marla-quince",
@@ -3734,11 +3732,11 @@ export interface components {
         Imported: {
             /** @description Display name. */
             name: string;
-            /** @description It took the place of an earlier one. */
+            /** @description True if it replaced an earlier character. */
             replaced: boolean;
-            /** @description By which the character is found there. */
+            /** @description The character's slug in that world. */
             slug: string;
-            /** @description What of the card is not used, and why. */
+            /** @description Which parts of the card are not used, and why. */
             warnings: string[];
             /** @description Slug of the world. */
             world: string;
@@ -3758,7 +3756,7 @@ export interface components {
          *     }
          */
         Inbox: {
-            /** @description Slug of the character whose inbox it is; null where several share it. */
+            /** @description Slug of the character whose inbox it is; null if several share it. */
             character: string | null;
             /**
              * Format: int64
@@ -3767,32 +3765,32 @@ export interface components {
             consumers: number;
             /**
              * Format: double
-             * @description Taken from it in the last second, as the roles tell.
+             * @description Taken from it in the last second, as reported by the roles.
              */
             deliveredPerSecond: number;
-            /** @description Whose inboxes the world has: `character`, `conversation`, `place` or `shared`. */
+            /** @description What has an inbox in this world: `character`, `conversation`, `place` or `shared`. */
             kind: string;
             /** @description Queue or topic. */
             name: string;
             /**
              * Format: double
-             * @description Sent to it in the last second, as the roles tell.
+             * @description Sent to it in the last second, as reported by the roles.
              */
             publishedPerSecond: number;
             /**
              * Format: int64
-             * @description Waiting to be handed out.
+             * @description Waiting to be delivered.
              */
             ready: number;
             /**
              * Format: int64
-             * @description Handed out and not settled yet, as the roles tell: up to a second old.
+             * @description Delivered but not yet acknowledged, as reported by the roles: up to a second old.
              */
             unacked: number;
             /** @description Slug of its world. */
             world: string;
         };
-        /** @description A message with all that is known of its way. */
+        /** @description A message with everything known about its delivery. */
         InspectedMessage: {
             /** @description All that was sent, those who overheard it last. */
             deliveries: components["schemas"]["BusDelivery"][];
@@ -3813,7 +3811,7 @@ export interface components {
             home: string | null;
             /** @description Their moves, oldest first. */
             items: components["schemas"]["Move"][];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
             /** @description Where they are, or where they go; null before the first run. */
             place: string | null;
@@ -3822,7 +3820,7 @@ export interface components {
         };
         /** @description Who knows something. */
         Knowledge: {
-            /** @description False where a limit was reached: name more words. */
+            /** @description False if a limit was reached: narrow the search with more words. */
             complete: boolean;
             /** @description The lines that have its words or are linked to one by gossip, oldest first. */
             lines: components["schemas"]["WitnessedLineShape"][];
@@ -3852,24 +3850,24 @@ export interface components {
             mean: number | null;
             /**
              * Format: int64
-             * @description Half of them were not slower, about.
+             * @description The median, approximately.
              */
             p50: number | null;
             /**
              * Format: int64
-             * @description 99 of 100 were not slower, about.
+             * @description The 99th percentile, approximately.
              */
             p99: number | null;
         };
-        /** @description How a character stands to another. */
+        /** @description A character's bond with another. */
         Liking: {
             /**
              * Format: int32
-             * @description Lines between them that were looked at.
+             * @description The number of lines between them that this is based on.
              */
             lines: number;
             name: string;
-            /** @description Null for who has left. */
+            /** @description Null for a character who has left. */
             slug: string | null;
             /**
              * Format: double
@@ -3878,15 +3876,15 @@ export interface components {
             warmth: number;
         };
         /**
-         * @description How a line is to change: give one of the two.
+         * @description A change to a line: give exactly one of the two fields.
          * @example {
          *       "content": "Is the sky clear tomorrow?"
          *     }
          */
         LineChange: {
-            /** @description These words in place of its own. */
+            /** @description The new text. */
             content?: string | null;
-            /** @description This one of its versions, from 0. */
+            /** @description The version to choose, counted from 0. */
             version?: number | null;
         };
         /** @description Lines of a session. */
@@ -3895,7 +3893,7 @@ export interface components {
             items: components["schemas"]["LineShape"][];
             /**
              * Format: int32
-             * @description `after` of the next part; null at the end.
+             * @description Pass it as `after` to get the next page; null on the last page.
              */
             nextAfter: number | null;
         };
@@ -3905,15 +3903,15 @@ export interface components {
             chosen?: number | null;
             /** @description The words. */
             content: string;
-            /** @description True where only its place is left. */
+            /** @description True if it was deleted, and only its position remains. */
             deleted?: boolean | null;
-            /** @description Another dialect than the character's own has spoken. */
+            /** @description True if a fallback dialect wrote it instead of the character's own. */
             fallback: boolean;
-            /** @description Where help is to be had, beside a line that speaks of killing or harming oneself. */
+            /** @description Where to get help; shown with a line that speaks of suicide or self-harm. */
             help?: string | null;
             /**
              * Format: uuid
-             * @description Its id; `?after=` goes on after it.
+             * @description Its id; pass it as `?after=` to continue after it.
              */
             id: string;
             /**
@@ -3923,7 +3921,7 @@ export interface components {
             order: number;
             /**
              * Format: int32
-             * @description How often it was changed; left out for a line as it was said.
+             * @description How often it was changed; omitted if it never was.
              */
             revision?: number | null;
             /**
@@ -3936,10 +3934,10 @@ export interface components {
              * @description When it was said.
              */
             timestamp: string;
-            /** @description Its versions, oldest first, where it was answered anew. */
+            /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Candidate: {
             /** @description The items. */
             items: {
@@ -3954,22 +3952,22 @@ export interface components {
                 /** @description Its name. */
                 name: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Character: {
             /** @description The items. */
             items: {
                 /** @description Who they are, for visitors. */
                 about: string | null;
-                /** @description Sayings of theirs. */
+                /** @description Their catchphrases. */
                 catchphrases: string[];
                 /** @description The text generator that speaks for them. */
                 dialect: string;
                 /**
                  * Format: uuid
-                 * @description By which `/me/sessions` finds them; null in a world without chats.
+                 * @description The id to use with `/me/sessions`; null in a world without chats.
                  */
                 id: string | null;
                 /** @description What they like to talk about. */
@@ -3982,7 +3980,7 @@ export interface components {
                 persona: string | null;
                 /** @description There is a picture of them, at `/api/worlds/{world}/characters/{slug}/picture`. */
                 picture: boolean;
-                /** @description A living role acts for them. */
+                /** @description True if a running role acts for them. */
                 present: boolean;
                 /** @description For URLs. */
                 slug: string;
@@ -3991,10 +3989,10 @@ export interface components {
                     [key: string]: number;
                 };
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_CharacterMood: {
             /** @description The items. */
             items: {
@@ -4008,10 +4006,10 @@ export interface components {
                 /** @description Its name. */
                 name: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Conversation: {
             /** @description The items. */
             items: {
@@ -4027,7 +4025,7 @@ export interface components {
                 endedAt: string | null;
                 /**
                  * Format: int32
-                 * @description Exchanges so far; a side thread goes on from its parent's count.
+                 * @description Exchanges so far; a side thread continues its parent's count.
                  */
                 exchanges: number;
                 /**
@@ -4035,7 +4033,7 @@ export interface components {
                  * @description Its id.
                  */
                 id: string;
-                /** @description What sort it is. */
+                /** @description Its kind. */
                 kind: components["schemas"]["ConversationKind"];
                 /**
                  * Format: uuid
@@ -4051,10 +4049,10 @@ export interface components {
                 /** @description The world's slug. */
                 world: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_DeadLetter: {
             /** @description The items. */
             items: {
@@ -4063,11 +4061,11 @@ export interface components {
                  * @description When.
                  */
                 at: string;
-                /** @description The body as text, shortened; empty where it may hold what somebody said to a character. */
+                /** @description The body as text, shortened; empty if it may hold what somebody said to a character. */
                 body: string;
                 /**
-                 * @description CloudEvents attributes, or the headers of something foreign; of what somebody may have said to a
-                 *     character only its type.
+                 * @description CloudEvents attributes, or the headers of a foreign message. Only the type is shown if it may be something that
+                 *     a person said to a character.
                  */
                 headers: components["schemas"]["Header"][];
                 /** @description Names it for `replay` and `drop`. */
@@ -4076,13 +4074,13 @@ export interface components {
                 inbox: string;
                 /** @description Why it was put aside. */
                 reason: string;
-                /** @description Slug of the world among whose dead letters it is. */
+                /** @description Slug of its world. */
                 world: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Hit: {
             /** @description The items. */
             items: {
@@ -4093,14 +4091,14 @@ export interface components {
                 /** @description A piece of its text around what was found. */
                 snippet: components["schemas"]["Snippet"];
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Inbox: {
             /** @description The items. */
             items: {
-                /** @description Slug of the character whose inbox it is; null where several share it. */
+                /** @description Slug of the character whose inbox it is; null if several share it. */
                 character: string | null;
                 /**
                  * Format: int64
@@ -4109,35 +4107,35 @@ export interface components {
                 consumers: number;
                 /**
                  * Format: double
-                 * @description Taken from it in the last second, as the roles tell.
+                 * @description Taken from it in the last second, as reported by the roles.
                  */
                 deliveredPerSecond: number;
-                /** @description Whose inboxes the world has: `character`, `conversation`, `place` or `shared`. */
+                /** @description What has an inbox in this world: `character`, `conversation`, `place` or `shared`. */
                 kind: string;
                 /** @description Queue or topic. */
                 name: string;
                 /**
                  * Format: double
-                 * @description Sent to it in the last second, as the roles tell.
+                 * @description Sent to it in the last second, as reported by the roles.
                  */
                 publishedPerSecond: number;
                 /**
                  * Format: int64
-                 * @description Waiting to be handed out.
+                 * @description Waiting to be delivered.
                  */
                 ready: number;
                 /**
                  * Format: int64
-                 * @description Handed out and not settled yet, as the roles tell: up to a second old.
+                 * @description Delivered but not yet acknowledged, as reported by the roles: up to a second old.
                  */
                 unacked: number;
                 /** @description Slug of its world. */
                 world: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Message: {
             /** @description The items. */
             items: {
@@ -4153,7 +4151,7 @@ export interface components {
                  * @description When it was said.
                  */
                 createdAt: string;
-                /** @description Another dialect than the one asked for has spoken. */
+                /** @description True if a fallback dialect wrote it instead of the requested one. */
                 fallback: boolean;
                 /** @description Who said it (display name). */
                 from: string;
@@ -4188,10 +4186,10 @@ export interface components {
                 /** @description To whom (display names). */
                 to: string[];
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Move: {
             /** @description The items. */
             items: {
@@ -4211,7 +4209,7 @@ export interface components {
                 by: string;
                 /** @description Who goes (display names). Nobody at the start of a group. */
                 characters: string[];
-                /** @description What came of it. */
+                /** @description The outcome. */
                 consequence: string;
                 /** @description From where (display name); null at the start of a group. */
                 from: string | null;
@@ -4219,7 +4217,7 @@ export interface components {
                 fromSlug: string | null;
                 /**
                  * Format: uuid
-                 * @description Which of the groups of the run.
+                 * @description Its group within the run.
                  */
                 group: string;
                 /**
@@ -4249,10 +4247,10 @@ export interface components {
                 /** @description The world's slug. */
                 world: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Notification: {
             /** @description The items. */
             items: {
@@ -4286,10 +4284,10 @@ export interface components {
                 /** @description The sentence. */
                 text: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_PlaceState: {
             /** @description The items. */
             items: {
@@ -4315,7 +4313,7 @@ export interface components {
                 slug: string;
                 /** @description Those of them who are still on their way. */
                 travelling: string[];
-                /** @description True while a living process receives who arrives. */
+                /** @description True while a running process handles arrivals. */
                 up: boolean;
                 /**
                  * Format: int64
@@ -4323,10 +4321,10 @@ export interface components {
                  */
                 waiting: number | null;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Post: {
             /** @description The items. */
             items: {
@@ -4353,7 +4351,7 @@ export interface components {
                 kind: string;
                 /**
                  * Format: int32
-                 * @description How many like it. Of a repost, this and what follows is the original's.
+                 * @description How many like it. For a repost, this count and the next two are the original's.
                  */
                 likes: number;
                 /**
@@ -4374,23 +4372,23 @@ export interface components {
                 /** @description The words. */
                 text: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Role: {
             /** @description The items. */
             items: {
-                /** @description The machine's name; empty for who may not operate the server. */
+                /** @description The machine's name; empty unless the caller is an operator. */
                 host: string;
                 /**
                  * Format: uuid
-                 * @description Its place: stays when its supervisor starts it again.
+                 * @description Stays the same when its supervisor restarts it.
                  */
                 id: string;
                 /**
                  * Format: date-time
-                 * @description When it last told of itself; null: never yet.
+                 * @description When it last reported; null if it never has.
                  */
                 lastSeen: string | null;
                 /**
@@ -4400,7 +4398,7 @@ export interface components {
                 names: string[];
                 /**
                  * Format: int32
-                 * @description Its process, while there was one; null for who may not operate the server.
+                 * @description Its process id, if it has one; null unless the caller is an operator.
                  */
                 pid: number | null;
                 /** @description `gateway`, `character`, `relay`, `jobs`, or `all` in one process. */
@@ -4410,19 +4408,19 @@ export interface components {
                  * @description When its process began.
                  */
                 startedAt: string;
-                /** @description How it is. */
+                /** @description Its state. */
                 status: components["schemas"]["RoleStatus"];
-                /** @description A supervisor is there that can stop and start it. */
+                /** @description True if a supervisor can stop and start it. */
                 supervised: boolean;
-                /** @description What is wanted of it: `running` or `stopped`. */
+                /** @description Its desired state: `running` or `stopped`. */
                 wanted: string;
                 /** @description Slugs of the worlds that it serves. */
                 worlds: string[];
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Runaway: {
             /** @description The items. */
             items: {
@@ -4458,10 +4456,10 @@ export interface components {
                  */
                 ranAt: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Talk: {
             /** @description The items. */
             items: {
@@ -4498,31 +4496,30 @@ export interface components {
                 /** @description Slug of the world. */
                 world: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_Trend: {
             /** @description The items. */
             items: {
                 /**
                  * Format: int32
-                 * @description In how many posts it is now, three of each author counted at most.
+                 * @description The number of recent posts that contain it, counting at most three per author.
                  */
                 posts: number;
                 /**
                  * Format: double
-                 * @description By how much that is more than usual: how many more than expected, over the root of one more than
-                 *     expected.
+                 * @description How unusual that is: (posts - expected) / sqrt(expected + 1).
                  */
                 score: number;
                 /** @description The word: lower case, without accents. */
                 word: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A part of a list. */
+        /** @description One page of a list. */
         List_World: {
             /** @description The items. */
             items: {
@@ -4532,7 +4529,7 @@ export interface components {
                 access: string;
                 /** @description `GET` paths that start a conversation. */
                 aliases: string[];
-                /** @description Slugs of the cast, as far as the caller may find them. */
+                /** @description Slugs of the characters that the caller may see. */
                 characters: string[];
                 /** @description The first lines of a talk need no account: see `POST /guests`. */
                 guests: boolean;
@@ -4541,8 +4538,8 @@ export interface components {
                 /** @description Names of the mechanics that are switched on. */
                 mechanics: string[];
                 /**
-                 * @description The language models that characters speak through (`gemini:gemini-3.5-flash-lite`); null where
-                 *     everybody speaks scripted lines.
+                 * @description The language models that characters speak through (`gemini:gemini-3.5-flash-lite`); null if everybody speaks
+                 *     scripted lines.
                  */
                 model: string | null;
                 /** @description Its slug. */
@@ -4558,10 +4555,10 @@ export interface components {
                 /** @description How the page draws it. */
                 stage: components["schemas"]["Stage"];
                 talk: components["schemas"]["TalkKind"] | null;
-                /** @description Its name for people. */
+                /** @description Its display name. */
                 title: string;
             }[];
-            /** @description Gives the next part as `cursor`; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
         /**
@@ -4573,24 +4570,24 @@ export interface components {
          *     }
          */
         Login: {
-            /** @description `password` (also where it is left out) or `refresh_token`. */
+            /** @description `password` (the default) or `refresh_token`. */
             grant_type?: string | null;
-            /** @description What only they know. */
+            /** @description Their password. */
             password?: string;
             /** @description With `grant_type=refresh_token`: the refresh token. */
             refresh_token?: string | null;
-            /** @description By what they sign in. */
+            /** @description The name that they sign in with. */
             username?: string;
         };
         /** @description A part of a text, in UTF-16 code units (what JavaScript's `slice` counts). */
         Mark: {
-            /** @description Before what it ends. */
+            /** @description Where it ends (exclusive). */
             end: number;
             /** @description Where it begins. */
             start: number;
         };
         /**
-         * @description What is to be remembered.
+         * @description What the character should remember.
          * @example {
          *       "text": "I keep bees, and live by the harbour."
          *     }
@@ -4608,16 +4605,16 @@ export interface components {
             character_id: string;
             /**
              * Format: date-time
-             * @description What was said until then is not remembered; null where all is.
+             * @description Nothing said before this time is remembered; null if nothing was forgotten.
              */
             forgotten_until: string | null;
-            /** @description False where characters of this world remember nobody beyond one talk. */
+            /** @description False if this world's characters remember nothing beyond one talk. */
             lasting: boolean;
             /** @description What the person wrote, and a model's summary of what was said since. */
             text: string;
             /**
-             * @description Lines of the person's that the character keeps in mind word for word. Any other line since
-             *     `forgotten_until` may come to its mind where it fits.
+             * @description The person's lines that the character remembers word for word. It may also recall any other line since
+             *     `forgotten_until` when that is relevant.
              */
             told: string[];
             /** @description Slug of the world. */
@@ -4657,7 +4654,7 @@ export interface components {
              * @description When it was said.
              */
             createdAt: string;
-            /** @description Another dialect than the one asked for has spoken. */
+            /** @description True if a fallback dialect wrote it instead of the requested one. */
             fallback: boolean;
             /** @description Who said it (display name). */
             from: string;
@@ -4693,7 +4690,7 @@ export interface components {
             to: string[];
         };
         /**
-         * @description Said to the others, a comment from outside, or what happened at a place.
+         * @description Said to the others (`line`), a comment from outside (`aside`), or an event at a place (`scene`).
          * @enum {string}
          */
         MessageKind: "line" | "aside" | "scene";
@@ -4709,7 +4706,7 @@ export interface components {
              * @description When.
              */
             at: string;
-            /** @description How. */
+            /** @description The mood. */
             mood: components["schemas"]["Mood"];
         };
         /** @description How companions feel. */
@@ -4735,7 +4732,7 @@ export interface components {
             neutral: number;
             /**
              * Format: int32
-             * @description Most of them who can be in the team; 0 where the world has none.
+             * @description The maximum size of the team; 0 if the world has no teams.
              */
             teamPlaces: number;
             /**
@@ -4744,7 +4741,7 @@ export interface components {
              */
             unhappy: number;
         };
-        /** @description A move: some go from one place to another in one message. Also the data of `characters.moved`. */
+        /** @description A move: one message that takes characters from one place to another. Also the data of `characters.moved`. */
         Move: {
             /**
              * Format: date-time
@@ -4762,7 +4759,7 @@ export interface components {
             by: string;
             /** @description Who goes (display names). Nobody at the start of a group. */
             characters: string[];
-            /** @description What came of it. */
+            /** @description The outcome. */
             consequence: string;
             /** @description From where (display name); null at the start of a group. */
             from: string | null;
@@ -4770,7 +4767,7 @@ export interface components {
             fromSlug: string | null;
             /**
              * Format: uuid
-             * @description Which of the groups of the run.
+             * @description Its group within the run.
              */
             group: string;
             /**
@@ -4801,7 +4798,7 @@ export interface components {
             world: string;
         };
         /**
-         * @description Who is to go where.
+         * @description The characters to send, and their destination.
          * @example {
          *       "characters": [
          *         "ross"
@@ -4816,20 +4813,20 @@ export interface components {
             to?: string;
         };
         /**
-         * @description The password that is in force, and the next one.
+         * @description The current password and the new one.
          * @example {
          *       "password": "two wet umbrellas",
          *       "new": "three dry umbrellas"
          *     }
          */
         NewPassword: {
-            /** @description The next one: 8 to 256 characters, and none that everybody tries first. */
+            /** @description The new password: 8 to 256 characters, and not a common one. */
             new?: string;
-            /** @description The one that is in force. */
+            /** @description The current password. */
             password?: string;
         };
         /**
-         * @description With whom a talk is to be.
+         * @description The character to talk with.
          * @example {
          *       "character": "ines-okafor"
          *     }
@@ -4837,10 +4834,10 @@ export interface components {
         NewSession: {
             /** @description Id or slug of the character. */
             character: string;
-            /** @description Slug of the world, where several have a character of this slug. */
+            /** @description Slug of the world, if several have a character with this slug. */
             world?: string | null;
         };
-        /** @description A sentence for somebody. */
+        /** @description A notification. */
         Notification: {
             /**
              * Format: int32
@@ -4884,7 +4881,7 @@ export interface components {
          *     }
          */
         OwnPassword: {
-            /** @description What only they know. */
+            /** @description Their password. */
             password?: string;
         };
         /**
@@ -4895,9 +4892,9 @@ export interface components {
          *     }
          */
         PageSignIn: {
-            /** @description What only they know. */
+            /** @description Their password. */
             password?: string;
-            /** @description By what they sign in. */
+            /** @description The name that they sign in with. */
             username?: string;
         };
         /** @description What one model was asked for one person on one day. */
@@ -4909,7 +4906,7 @@ export interface components {
             account: string;
             /**
              * Format: int64
-             * @description Requests made, those for summaries among them.
+             * @description Requests made, including those for summaries.
              */
             calls: number;
             /**
@@ -4919,7 +4916,7 @@ export interface components {
             cost: number;
             /**
              * Format: date
-             * @description Day of UTC.
+             * @description The day, in UTC.
              * @example 2026-01-31
              */
             day: string;
@@ -4935,28 +4932,28 @@ export interface components {
              * @description Tokens written.
              */
             tokensOut: number;
-            /** @description By what they sign in. */
+            /** @description The name they sign in with. */
             username: string;
         };
-        /** @description All that is kept of a person. */
+        /** @description Everything that is stored about a person. */
         PersonExport: {
             /** @description Their account. */
             account: components["schemas"]["Account"];
-            /** @description The characters that they made, in whatever world. */
+            /** @description The characters that they made, in all worlds. */
             characters: components["schemas"]["ExportedCharacter"][];
             /** @description Which characters may write to them first. */
             checkIns: components["schemas"]["CheckInShape"][];
-            /** @description Their companions, in whatever world. */
+            /** @description Their companions, in all worlds. */
             companions: components["schemas"]["ExportedCompanion"][];
             /** @description What their companions said among themselves, the newest first in each world. */
             conversations: components["schemas"]["Talk"][];
-            /** @description How their companions stand to each other. */
+            /** @description The friendships between their companions. */
             friendships: components["schemas"]["ExportedFriendship"][];
             /** @description The worlds in which they have companions. */
             households: components["schemas"]["ExportedHousehold"][];
             /** @description What characters remember of them beside the lines of their talks. */
             memories: components["schemas"]["MemoryShape"][];
-            /** @description Sentences for them, the newest first. */
+            /** @description Their notifications, the newest first. */
             notifications: components["schemas"]["Notification"][];
             /** @description Coins given and taken, the newest first. */
             payments: components["schemas"]["Coins"][];
@@ -4966,11 +4963,11 @@ export interface components {
             rooms: components["schemas"]["ExportedRoom"][];
             /** @description Companions that ran away. */
             runaways: components["schemas"]["ExportedRunaway"][];
-            /** @description Their talks with characters, the latest begun first. */
+            /** @description Their talks with characters, newest first. */
             sessions: components["schemas"]["ExportedSession"][];
-            /** @description What keeps them signed in. */
+            /** @description Their active sign-ins. */
             signIns: components["schemas"]["Grant"][];
-            /** @description What language models were asked for on their behalf. */
+            /** @description Language model usage on their behalf. */
             usage: components["schemas"]["PersonDayUsage"][];
         };
         /** @description The usage of the last days, and what one person may spend in a day. */
@@ -5012,7 +5009,7 @@ export interface components {
             slug: string;
             /** @description Those of them who are still on their way. */
             travelling: string[];
-            /** @description True while a living process receives who arrives. */
+            /** @description True while a running process handles arrivals. */
             up: boolean;
             /**
              * Format: int64
@@ -5060,7 +5057,7 @@ export interface components {
             kind: string;
             /**
              * Format: int32
-             * @description How many like it. Of a repost, this and what follows is the original's.
+             * @description How many like it. For a repost, this count and the next two are the original's.
              */
             likes: number;
             /**
@@ -5094,7 +5091,7 @@ export interface components {
         Problem: {
             /** @description Stable name of the problem, for programs. */
             code: string;
-            /** @description What is wrong here and how to mend it, for people. */
+            /** @description What is wrong and how to fix it, for people. */
             detail: string;
             /**
              * Format: int32
@@ -5107,7 +5104,7 @@ export interface components {
             type: string;
         };
         /**
-         * @description How somebody stands among the others.
+         * @description A bot's posts and followers.
          * @example {
          *       "name": "abc123",
          *       "posts": 12,
@@ -5142,7 +5139,7 @@ export interface components {
             name: string;
             /**
              * Format: int32
-             * @description How much is on their feed: posts, replies and reposts.
+             * @description The number of items on their feed: posts, replies and reposts.
              */
             posts: number;
         };
@@ -5152,7 +5149,7 @@ export interface components {
             slug: string;
         };
         /**
-         * @description Whether everything that is needed is there.
+         * @description Whether all dependencies are available.
          * @example {
          *       "status": "ready",
          *       "role": "gateway",
@@ -5186,7 +5183,7 @@ export interface components {
              * @description Which companion.
              */
             creatureId: string;
-            /** @description How hard it is now, where it did not. */
+            /** @description The new difficulty, if it did not come back. */
             difficulty: string;
             /** @description What happened, in a sentence. */
             message: string;
@@ -5205,11 +5202,11 @@ export interface components {
          *     }
          */
         Refresh: {
-            /** @description As `POST /login` or the last refresh gave it. */
+            /** @description As returned by `POST /login` or the last refresh. */
             refresh_token?: string;
         };
         /**
-         * @description A wish for an account.
+         * @description A request for a new account.
          * @example {
          *       "username": "marla",
          *       "name": "Marla Quince",
@@ -5217,19 +5214,16 @@ export interface components {
          *     }
          */
         Register: {
-            /** @description The code of an invitation, where the server asks for one. */
+            /** @description An invitation code, if the server requires one. */
             invitation?: string;
             /**
-             * @description What characters call them: 1 to 100 characters in one line, none of them hidden. Where it is left out they
-             *     are called by no name, and `name` of their account is the username.
+             * @description What characters call them: 1 to 100 characters in one line, none of them hidden. If omitted, characters use no
+             *     name, and the account's `name` is the username.
              */
             name?: string;
-            /**
-             * @description 8 to 256 characters, and none that everybody tries first; such a one passes where the server can only be reached
-             *     from its own machine.
-             */
+            /** @description 8 to 256 characters. Common passwords are refused, unless the server can only be reached from its own machine. */
             password?: string;
-            /** @description 3 to 64 letters, digits and `. _ - @ +`; no two people have the same, in whatever case. */
+            /** @description 3 to 64 letters, digits and `. _ - @ +`; unique, ignoring case. */
             username?: string;
         };
         /**
@@ -5238,7 +5232,7 @@ export interface components {
          *     }
          */
         Renaming: {
-            /** @description What it is called from now on, at most 80 characters. */
+            /** @description The new title, at most 80 characters. */
             title: string;
         };
         /**
@@ -5262,16 +5256,16 @@ export interface components {
          *     }
          */
         Role: {
-            /** @description The machine's name; empty for who may not operate the server. */
+            /** @description The machine's name; empty unless the caller is an operator. */
             host: string;
             /**
              * Format: uuid
-             * @description Its place: stays when its supervisor starts it again.
+             * @description Stays the same when its supervisor restarts it.
              */
             id: string;
             /**
              * Format: date-time
-             * @description When it last told of itself; null: never yet.
+             * @description When it last reported; null if it never has.
              */
             lastSeen: string | null;
             /**
@@ -5281,7 +5275,7 @@ export interface components {
             names: string[];
             /**
              * Format: int32
-             * @description Its process, while there was one; null for who may not operate the server.
+             * @description Its process id, if it has one; null unless the caller is an operator.
              */
             pid: number | null;
             /** @description `gateway`, `character`, `relay`, `jobs`, or `all` in one process. */
@@ -5291,17 +5285,18 @@ export interface components {
              * @description When its process began.
              */
             startedAt: string;
-            /** @description How it is. */
+            /** @description Its state. */
             status: components["schemas"]["RoleStatus"];
-            /** @description A supervisor is there that can stop and start it. */
+            /** @description True if a supervisor can stop and start it. */
             supervised: boolean;
-            /** @description What is wanted of it: `running` or `stopped`. */
+            /** @description Its desired state: `running` or `stopped`. */
             wanted: string;
             /** @description Slugs of the worlds that it serves. */
             worlds: string[];
         };
         /**
-         * @description How a role is: it told of itself a moment ago, is silent, is silent for good, was stopped.
+         * @description The state of a role: it reported a moment ago (`up`), is silent (`late`), has been silent for long (`gone`), or was
+         *     stopped.
          * @enum {string}
          */
         RoleStatus: "up" | "late" | "gone" | "stopped";
@@ -5326,9 +5321,9 @@ export interface components {
             chosen?: number | null;
             /** @description The words. */
             content: string;
-            /** @description True where only its place is left. */
+            /** @description True if it was deleted, and only its position remains. */
             deleted?: boolean | null;
-            /** @description Another dialect than the character's own has spoken. */
+            /** @description True if a fallback dialect wrote it instead of the character's own. */
             fallback?: boolean;
             /** @description Who said it. */
             from: string;
@@ -5346,17 +5341,17 @@ export interface components {
             order: number;
             /**
              * Format: uuid
-             * @description Of gossip, in its list: the line of yours that it goes back to.
+             * @description In the list of gossip: the line of yours that it goes back to.
              */
             origin?: string | null;
             /**
              * Format: uuid
-             * @description Of gossip: the line that it passes on.
+             * @description For gossip: the line that it passes on.
              */
             passes_on?: string | null;
             /**
              * Format: int32
-             * @description How often it was changed; left out for a line as it was said.
+             * @description How often it was changed; omitted if it never was.
              */
             revision?: number | null;
             /** @description `user` or `ai`. */
@@ -5373,14 +5368,14 @@ export interface components {
             timestamp: string;
             /** @description Who is addressed. */
             to: string[];
-            /** @description Its versions, oldest first, where it was answered anew. */
+            /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
             /** @description Only they heard it. */
             whisper: boolean;
         };
         /** @description Somebody's rooms. */
         RoomList: {
-            /** @description Where something was said last comes first. */
+            /** @description Most recently active first. */
             items: components["schemas"]["RoomShape"][];
         };
         /** @description A person or a character with a seat. */
@@ -5389,7 +5384,7 @@ export interface components {
             character: string | null;
             /**
              * Format: uuid
-             * @description Id of the companion, where it is its owner's own copy of the character.
+             * @description Id of the companion, if it is its owner's own copy of the character.
              */
             companion: string | null;
             /** @description Nobody else in the room has it. */
@@ -5405,7 +5400,7 @@ export interface components {
             seat: number;
         };
         /**
-         * @description One more for a room.
+         * @description A character to add to a room.
          * @example {
          *       "character": "wren-delacroix"
          *     }
@@ -5425,7 +5420,7 @@ export interface components {
             present: boolean;
         };
         /**
-         * @description With whom a room is to be: `characters`, or a `conversation` or a `place` to join in at.
+         * @description Who the room is with: `characters`, or those in a `conversation` or at a `place`.
          * @example {
          *       "characters": [
          *         "ines-okafor",
@@ -5444,9 +5439,9 @@ export interface components {
             conversation?: string | null;
             /** @description Join those who are at the place of this slug. */
             place?: string | null;
-            /** @description For lists; left out: the names of the characters. */
+            /** @description The title shown in lists. Defaults to the names of the characters. */
             title?: string | null;
-            /** @description Slug of the world, where several could be meant. */
+            /** @description Slug of the world, if several could be meant. */
             world?: string | null;
         };
         /** @description A room. */
@@ -5463,21 +5458,21 @@ export interface components {
              * @description Its id.
              */
             id: string;
-            /** @description The code of a new invitation. It is told this once. */
+            /** @description The code of a new invitation. It is shown only this once. */
             invite?: string;
             /** @description You made it. */
             is_owner: boolean;
             /** @description Its owner joined in where characters talked, so what people say there may be passed on. */
             joined_in: boolean;
-            /** @description What you heard last; only in the list, of its first 50. */
+            /** @description What you heard last; only for the first 50 rooms of the list. */
             last?: components["schemas"]["LastWords"];
-            /** @description The path at which the page takes that invitation. */
+            /** @description The path of the page that accepts that invitation. */
             link?: string;
             /** @description Everybody who has a seat. */
             members: components["schemas"]["RoomMemberShape"][];
             /** @description Name of the place at which its owner joined in. */
             place: string | null;
-            /** @description For lists. */
+            /** @description The title shown in lists. */
             title: string;
             /**
              * Format: date-time
@@ -5494,11 +5489,11 @@ export interface components {
         };
         /** @description A world's names on the bus. */
         Routing: {
-            /** @description The inbox of what characters answer to people who talk with them; null where nobody can. */
+            /** @description The inbox for characters' answers to people; null in a world without chats. */
             answers: string | null;
             /** @description The exchange. */
             exchange: components["schemas"]["Exchange"];
-            /** @description Whose inboxes: `character`, `conversation`, `place` or `shared`. */
+            /** @description What has an inbox: `character`, `conversation`, `place` or `shared`. */
             inbox: string;
             /** @description Template of the routing key. */
             key: string;
@@ -5566,22 +5561,22 @@ export interface components {
             content: string;
             /**
              * Format: uuid
-             * @description An id of your own. With the same one the line is said once, however often it is sent.
+             * @description An id of your own. A line that is sent again with the same id is stored only once.
              */
             id?: string | null;
             /** @description True: server-sent events, as with `Accept: text/event-stream`. */
             stream?: boolean | null;
         };
-        /** @description A part of a person's sessions. */
+        /** @description One page of a person's sessions. */
         SessionList: {
-            /** @description The latest begun first. */
+            /** @description Newest first. */
             items: components["schemas"]["SessionShape"][];
-            /** @description Gives the next part; null at the end. */
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
         /** @description A talk with a character. */
         SessionShape: {
-            /** @description Name of the character; null when they are gone, or not for the person any more. */
+            /** @description Name of the character; null if they were deleted, or the person may no longer see them. */
             character: string | null;
             /**
              * Format: uuid
@@ -5597,11 +5592,11 @@ export interface components {
              * @description When it was closed; null while it is active.
              */
             ended_at: string | null;
-            /** @description The character's first words, which stand before line 1; only where the talk is begun. */
+            /** @description The character's first words, which come before line 1; only in the response that begins the talk. */
             greeting?: string | null;
             /**
              * Format: uuid
-             * @description Its id; `?session=` takes it up again.
+             * @description Its id; pass it as `?session=` to resume it.
              */
             id: string;
             /** @description What was said last; only in lists. */
@@ -5644,7 +5639,7 @@ export interface components {
              */
             spent: number;
         };
-        /** @description What there is to see. Both are null where something is going on, or nothing can. */
+        /** @description What there is to see. Both are null if something is already going on, or nothing can begin. */
         Sight: {
             /**
              * Format: uuid
@@ -5653,13 +5648,13 @@ export interface components {
             began: string | null;
             /**
              * Format: uuid
-             * @description The last good one, where none begins.
+             * @description The last good conversation, if none begins.
              */
             replay: string | null;
         };
-        /** @description A signing in that lasts, among the others of its person. */
+        /** @description One of a person's sign-ins. */
         SignIn: components["schemas"]["Grant"] & {
-            /** @description True for the one by which they ask. */
+            /** @description True for the sign-in that made this request. */
             current: boolean;
         };
         /** @description Where somebody is signed in. */
@@ -5675,7 +5670,7 @@ export interface components {
         /** @description Whether somebody is signed in on this page. */
         SignedIn: {
             account?: components["schemas"]["Account"] | null;
-            /** @description To be sent as `x-parlor-csrf` with whatever changes something; null for nobody. */
+            /** @description To be sent as `x-parlor-csrf` with every request that changes something; null for nobody. */
             csrf?: string | null;
             /** @description Who may sign up. */
             signUp: components["schemas"]["SignUp"];
@@ -5709,7 +5704,7 @@ export interface components {
          */
         Stage: "table" | "map" | "nest" | "street" | "wall";
         /**
-         * @description A wish for a conversation; what is left out is drawn by the world's dice.
+         * @description A request for a conversation; omitted fields are drawn by the world's dice.
          * @example {
          *       "from": "ross",
          *       "to": "rachel",
@@ -5769,26 +5764,26 @@ export interface components {
         Stats: {
             /**
              * Format: int32
-             * @description Conversations that go on.
+             * @description Active conversations.
              */
             conversationsActive: number;
-            /** @description There are more than these: counting stops at 100,000. */
+            /** @description True if there are more than these: counting stops at 100,000. */
             conversationsAtLeast: boolean;
             /**
              * Format: int32
-             * @description Conversations that are over.
+             * @description Closed conversations.
              */
             conversationsClosed: number;
             /** @description Live-event readers of this gateway. */
             liveViewers: number;
             /**
              * Format: int64
-             * @description Messages that are gone with the process that had them in hand.
+             * @description Messages that were lost with the process that was handling them.
              */
             messagesLost: number;
             /**
              * Format: double
-             * @description Messages stored in the last second, as the roles tell.
+             * @description Messages stored in the last second, as reported by the roles.
              */
             messagesPerSecond: number;
             /**
@@ -5803,7 +5798,7 @@ export interface components {
             messagesPerSecondOver60s: number;
             /**
              * Format: int64
-             * @description Envelopes that are still to be sent, or on their way where the bus keeps nothing.
+             * @description Envelopes that are still to be sent, or in transit on a bus that stores nothing.
              */
             outboxDepth: number;
         };
@@ -5928,7 +5923,7 @@ export interface components {
         };
         /** @description Lines of your talks. */
         TalkSearchResult: {
-            /** @description False where there may be more: ask with more words. */
+            /** @description False if there may be more: narrow the search with more words. */
             complete: boolean;
             /** @description Newest first. */
             lines: components["schemas"]["FoundTalkLine"][];
@@ -5942,7 +5937,7 @@ export interface components {
          *     }
          */
         Team: {
-            /** @description Ids of companions, for each place one: all who are to be in the team. */
+            /** @description Ids of all the companions for the team, one per place. */
             members: string[];
         };
         /**
@@ -5959,10 +5954,10 @@ export interface components {
             access_token: string;
             /**
              * Format: int64
-             * @description Seconds until the access token is worth nothing.
+             * @description Seconds until the access token expires.
              */
             expires_in: number;
-            /** @description For `POST /refresh`, once: it gives the next one. */
+            /** @description Can be used once, with `POST /refresh`, which returns the next one. */
             refresh_token: string;
             /** @description `bearer` */
             token_type: string;
@@ -5978,19 +5973,18 @@ export interface components {
         Trend: {
             /**
              * Format: int32
-             * @description In how many posts it is now, three of each author counted at most.
+             * @description The number of recent posts that contain it, counting at most three per author.
              */
             posts: number;
             /**
              * Format: double
-             * @description By how much that is more than usual: how many more than expected, over the root of one more than
-             *     expected.
+             * @description How unusual that is: (posts - expected) / sqrt(expected + 1).
              */
             score: number;
             /** @description The word: lower case, without accents. */
             word: string;
         };
-        /** @description How many conversations are not read. */
+        /** @description The number of unread conversations. */
         Unread: {
             /**
              * Format: int32
@@ -6010,27 +6004,27 @@ export interface components {
             /** @description By day (newest first), world and model. */
             items: components["schemas"]["DayUsage"][];
         };
-        /** @description What a backend hands on to its user. */
+        /** @description The tokens that a backend passes on to its user. */
         UserTokens: {
             /** @description To be sent as `Authorization: Bearer ..`. */
             access_token: string;
-            /** @description Whose they are. */
+            /** @description The account that the tokens belong to. */
             account: components["schemas"]["Account"];
             /**
              * Format: int64
-             * @description Seconds until the access token is worth nothing.
+             * @description Seconds until the access token expires.
              */
             expires_in: number;
-            /** @description For `POST /refresh`, once: it gives the next one. */
+            /** @description Can be used once, with `POST /refresh`, which returns the next one. */
             refresh_token: string;
             /** @description `bearer` */
             token_type: string;
         };
-        /** @description What a good access token says. */
+        /** @description The claims of a valid access token. */
         Valid: {
             /**
              * Format: date-time
-             * @description From then on it is worth nothing.
+             * @description When it expires.
              */
             expires_at: string;
             /** @description `user` or `admin` */
@@ -6040,20 +6034,20 @@ export interface components {
              * @description Id of the account.
              */
             sub: string;
-            /** @description By what they sign in. */
+            /** @description The name that they sign in with. */
             username: string;
-            /** @description Always true: a token that is not good is a 401. */
+            /** @description Always true: an invalid token gets a 401. */
             valid: boolean;
         };
         /**
-         * @description A token that is to be looked at.
+         * @description A token to validate.
          * @example {}
          */
         Validate: {
-            /** @description The access token; that of `Authorization` where it is left out. */
+            /** @description The access token. Defaults to the one in `Authorization`. */
             token?: string | null;
         };
-        /** @description A place to which a character went of late. */
+        /** @description A place that a character visited recently. */
         VisitedPlace: {
             /** Format: date-time */
             lastAt: string;
@@ -6065,7 +6059,7 @@ export interface components {
             visits: number;
         };
         /**
-         * @description Who a character is to be. What is left out of a change stays.
+         * @description The definition of a character. In a change, omitted fields keep their values.
          * @example {
          *       "name": "Marla Quince",
          *       "system_prompt": "A retired lighthouse keeper who answers every question with weather.",
@@ -6076,7 +6070,7 @@ export interface components {
         Wanted: {
             /**
              * @description More fields of a character card, by their names there: `personality`, `scenario`, `mes_example`,
-             *     `system_prompt`, `post_history_instructions`, `alternate_greetings`, `character_book`. Others are passed over.
+             *     `system_prompt`, `post_history_instructions`, `alternate_greetings`, `character_book`. Others are ignored.
              */
             card?: {
                 [key: string]: unknown;
@@ -6085,25 +6079,25 @@ export interface components {
             greeting?: string | null;
             /** @description What they like to talk about; at most 20 of at most 80 characters. */
             likes?: string[] | null;
-            /** @description Display name, at most 60 characters. It stays. */
+            /** @description Display name, at most 60 characters. It can't be changed later. */
             name?: string | null;
             /**
-             * @description How a language model writes for them: `roleplay` (paragraphs and *actions* stay) or `line` (spoken words, in
-             *     one line). `roleplay` where it is left out.
+             * @description How a language model writes for them: `roleplay` (paragraphs and *actions* stay) or `line` (spoken words, in one
+             *     line). Defaults to `roleplay`.
              * @example roleplay
              */
             style?: string | null;
             /** @description Who they are and how they talk, for a language model; at most 20,000 characters. */
             system_prompt?: string | null;
             /**
-             * @description Who may see and talk with them: `public`, `unlisted` or `private`. Private where it is left out.
+             * @description Who may see and talk with them: `public`, `unlisted` or `private`. Defaults to `private`.
              * @example private
              */
             visibility?: string | null;
-            /** @description Slug of the world; the first in which people talk with characters where it is left out. */
+            /** @description Slug of the world. Defaults to the first world with chats. */
             world?: string | null;
         };
-        /** @description Somebody who knows it, with the line from which they first had it. */
+        /** @description Somebody who knows it, with the line from which they learned it. */
         WitnessShape: {
             /**
              * Format: date-time
@@ -6210,7 +6204,7 @@ export interface components {
             access: string;
             /** @description `GET` paths that start a conversation. */
             aliases: string[];
-            /** @description Slugs of the cast, as far as the caller may find them. */
+            /** @description Slugs of the characters that the caller may see. */
             characters: string[];
             /** @description The first lines of a talk need no account: see `POST /guests`. */
             guests: boolean;
@@ -6219,8 +6213,8 @@ export interface components {
             /** @description Names of the mechanics that are switched on. */
             mechanics: string[];
             /**
-             * @description The language models that characters speak through (`gemini:gemini-3.5-flash-lite`); null where
-             *     everybody speaks scripted lines.
+             * @description The language models that characters speak through (`gemini:gemini-3.5-flash-lite`); null if everybody speaks
+             *     scripted lines.
              */
             model: string | null;
             /** @description Its slug. */
@@ -6236,7 +6230,7 @@ export interface components {
             /** @description How the page draws it. */
             stage: components["schemas"]["Stage"];
             talk: components["schemas"]["TalkKind"] | null;
-            /** @description Its name for people. */
+            /** @description Its display name. */
             title: string;
         };
         /** @description Who speaks to whom. */
@@ -6245,14 +6239,14 @@ export interface components {
             bonds: components["schemas"]["BondEdgeShape"][];
             /** @description Everybody who spoke or was spoken to, by name. */
             characters: components["schemas"]["BondNode"][];
-            /** @description False where only the latest lines were read. */
+            /** @description False if only the latest lines were read. */
             complete: boolean;
             every: components["schemas"]["BondsEvery"] | null;
             /** @description Slug of the world. */
             world: string;
         };
         /**
-         * @description What to change of a world; what is left out stays.
+         * @description Changes to a world; omitted fields keep their values.
          * @example {
          *       "pace": "500ms",
          *       "paused": false
@@ -6302,7 +6296,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description All that are in use. */
+            /** @description All keys in use. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -6329,7 +6323,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -6345,15 +6339,15 @@ export interface operations {
             query?: {
                 /** @description Only those with this character (id). */
                 character_id?: string;
-                /** @description As a `nextCursor` gave it. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description 1 to 200; 50 where it is left out. */
+                /** @description Page size, 1 to 200. Defaults to 50. */
                 limit?: number;
             };
             header?: never;
             path: {
                 /**
-                 * @description By what they sign in.
+                 * @description The name that they sign in with.
                  * @example marla
                  */
                 username: string;
@@ -6362,7 +6356,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -6371,7 +6365,7 @@ export interface operations {
                     "application/json": components["schemas"]["SessionList"];
                 };
             };
-            /** @description `invalid_query`, `invalid_cursor`, `unknown_field` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -6380,7 +6374,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6425,7 +6419,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -6458,7 +6452,7 @@ export interface operations {
                     "application/json": unknown;
                 };
             };
-            /** @description `invalid_json`, `unknown_field`, `invalid_request`, `invalid_name`, `invalid_text`, `invalid_cursor`, `refused` */
+            /** @description `invalid_request`, `invalid_name`, `invalid_text`, `invalid_cursor`, `refused`, `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -6467,7 +6461,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_key`, `sign_in_required` */
+            /** @description `unknown_key`, `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6476,7 +6470,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `not_admin` */
+            /** @description `cross_site`, `csrf`, `not_admin` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -6485,7 +6479,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_bots`, `no_feeds`, `unknown_bot`, `unknown_conversation`, `unknown_post` */
+            /** @description `unknown_bot`, `unknown_conversation`, `unknown_post`, `no_bots`, `no_feeds`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -6503,7 +6497,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `too_large` */
+            /** @description `too_large`, `body_too_large` */
             413: {
                 headers: {
                     [name: string]: unknown;
@@ -6614,7 +6608,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable` */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -6628,13 +6622,13 @@ export interface operations {
     inboxes: {
         parameters: {
             query?: {
-                /** @description Of this world. */
+                /** @description Only this world (its slug). */
                 world?: string;
-                /** @description Only those in whose names this is. */
+                /** @description Only inboxes whose names contain this. */
                 name?: string;
-                /** @description The `nextCursor` of the part before. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -6643,7 +6637,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the list. */
+            /** @description One page of the list. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -6652,7 +6646,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Inbox"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -6661,7 +6655,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6706,7 +6700,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -6724,9 +6718,9 @@ export interface operations {
                 world?: string;
                 /** @description Only the caller's own. */
                 own?: boolean;
-                /** @description As a `nextCursor` gave it. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description 1 to 200; 50 where it is left out. */
+                /** @description Page size, 1 to 200. Defaults to 50. */
                 limit?: number;
             };
             header?: never;
@@ -6735,7 +6729,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -6744,7 +6738,7 @@ export interface operations {
                     "application/json": components["schemas"]["GalleryList"];
                 };
             };
-            /** @description `invalid_query`, `invalid_cursor`, `unknown_field` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -6753,7 +6747,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6780,7 +6774,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -6804,7 +6798,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             201: {
                 headers: {
                     [name: string]: unknown;
@@ -6813,7 +6807,7 @@ export interface operations {
                     "application/json": components["schemas"]["GalleryCharacter"];
                 };
             };
-            /** @description `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -6822,7 +6816,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6903,7 +6897,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -6926,7 +6920,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -6935,7 +6929,7 @@ export interface operations {
                     "application/json": components["schemas"]["GalleryCharacter"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6971,7 +6965,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7001,7 +6995,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7046,7 +7040,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7073,7 +7067,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -7082,7 +7076,7 @@ export interface operations {
                     "application/json": components["schemas"]["GalleryCharacter"];
                 };
             };
-            /** @description `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7091,7 +7085,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7172,7 +7166,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7207,14 +7201,14 @@ export interface operations {
                     "image/svg+xml": string;
                 };
             };
-            /** @description It is the one whose `ETag` the caller has. */
+            /** @description Not modified: the caller's `ETag` matches. */
             304: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content?: never;
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7250,7 +7244,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7278,7 +7272,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -7296,7 +7290,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7368,7 +7362,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7382,25 +7376,25 @@ export interface operations {
     import: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first of the server where it is left out. */
+                /** @description Slug of the world. Defaults to the server's first world. */
                 world?: string;
-                /** @description By which slug the character is to be found; made from the name where it is left out. */
+                /** @description The character's slug. Derived from the name if omitted. */
                 as?: string;
-                /** @description The card may take the place of the character with this slug, or else with its name. */
+                /** @description Allows the card to replace the character with this slug, or else with its name. */
                 replace?: boolean;
             };
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /** @description The card, whatever its content type says. */
+        /** @description The card; its content type is ignored. */
         requestBody?: {
             content: {
                 "application/octet-stream": string;
             };
         };
         responses: {
-            /** @description It took the place of an earlier one. */
+            /** @description It replaced an earlier character. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -7481,7 +7475,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7495,13 +7489,13 @@ export interface operations {
     journey: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the server's first one with places where left out. */
+                /** @description Slug of the world. Defaults to the first world with places. */
                 world?: string;
                 /** @description `latest` (the world's run) or `all` (those before it as well; `run` tells them apart). */
                 runs?: string;
-                /** @description The `nextCursor` of the part before. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -7516,7 +7510,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the journey. */
+            /** @description One page of the journey. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -7525,7 +7519,7 @@ export interface operations {
                     "application/json": components["schemas"]["Journey"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7534,7 +7528,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7552,7 +7546,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `unknown_character` */
+            /** @description `unknown_character`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -7579,7 +7573,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7593,7 +7587,7 @@ export interface operations {
     candidates: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
             };
             header?: never;
@@ -7620,7 +7614,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_companions` */
+            /** @description `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -7647,7 +7641,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7661,7 +7655,7 @@ export interface operations {
     choose_first: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
             };
             header?: never;
@@ -7683,7 +7677,7 @@ export interface operations {
                     "application/json": components["schemas"]["Moods"];
                 };
             };
-            /** @description `invalid_query`, `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_json`, `invalid_query`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7692,7 +7686,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7710,7 +7704,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character`, `unknown_world`, `no_companions` */
+            /** @description `unknown_character`, `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -7719,7 +7713,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `has_companions`: at least two are at home */
+            /** @description `has_companions` (at least two are at home) */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -7773,7 +7767,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7808,7 +7802,7 @@ export interface operations {
                     "application/json": components["schemas"]["Talk"];
                 };
             };
-            /** @description It is as the one whose `ETag` the caller has. */
+            /** @description Not modified: the caller's `ETag` matches. */
             304: {
                 headers: {
                     [name: string]: unknown;
@@ -7824,7 +7818,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7833,7 +7827,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_conversation`: also one of somebody else's companions */
+            /** @description `unknown_conversation` (also if it belongs to somebody else) */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -7860,7 +7854,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7874,11 +7868,11 @@ export interface operations {
     chatroom_conversations: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
-                /** @description The `nextCursor` of the part before. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -7887,7 +7881,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the list. */
+            /** @description One page of the list. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -7896,7 +7890,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Talk"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7905,7 +7899,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7914,7 +7908,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_companions` */
+            /** @description `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -7941,7 +7935,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -7975,7 +7969,7 @@ export interface operations {
                     "application/json": components["schemas"]["Generated"];
                 };
             };
-            /** @description `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7984,7 +7978,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7993,7 +7987,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `not_admin`, `cross_site`, `csrf` */
+            /** @description `cross_site`, `csrf`, `not_admin` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -8002,7 +7996,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_companions` */
+            /** @description `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -8056,7 +8050,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8070,7 +8064,7 @@ export interface operations {
     mark_all_read: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
             };
             header?: never;
@@ -8079,7 +8073,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description How many have come meanwhile. */
+            /** @description The number that arrived meanwhile. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -8097,7 +8091,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8115,7 +8109,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_companions` */
+            /** @description `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -8142,7 +8136,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8156,7 +8150,7 @@ export interface operations {
     mark_read: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
             };
             header?: never;
@@ -8171,7 +8165,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description It is read; how many of that world are not. */
+            /** @description The number still unread in that world. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -8189,7 +8183,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8207,7 +8201,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_conversation`, `unknown_world`, `no_companions` */
+            /** @description `unknown_conversation`, `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -8234,7 +8228,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8248,7 +8242,7 @@ export interface operations {
     meditate: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
             };
             header?: never;
@@ -8263,7 +8257,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -8281,7 +8275,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8299,7 +8293,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_creature`, `unknown_world`, `no_companions` */
+            /** @description `unknown_creature`, `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -8317,7 +8311,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `no_meditation`: the world does not know it */
+            /** @description `no_meditation` (the world has no meditation) */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -8335,7 +8329,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8349,7 +8343,7 @@ export interface operations {
     moods: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
             };
             header?: never;
@@ -8376,7 +8370,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8385,7 +8379,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_companions` */
+            /** @description `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -8412,7 +8406,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8426,7 +8420,7 @@ export interface operations {
     recover: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
             };
             header?: {
@@ -8444,7 +8438,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description The attempt was made: what came of it. */
+            /** @description The outcome of the attempt. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -8453,7 +8447,7 @@ export interface operations {
                     "application/json": components["schemas"]["Recovered"];
                 };
             };
-            /** @description `invalid_path`, `invalid_query`, `unknown_field`, `invalid_idempotency_key` */
+            /** @description `invalid_path`, `invalid_idempotency_key`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -8462,7 +8456,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8480,7 +8474,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_creature`: you have no such runaway; `unknown_world`, `no_companions` */
+            /** @description `unknown_creature` (you have no such runaway), `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -8489,7 +8483,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `changed_meanwhile`: another attempt was made at the same moment */
+            /** @description `changed_meanwhile` (another attempt was made at the same moment) */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8525,7 +8519,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8539,7 +8533,7 @@ export interface operations {
     runaways: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
             };
             header?: never;
@@ -8566,7 +8560,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8575,7 +8569,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_companions` */
+            /** @description `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -8602,7 +8596,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8616,7 +8610,7 @@ export interface operations {
     choose_team: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
             };
             header?: never;
@@ -8638,7 +8632,7 @@ export interface operations {
                     "application/json": components["schemas"]["Moods"];
                 };
             };
-            /** @description `invalid_query`, `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_json`, `invalid_query`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -8647,7 +8641,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8665,7 +8659,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_creature`: one of them is not yours, or not at home; `unknown_world`, `no_companions` */
+            /** @description `unknown_creature` (one of them is not yours, or not at home), `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -8701,7 +8695,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `no_team`: the world has none; `invalid_team`: there are too many, or somebody twice */
+            /** @description `no_team` (the world has none), `invalid_team` (there are too many, or somebody twice) */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -8719,7 +8713,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8733,7 +8727,7 @@ export interface operations {
     unread: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
             };
             header?: never;
@@ -8742,7 +8736,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description How many. */
+            /** @description The number of unread conversations. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -8760,7 +8754,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8769,7 +8763,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_companions` */
+            /** @description `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -8796,7 +8790,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8810,7 +8804,7 @@ export interface operations {
     all_conversations: {
         parameters: {
             query?: {
-                /** @description Of this world. */
+                /** @description Only this world (its slug). */
                 world?: string;
                 /** @description Active or closed ones. */
                 status?: components["schemas"]["ConversationStatus"];
@@ -8819,14 +8813,13 @@ export interface operations {
                 /** @description Side threads of this conversation. */
                 parent?: string;
                 /**
-                 * @description In which somebody of this slug or display name takes part. Then a part may hold fewer items
-                 *     than asked for, or none, and yet have a `nextCursor`: 10,000 conversations are looked at for
-                 *     each.
+                 * @description Only those with a participant of this slug or display name. A page may then hold fewer items than requested, or
+                 *     none, and still have a `nextCursor`: each request scans 10,000 conversations.
                  */
                 participant?: string;
-                /** @description The `nextCursor` of the part before. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -8835,7 +8828,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the list. */
+            /** @description One page of the list. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -8844,7 +8837,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Conversation"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -8853,7 +8846,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8898,7 +8891,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8921,7 +8914,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -8966,7 +8959,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -8989,7 +8982,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -9043,7 +9036,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9059,7 +9052,7 @@ export interface operations {
             query?: {
                 /** @description Only what came after: a `nextCursor`, the `order` of a line, or the id of a message. */
                 after?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -9071,7 +9064,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the list. */
+            /** @description One page of the list. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -9080,7 +9073,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Message"];
                 };
             };
-            /** @description `invalid_id`, `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_id`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -9116,7 +9109,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9130,9 +9123,9 @@ export interface operations {
     dead_letters: {
         parameters: {
             query?: {
-                /** @description Of this world. */
+                /** @description Only this world (its slug). */
                 world?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -9159,7 +9152,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9204,7 +9197,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9237,7 +9230,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeadLettersTaken"];
                 };
             };
-            /** @description `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -9246,7 +9239,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9255,7 +9248,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `not_admin`, `not_operator`, `ops_off` */
+            /** @description `cross_site`, `csrf`, `not_admin`, `not_operator`, `ops_off` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -9318,7 +9311,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9351,7 +9344,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeadLettersTaken"];
                 };
             };
-            /** @description `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -9360,7 +9353,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9369,7 +9362,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `not_admin`, `not_operator`, `ops_off` */
+            /** @description `cross_site`, `csrf`, `not_admin`, `not_operator`, `ops_off` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -9432,7 +9425,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9446,13 +9439,13 @@ export interface operations {
     directory: {
         parameters: {
             query?: {
-                /** @description Of this world. Left out: of the first one to which bots come. */
+                /** @description Slug of the world. Defaults to the first world with bots. */
                 world?: string;
-                /** @description Only those whose names begin so. */
+                /** @description Only bots whose names begin with this. */
                 name?: string;
-                /** @description The `nextCursor` of the part before: a name. */
+                /** @description The `nextCursor` of the previous page: a name. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -9461,7 +9454,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the directory. */
+            /** @description One page of the directory. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -9470,7 +9463,7 @@ export interface operations {
                     "application/json": components["schemas"]["BotList"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -9479,7 +9472,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9497,7 +9490,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_bots` */
+            /** @description `no_bots`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -9524,7 +9517,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9543,13 +9536,13 @@ export interface operations {
                 /** @description Only of this conversation. */
                 conversation?: string;
                 /**
-                 * @description Only what came after the event with this id; `Last-Event-ID` goes before it. `0-0` is the
-                 *     beginning of everything.
+                 * @description Only what came after the event with this id; `Last-Event-ID` takes precedence. `0-0` is the beginning of
+                 *     everything.
                  */
                 after?: string;
             };
             header?: {
-                /** @description Go on after this event. */
+                /** @description Resume after this event. */
                 "Last-Event-ID"?: string | null;
             };
             path?: never;
@@ -9571,7 +9564,7 @@ export interface operations {
                     "text/event-stream": string;
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -9580,7 +9573,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9598,7 +9591,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `unknown_conversation` */
+            /** @description `unknown_conversation`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -9625,7 +9618,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9672,7 +9665,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9737,7 +9730,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9754,7 +9747,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description As the list has it.
+                 * @description The kind, as in `GET /api/faults`.
                  * @example delay
                  */
                 kind: string;
@@ -9776,7 +9769,7 @@ export interface operations {
                     "application/json": components["schemas"]["Faults"];
                 };
             };
-            /** @description `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -9857,7 +9850,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9874,7 +9867,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description As the list has it.
+                 * @description The kind, as in `GET /api/faults`.
                  * @example delay
                  */
                 kind: string;
@@ -9937,7 +9930,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -9951,17 +9944,17 @@ export interface operations {
     feed: {
         parameters: {
             query?: {
-                /** @description Of this world. Left out: of the first one to which bots come. */
+                /** @description Slug of the world. Defaults to the first world with bots. */
                 world?: string;
-                /** @description The `nextCursor` of the part before. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
             path: {
                 /**
-                 * @description Whose.
+                 * @description Name of the bot.
                  * @example parrot
                  */
                 name: string;
@@ -9970,7 +9963,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the feed. */
+            /** @description One page of the feed. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -9979,7 +9972,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Post"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor`, `invalid_name`, `invalid_path` */
+            /** @description `invalid_name`, `invalid_path`, `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -9988,7 +9981,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10006,7 +9999,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_bots`, `no_feeds`, `unknown_bot` */
+            /** @description `unknown_bot`, `no_bots`, `no_feeds`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -10033,7 +10026,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10047,13 +10040,13 @@ export interface operations {
     profile: {
         parameters: {
             query?: {
-                /** @description Of this world. Left out: of the first one to which bots come. */
+                /** @description Slug of the world. Defaults to the first world with bots. */
                 world?: string;
             };
             header?: never;
             path: {
                 /**
-                 * @description Who.
+                 * @description Name of the bot.
                  * @example parrot
                  */
                 name: string;
@@ -10071,7 +10064,7 @@ export interface operations {
                     "application/json": components["schemas"]["Profile"];
                 };
             };
-            /** @description `unknown_field`, `invalid_name`, `invalid_path` */
+            /** @description `invalid_name`, `invalid_path`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -10080,7 +10073,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10098,7 +10091,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_bots`, `no_feeds`, `unknown_bot` */
+            /** @description `unknown_bot`, `no_bots`, `no_feeds`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -10125,7 +10118,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10139,7 +10132,7 @@ export interface operations {
     message: {
         parameters: {
             query?: {
-                /** @description Its conversation. Without it only the newest 10,000 messages are looked through. */
+                /** @description Its conversation. Without it only the newest 10,000 messages are searched. */
                 conversation?: string;
             };
             header?: never;
@@ -10214,7 +10207,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10228,11 +10221,11 @@ export interface operations {
     notifications: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the first with companions where it is left out. */
+                /** @description Slug of the world. Defaults to the first world with companions. */
                 world?: string;
-                /** @description The `nextCursor` of the part before. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -10241,7 +10234,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the list. */
+            /** @description One page of the list. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -10250,7 +10243,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Notification"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -10259,7 +10252,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10286,7 +10279,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10300,11 +10293,11 @@ export interface operations {
     latest: {
         parameters: {
             query?: {
-                /** @description Of this world. Left out: of the first one to which bots come. */
+                /** @description Slug of the world. Defaults to the first world with bots. */
                 world?: string;
-                /** @description The `nextCursor` of the part before. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -10313,7 +10306,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the list. */
+            /** @description One page of the list. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -10322,7 +10315,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Post"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -10331,7 +10324,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10349,7 +10342,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_bots`, `no_feeds` */
+            /** @description `no_bots`, `no_feeds`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -10376,7 +10369,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10390,11 +10383,11 @@ export interface operations {
     replies: {
         parameters: {
             query?: {
-                /** @description Of this world. Left out: of the first one to which bots come. */
+                /** @description Slug of the world. Defaults to the first world with bots. */
                 world?: string;
-                /** @description The `nextCursor` of the part before. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -10406,7 +10399,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the replies. */
+            /** @description One page of the replies. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -10415,7 +10408,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Post"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor`, `invalid_path` */
+            /** @description `invalid_path`, `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -10424,7 +10417,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10442,7 +10435,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_bots`, `no_feeds`, `unknown_post` */
+            /** @description `unknown_post`, `no_bots`, `no_feeds`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -10469,7 +10462,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10483,7 +10476,7 @@ export interface operations {
     roles: {
         parameters: {
             query?: {
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -10492,7 +10485,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As they are now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -10528,7 +10521,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10614,7 +10607,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10700,7 +10693,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10715,18 +10708,18 @@ export interface operations {
         parameters: {
             query: {
                 /**
-                 * @description Words that all stand in the line, whole, in any order; case and accents don't count, and
-                 *     there are no operators. At most 500 bytes and 16 different words.
+                 * @description Whole words that must all occur in the line, in any order. Case and accents are ignored, and there are no
+                 *     operators. At most 500 bytes and 16 different words.
                  * @example sandwich
                  */
                 q: string;
                 /** @description Only in this world (slug); else in all that the caller may enter. */
                 world?: string;
-                /** @description In which order; `newest` where it is left out. */
+                /** @description The order. Defaults to `newest`. */
                 sort?: "newest" | "best";
-                /** @description The `nextCursor` of the part before, asked for with the same `q`, `world` and `sort`. */
+                /** @description The `nextCursor` of the previous page, asked for with the same `q`, `world` and `sort`. */
                 cursor?: string;
-                /** @description How many at most. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -10735,7 +10728,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of what was found. */
+            /** @description One page of results. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -10744,7 +10737,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Hit"];
                 };
             };
-            /** @description `invalid_query` (also a question without a word, or one that is too long: with the limit), `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -10753,7 +10746,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10798,7 +10791,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10816,7 +10809,7 @@ export interface operations {
                 after?: number;
                 /** @description Only lines before this order; without `after`, the latest of them. */
                 before?: number;
-                /** @description 1 to 200; 50 where it is left out. */
+                /** @description Page size, 1 to 200. Defaults to 50. */
                 limit?: number;
             };
             header?: never;
@@ -10828,7 +10821,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -10846,7 +10839,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10891,7 +10884,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10905,7 +10898,7 @@ export interface operations {
     stats: {
         parameters: {
             query?: {
-                /** @description Of this world. */
+                /** @description Only this world (its slug). */
                 world?: string;
             };
             header?: never;
@@ -10914,7 +10907,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -10932,7 +10925,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10977,7 +10970,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -10991,7 +10984,7 @@ export interface operations {
     sync: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the server's first one where left out. */
+                /** @description Slug of the world. Defaults to the server's first world. */
                 world?: string;
             };
             header?: never;
@@ -11018,7 +11011,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -11063,7 +11056,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11077,22 +11070,22 @@ export interface operations {
     timeline: {
         parameters: {
             query?: {
-                /** @description Of this world. Left out: of the first one to which bots come. */
+                /** @description Slug of the world. Defaults to the first world with bots. */
                 world?: string;
                 /**
-                 * @description `time`: the latest of those whom they follow. `interest`: what the recommender chooses, of anybody. Left
-                 *     out: as the world's bots read.
+                 * @description `time`: the latest posts of those they follow. `interest`: the recommender's choice from everybody's posts.
+                 *     Defaults to what the world's bots use.
                  */
                 by?: string;
-                /** @description The `nextCursor` of the part before. What the recommender chooses has one part. */
+                /** @description The `nextCursor` of the previous page. A timeline by interest has only one page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
             path: {
                 /**
-                 * @description Who reads.
+                 * @description Name of the bot.
                  * @example parrot
                  */
                 name: string;
@@ -11101,7 +11094,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the timeline. */
+            /** @description One page of the timeline. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -11110,7 +11103,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Post"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor`, `invalid_name`, `invalid_path` */
+            /** @description `invalid_name`, `invalid_path`, `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -11119,7 +11112,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -11137,7 +11130,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_bots`, `no_feeds`, `unknown_bot` */
+            /** @description `unknown_bot`, `no_bots`, `no_feeds`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -11164,7 +11157,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11197,7 +11190,7 @@ export interface operations {
                     "application/json": components["schemas"]["UserTokens"];
                 };
             };
-            /** @description `invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body` */
+            /** @description `broken_body`, `invalid_form`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -11269,7 +11262,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11283,9 +11276,9 @@ export interface operations {
     trending: {
         parameters: {
             query?: {
-                /** @description Of this world. Left out: of the first one to which bots come. */
+                /** @description Slug of the world. Defaults to the first world with bots. */
                 world?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -11312,7 +11305,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -11330,7 +11323,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `no_bots`, `no_feeds` */
+            /** @description `no_bots`, `no_feeds`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -11357,7 +11350,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11373,7 +11366,7 @@ export interface operations {
             query?: {
                 /** @description Only this world. */
                 world?: string;
-                /** @description So many days, today among them. */
+                /** @description Number of days, including today. */
                 days?: number;
             };
             header?: never;
@@ -11400,7 +11393,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -11445,7 +11438,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11459,7 +11452,7 @@ export interface operations {
     usage_of_people: {
         parameters: {
             query?: {
-                /** @description So many days, today among them. */
+                /** @description Number of days, including today. */
                 days?: number;
             };
             header?: never;
@@ -11486,7 +11479,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -11522,7 +11515,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11569,7 +11562,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11595,7 +11588,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -11631,7 +11624,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11661,7 +11654,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -11670,7 +11663,7 @@ export interface operations {
                     "application/json": components["schemas"]["World"];
                 };
             };
-            /** @description `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -11679,7 +11672,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -11688,7 +11681,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `not_admin`, `not_operator`, `ops_off` */
+            /** @description `cross_site`, `csrf`, `not_admin`, `not_operator`, `ops_off` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -11751,7 +11744,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11765,7 +11758,7 @@ export interface operations {
     world_bonds: {
         parameters: {
             query?: {
-                /** @description With figures for each such period. */
+                /** @description Also break the figures down by this period. */
                 every?: "hour" | "day" | "week";
                 /**
                  * @description Only lines from this day or time on.
@@ -11774,7 +11767,7 @@ export interface operations {
                 since?: string;
                 /** @description Only lines before this day or time. */
                 until?: string;
-                /** @description `json` where it is left out. */
+                /** @description Defaults to `json`. */
                 format?: "json" | "graphml";
             };
             header?: never;
@@ -11805,7 +11798,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -11850,7 +11843,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11876,7 +11869,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description Whom the caller may find, in the order of the world file. */
+            /** @description The characters that the caller may see, in the order of the world file. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -11912,7 +11905,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -11943,7 +11936,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As they are now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -11952,7 +11945,7 @@ export interface operations {
                     "application/json": components["schemas"]["CharacterDetail"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -11970,7 +11963,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `unknown_character` */
+            /** @description `unknown_character`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -11997,7 +11990,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12035,7 +12028,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description `cross_site`, `not_operator`, `not_admin`, `ops_off` */
+            /** @description `not_admin`, `cross_site`, `not_operator`, `ops_off` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -12080,7 +12073,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12123,14 +12116,14 @@ export interface operations {
                     "image/svg+xml": string;
                 };
             };
-            /** @description It is the one whose `ETag` the caller has. */
+            /** @description Not modified: the caller's `ETag` matches. */
             304: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content?: never;
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -12148,7 +12141,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world`, `unknown_character`, `no_picture` */
+            /** @description `unknown_character`, `no_picture`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -12175,7 +12168,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12206,7 +12199,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As they are now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -12242,7 +12235,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12263,14 +12256,13 @@ export interface operations {
                 /** @description Side threads of this conversation. */
                 parent?: string;
                 /**
-                 * @description In which somebody of this slug or display name takes part. Then a part may hold fewer items
-                 *     than asked for, or none, and yet have a `nextCursor`: 10,000 conversations are looked at for
-                 *     each.
+                 * @description Only those with a participant of this slug or display name. A page may then hold fewer items than requested, or
+                 *     none, and still have a `nextCursor`: each request scans 10,000 conversations.
                  */
                 participant?: string;
-                /** @description The `nextCursor` of the part before. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -12285,7 +12277,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the list. */
+            /** @description One page of the list. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -12294,7 +12286,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Conversation"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -12303,7 +12295,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -12348,7 +12340,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12393,7 +12385,7 @@ export interface operations {
                     "application/json": components["schemas"]["Started"];
                 };
             };
-            /** @description `invalid_json`, `unknown_field` (with the nearest known one), `wrong_type`, `invalid_idempotency_key` */
+            /** @description `invalid_idempotency_key`, `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -12402,7 +12394,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -12411,7 +12403,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `not_admin` */
+            /** @description `cross_site`, `csrf`, `not_admin` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -12474,7 +12466,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12489,7 +12481,7 @@ export interface operations {
         parameters: {
             query: {
                 /**
-                 * @description Words that all stand in a line, as for `/api/search`.
+                 * @description Words that must all occur in a line, as for `/api/search`.
                  * @example sandwich
                  */
                 q: string;
@@ -12503,7 +12495,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -12521,7 +12513,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -12566,7 +12558,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12592,7 +12584,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description What came of it. */
+            /** @description The outcome. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -12637,7 +12629,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12651,9 +12643,9 @@ export interface operations {
     world_messages: {
         parameters: {
             query?: {
-                /** @description The `nextCursor` of the part before. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description How many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -12668,7 +12660,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description A part of the list. */
+            /** @description One page of the list. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -12677,7 +12669,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_Message"];
                 };
             };
-            /** @description `invalid_query`, `unknown_field`, `invalid_cursor` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -12686,7 +12678,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -12731,7 +12723,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12757,7 +12749,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As they are now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -12766,7 +12758,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_CharacterMood"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -12811,7 +12803,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12825,7 +12817,7 @@ export interface operations {
     latest_moves: {
         parameters: {
             query?: {
-                /** @description At most so many. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -12840,7 +12832,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description There is no next part. */
+            /** @description There is no next page. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -12858,7 +12850,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -12903,7 +12895,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -12942,7 +12934,7 @@ export interface operations {
                     "application/json": components["schemas"]["Move"];
                 };
             };
-            /** @description `invalid_json`, `unknown_field`, `wrong_type` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -12951,7 +12943,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -12960,7 +12952,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `not_admin` */
+            /** @description `cross_site`, `csrf`, `not_admin` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -12978,7 +12970,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `not_together`: they are not at one place, or just on their way. */
+            /** @description `not_together` (they are not at one place, or just on their way) */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -13032,7 +13024,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13058,7 +13050,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -13067,7 +13059,7 @@ export interface operations {
                     "application/json": components["schemas"]["World"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -13076,7 +13068,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `not_admin`, `not_operator`, `ops_off` */
+            /** @description `cross_site`, `csrf`, `not_admin`, `not_operator`, `ops_off` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -13112,7 +13104,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13147,7 +13139,7 @@ export interface operations {
                     "application/json": components["schemas"]["List_PlaceState"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -13192,7 +13184,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13218,7 +13210,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -13227,7 +13219,7 @@ export interface operations {
                     "application/json": components["schemas"]["World"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -13236,7 +13228,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `not_admin`, `not_operator`, `ops_off` */
+            /** @description `cross_site`, `csrf`, `not_admin`, `not_operator`, `ops_off` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -13272,7 +13264,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13307,7 +13299,7 @@ export interface operations {
                     "application/json": components["schemas"]["RunBegun"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -13316,7 +13308,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `not_admin` */
+            /** @description `cross_site`, `csrf`, `not_admin` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -13343,7 +13335,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `refused`: nobody travels in this world. */
+            /** @description `refused` (nobody travels in this world) */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -13361,7 +13353,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13379,9 +13371,9 @@ export interface operations {
                 world?: string;
                 /** @description Only the caller's own. */
                 own?: boolean;
-                /** @description As a `nextCursor` gave it. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description 1 to 200; 50 where it is left out. */
+                /** @description Page size, 1 to 200. Defaults to 50. */
                 limit?: number;
             };
             header?: never;
@@ -13390,7 +13382,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -13399,7 +13391,7 @@ export interface operations {
                     "application/json": components["schemas"]["GalleryList"];
                 };
             };
-            /** @description `invalid_query`, `invalid_cursor`, `unknown_field` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -13408,7 +13400,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -13435,7 +13427,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13458,7 +13450,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -13467,7 +13459,7 @@ export interface operations {
                     "application/json": components["schemas"]["GalleryCharacter"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -13503,7 +13495,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13568,7 +13560,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13615,7 +13607,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13680,7 +13672,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13714,7 +13706,7 @@ export interface operations {
                     "application/json": components["schemas"]["Tokens"];
                 };
             };
-            /** @description `invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`, `unsupported_grant_type` */
+            /** @description `unsupported_grant_type`, `broken_body`, `invalid_form`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -13786,7 +13778,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13818,7 +13810,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description `invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body` */
+            /** @description `broken_body`, `invalid_form`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -13836,7 +13828,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf` */
+            /** @description `csrf`, `cross_site` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -13881,7 +13873,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13901,7 +13893,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -13910,7 +13902,7 @@ export interface operations {
                     "application/json": components["schemas"]["Account"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -13937,7 +13929,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -13964,7 +13956,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14000,7 +13992,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14024,7 +14016,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -14033,7 +14025,7 @@ export interface operations {
                     "application/json": components["schemas"]["Account"];
                 };
             };
-            /** @description `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -14042,7 +14034,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14105,7 +14097,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14134,7 +14126,7 @@ export interface operations {
                     "application/json": components["schemas"]["CheckInList"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14161,7 +14153,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14188,7 +14180,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -14197,7 +14189,7 @@ export interface operations {
                     "application/json": components["schemas"]["CheckInShape"];
                 };
             };
-            /** @description `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -14206,7 +14198,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14278,7 +14270,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14301,14 +14293,14 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description They wait for you from now on. */
+            /** @description The character no longer writes first. */
             204: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content?: never;
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14353,7 +14345,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14373,7 +14365,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description Nothing secret in it: no password, no token. */
+            /** @description It holds no secrets: no password, no token. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -14382,7 +14374,7 @@ export interface operations {
                     "application/json": components["schemas"]["PersonExport"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14409,7 +14401,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14432,7 +14424,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -14441,7 +14433,7 @@ export interface operations {
                     "application/json": components["schemas"]["MemoryShape"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14477,7 +14469,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14504,7 +14496,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -14513,7 +14505,7 @@ export interface operations {
                     "application/json": components["schemas"]["MemoryShape"];
                 };
             };
-            /** @description `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -14522,7 +14514,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14594,7 +14586,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14624,7 +14616,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14669,7 +14661,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14693,14 +14685,14 @@ export interface operations {
             };
         };
         responses: {
-            /** @description The new one is in force. */
+            /** @description The password was changed. */
             204: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content?: never;
             };
-            /** @description `invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body` */
+            /** @description `broken_body`, `invalid_form`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -14709,7 +14701,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14781,7 +14773,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14805,14 +14797,14 @@ export interface operations {
             };
         };
         responses: {
-            /** @description It is theirs. */
+            /** @description The password is correct. */
             204: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content?: never;
             };
-            /** @description `invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body` */
+            /** @description `broken_body`, `invalid_form`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -14821,7 +14813,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14884,7 +14876,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14913,7 +14905,7 @@ export interface operations {
                     "application/json": components["schemas"]["RoomList"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14940,7 +14932,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -14973,7 +14965,7 @@ export interface operations {
                     "application/json": components["schemas"]["RoomShape"];
                 };
             };
-            /** @description `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -14982,7 +14974,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -14991,7 +14983,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `account_required`, `cross_site`, `csrf`, `not_admin` */
+            /** @description `account_required`, `not_admin`, `cross_site`, `csrf` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -15072,7 +15064,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -15096,7 +15088,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -15105,7 +15097,7 @@ export interface operations {
                     "application/json": components["schemas"]["RoomShape"];
                 };
             };
-            /** @description `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -15114,7 +15106,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -15195,7 +15187,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -15218,7 +15210,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -15236,7 +15228,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -15272,7 +15264,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -15311,7 +15303,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -15356,7 +15348,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -15383,7 +15375,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -15392,7 +15384,7 @@ export interface operations {
                     "application/json": components["schemas"]["RoomShape"];
                 };
             };
-            /** @description `invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -15401,7 +15393,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -15419,7 +15411,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_room`, `unknown_character`, `unknown_world`, `no_rooms_here` */
+            /** @description `unknown_character`, `unknown_world`, `no_rooms_here`, `unknown_room` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -15482,7 +15474,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -15500,7 +15492,7 @@ export interface operations {
                 after?: number;
                 /** @description The latest with a smaller order than this. */
                 before?: number;
-                /** @description How many at most. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -15530,7 +15522,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -15566,7 +15558,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -15607,7 +15599,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -15652,7 +15644,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -15675,7 +15667,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description It gives no seat any more. */
+            /** @description It no longer gives a seat. */
             204: {
                 headers: {
                     [name: string]: unknown;
@@ -15691,7 +15683,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -15709,7 +15701,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_room`, `no_rooms_here` */
+            /** @description `no_rooms_here`, `unknown_room` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -15745,7 +15737,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -15786,7 +15778,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -15804,7 +15796,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_room`, `unknown_member`, `no_rooms_here` */
+            /** @description `unknown_member`, `no_rooms_here`, `unknown_room` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -15822,7 +15814,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `impossible`: the seat is the owner's */
+            /** @description `impossible` (the seat is the owner's) */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -15849,7 +15841,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -15878,7 +15870,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -15887,7 +15879,7 @@ export interface operations {
                     "application/json": components["schemas"]["RoomShape"];
                 };
             };
-            /** @description `invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -15896,7 +15888,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -15914,7 +15906,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_room`, `unknown_member`, `no_rooms_here` */
+            /** @description `unknown_member`, `no_rooms_here`, `unknown_room` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -15950,7 +15942,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `impossible`: the seat is another person's */
+            /** @description `impossible` (the seat is another person's) */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -15977,7 +15969,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -15995,7 +15987,7 @@ export interface operations {
                 after?: number;
                 /** @description The latest with a smaller order than this. */
                 before?: number;
-                /** @description How many at most. */
+                /** @description Maximum number of items. */
                 limit?: number;
             };
             header?: never;
@@ -16025,7 +16017,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -16061,7 +16053,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -16102,7 +16094,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -16120,7 +16112,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_room`, `unknown_line`, `no_rooms_here` */
+            /** @description `unknown_line`, `no_rooms_here`, `unknown_room` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -16156,7 +16148,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -16185,7 +16177,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -16194,7 +16186,7 @@ export interface operations {
                     "application/json": components["schemas"]["RoomLineShape"];
                 };
             };
-            /** @description `invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -16203,7 +16195,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -16221,7 +16213,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_room`, `unknown_line`, `no_rooms_here` */
+            /** @description `unknown_line`, `no_rooms_here`, `unknown_room` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -16284,7 +16276,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -16327,7 +16319,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -16345,7 +16337,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_room`, `unknown_line`, `no_rooms_here` */
+            /** @description `unknown_line`, `no_rooms_here`, `unknown_room` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -16390,7 +16382,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -16431,7 +16423,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -16449,7 +16441,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_room`, `unknown_line`, `no_rooms_here` */
+            /** @description `unknown_line`, `no_rooms_here`, `unknown_room` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -16494,7 +16486,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -16533,7 +16525,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -16551,7 +16543,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_room`, `no_rooms_here` */
+            /** @description `no_rooms_here`, `unknown_room` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -16587,7 +16579,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -16602,11 +16594,11 @@ export interface operations {
         parameters: {
             query: {
                 /**
-                 * @description Words, or parts of words, that are all in a line; in any script, case and accents aside.
+                 * @description Words, or parts of words, that must all occur in a line. Works in any script, and ignores case and accents.
                  * @example lamp
                  */
                 q: string;
-                /** @description How many lines at most. */
+                /** @description Maximum number of lines. */
                 limit?: number;
             };
             header?: never;
@@ -16615,7 +16607,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -16633,7 +16625,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -16660,7 +16652,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -16676,9 +16668,9 @@ export interface operations {
             query?: {
                 /** @description Only those with this character (id). */
                 character_id?: string;
-                /** @description As a `nextCursor` gave it. */
+                /** @description The `nextCursor` of the previous page. */
                 cursor?: string;
-                /** @description 1 to 200; 50 where it is left out. */
+                /** @description Page size, 1 to 200. Defaults to 50. */
                 limit?: number;
             };
             header?: never;
@@ -16687,7 +16679,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -16696,7 +16688,7 @@ export interface operations {
                     "application/json": components["schemas"]["SessionList"];
                 };
             };
-            /** @description `invalid_query`, `invalid_cursor`, `unknown_field` */
+            /** @description `invalid_cursor`, `invalid_query`, `unknown_field` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -16705,7 +16697,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -16732,7 +16724,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -16765,7 +16757,7 @@ export interface operations {
                     "application/json": components["schemas"]["SessionShape"];
                 };
             };
-            /** @description `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -16774,7 +16766,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -16846,7 +16838,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -16869,7 +16861,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description It is gone; who was in it is shown out. */
+            /** @description It is deleted, and its connections are closed. */
             204: {
                 headers: {
                     [name: string]: unknown;
@@ -16885,7 +16877,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -16930,7 +16922,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -16957,7 +16949,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -16966,7 +16958,7 @@ export interface operations {
                     "application/json": components["schemas"]["SessionShape"];
                 };
             };
-            /** @description `invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -16975,7 +16967,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -17047,7 +17039,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -17061,7 +17053,7 @@ export interface operations {
     session_events: {
         parameters: {
             query?: {
-                /** @description Id of the last line that you have: those after it come first. `Last-Event-ID` does as well. */
+                /** @description Id of the last line that you have: those after it come first. The `Last-Event-ID` header works too. */
                 after?: string;
             };
             header?: never;
@@ -17091,7 +17083,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -17100,7 +17092,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_session`, `unknown_character`, `no_talks_here` */
+            /** @description `unknown_character`, `no_talks_here`, `unknown_session` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -17136,7 +17128,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -17154,7 +17146,7 @@ export interface operations {
                 after?: number;
                 /** @description Only lines before this order; without `after`, the latest of them. */
                 before?: number;
-                /** @description 1 to 200; 50 where it is left out. */
+                /** @description Page size, 1 to 200. Defaults to 50. */
                 limit?: number;
             };
             header?: never;
@@ -17166,7 +17158,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -17184,7 +17176,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -17220,7 +17212,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -17266,7 +17258,7 @@ export interface operations {
                     "application/json": components["schemas"]["AnsweredLine"];
                 };
             };
-            /** @description `invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -17275,7 +17267,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -17293,7 +17285,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_session`, `unknown_character`, `no_talks_here` */
+            /** @description `unknown_character`, `no_talks_here`, `unknown_session` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -17356,7 +17348,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -17397,7 +17389,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -17415,7 +17407,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_session`, `unknown_line`, `no_talks_here` */
+            /** @description `unknown_line`, `no_talks_here`, `unknown_session` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -17451,7 +17443,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -17480,7 +17472,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -17489,7 +17481,7 @@ export interface operations {
                     "application/json": components["schemas"]["LineShape"];
                 };
             };
-            /** @description `invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -17498,7 +17490,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -17516,7 +17508,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_session`, `unknown_line`, `no_talks_here` */
+            /** @description `unknown_line`, `no_talks_here`, `unknown_session` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -17579,7 +17571,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -17622,7 +17614,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -17640,7 +17632,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_session`, `unknown_line`, `unknown_character`, `no_talks_here` */
+            /** @description `unknown_line`, `unknown_character`, `no_talks_here`, `unknown_session` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -17676,7 +17668,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -17725,7 +17717,7 @@ export interface operations {
                     "application/json": components["schemas"]["AnsweredLine"];
                 };
             };
-            /** @description `invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -17734,7 +17726,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -17752,7 +17744,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_session`, `unknown_line`, `unknown_character`, `no_talks_here` */
+            /** @description `unknown_line`, `unknown_character`, `no_talks_here`, `unknown_session` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -17815,7 +17807,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -17864,7 +17856,7 @@ export interface operations {
                     "application/json": components["schemas"]["AnsweredLine"];
                 };
             };
-            /** @description `invalid_id`, `invalid_json`, `wrong_type`, `unknown_field`, `broken_body` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -17873,7 +17865,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -17891,7 +17883,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_session`, `unknown_line`, `unknown_character`, `no_talks_here` */
+            /** @description `unknown_line`, `unknown_character`, `no_talks_here`, `unknown_session` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -17945,7 +17937,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -17984,7 +17976,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -18002,7 +17994,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_session`, `no_talks_here` */
+            /** @description `no_talks_here`, `unknown_session` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -18029,7 +18021,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18049,7 +18041,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -18058,7 +18050,7 @@ export interface operations {
                     "application/json": components["schemas"]["SignInList"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -18085,7 +18077,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18105,14 +18097,14 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description Only the signing in by which you ask is left. */
+            /** @description Only the sign-in of this request is left. */
             204: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content?: never;
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -18148,7 +18140,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18164,7 +18156,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Id of the signing in. */
+                /** @description Id of the sign-in. */
                 id: string;
             };
             cookie?: never;
@@ -18187,7 +18179,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -18232,7 +18224,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18246,7 +18238,7 @@ export interface operations {
     my_usage: {
         parameters: {
             query?: {
-                /** @description So many days, today among them. */
+                /** @description Number of days, including today. */
                 days?: number;
             };
             header?: never;
@@ -18273,7 +18265,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -18300,7 +18292,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18347,7 +18339,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18418,7 +18410,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description The next ones. */
+            /** @description The new tokens. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -18427,7 +18419,7 @@ export interface operations {
                     "application/json": components["schemas"]["Tokens"];
                 };
             };
-            /** @description `invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body` */
+            /** @description `broken_body`, `invalid_form`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -18490,7 +18482,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18523,7 +18515,7 @@ export interface operations {
                     "application/json": components["schemas"]["Account"];
                 };
             };
-            /** @description `invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body` */
+            /** @description `broken_body`, `invalid_form`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -18532,7 +18524,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `sign_up_closed`, `invitation_required` */
+            /** @description `sign_up_closed`, `invitation_required`, `cross_site` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -18604,7 +18596,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18618,7 +18610,7 @@ export interface operations {
     reset: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the server's first one with places where left out. */
+                /** @description Slug of the world. Defaults to the first world with places. */
                 world?: string;
             };
             header?: never;
@@ -18645,7 +18637,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -18654,7 +18646,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `not_admin`, `not_operator`, `ops_off` */
+            /** @description `cross_site`, `csrf`, `not_admin`, `not_operator`, `ops_off` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -18681,7 +18673,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `refused`: nobody travels in this world. */
+            /** @description `refused` (nobody travels in this world) */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -18699,7 +18691,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18746,7 +18738,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18779,7 +18771,7 @@ export interface operations {
                     "application/json": components["schemas"]["SignedIn"];
                 };
             };
-            /** @description `invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body` */
+            /** @description `broken_body`, `invalid_form`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -18851,7 +18843,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18916,7 +18908,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -18930,7 +18922,7 @@ export interface operations {
     states: {
         parameters: {
             query?: {
-                /** @description Slug of the world; the server's first one with places where left out. */
+                /** @description Slug of the world. Defaults to the first world with places. */
                 world?: string;
             };
             header?: never;
@@ -18939,7 +18931,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description As it is now. */
+            /** @description Success. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -18957,7 +18949,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `sign_in_required`, `invalid_token` */
+            /** @description `invalid_token`, `sign_in_required` */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -19002,7 +18994,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -19036,7 +19028,7 @@ export interface operations {
                     "application/json": components["schemas"]["Tokens"];
                 };
             };
-            /** @description `invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body`, `unsupported_grant_type` */
+            /** @description `unsupported_grant_type`, `broken_body`, `invalid_form`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -19108,7 +19100,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
@@ -19133,7 +19125,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description It is good. */
+            /** @description It is valid. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -19142,7 +19134,7 @@ export interface operations {
                     "application/json": components["schemas"]["Valid"];
                 };
             };
-            /** @description `invalid_json`, `invalid_form`, `unknown_field`, `wrong_type`, `broken_body` */
+            /** @description `broken_body`, `invalid_form`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -19205,7 +19197,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unavailable`: something behind the server is away; `retry-after` says when to ask again */
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
             503: {
                 headers: {
                     [name: string]: unknown;
