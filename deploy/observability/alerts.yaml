@@ -61,11 +61,11 @@ groups:
           runbook_url: docs/runbooks/store-slow.md
 
       - alert: ParlorStoreAway
-        expr: sum by (kind) (rate(parlor_retries_total[2m])) > 0
+        expr: sum (rate(parlor_retries_total[2m])) > 0
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "calls ({{ $labels.kind }}) are tried again and again"
+          summary: "calls to the store are tried again and again"
           runbook_url: docs/runbooks/store-away.md
 
       - alert: ParlorBusRefuses
