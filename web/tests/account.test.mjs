@@ -92,7 +92,7 @@ test('the account is looked after on a telephone and on a desk, and another name
   const name = page.getByLabel('Your name, for characters');
   await name.fill('Marla\u202e');
   await press(page, 'Save');
-  await page.getByRole('alert').getByText('hidden').waitFor();
+  await page.getByRole('alert').getByText('invisible').waitFor();
   await name.fill('Marla');
   await press(page, 'Save');
   await page.getByText('They call you Marla').waitFor();

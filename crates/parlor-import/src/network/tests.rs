@@ -191,7 +191,7 @@ fn nonsense_is_told_with_its_line() {
     assert!(
         EdgeList::parse(many.as_bytes())
             .unwrap_err()
-            .contains("that is the limit")
+            .contains("which is the limit")
     );
 }
 

@@ -345,7 +345,7 @@ fn a_name_outside_counts_where_the_card_has_none() {
 #[test]
 fn a_card_that_says_nothing_and_a_name_that_is_cut_are_noted() {
     let noted = |json: &Value| card(json).warnings().join("\n");
-    assert!(noted(&json!({ "name": "Bo" })).contains("says nothing"));
+    assert!(noted(&json!({ "name": "Bo" })).contains("nothing but"));
     let long = format!("Keeper of the {}", "Last ".repeat(20));
     assert!(noted(&json!({ "name": long, "description": "x" })).contains("the first 60 are used"));
     let odd =
