@@ -339,7 +339,7 @@ async fn consume_alone(
     session: &Arc<AmqpConnection>,
     options: &SubscribeOptions,
 ) -> lapin::Result<(ChannelConsumer, Channel)> {
-    let channel = session.connection.create_channel().await?;
+    let channel = session.channel().await?;
     // Each consumer gets a share of the prefetch. Quorum queues refuse a channel-wide (`global`) limit, so `next`
     // enforces it instead: when shares are rounded up, a few messages wait in this process.
     let consumers = u16::try_from(options.inboxes.len()).unwrap_or(u16::MAX);
@@ -375,7 +375,7 @@ async fn consume_among_others(
     let consumer = format!("{}.{epoch}", options.group);
     let inbox: Arc<str> = options.inboxes.first().map_or("", String::as_str).into();
     let prefetch = options.prefetch.max(1);
-    let seat = session.shared.seat(&session.connection, prefetch).await?;
+    let seat = session.shared.seat(&session, prefetch).await?;
     let channel = seat.channel.clone();
     let items = consume_inbox(channel.clone(), inbox, consumer.clone()).await?;
     let consuming = ChannelConsumer {

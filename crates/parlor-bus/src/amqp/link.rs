@@ -9,7 +9,7 @@ use super::wire::short;
 use futures::StreamExt;
 use lapin::options::ConfirmSelectOptions;
 use lapin::uri::AMQPUri;
-use lapin::{Channel, Connection, ConnectionProperties, Event};
+use lapin::{Channel, Connection, ConnectionProperties, ErrorKind, Event};
 use parking_lot::Mutex;
 use parlor_model::world::Topology;
 use parlor_model::{Clock, Dice, Roll};
@@ -18,7 +18,7 @@ use parlor_ports::store::StoreIdentity;
 use parlor_ports::{PortError, PortResult};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
@@ -67,6 +67,10 @@ pub(super) struct AmqpConnection {
     pub(super) pinged: Channel,
     pub(super) shared: SharedChannels,
     lost: CancellationToken,
+    /// Set once a channel number has turned out to be unusable; see [`AmqpConnection::channel`].
+    is_worn: AtomicBool,
+    /// Set when the connection is given up for lack of usable channel numbers.
+    is_used_up: AtomicBool,
     publishing: Arc<Semaphore>,
     idle: Mutex<Vec<Channel>>,
 }
@@ -86,6 +90,35 @@ impl Publisher {
 }
 
 impl AmqpConnection {
+    /// Opens a channel.
+    ///
+    /// When the broker closes a channel with a refusal, the client library keeps that refusal under the channel's
+    /// number for as long as the connection lasts. A new channel that gets the number fails with the old refusal, and
+    /// stays counted as open. So such numbers are skipped, and a connection that has run out of others is replaced.
+    pub(super) async fn channel(&self) -> lapin::Result<Channel> {
+        loop {
+            let error = match self.connection.create_channel().await {
+                Err(error) if self.connection.status().connected() => error,
+                opened => return opened,
+            };
+            if error.is_amqp_soft_error() {
+                self.is_worn.store(true, Ordering::Relaxed);
+                continue;
+            }
+            let is_full = matches!(error.kind(), ErrorKind::ChannelsLimitReached);
+            if is_full && self.is_worn.load(Ordering::Relaxed) {
+                self.is_used_up.store(true, Ordering::Relaxed);
+                self.give_up();
+            }
+            return Err(error);
+        }
+    }
+
+    /// Whether the connection is being replaced because its channel numbers are used up.
+    pub(super) fn is_used_up(&self) -> bool {
+        self.is_used_up.load(Ordering::Relaxed)
+    }
+
     pub(super) async fn publisher(self: &Arc<Self>) -> PortResult<Publisher> {
         let failed = |error| fault::passing("can't open a channel to publish", &error);
         let permit = Arc::clone(&self.publishing)
@@ -100,7 +133,7 @@ impl AmqpConnection {
         let channel = match idle {
             Some(channel) => channel,
             None => {
-                let channel = self.connection.create_channel().await.map_err(failed)?;
+                let channel = self.channel().await.map_err(failed)?;
                 channel
                     .confirm_select(ConfirmSelectOptions::default())
                     .await
@@ -148,6 +181,9 @@ impl AmqpConnection {
                     _ => {}
                 },
             }
+        }
+        if self.is_used_up() {
+            reason = "its channel numbers are used up".to_owned();
         }
         reason
     }
@@ -228,6 +264,8 @@ impl AmqpState {
             shared: SharedChannels::default(),
             connection,
             lost: CancellationToken::new(),
+            is_worn: AtomicBool::new(false),
+            is_used_up: AtomicBool::new(false),
             publishing: Arc::new(Semaphore::new(PUBLISHERS_MAX)),
             idle: Mutex::default(),
         }))
@@ -256,7 +294,7 @@ impl AmqpState {
         patience: Option<Duration>,
     ) -> PortResult<Arc<AmqpConnection>> {
         let mut link = self.link.subscribe();
-        let up = link.wait_for(|link| matches!(link, ConnectionState::Up(_)));
+        let up = link.wait_for(|link| matches!(link, ConnectionState::Up(up) if !up.is_used_up()));
         let wait = async {
             match patience {
                 Some(patience) => timeout(patience, up).await.ok().and_then(Result::ok),
@@ -283,7 +321,7 @@ impl AmqpState {
     async fn claim_again(&self, session: &AmqpConnection) -> PortResult<()> {
         let claims = self.claims.lock().clone();
         for (mark, store) in &claims {
-            if owner::claim(&session.connection, mark, store).await? == Ownership::Theirs {
+            if owner::claim(session, mark, store).await? == Ownership::Theirs {
                 let why = format!("'{mark}' shows that its queues now belong to another store");
                 return Err(PortError::terminal("can't go on", why));
             }
@@ -327,7 +365,7 @@ impl AmqpState {
     pub(super) async fn redeclare(&self, session: &AmqpConnection) -> PortResult<()> {
         let all: Vec<Topology> = self.topologies.lock().all();
         for topology in &all {
-            match topology::declare(&session.connection, topology).await {
+            match topology::declare(session, topology).await {
                 Err(error) if error.is_retryable() => return Err(error),
                 Err(error) => {
                     tracing::error!(bus = "amqp", world = %topology.world, error = %error, "can't declare again");

@@ -90,7 +90,7 @@ impl<'a> DeadLetterBrowser<'a> {
         world: &Slug,
     ) -> PortResult<Option<Self>> {
         let queue = core.topologies.lock().dead_letters_of(world);
-        let channel = session.connection.create_channel().await.map_err(failed)?;
+        let channel = session.channel().await.map_err(failed)?;
         match inspect(&channel, queue.clone()).await {
             Ok(state) => Ok(Some(Self {
                 session,

@@ -53,6 +53,7 @@ use wire::short;
 /// The oldest server version that is tested.
 const OLDEST: &str = "3.10";
 const PING_MAX: Duration = Duration::from_secs(2);
+const CANT_ASK: &str = "can't ask about an inbox";
 
 pub struct AmqpBus {
     core: Arc<AmqpState>,
@@ -68,6 +69,18 @@ impl AmqpBus {
         let core = Arc::new(AmqpState::new(url, clock)?);
         core.start().await?;
         Ok(Self { core })
+    }
+
+    /// A channel for asking about inboxes. Each missing inbox costs a channel number, so one long list can use up a
+    /// connection; it then continues on the next.
+    async fn channel_to_ask(&self) -> PortResult<Channel> {
+        loop {
+            let session = self.core.session(Some(OUTAGE_MAX)).await?;
+            match session.channel().await {
+                Err(_) if session.is_used_up() => {}
+                opened => return opened.map_err(|error| fault::passing(CANT_ASK, &error)),
+            }
+        }
     }
 }
 
@@ -91,14 +104,14 @@ impl Bus for AmqpBus {
 
     async fn declare(&self, topology: &Topology) -> PortResult<()> {
         let session = self.core.session(Some(OUTAGE_MAX)).await?;
-        topology::declare(&session.connection, topology).await?;
+        topology::declare(&session, topology).await?;
         self.core.topologies.lock().remember(topology);
         Ok(())
     }
 
     async fn claim(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
         let session = self.core.session(Some(OUTAGE_MAX)).await?;
-        let claimed = owner::claim(&session.connection, mark, store).await?;
+        let claimed = owner::claim(&session, mark, store).await?;
         if claimed == Ownership::Ours {
             self.core.claims.lock().insert(mark.to_owned(), *store);
         }
@@ -107,26 +120,26 @@ impl Bus for AmqpBus {
 
     async fn owner(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
         let session = self.core.session(Some(OUTAGE_MAX)).await?;
-        owner::ask(&session.connection, mark, store).await
+        owner::ask(&session, mark, store).await
     }
 
     async fn disown(&self, mark: &str) -> PortResult<()> {
         self.core.claims.lock().remove(mark);
         let session = self.core.session(Some(OUTAGE_MAX)).await?;
-        owner::disown(&session.connection, mark).await
+        owner::disown(&session, mark).await
     }
 
     async fn remove(&self, world: &Slug, inboxes: &[String]) -> PortResult<()> {
         self.core.topologies.lock().forget(world, inboxes);
         let session = self.core.session(Some(OUTAGE_MAX)).await?;
-        topology::delete(&session.connection, inboxes).await
+        topology::delete(&session, inboxes).await
     }
 
     async fn tear_down(&self, topology: &Topology) -> PortResult<()> {
         self.remove(&topology.world, &parlor_ports::bus::queues_of(topology))
             .await?;
         let session = self.core.session(Some(OUTAGE_MAX)).await?;
-        topology::delete_exchange(&session.connection, &topology.exchange).await
+        topology::delete_exchange(&session, &topology.exchange).await
     }
 
     fn forget(&self, world: &Slug, inboxes: &[String]) {
@@ -152,14 +165,12 @@ impl Bus for AmqpBus {
     }
 
     async fn inboxes(&self, names: &[String]) -> PortResult<Vec<InboxStatus>> {
-        let session = self.core.session(Some(OUTAGE_MAX)).await?;
         let mut all = Vec::with_capacity(names.len());
         let mut channel: Option<Channel> = None;
         for name in names {
-            let failed = |error| fault::passing("can't ask about an inbox", &error);
             let asking = match channel.take() {
                 Some(channel) => channel,
-                None => session.connection.create_channel().await.map_err(failed)?,
+                None => self.channel_to_ask().await?,
             };
             let queue = match topology::inspect(&asking, short(name)).await {
                 Ok(queue) => {
@@ -168,7 +179,7 @@ impl Bus for AmqpBus {
                 }
                 // The broker closes the channel on this answer.
                 Err(error) if fault::code(&error) == Some(fault::NOT_FOUND) => None,
-                Err(error) => return Err(failed(error)),
+                Err(error) => return Err(fault::passing(CANT_ASK, &error)),
             };
             all.push(InboxStatus {
                 name: name.clone(),

@@ -6,12 +6,13 @@
 //! it is bound to a queue that is deleted with the connection.
 
 use super::fault::{self, ACCESS_REFUSED, NOT_FOUND, PRECONDITION_FAILED};
+use super::link::AmqpConnection;
 use super::wire::{long, short};
+use lapin::ExchangeKind;
 use lapin::options::{
     ExchangeDeclareOptions, ExchangeDeleteOptions, QueueBindOptions, QueueDeclareOptions,
 };
 use lapin::types::FieldTable;
-use lapin::{Connection, ExchangeKind};
 use parlor_ports::bus::Ownership;
 use parlor_ports::store::StoreIdentity;
 use parlor_ports::{PortError, PortResult};
@@ -21,11 +22,11 @@ const NAMES_STORE: &str = "alternate-exchange";
 
 /// [`parlor_ports::bus::Bus::claim`].
 pub(super) async fn claim(
-    connection: &Connection,
+    connection: &AmqpConnection,
     mark: &str,
     store: &StoreIdentity,
 ) -> PortResult<Ownership> {
-    let channel = connection.create_channel().await.map_err(failed)?;
+    let channel = connection.channel().await.map_err(failed)?;
     let mut arguments = FieldTable::default();
     arguments.insert(short(NAMES_STORE), long(format!("{mark}.{}", store.id)));
     let options = ExchangeDeclareOptions {
@@ -55,11 +56,11 @@ pub(super) async fn claim(
 
 /// [`parlor_ports::bus::Bus::owner`].
 pub(super) async fn ask(
-    connection: &Connection,
+    connection: &AmqpConnection,
     mark: &str,
     store: &StoreIdentity,
 ) -> PortResult<Ownership> {
-    let channel = connection.create_channel().await.map_err(failed)?;
+    let channel = connection.channel().await.map_err(failed)?;
     let options = ExchangeDeclareOptions {
         passive: true,
         ..Default::default()
@@ -77,8 +78,8 @@ pub(super) async fn ask(
 }
 
 /// [`parlor_ports::bus::Bus::disown`].
-pub(super) async fn disown(connection: &Connection, mark: &str) -> PortResult<()> {
-    let channel = connection.create_channel().await.map_err(failed)?;
+pub(super) async fn disown(connection: &AmqpConnection, mark: &str) -> PortResult<()> {
+    let channel = connection.channel().await.map_err(failed)?;
     let deleted = channel.exchange_delete(short(mark), ExchangeDeleteOptions::default());
     deleted.await.map_err(failed)
 }

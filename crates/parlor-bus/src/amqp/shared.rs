@@ -8,10 +8,11 @@
 //! The broker closes a channel whenever it refuses something, which restarts all consumers on it. So an inbox that
 //! was refused gets a dedicated channel from then on.
 
+use super::link::AmqpConnection;
 use super::wire::short;
 use futures::{FutureExt, Stream, StreamExt};
+use lapin::Channel;
 use lapin::options::{BasicCancelOptions, BasicNackOptions, BasicQosOptions};
-use lapin::{Channel, Connection};
 use parking_lot::Mutex;
 use parlor_ports::bus::SubscribeOptions;
 use std::collections::HashSet;
@@ -70,7 +71,7 @@ impl SharedChannels {
     /// Returns a slot on a channel with this prefetch limit.
     pub(super) async fn seat(
         &self,
-        connection: &Connection,
+        connection: &AmqpConnection,
         prefetch: u16,
     ) -> lapin::Result<ChannelSlot> {
         let mut all = self.all.lock().await;
@@ -81,7 +82,7 @@ impl SharedChannels {
         if let Some(shared) = free {
             return Ok(shared.seat());
         }
-        let channel = connection.create_channel().await?;
+        let channel = connection.channel().await?;
         let options = BasicQosOptions { global: false };
         channel.basic_qos(prefetch, options).await?;
         let shared = SharedChannel {

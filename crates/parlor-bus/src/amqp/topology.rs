@@ -1,6 +1,7 @@
 //! Declared topologies, remembered for reconnects, and the route to each inbox.
 
 use super::fault;
+use super::link::AmqpConnection;
 use super::wire::{long, short};
 use futures::{TryStreamExt, stream};
 use lapin::options::{
@@ -8,7 +9,7 @@ use lapin::options::{
     QueueDeleteOptions,
 };
 use lapin::types::{AMQPValue, FieldTable, MAX_SHORT_STRING_LENGTH, ShortString};
-use lapin::{Channel, Connection, Queue};
+use lapin::{Channel, Queue};
 use parking_lot::Mutex;
 use parlor_model::Slug;
 use parlor_model::world::{Binding, ExchangeKind, Topology};
@@ -127,10 +128,10 @@ fn routes(all: &[Topology]) -> HashMap<String, Arc<QueueRoute>> {
 }
 
 /// Creates whatever is missing from `topology`.
-pub(super) async fn declare(connection: &Connection, topology: &Topology) -> PortResult<()> {
+pub(super) async fn declare(connection: &AmqpConnection, topology: &Topology) -> PortResult<()> {
     check_names(topology)?;
     let failed = |error| fault::declaring(topology.world.as_str(), &error);
-    let channel = connection.create_channel().await.map_err(failed)?;
+    let channel = connection.channel().await.map_err(failed)?;
     if !topology.exchange.is_empty() {
         let options = ExchangeDeclareOptions {
             durable: true,
@@ -170,7 +171,7 @@ pub(super) async fn declare(connection: &Connection, topology: &Topology) -> Por
 /// Declares the dead-letter queue. An existing queue is accepted as it is, since it may have been created with its
 /// own limit. Returns an open channel, because the broker closes the original on a refusal.
 async fn declare_dead_letters(
-    connection: &Connection,
+    connection: &AmqpConnection,
     channel: Channel,
     topology: &Topology,
 ) -> lapin::Result<Channel> {
@@ -179,7 +180,7 @@ async fn declare_dead_letters(
     let declared = channel.queue_declare(name.clone(), options, FieldTable::default());
     match declared.await {
         Err(error) if fault::code(&error) == Some(fault::PRECONDITION_FAILED) => {
-            let another = connection.create_channel().await?;
+            let another = connection.channel().await?;
             inspect(&another, name).await?;
             Ok(another)
         }
@@ -196,9 +197,9 @@ pub(super) async fn inspect(channel: &Channel, queue: ShortString) -> lapin::Res
 }
 
 /// Deletes queues along with their messages.
-pub(super) async fn delete(connection: &Connection, inboxes: &[String]) -> PortResult<()> {
+pub(super) async fn delete(connection: &AmqpConnection, inboxes: &[String]) -> PortResult<()> {
     let failed = |error| fault::passing("can't delete queues", &error);
-    let channel = connection.create_channel().await.map_err(failed)?;
+    let channel = connection.channel().await.map_err(failed)?;
     stream::iter(inboxes.iter().map(Ok))
         .try_for_each_concurrent(DECLARING_MAX, |inbox| {
             let deleted = channel.queue_delete(short(inbox), QueueDeleteOptions::default());
@@ -209,12 +210,12 @@ pub(super) async fn delete(connection: &Connection, inboxes: &[String]) -> PortR
 }
 
 /// Deletes an exchange, unless it is the broker's own.
-pub(super) async fn delete_exchange(connection: &Connection, name: &str) -> PortResult<()> {
+pub(super) async fn delete_exchange(connection: &AmqpConnection, name: &str) -> PortResult<()> {
     if name.is_empty() || name.starts_with("amq.") {
         return Ok(());
     }
     let failed = |error| fault::passing("can't delete an exchange", &error);
-    let channel = connection.create_channel().await.map_err(failed)?;
+    let channel = connection.channel().await.map_err(failed)?;
     channel
         .exchange_delete(short(name), ExchangeDeleteOptions::default())
         .await

@@ -392,6 +392,42 @@ async fn many_small_subscriptions_need_few_channels() {
     clean_up(topology).await;
 }
 
+/// The broker closes a channel for each missing queue that is asked about, as happens all day where bots come and go.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn more_refusals_than_a_connection_has_channels_stop_nothing() {
+    let topology = crowd(1);
+    let bus = connect(&format!("{}?channel_max=12", url())).await;
+    bus.declare(&topology).await.unwrap();
+    let mut bot = listen(&bus, &topology.inboxes[0].inbox).await;
+    let mut names: Vec<_> = (0..50)
+        .map(|n| format!("{}.gone-{n}", topology.world))
+        .collect();
+    names.push(topology.inboxes[0].inbox.clone());
+
+    let all = within(60, bus.inboxes(&names)).await.unwrap();
+    let found: Vec<_> = all.iter().filter(|inbox| inbox.exists).collect();
+    assert_eq!((all.len(), found.len()), (51, 1));
+    assert_eq!(found[0].name, topology.inboxes[0].inbox);
+
+    until("queues can be declared", async || {
+        bus.declare(&topology).await.is_ok()
+    })
+    .await;
+    until("the inbox is reached", async || {
+        let to = OutgoingEnvelope {
+            inbox: topology.inboxes[0].inbox.clone(),
+            envelope: envelope(&topology.world, 0),
+        };
+        bus.publish(&[to]).await[0].is_ok()
+    })
+    .await;
+    let came = within(20, bot.next(8)).await.unwrap();
+    let id = came[0].content.as_ref().unwrap().id;
+    assert_eq!(id, envelope(&topology.world, 0).id);
+    bus.close().await;
+    clean_up(topology).await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_inbox_that_is_refused_keeps_nothing_from_its_neighbours() {
     let topology = crowd(3);
