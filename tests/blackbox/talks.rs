@@ -355,7 +355,7 @@ async fn who_talks_does_not_wait_for_a_bus_that_takes_nothing() {
     for n in 1..=UNSENT {
         let frame = json!({ "content": format!("line {n}"), "id": Uuid::from_u128(n.into()) });
         socket.send(frame.to_string()).await.unwrap();
-        let echo = tokio::time::timeout(PATIENCE, said(&mut socket)).await;
+        let echo = tokio::time::timeout(SOON, said(&mut socket)).await;
         let echo = echo.unwrap_or_else(|_| panic!("line {n} has no echo"));
         assert_eq!((&echo["type"], &echo["order"]), (&json!("echo"), &json!(n)));
     }

@@ -2,7 +2,7 @@
 
 use chrono::TimeDelta;
 use parlor_bus::EmbeddedBus;
-use parlor_cache::MemoryCache;
+use parlor_cache::{MemoryCache, RedisCache};
 use parlor_model::account::{Account, AccountRole};
 use parlor_model::{
     AccountId, Clock, ConversationId, ConversationStatus, MessageId, SessionLine, Slug,
@@ -292,6 +292,26 @@ async fn nobody_joins_what_is_not_theirs() {
     let gone = say(&server, &tab, 4, "hi").await;
     assert_eq!(gone, Err(ChatError::UnknownSession(session())));
     assert_eq!(server.store.session(session()).await, Ok(None));
+}
+
+/// Somebody with several tabs: their lines all wait for a cache that does not answer.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn lines_said_at_once_without_a_cache_share_the_whole_quota() {
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("redis://{}", silent.local_addr().unwrap());
+    let cache: Arc<dyn Cache> = Arc::new(RedisCache::new(&url).unwrap());
+    let options = ChatOptions {
+        lines_per_minute_max: 5,
+        ..ChatOptions::default()
+    };
+    let place = Place::new();
+    let server = place.start(cache, options).await;
+
+    let lines = (0..8).map(|_| server.room.count_line(ann().account));
+    let counted = futures::future::join_all(lines).await;
+    let is_too_fast = |counted: &&Result<_, _>| matches!(counted, Err(ChatError::TooFast(_)));
+    assert_eq!(counted.iter().filter(|line| line.is_ok()).count(), 5);
+    assert_eq!(counted.iter().filter(is_too_fast).count(), 3);
 }
 
 /// Lines of many are written together, several batches at a time; a lease is renewed when its turn comes.

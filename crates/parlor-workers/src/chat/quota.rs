@@ -39,18 +39,23 @@ impl LineQuota {
         let most = self.per_minute_max;
         let some = (most / RESERVATIONS).max(1);
         let key = format!("lines:{account}");
-        let Ok(count) = self.cache.count(&key, some, WINDOW).await else {
-            // Without a cache, each process counts on its own.
-            let given = self.allowances.lock().give_all(account, most - 1);
-            return given.map_err(ChatError::TooFast);
-        };
-        let left = most.saturating_sub(count.count - some).min(some);
-        if left == 0 {
-            return Err(ChatError::TooFast(count.ends_in));
-        }
+        let counted = self.cache.count(&key, some, WINDOW).await;
+        // Other lines of this account may have waited for the cache at the same time: all draw on one allowance.
         let mut allowances = self.allowances.lock();
-        allowances.give(account, left - 1, count.ends_in);
-        Ok(())
+        let ends_in = match counted {
+            Ok(count) => {
+                let left = most.saturating_sub(count.count - some).min(some);
+                if left > 0 {
+                    allowances.give(account, left - 1, count.ends_in);
+                    return Ok(());
+                }
+                count.ends_in
+            }
+            // Without a cache, each process counts on its own.
+            Err(_) => allowances.give_all(account, most),
+        };
+        let has_line = allowances.take(account);
+        has_line.then_some(()).ok_or(ChatError::TooFast(ends_in))
     }
 }
 
@@ -96,14 +101,14 @@ impl Allowances {
         }
     }
 
-    /// Grants a whole window's lines when there is no shared count, or returns the time until the next window.
-    fn give_all(&mut self, account: Uuid, lines: u64) -> Result<(), Duration> {
+    /// Grants a whole window's lines when there is no shared count, once per window. Returns the time until the next.
+    fn give_all(&mut self, account: Uuid, lines: u64) -> Duration {
         let now = self.drop_expired();
         if let Some(allowance) = self.0.get(&account)
             && allowance.is_all
             && allowance.until > now
         {
-            return Err(allowance.until - now);
+            return allowance.until - now;
         }
         let all = Allowance {
             left: lines,
@@ -111,7 +116,7 @@ impl Allowances {
             is_all: true,
         };
         self.0.insert(account, all);
-        Ok(())
+        WINDOW
     }
 
     /// Drops expired allowances once there are many.
@@ -147,13 +152,10 @@ mod tests {
         assert!(allowances.0.len() <= ALLOWANCES_MAX);
 
         allowances.give(ann, 1, WINDOW);
-        assert_eq!(
-            allowances.give_all(ann, 2),
-            Ok(()),
-            "what the cache gave is no bound"
-        );
+        let wait = allowances.give_all(ann, 2);
+        assert_eq!(wait, WINDOW, "what the cache gave is no bound");
         assert!(allowances.take(ann) && allowances.take(ann) && !allowances.take(ann));
-        let wait = allowances.give_all(ann, 2).unwrap_err();
-        assert!(wait <= WINDOW && wait > WINDOW / 2);
+        let wait = allowances.give_all(ann, 2);
+        assert!(wait <= WINDOW && wait > WINDOW / 2 && !allowances.take(ann));
     }
 }
