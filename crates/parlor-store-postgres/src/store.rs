@@ -270,6 +270,8 @@ fn pool_options(
         })
         .max_connections(options.connections_max.max(1))
         .acquire_timeout(options.acquire_timeout)
+        // The pool would warn of each slow wait, thousands of times when a crowd connects. A wait that fails is logged.
+        .acquire_slow_threshold(Duration::MAX)
         // A round trip before every statement would double the latency, so only ping connections that have been idle
         // for long or predate the last disconnect.
         .test_before_acquire(false)
